@@ -38,6 +38,17 @@ find_java() {
   return 1
 }
 
+# find_build_tools [PREFERRED_JDK]: sets java_home to a JDK and looks for Maven. If it fails, missing_tools says what to install.
+find_build_tools() {
+  missing_tools=
+  java_home=${1-}
+  is_java "$java_home" javac || find_java javac || missing_tools='Java 25 or later (install a JDK, such as the package openjdk-25-jdk, or set JAVA_HOME)'
+  command -v mvn > /dev/null || missing_tools="${missing_tools:+$missing_tools and }Maven (install the package maven, or put mvn on PATH)"
+  [ -n "$missing_tools" ] || return 0
+  missing_tools="building from source needs $missing_tools"
+  return 1
+}
+
 # check_libraries FOLDER: it holds exactly what tools/libraries.sha256 lists; else says what is different. Needs home.
 # After a change of the libraries in pom.xml, write the list again: (cd target/lib && sha256sum *) > tools/libraries.sha256
 check_libraries() {

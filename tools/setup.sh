@@ -51,8 +51,7 @@ sum_of() {
 }
 
 build_application() {
-  is_java "$java_home" javac || find_java javac || die "$no_java"
-  command -v mvn > /dev/null || die 'needs Maven (mvn on PATH) to be built; install it, for example the package maven'
+  find_build_tools "$java_home" || die "$missing_tools"
   say 'building the program, once; this takes about a minute'
   (cd "$work/source" && JAVA_HOME=$java_home mvn -q -B -Dstyle.color=never -Dquick package) > "$tools/build.log" 2>&1 < /dev/null \
     || fail "$tools/build.log" 'the program could not be built'
@@ -80,7 +79,12 @@ python_with_pip() {
 # Python imports from the folder that it is started in: never the caller's, where others may have put modules.
 fetch_uv() {
   say 'fetching uv, once'
-  python_with_pip || die 'needs a python3 with pip to fetch uv; install it, for example the packages python3-pip or python3-venv'
+  if ! python_with_pip; then
+    sh "$home/tools/install-pinned.sh" "$home/tools/requirements.txt" "$work/uv" > "$tools/uv.log" 2>&1 < /dev/null \
+      || fail "$tools/uv.log" 'uv could not be fetched'
+    mv "$work/uv/bin" "$tools/$uv_folder"
+    return
+  fi
   (
     unset PIP_CONSTRAINT PIP_REQUIREMENT PIP_REQUIRE_VIRTUALENV
     "$python" -m pip download -q --no-input --disable-pip-version-check --require-hashes --no-deps \

@@ -1,15 +1,17 @@
 """Builds the Java program and a run-time image around it, as part of building the wheel.
 
-A JDK 25 or later is needed, and nothing else: the folder `java` of the sdist holds the libraries and the generated sources.
-The bytes of the image depend on these, on the program and on the JDK.
+An sdist needs only a JDK 25 or later: its folder `java` holds the libraries and the generated sources.
+The bytes of the image depend on these, on the program and on the JDK. A checkout also needs Maven, to make that folder.
 """
 
+import atexit
 import json
 import os
 import re
 import shutil
 import subprocess
 import sysconfig
+import tempfile
 import zipfile
 from pathlib import Path
 
@@ -54,9 +56,9 @@ GLIBC = re.compile(r"(ld-linux.*|lib(c|dl|m|pthread|rt))\.so\.\d+$")
 GLIBC_VERSION = re.compile(r"GLIBC_2\.(\d+)")
 
 # Machine code for other systems, and for what the program does in Java; descriptions that are of single jars.
-# SQLite has no Java of its own, and Helidon reads its descriptions when it starts.
+# SQLite has no Java of its own, and Helidon and JLine read their descriptions when they start.
 LEFT_OUT = re.compile(
-    r"META-INF/(?!services/|helidon/)|module-info\.class$|(?!org/sqlite/native/Linux/%s/).*\.(so|dll|dylib|jnilib|proto)$" % os.uname().machine
+    r"META-INF/(?!services/|helidon/|jline/providers/)|module-info\.class$|(?!org/sqlite/native/Linux/%s/).*\.(so|dll|dylib|jnilib|proto)$" % os.uname().machine
 )
 JOINED = "META-INF/helidon/manifest"
 VERSIONED = re.compile(r"META-INF/versions/(\d+)/(.+)")
@@ -79,6 +81,14 @@ def jdk():
                 if version and int(version.group(1)) >= OLDEST_JDK:
                     return Path(home)
     raise SystemExit("asaman is built with a JDK %d or later; install one or set JAVA_HOME" % OLDEST_JDK)
+
+
+def collect_parts(root: Path, folder: Path) -> Path:
+    """Makes `folder/java` from a checkout, and returns the home of the JDK."""
+    ended = subprocess.run(["sh", str(root / "tools/java-parts.sh"), str(folder)], stdout=subprocess.PIPE)
+    if ended.returncode != 0:
+        raise SystemExit(ended.returncode)  # the script has printed why
+    return Path(os.fsdecode(ended.stdout.rstrip(b"\n")))
 
 
 def write(path, content):
@@ -160,23 +170,31 @@ class RunTime(BuildHookInterface):
         if os.environ.get("ASAMAN_WITHOUT_PROGRAM"):
             return  # the wheel for all other systems, where asaman.backend must not be in the way
         root = Path(self.root)
-        if not (root / "java").is_dir():
-            raise SystemExit("this is no sdist of asaman; ./package makes one of a checkout")
-        work = root / "build/run-time"
+        folder, home = root, None
+        if not (root / "java/asaman.cdx.json").is_file():
+            # Nothing is written into a checkout. The folder is removed when the build ends, even if it fails.
+            folder = Path(tempfile.mkdtemp(prefix="asaman-build-")).resolve()
+            atexit.register(shutil.rmtree, folder, ignore_errors=True)
+            home = collect_parts(root, folder)
+        java = folder / "java"
+        if self.target_name == "sdist":
+            build_data["force_include"][str(java)] = "java"
+            return
+        work = folder / "build/run-time"
         shutil.rmtree(work, ignore_errors=True)
         work.mkdir(parents=True)
-        image = self.link(root, work)
+        image = self.link(home or jdk(), root, java, work)
         build_data["pure_python"] = False
         build_data["tag"] = "py3-none-" + platform(image)
         build_data["shared_data"][str(image)] = "lib/asaman"
-        build_data["sbom_files"].append(str(self.list_parts(root, work, image)))
+        build_data["sbom_files"].append(str(self.list_parts(java, work, image)))
         for name in ("asaman", "asaman-generate"):
             script = shutil.copy(root / "src/python/asaman.sh", work / name)
             build_data["shared_scripts"][str(script)] = name
 
-    def list_parts(self, root, work, image):
+    def list_parts(self, java, work, image):
         """What the wheel is made of: the libraries as Maven lists them, and the Java."""
-        parts = json.loads((root / "java/asaman.cdx.json").read_text(encoding="utf-8"))
+        parts = json.loads((java / "asaman.cdx.json").read_text(encoding="utf-8"))
         version = re.search(r'^JAVA_VERSION="([^"]+)', (image / "release").read_text(encoding="utf-8"), re.MULTILINE).group(1)
         parts["components"].append(
             {"type": "framework", "bom-ref": "openjdk", "name": "openjdk", "version": version, "purl": "pkg:generic/openjdk@" + version}
@@ -187,22 +205,23 @@ class RunTime(BuildHookInterface):
 
     def run(self, *command):
         environment = dict(os.environ, LC_ALL="C.UTF-8")
+        for name in ("JAVA_TOOL_OPTIONS", "JDK_JAVA_OPTIONS", "_JAVA_OPTIONS"):
+            environment.pop(name, None)
         subprocess.run([str(word) for word in command], check=True, env=environment, stdout=subprocess.DEVNULL)
 
-    def link(self, root, work):
+    def link(self, home, root, java, work):
         """An image of program, libraries and the parts of the JDK that they need."""
-        home = jdk()
         classes, image = work / "classes", work / "image"
         shutil.copytree(root / "src/main/resources", classes)
         properties = classes / "org/asaman/apps/cli/version.properties"
         properties.write_text("version=%s\n" % self.metadata.version)
         services = {}
-        jars = sorted((root / "java/lib").glob("*.jar"))
+        jars = sorted((java / "lib").glob("*.jar"))
         for jar in jars:
             unpack(jar, classes, services, work / "legal")
         wanted = wanted_services([jar for jar in jars if jar.name.startswith("helidon")], home / "bin/javap", work)
         (work / "module-info.java").write_text(module(classes, services, wanted))
-        sources = [*(root / "java/sources").rglob("*.java"), *(root / "src/main/java").rglob("*.java")]
+        sources = [*(java / "sources").rglob("*.java"), *(root / "src/main/java").rglob("*.java")]
         (work / "sources").write_text("\n".join('"%s"' % path for path in sorted(sources)))
         javac = [home / "bin/javac", "-J-XX:TieredStopAtLevel=1", "-nowarn", "-Xlint:none", "-XDstringConcat=inline", "-proc:none", "--release", OLDEST_JDK, "-d", classes]
         self.run(*javac, "-cp", classes, "@%s" % (work / "sources"))
