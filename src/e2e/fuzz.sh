@@ -19,6 +19,8 @@ if [ "${1-}" = --one ]; then
   rm -rf "$made/$reader/crashes"
   mkdir -p "$made/corpus/$reader" "$made/$reader/crashes" "src/test/fuzz/$reader"
   log=$made/$reader/log
+  [ "$reader" != ELF ] \
+    || "$java_home/bin/java" -cp "$(cat "$made/classpath")" org.asaman.proof.compare.ElfSeeds "$made/ELF/seeds" "$made/corpus/ELF"
   "$java_home/bin/java" -da:org.tomlj... -Xmx1500m -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -XX:+EnableDynamicAgentLoading --enable-native-access=ALL-UNNAMED \
     --sun-misc-unsafe-memory-access=allow "-Dreader=$reader" -cp "$(cat "$made/classpath")" \
     com.code_intelligence.jazzer.Jazzer --target_class=org.asaman.fuzz.Target \

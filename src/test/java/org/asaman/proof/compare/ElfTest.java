@@ -24,6 +24,13 @@ final class ElfTest {
   }
 
   @Test
+  void readsTheSeedsOfTheFuzzer() throws Exception {
+    assertThat(ElfSeeds.compile(folder))
+        .hasSize(3)
+        .allSatisfy(seed -> assertThat(ElfFile.sections(seed)).containsKeys(".text", ".rodata"));
+  }
+
+  @Test
   void showsTheBuildPathOfDebugInformationBeforeTheBuildIdThatFollowsFromIt() throws Exception {
     Path one = folder.resolve("one");
     Path two = folder.resolve("two");
