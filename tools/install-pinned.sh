@@ -21,4 +21,4 @@ else
   echo 'found neither pip nor uv; install one of them, for example the package python3-pip' >&2
   exit 1
 fi
-"$python" -m pip install --disable-pip-version-check --no-input --no-user --no-compile "$@"
+PIP_ROOT_USER_ACTION=ignore "$python" -m pip install --disable-pip-version-check --no-input --no-user --no-compile "$@"

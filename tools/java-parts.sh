@@ -14,7 +14,7 @@ die() {
   exit 1
 }
 
-find_build_tools || die "$missing_tools"
+find_build_tools "${JAVA_HOME-}" || die "$missing_tools"
 mkdir -p "$stage/java/sources" "$stage/source/src"
 cp -R "$home/pom.xml" "$home/.mvn" "$stage/source"
 cp -R "$home/src/main" "$stage/source/src"

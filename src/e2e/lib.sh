@@ -78,6 +78,12 @@ copy_checkout() {
   fi
 }
 
+# copy_project FOLDER [.tools]: the same, and what the Python package is made of. FOLDER is an absolute path.
+copy_project() {
+  copy_checkout "$@"
+  (cd "$checkout" && cp -Rp .gitignore package pyproject.toml README.md CHANGELOG.md LICENSE "$1" && cp -Rp src/python "$1/src")
+}
+
 # fetch_program NAME VERSION GO_PACKAGE: puts it on PATH, from conda-forge; where there is no micromamba, Go builds it.
 fetch_program() {
   if command -v micromamba > /dev/null; then

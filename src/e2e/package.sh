@@ -15,9 +15,10 @@ package_in() {
 package_in "$checkout"
 ok 'sdist and wheel are made'
 
-copy_checkout "$scratch/another pläce" .tools
-(cd "$checkout" && cp -Rp .gitignore package pyproject.toml README.md CHANGELOG.md LICENSE "$scratch/another pläce" && cp -Rp src/python "$scratch/another pläce/src")
-(umask 077; export XDG_CACHE_HOME="$scratch/cache" TZ=Asia/Kathmandu; package_in 'another pläce')
+copy_project "$scratch/another pläce" .tools
+# There the first Python on PATH has no pip.
+"$checkout"/.tools/uv-*/uv venv -q --python "$(python3 -c 'import sys; print(sys.executable)')" bare
+(umask 077; export XDG_CACHE_HOME="$scratch/cache" TZ=Asia/Kathmandu PATH="$scratch/bare/bin:$PATH"; package_in 'another pläce')
 for file in "$checkout"/dist/*.tar.gz "$checkout"/dist/*.whl; do
   check "${file##*/} is the same, made elsewhere" cmp "$file" "another pläce/dist/${file##*/}"
 done
@@ -112,6 +113,7 @@ as_user "$home/other/bin/python" -m asaman --version > log 2>&1 && not_ok 'the p
 cd "$scratch"
 python3 -m venv tools
 ./tools/bin/pip install -q --find-links "$dist" 'asaman>=1' build auditwheel patchelf pipx > log 2>&1 || stop 'front ends' log
+python3 "$checkout/src/e2e/installed.py" 'from the wheel' "$scratch/tools/bin/asaman" "$scratch/tools/bin/uv"
 PATH=$scratch/tools/bin:$PATH
 tools/bin/python "$checkout/src/e2e/frontends.py" "$dist"
 
