@@ -8,6 +8,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.asaman.formats.problem.AsamanException;
 
@@ -25,6 +26,10 @@ record StoreAccess(Path root, Optional<Path> exposed) {
       Signature: 8a477f597d28d172789f06886806bc55
       # This folder is a store of asaman. Delete it as a whole, when no asaman runs.
       """;
+
+  /// The store inside an unmarked cache of the first version. Builds and other users could write to
+  /// that cache, and it may share its folder with other files: nothing of it is used or deleted.
+  private static final String INSIDE_OLD = "v2";
 
   private static final Set<String> NOTHING = Set.of("lost+found", ".gitkeep");
 
@@ -48,11 +53,12 @@ record StoreAccess(Path root, Optional<Path> exposed) {
     if (isNew && isEmpty(root)) { // nobody else can have put anything there since
       WholeFile.write(root.resolve(TAG), out -> out.write(MARK.getBytes(StandardCharsets.UTF_8)));
     }
-    require(
-        isMarked(root) || !isOld(root),
-        named,
-        "it is from an earlier version of asaman",
-        "delete it");
+    if (!isMarked(root) && isOld(root)) {
+      if (holdsOnly(root, PARTS::contains)) {
+        Permissions.set(root, Permissions.PRIVATE);
+      }
+      return open(root.resolve(INSIDE_OLD));
+    }
     require(isMarked(root), named, "it is not empty, and asaman did not make it", another);
     require(
         !Owners.othersMayWrite(root),
@@ -74,18 +80,25 @@ record StoreAccess(Path root, Optional<Path> exposed) {
   /// What another run has only begun to write does not count, nor what disks and checkouts have in
   /// folders that are meant to be empty.
   private static boolean isEmpty(Path root) throws IOException {
+    return holdsOnly(root, name -> name.startsWith(WholeFile.TEMPORARY));
+  }
+
+  private static boolean holdsOnly(Path root, Predicate<String> names) throws IOException {
     try (Stream<Path> entries = Files.list(root)) {
       return entries
           .map(entry -> String.valueOf(entry.getFileName()))
-          .allMatch(name -> name.startsWith(WholeFile.TEMPORARY) || NOTHING.contains(name));
+          .allMatch(names.or(NOTHING::contains));
     }
   }
 
-  /// Whether it looks like a store in its usual place, as earlier versions made it without a mark.
-  private static boolean isOld(Path root) {
-    return root.endsWith("asaman")
-        && Files.isDirectory(root.resolve("ac"))
-        && Files.isDirectory(root.resolve("cas"));
+  /// Whether it is or was a cache of the first version, which made each part when it needed it.
+  private static boolean isOld(Path root) throws IOException {
+    Path tmp = root.resolve("tmp");
+    return Stream.of("ac", "cas", "tmp").map(root::resolve).filter(Files::isDirectory).count() > 1
+        || (Files.isDirectory(tmp)
+            && isEmpty(tmp)
+            && holdsOnly(root, Set.of("tmp", INSIDE_OLD)::contains))
+        || isMarked(root.resolve(INSIDE_OLD));
   }
 
   private static boolean isMarked(Path root) throws IOException {

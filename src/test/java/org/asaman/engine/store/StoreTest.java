@@ -339,11 +339,39 @@ final class StoreTest {
   }
 
   @Test
-  void aStoreOfAnEarlierVersionCanBeDeleted() throws Exception {
-    Path old = Files.createDirectory(folder.resolve("asaman"));
-    Files.createDirectory(old.resolve("ac"));
-    Files.createDirectory(old.resolve("cas"));
-    assertRefused(old, "it is from an earlier version of asaman); delete it");
+  void aStoreOfTheFirstVersionIsNeitherBelievedNorDeleted() throws Exception {
+    Path old = folder.resolve("any-name");
+    Digest key = Digest.ofUtf8("question");
+    try (Store first = Store.open(old)) {
+      first.cache(key, new byte[] {1});
+    }
+    try (var entries = Files.newDirectoryStream(old, Files::isRegularFile)) {
+      for (Path file : entries) {
+        Files.delete(file); // the first version had only folders here
+      }
+    }
+    Permissions.set(old, "rwxrwxrwx");
+    try (Store upgraded = Store.open(old)) {
+      assertThat(upgraded.cached(key)).isEmpty();
+      upgraded.cache(key, new byte[] {2});
+    }
+    assertThat(mode(old)).isEqualTo("rwx------");
+    assertThat(old.resolve("ac")).isNotEmptyDirectory();
+
+    Deletion.of(old.resolve("ac"));
+    Deletion.of(old.resolve("cas"));
+    try (Store tidied = Store.open(old)) {
+      assertThat(tidied.cached(key).orElseThrow()).containsExactly(2);
+    }
+  }
+
+  @Test
+  void aStoreThatTheFirstVersionOnlyOpenedIsUsed() throws Exception {
+    Path old = folder.resolve("unused");
+    Files.createDirectories(old.resolve("tmp"));
+    try (Store upgraded = Store.open(old)) {
+      assertThat(upgraded.root()).hasParent(old);
+    }
   }
 
   /// As a new disk has it, and a folder that Git is to keep.
