@@ -18,6 +18,7 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.PropertyNamingStrategies;
 import tools.jackson.databind.SerializationFeature;
 import tools.jackson.databind.json.JsonMapper;
+import tools.jackson.databind.node.ObjectNode;
 
 /// What a wheel was built from, as the file `WHEEL.build.json` beside it.
 ///
@@ -151,11 +152,15 @@ public record BuildRecord(String schema, WheelFile wheel, Inputs inputs, Run run
       if (!Files.isRegularFile(file) || Files.size(file) > LIMIT) {
         throw new AsamanException(refused(file, "is not a build record"));
       }
-      String text = Files.readString(file);
-      if (!JSON.readTree(text).path("schema").asString("").equals(SCHEMA)) {
+      JsonNode json = JSON.readTree(Files.readString(file));
+      if (json instanceof ObjectNode old
+          && old.path("schema").asString("").equals(FirstFormat.SCHEMA)) {
+        FirstFormat.upgrade(old, SCHEMA);
+      }
+      if (!json.path("schema").asString("").equals(SCHEMA)) {
         throw new AsamanException(refused(file, "is not a build record of the form " + SCHEMA));
       }
-      return JSON.readValue(text, BuildRecord.class);
+      return JSON.treeToValue(json, BuildRecord.class);
     } catch (JacksonException e) {
       throw new AsamanException(refused(file, "is not a build record"), e);
     } catch (IOException e) {
