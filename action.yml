@@ -10,6 +10,9 @@ inputs:
   stress:
     description: With "true" every wheel is rebuilt twice under different conditions and must come out the same
     default: "false"
+  verify:
+    description: The old name of stress
+    default: "false"
   check:
     description: With "true" the verified file beside the requirements must list the hashes of these very wheels
     default: "false"
@@ -44,6 +47,7 @@ runs:
         REQUIREMENTS: ${{ inputs.requirements }}
         OUTPUT: ${{ inputs.output }}
         STRESS: ${{ inputs.stress }}
+        VERIFY: ${{ inputs.verify }}
         CHECK: ${{ inputs.check }}
         ARGUMENTS: ${{ inputs.arguments }}
       run: |
@@ -55,7 +59,7 @@ runs:
         } >> "$GITHUB_OUTPUT"
 
         arguments=(-r "$REQUIREMENTS" -o "$OUTPUT" --json "$json")
-        if [ "$STRESS" = true ]; then
+        if [ "$STRESS" = true ] || [ "$VERIFY" = true ]; then
           arguments+=(--check)
         fi
         while IFS= read -r argument; do

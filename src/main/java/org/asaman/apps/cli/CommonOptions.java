@@ -197,6 +197,11 @@ final class CommonOptions {
   }
 
   static Path usualStore(Map<String, String> environment, OperatingSystem system) {
+    if (system == OperatingSystem.WINDOWS
+        && !environment.containsKey("XDG_CACHE_HOME")
+        && !environment.containsKey("HOME")) {
+      return usual(environment, "LOCALAPPDATA", "", "--cache-dir");
+    }
     String caches = system == OperatingSystem.MACOS ? "Library/Caches" : ".cache";
     return usual(environment, "XDG_CACHE_HOME", caches, "--cache-dir");
   }

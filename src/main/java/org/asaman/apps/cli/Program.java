@@ -111,11 +111,20 @@ public final class Program {
         && !OWN.contains(words.getFirst())) {
       words.addFirst("build");
     }
-    words.replaceAll(word -> word.equals("canonicalise") ? "canonicalize" : word);
     if (!generates && !words.isEmpty() && words.getFirst().equals("help")) {
       words.removeFirst();
       words.add("--help");
     }
+    int exitCode = ExitCode.OK;
+    for (List<String> line : generates ? List.of(words) : Legacy.translate(words, console)) {
+      if (exitCode <= ExitCode.FAILED) {
+        exitCode = Math.max(exitCode, execute(new ArrayList<>(line), generates));
+      }
+    }
+    return exitCode;
+  }
+
+  private int execute(List<String> words, boolean generates) {
     CommandLine commandLine =
         generates ? generate(console) : asaman(console, words.stream().limit(1).toList());
     showHelp(commandLine, words.contains(HELP_ALL));
@@ -166,6 +175,11 @@ public final class Program {
   /// made, or all where none is.
   private static CommandLine asaman(Console console, Collection<String> words) {
     CommandLine commandLine = new AsamanCommand().in(console);
+    Legacy.COMMANDS.forEach((subcommand, make) -> {
+      if (words.contains(subcommand)) {
+        commandLine.addSubcommand(make.get().in(console));
+      }
+    });
     boolean all = Collections.disjoint(words, SUBCOMMANDS.keySet());
     SUBCOMMANDS.forEach((subcommand, make) -> {
       if (all || words.contains(subcommand)) {

@@ -26,9 +26,7 @@ record MarkerParser(Scanner scanner) {
               + "|python_implementation|implementation_(?:name|version)|extras?|dependency_groups)"
               + AFTER);
 
-  /// Without escapes, which Python would read: no marker has any.
-  private static final Pattern STRING =
-      Pattern.compile("'[^'\\\\\n\r\\x00]*'|\"[^\"\\\\\n\r\\x00]*\"");
+  private static final Pattern STRING = Pattern.compile("'[^']*'|\"[^\"]*\"");
 
   /// Reads all that is left.
   Marker parse() {
@@ -87,7 +85,7 @@ record MarkerParser(Scanner scanner) {
     }
     String string =
         scanner.take(STRING).orElseThrow(() -> scanner.expected("a variable or a quoted string"));
-    return new Operand(false, string.substring(1, string.length() - 1));
+    return new Operand(false, PythonString.unescape(string.substring(1, string.length() - 1)));
   }
 
   private String operator() {

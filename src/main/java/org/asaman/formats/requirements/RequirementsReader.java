@@ -3,17 +3,12 @@ package org.asaman.formats.requirements;
 import java.io.IOException;
 import java.net.URI;
 import java.net.URISyntaxException;
-import java.nio.ByteBuffer;
-import java.nio.charset.CharacterCodingException;
-import java.nio.charset.Charset;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
-import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -28,10 +23,10 @@ import org.asaman.formats.problem.Problem;
 /// Stricter than pip on purpose: refused are editables, checkouts from version control, folders and
 /// subdirectories of archives (they cannot be built reproducibly); `-r` and `-c` of an http URL
 /// (what it says can change); hashes of the wrong length and weak ones in a URL's fragment; text
-/// that is neither UTF-8 nor UTF-16, whatever it declares, since pip takes the locale's encoding
-/// then; constraints that are not a name and versions; and what pip passes over in silence: words
-/// that belong to no option, global options on the line of a requirement, options beside `-r` or
-/// `-c`, options of a requirement on a line without one.
+/// that is not UTF-8 and declares no other encoding, since pip takes the locale's encoding then;
+/// constraints that are not a name and versions; and what pip passes over in silence: words that
+/// belong to no option, global options on the line of a requirement, options beside `-r` or `-c`,
+/// options of a requirement on a line without one.
 ///
 /// @param workingFolder where relative paths of archives begin
 /// @param installed whether it lists what is installed and not built: folders and checkouts are no
@@ -245,16 +240,7 @@ public record RequirementsReader(
     if (Files.size(file) > LARGEST) {
       throw new IllegalArgumentException("larger than " + (LARGEST >> 20) + " MiB");
     }
-    byte[] bytes = Files.readAllBytes(file);
-    String mark = HexFormat.of().formatHex(bytes, 0, Math.min(2, bytes.length));
-    Charset charset = // Windows' own programs write UTF-16.
-        mark.matches("fffe|feff") ? StandardCharsets.UTF_16 : StandardCharsets.UTF_8;
-    try {
-      String text = charset.newDecoder().decode(ByteBuffer.wrap(bytes)).toString();
-      return text.startsWith("\ufeff") ? text.substring(1) : text;
-    } catch (CharacterCodingException _) {
-      throw new IllegalArgumentException("not " + charset + " text");
-    }
+    return FileText.decode(Files.readAllBytes(file));
   }
 
   private static String unreadable(Path file) {

@@ -68,7 +68,7 @@ public record SpecifierSet(List<Specifier> clauses) {
   /// The same of texts, as it is spelled there.
   ///
   /// @throws IllegalArgumentException if `===` chose a text that is no version
-  Optional<String> pickSpelling(List<String> spellings, boolean prereleases) {
+  public Optional<String> pickSpelling(List<String> spellings, boolean prereleases) {
     List<String> meeting = spellings.stream().filter(this::contains).toList();
     List<Version> versions = meeting.stream().flatMap(s -> Version.tryParse(s).stream()).toList();
     boolean all =
