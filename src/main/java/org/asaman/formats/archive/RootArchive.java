@@ -34,7 +34,10 @@ public final class RootArchive {
         TarReader.read(file, limits.unpackedBytes(), reading, sink);
         return;
       }
-      try (InputStream tar = packing(start, archive).decoder(file, reading)) {
+      try (InputStream tar =
+          ZstdFrames.begins(start)
+              ? new ZstdInput(file, reading)
+              : packing(start, archive).decoder(file, reading)) {
         TarReader.read(tar, limits.unpackedBytesOf(channel.size()), reading, sink);
       }
     } catch (IOException e) {
@@ -56,6 +59,6 @@ public final class RootArchive {
             AsamanException.badFile(
                 archive,
                 "is not a tar archive",
-                "a root is a folder, or a tar of one, packed with gzip, bzip2 or xz or not"));
+                "a root is a folder, or a tar of one, packed with gzip, bzip2, xz or zstd or not"));
   }
 }

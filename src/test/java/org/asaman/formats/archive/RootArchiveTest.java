@@ -4,6 +4,7 @@ import static org.asaman.formats.archive.TarBuilder.tar;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
+import io.airlift.compress.v3.zstd.ZstdOutputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -65,6 +66,15 @@ class RootArchiveTest {
     ByteArrayOutputStream packed = new ByteArrayOutputStream();
     try (GZIPOutputStream gzip = new GZIPOutputStream(packed)) {
       gzip.write(tar().file("a").end());
+    }
+    assertThat(read(packed.toByteArray())).containsExactly("a");
+  }
+
+  @Test
+  void oneCompressedWithZstdIsRead() throws IOException {
+    ByteArrayOutputStream packed = new ByteArrayOutputStream();
+    try (ZstdOutputStream zstd = new ZstdOutputStream(packed)) {
+      zstd.write(tar().file("a").end());
     }
     assertThat(read(packed.toByteArray())).containsExactly("a");
   }
