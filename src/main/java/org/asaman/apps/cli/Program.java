@@ -20,6 +20,7 @@ import org.asaman.engine.store.Owners;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Nearest;
 import org.asaman.formats.problem.Problem;
+import org.asaman.formats.problem.SetupException;
 import picocli.CommandLine;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
@@ -271,6 +272,7 @@ public final class Program {
         console.problem(known.problem());
         yield exitCode(known.problem());
       }
+      case SetupException setup -> failure(setup.fault());
       case InterruptedException _, CancellationException _ -> ExitCode.INTERRUPTED;
       case UncheckedIOException io -> failure(AsamanException.badFile(io));
       default -> bug(e);

@@ -89,6 +89,11 @@ final class ServeRun implements Verifier {
     this.require = config.verify().require().map(Result::of).orElse(Result.COMPILED);
     this.listed = builds(ServerChoice.NONE);
     this.hosted = hosted(listed);
+    BuildRequest request = options.common.request(new SourceOptions(), Repair.NONE, servers);
+    if (servers.equals(ServerChoice.NONE)
+        || servers.one(request, listed.inputs()).filter(ServerChoice.Server::executes).isEmpty()) {
+      service.requireSandbox(request);
+    }
   }
 
   private BuildService.HostedBuilds builds(ServerChoice where) throws InterruptedException {

@@ -263,6 +263,9 @@ class VerifyCommand extends ProgramCommand {
     what.requirements = named.files;
     BuildRequest request = common.request(what, Repair.NONE, ServerChoice.NONE);
     Selection selection = new Selection(true, Set.copyOf(groups), Set.copyOf(extras));
+    if (rebuild || (trust.isEmpty() && !noRebuild)) {
+      service.requireSandbox(request);
+    }
     try (BuildService.HostedBuilds builds = service.hosted(request, selection, progress)) {
       named.addLines(builds.inputs());
       Interpreter interpreter = interpreter(builds, named.environments);
@@ -348,7 +351,7 @@ class VerifyCommand extends ProgramCommand {
                   .ifPresent(file -> installed.put(release, store.path(file))));
     }
     Map<Optional<Release>, List<InstalledFiles.Change>> changes =
-        environment.changes(installed, interpreter.binary()).stream()
+        environment.changes(installed, interpreter).stream()
             .collect(Collectors.groupingBy(InstalledFiles.Change::release));
     wheels.replaceAll(wheel -> {
       Optional<Release> release = VerifyReport.release(wheel).filter(packages::contains);

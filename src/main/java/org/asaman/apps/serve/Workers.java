@@ -10,6 +10,7 @@ import java.util.concurrent.CancellationException;
 import org.asaman.apps.report.ReportJson;
 import org.asaman.engine.store.Store;
 import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.SetupException;
 import org.asaman.formats.problem.Wording;
 import org.asaman.formats.wheel.WheelName;
 import org.asaman.proof.verify.Cause;
@@ -126,6 +127,11 @@ final class Workers implements AutoCloseable {
       why = Wording.oneLine(e.problem());
       // What it says of the wheel itself is no exception but a report.
       mayPass = !wheel.isSource() || e.problem().mayPass();
+    } catch (SetupException e) {
+      // It says nothing about the wheel, which waits until the machine is repaired.
+      String reason = Wording.oneLine(e.fault().problem());
+      write(() -> wheels.later(wheel, name, Duration.ofMinutes(10), reason));
+      return;
     } catch (CancellationException e) {
       throw e;
     } catch (RuntimeException | Error e) {

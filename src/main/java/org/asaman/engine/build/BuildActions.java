@@ -40,6 +40,7 @@ final class BuildActions {
   private final Duration timeout;
   private final Optional<Digest> root;
   private final String runner;
+  private final Path basePrefix;
 
   /// A result that came about without a sandbox has a key of its own: no run with one takes it.
   private final String salt;
@@ -48,6 +49,10 @@ final class BuildActions {
     this.store = setup.host().store();
     this.interpreter = setup.interpreter();
     Path python = setup.settings().isolation() ? interpreter.binary() : interpreter.executable();
+    this.basePrefix =
+        setup.settings().isolation()
+            ? interpreter.installation().prefix()
+            : interpreter.basePrefix();
     this.fixed =
         new BuildVariables(
             setup.settings().epoch(),
@@ -101,7 +106,7 @@ final class BuildActions {
     Command command =
         new Command(
             List.of(python, "runner.py"),
-            fixed.environment(source, variant),
+            interpreter.libraryPath().addTo(fixed.environment(source, variant)),
             work,
             List.of(OUTPUT));
     return new Action(
@@ -164,7 +169,7 @@ final class BuildActions {
         "interpreter",
         Map.of(
             "version", interpreter.version(),
-            "base_prefix", interpreter.basePrefix().toString(),
+            "base_prefix", basePrefix.toString(),
             "libraries", interpreter.libraries().stream().map(Object::toString).toList()));
     if (!variant.runner().isEmpty()) {
       request.put("variant", variant.runner());

@@ -23,6 +23,7 @@ import org.asaman.engine.fetch.SdistRequest;
 import org.asaman.engine.fetch.SourcePackage;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
+import org.asaman.formats.problem.SetupException;
 
 /// One run: fetches and reads every sdist, then builds, so many at once and each after those that
 /// it needs; no failure stops another package that does not need the one that failed.
@@ -140,6 +141,8 @@ final class BuildRun<T> {
       }
       parts.listener.on(new Event.Waiting(wanted.subject()));
       return Optional.of(source);
+    } catch (SetupException e) {
+      throw e;
     } catch (RuntimeException | OutOfMemoryError e) {
       Problem problem = wanted.located(problem(wanted.subject(), e));
       ended.put(task, failed(wanted.subject(), problem, began));
@@ -170,6 +173,8 @@ final class BuildRun<T> {
       Event.Outcome how = wheel.cached() ? Event.Outcome.CACHED : Event.Outcome.BUILT;
       parts.listener.on(new Event.Finished(source.subject(), how, "for other builds"));
       return new Ended.Built<>(wheel, Optional.empty());
+    } catch (SetupException e) {
+      throw e;
     } catch (RuntimeException | OutOfMemoryError e) {
       Problem problem = problem(source.subject(), e);
       boolean located = forBuild && !(problem instanceof Problem.Bug);

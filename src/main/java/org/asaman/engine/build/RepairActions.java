@@ -91,7 +91,7 @@ record RepairActions(RunParts parts) {
     Command command =
         new Command(
             List.of("/" + work + "/env/bin/python", "repair.py"),
-            variables,
+            parts.interpreter.libraryPath().addTo(variables),
             work,
             List.of(BuildActions.OUTPUT));
     return new Action(

@@ -38,6 +38,7 @@ import org.asaman.engine.store.Store;
 import org.asaman.formats.buildrecord.BuildRecord;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
+import org.asaman.formats.problem.SetupException;
 import org.asaman.formats.requirements.Version;
 
 /// Everything that the runs of one setup work with, put together; what may turn out not to be
@@ -111,6 +112,7 @@ final class RunParts {
                 store,
                 here,
                 interpreter.binary().toString(),
+                interpreter.libraryPath(),
                 interpreter.fingerprint(),
                 environment,
                 () -> configuration.get().trust().file(environment),
@@ -197,7 +199,7 @@ final class RunParts {
     IndexConfiguration asked =
         PipConfiguration.ask(
             setup.root().isPresent() ? Optional.empty() : Optional.of(interpreter.executable()),
-            environment,
+            interpreter.hostLibraryPath().addTo(environment),
             options,
             HostFiles.remembered(store));
     asked.notTaken().forEach(line -> listener.on(new Event.Note(line)));
@@ -234,19 +236,26 @@ final class RunParts {
       files.addAll(interpreter.libraries());
     }
     return new Cluster.Expected(
-        interpreter.binary().toString(), files, setup.root().map(RootSystem::root));
+        interpreter.binary().toString(),
+        interpreter.libraryPath(),
+        files,
+        setup.root().map(RootSystem::root));
   }
 
   private LocalExecutor executor(Toolchains toolchains) {
-    return setup
-        .root()
-        .map(root -> LocalExecutor.start(store, root))
-        .orElseGet(() ->
-            LocalExecutor.start(
-                store,
-                setup.sandbox(),
-                List.of(interpreter.basePrefix(), interpreter.prefix()),
-                toolchains,
-                setup.host().environment()));
+    try {
+      return setup
+          .root()
+          .map(root -> LocalExecutor.start(store, root))
+          .orElseGet(() ->
+              LocalExecutor.start(
+                  store,
+                  setup.sandbox(),
+                  interpreter.paths(),
+                  toolchains,
+                  setup.host().environment()));
+    } catch (AsamanException e) {
+      throw new SetupException(e);
+    }
   }
 }

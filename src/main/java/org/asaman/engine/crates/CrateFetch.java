@@ -21,6 +21,7 @@ import org.asaman.engine.exec.Command;
 import org.asaman.engine.exec.Conditions;
 import org.asaman.engine.exec.LocalExecutor;
 import org.asaman.engine.exec.Tree;
+import org.asaman.engine.python.LibraryPath;
 import org.asaman.engine.store.Resource;
 import org.asaman.engine.store.Store;
 import org.asaman.formats.digest.Digest;
@@ -36,6 +37,7 @@ import tools.jackson.databind.json.JsonMapper;
 record CrateFetch(
     Store store,
     String python,
+    LibraryPath libraryPath,
     Map<String, String> environment,
     Supplier<Optional<Path>> certificates) {
   private static final String WORK = "tmp/asaman-crates";
@@ -70,7 +72,7 @@ record CrateFetch(
         JSON.writeValueAsBytes(
             new TreeMap<>(Map.of("manifests", manifests, "without_lock", withoutLock)));
     root.file(WORK + "/request.json", store.put(request), false);
-    SortedMap<String, String> variables = variables();
+    SortedMap<String, String> variables = libraryPath.addTo(variables());
     certificates
         .get()
         .filter(Files::isRegularFile)

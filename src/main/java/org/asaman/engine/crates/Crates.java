@@ -18,6 +18,7 @@ import org.asaman.engine.exec.Folders;
 import org.asaman.engine.exec.LocalExecutor;
 import org.asaman.engine.exec.Tree;
 import org.asaman.engine.fetch.Sources;
+import org.asaman.engine.python.LibraryPath;
 import org.asaman.engine.source.CargoFiles;
 import org.asaman.engine.source.SdistReader;
 import org.asaman.engine.source.SourceTree;
@@ -40,6 +41,7 @@ public record Crates(
     Store store,
     Supplier<LocalExecutor> executor,
     String python,
+    LibraryPath libraryPath,
     String salt,
     Map<String, String> environment,
     Supplier<Optional<Path>> certificates,
@@ -190,7 +192,7 @@ public record Crates(
   }
 
   private CrateFetch cargo() {
-    return new CrateFetch(store, python, environment, certificates);
+    return new CrateFetch(store, python, libraryPath, environment, certificates);
   }
 
   private AsamanException missing(Order order, String what) {

@@ -97,7 +97,12 @@ record Bytecode(Store store, Interpreter interpreter) {
     try {
       ChildProcess.Ended _ =
           site.run(
-              new ChildProcess(command, Map.of("LC_ALL", "C.UTF-8"), folder, names, LIMIT)
+              new ChildProcess(
+                      command,
+                      interpreter.libraryPath().addTo(Map.of("LC_ALL", "C.UTF-8")),
+                      folder,
+                      names,
+                      LIMIT)
                   .limited(),
               List.of(Site.Shown.readOnly(folder), Site.Shown.writable(made)));
       for (int i = 0; i < modules.size(); i++) {

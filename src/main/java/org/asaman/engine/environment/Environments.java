@@ -206,7 +206,7 @@ public final class Environments {
         names.add(wheel.fileName());
       }
       Site site = interpreter.site();
-      ChildProcess.Ended ended = uv.install(site, folder, links, names);
+      ChildProcess.Ended ended = uv.install(site, interpreter.libraryPath(), folder, links, names);
       if (ended.exitCode() != 0) {
         throw UvRefusal.of(ended).without(site.inside(links) + "/").about(subject);
       }

@@ -202,7 +202,8 @@ public final class Resolver {
   private Resolution ask(List<String> texts, Instant asOf, String question) {
     SortedSet<ProjectName> undated = new TreeSet<>();
     while (true) {
-      ChildProcess.Ended ended = uv.compile(options(asOf, undated), texts);
+      ChildProcess.Ended ended =
+          uv.compile(interpreter.hostLibraryPath(), options(asOf, undated), texts);
       if (ended.exitCode() == 0) {
         Stream<String> pins =
             ended.output().replace("\\\n", " ").lines().filter(line -> !line.matches("\\s*|#.*"));

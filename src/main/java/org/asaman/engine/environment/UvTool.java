@@ -15,6 +15,7 @@ import org.asaman.engine.index.IndexConfiguration;
 import org.asaman.engine.process.ChildProcess;
 import org.asaman.engine.process.Site;
 import org.asaman.engine.process.Site.Shown;
+import org.asaman.engine.python.LibraryPath;
 import org.asaman.engine.store.HostFiles;
 import org.asaman.engine.store.Store;
 import org.asaman.formats.problem.AsamanException;
@@ -67,7 +68,8 @@ public record UvTool(
   ///
   /// Addresses of indexes and find-links may hold credentials, so they are in the environment and
   /// the input, never among the arguments, which every user of the machine can see.
-  ChildProcess.Ended compile(List<String> options, List<String> requirements) {
+  ChildProcess.Ended compile(
+      LibraryPath libraryPath, List<String> options, List<String> requirements) {
     IndexConfiguration configuration = indexes.get().withLogins(environment);
     List<String> arguments = new ArrayList<>(List.of(binary.toString(), "pip", "compile"));
     arguments.addAll(List.of("--only-binary", ":all:"));
@@ -85,7 +87,7 @@ public record UvTool(
     ChildProcess process =
         new ChildProcess(
             arguments,
-            clean.variables(home, store.root().resolve("uv")),
+            libraryPath.addTo(clean.variables(home, store.root().resolve("uv"))),
             home,
             input(configuration, requirements),
             LIMIT);
@@ -100,7 +102,8 @@ public record UvTool(
   /// used, and no index is known.
   ///
   /// @param site where the interpreter runs, and so uv, which starts it
-  ChildProcess.Ended install(Site site, Path environment, Path wheels, List<String> names) {
+  ChildProcess.Ended install(
+      Site site, LibraryPath libraryPath, Path environment, Path wheels, List<String> names) {
     Path home = store.temporaryFolder("uv");
     List<String> arguments =
         new ArrayList<>(List.of(site.inside(binary).toString(), "pip", "install"));
@@ -109,7 +112,12 @@ public record UvTool(
     arguments.addAll(List.of("--no-index", "--offline", "--no-progress", "--color", "never"));
     names.forEach(name -> arguments.add(site.inside(wheels).resolve(name).toString()));
     ChildProcess process =
-        new ChildProcess(arguments, UvEnvironment.offline(site.inside(home)), home, "", LIMIT);
+        new ChildProcess(
+            arguments,
+            libraryPath.addTo(UvEnvironment.offline(site.inside(home))),
+            home,
+            "",
+            LIMIT);
     List<Shown> shown =
         List.of(
             Shown.readOnly(binary),

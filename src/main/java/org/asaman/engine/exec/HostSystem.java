@@ -53,10 +53,14 @@ record HostSystem(List<Bind> binds, List<Bind> network, Map<String, String> syml
   private static final List<String> OWN_ETC =
       List.of("passwd group hosts nsswitch.conf resolv.conf ld.so.preload faketimerc".split(" "));
 
-  /// The system of this machine, with the parts of `roots` that are not below a system folder.
+  /// The system of this machine, with the parts of `roots` that are not below a system folder. They
+  /// keep their real paths, and the links that lead to them are links in the sandbox too.
   static HostSystem of(List<Path> roots) {
+    List<LinkedPath> linked = roots.stream().distinct().map(LinkedPath::of).toList();
     Stream<Path> parts =
-        roots.stream()
+        linked.stream()
+            .map(LinkedPath::real)
+            .filter(Files::isDirectory)
             .flatMap(root ->
                 PARTS.entrySet().stream()
                     .flatMap(part -> entries(root.resolve(part.getKey()), part.getValue())))
@@ -64,9 +68,20 @@ record HostSystem(List<Bind> binds, List<Bind> network, Map<String, String> syml
             .distinct()
             .sorted();
     return of(
-        FOLDERS.stream().map(Path::of),
-        same(Stream.concat(entries(ETC, CONFIGURATION), parts)),
-        same(entries(ETC, NETWORK)));
+            FOLDERS.stream().map(Path::of),
+            same(Stream.concat(entries(ETC, CONFIGURATION), parts)),
+            same(entries(ETC, NETWORK)))
+        .withLinks(linked);
+  }
+
+  private HostSystem withLinks(List<LinkedPath> paths) {
+    Map<String, String> all = new TreeMap<>(symlinks);
+    paths.stream()
+        .flatMap(path -> path.links().stream())
+        .filter(link -> !link.equals(Path.of("/tmp"))) // a sandbox has its own
+        .filter(link -> binds.stream().noneMatch(bind -> link.startsWith(bind.target())))
+        .forEach(link -> all.put(link.toString(), RootFolder.target(link)));
+    return new HostSystem(binds, network, all);
   }
 
   /// The system that a root is; of this machine boxes with a network show where names are asked.
@@ -155,8 +170,8 @@ record HostSystem(List<Bind> binds, List<Bind> network, Map<String, String> syml
 
   /// The folders that hold what is bound in; bubblewrap would make them for root alone.
   SortedSet<String> parents() {
-    return binds.stream()
-        .map(bind -> String.valueOf(Path.of(bind.target()).getParent()))
+    return Stream.concat(binds.stream().map(Bind::target), symlinks.keySet().stream())
+        .map(path -> String.valueOf(Path.of(path).getParent()))
         .filter(parent -> !parent.equals("/"))
         .collect(Collectors.toCollection(TreeSet::new));
   }

@@ -38,9 +38,7 @@ public record RootSystem(Store store, RootFolder root, Unprivileged sandbox) imp
   /// root.
   private static final List<String> PROGRAMS = List.of("prlimit", "sh", "env", "tar", "cp");
 
-  private static final String HINT =
-      "install bubblewrap or allow user namespaces; in the root, util-linux, coreutils"
-          + " and tar are needed";
+  private static final String HINT = "check that util-linux, coreutils and tar work in it";
 
   /// Where a program sees what it is shown.
   private static final String SHOWN = "/tmp/shown/";

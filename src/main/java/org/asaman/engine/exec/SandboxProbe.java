@@ -1,15 +1,16 @@
 package org.asaman.engine.exec;
 
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.TimeoutException;
+import java.util.regex.Pattern;
 import org.asaman.engine.process.ChildProcess;
 import org.asaman.engine.process.OperatingSystem;
 import org.asaman.engine.process.SearchPath;
@@ -26,9 +27,10 @@ record SandboxProbe(
     boolean trusted,
     BoxLimits limits,
     Map<String, String> environment) {
-  /// Ubuntu's switch that forbids what a sandbox needs.
-  private static final Path FORBIDDEN =
-      Path.of("/proc/sys/kernel/apparmor_restrict_unprivileged_userns");
+  private static final String INSTALL = "install bubblewrap 0.7 or later";
+
+  /// Bubblewrap can limit the size of a sandbox's files since 0.7.
+  private static final Pattern TOO_OLD = Pattern.compile("bubblewrap 0\\.[0-6]\\.\\d+");
 
   private static final Duration LIMIT = Duration.ofSeconds(20);
 
@@ -46,9 +48,9 @@ record SandboxProbe(
     if (forms.isEmpty() && !trusted) {
       throw new AsamanException(
           new Problem.NoSandbox(
-              "--root works only with bubblewrap", "install it, and leave out --sandbox"));
+              "--root works only with bubblewrap", INSTALL + ", and leave out --sandbox"));
     }
-    List<String> failures = new ArrayList<>();
+    Set<String> failures = new LinkedHashSet<>();
     for (Sandbox form : forms) {
       form.prepare();
       Unprivileged sandbox = new Unprivileged(host, form, limits, Unprivileged.isRoot());
@@ -56,26 +58,34 @@ record SandboxProbe(
       if (failure.isEmpty()) {
         return sandbox;
       }
-      failures.add(form.form() + ": " + failure.get());
+      failures.add(failure.get());
     }
-    String what =
-        failures.isEmpty()
-            ? "bubblewrap (bwrap) is not on PATH"
-            : "no sandbox works here (" + String.join("; ", failures) + ")";
+    String otherwise = trusted ? ", or pass --sandbox none to build without protection" : "";
+    if (forms.isEmpty()) {
+      throw new AsamanException(
+          new Problem.NoSandbox("bubblewrap (bwrap) is not on PATH", INSTALL + otherwise));
+    }
+    Optional<String> old =
+        forms.getLast() instanceof Bubblewrap only ? oldVersion(only) : Optional.empty();
+    if (old.isPresent()) {
+      throw new AsamanException(
+          new Problem.NoSandbox(
+              old.get() + " is too old",
+              INSTALL + (trusted ? ", or leave out --sandbox" : ": --root needs it")));
+    }
     throw new AsamanException(
         new Problem.NoSandbox(
-            what,
-            (isForbidden()
-                    ? "run sudo sysctl -w kernel.apparmor_restrict_unprivileged_userns=0"
-                    : "install bubblewrap, allow user namespaces")
-                + ", or pass --sandbox none to build without protection"));
+            "no sandbox works here (" + String.join("; ", failures) + ")",
+            new Restrictions(Path.of("/"), environment).remedy() + otherwise));
   }
 
-  private static boolean isForbidden() {
+  private static Optional<String> oldVersion(Bubblewrap bubblewrap) {
+    List<String> command = List.of(bubblewrap.program().toString(), "--version");
     try {
-      return Files.readString(FORBIDDEN).startsWith("1");
-    } catch (IOException _) {
-      return false;
+      String version = new ChildProcess(command, Map.of(), Path.of("/"), "", LIMIT).run().output();
+      return Optional.of(version.strip()).filter(TOO_OLD.asMatchPredicate());
+    } catch (IOException | TimeoutException _) {
+      return Optional.empty();
     }
   }
 

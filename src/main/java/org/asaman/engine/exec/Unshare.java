@@ -47,7 +47,9 @@ record Unshare(BoxLimits limits, boolean hostProc) implements Sandbox {
   }
 
   private String script(HostSystem system, Box box, Path scratch, UnaryOperator<Path> reached) {
-    StringBuilder links = new StringBuilder();
+    StringBuilder links = new StringBuilder("mkdir -p \"$R\"");
+    system.parents().forEach(parent -> links.append(" \"$R\"").append(quote(parent)));
+    links.append('\n');
     system
         .symlinks()
         .forEach((link, target) ->

@@ -33,6 +33,10 @@ record Description(JsonNode answer, Site site, HostFiles files) {
         path("binary"),
         path("prefix"),
         path("base_prefix"),
+        new Installation(
+            path("binary_prefix"),
+            path("configured_prefix"),
+            new LibraryPath(paths("library_path"))),
         text("site_packages"),
         text("cache_tag"),
         text("platform"),

@@ -27,6 +27,7 @@ public record Interpreter(
     Path binary,
     Path prefix,
     Path basePrefix,
+    Installation installation,
     String sitePackages,
     String cacheTag,
     String platform,
@@ -48,12 +49,33 @@ public record Interpreter(
   public static Interpreter probe(
       String pathOrName, Map<String, String> environment, Site site, HostFiles files) {
     String asked = pathOrName.matches("3(\\.\\d+t?)?") ? "python" + pathOrName : pathOrName;
-    return new Probe(asked, environment, site).run(files);
+    return new Probe(asked, environment, site, LibraryPath.NONE).run(files);
+  }
+
+  /// What every process needs that is this interpreter or starts it.
+  public LibraryPath libraryPath() {
+    return installation.libraryPath();
+  }
+
+  /// The same for a process outside any root. A root must not choose libraries for this machine.
+  public LibraryPath hostLibraryPath() {
+    return site.isHost() ? libraryPath() : LibraryPath.NONE;
+  }
+
+  /// The paths that must lead to the same files in a sandbox as they do here.
+  public List<Path> paths() {
+    return List.of(
+        basePrefix, prefix, installation.prefix(), installation.configuredPrefix(), executable);
   }
 
   /// The full version, such as `3.11.7`.
   public String version() {
     return markers.getOrDefault("python_full_version", "");
+  }
+
+  /// Whether it is a final release, and not free-threaded.
+  public boolean isStable() {
+    return version().matches("[0-9.]+") && !"1".equals(variables.get("Py_GIL_DISABLED"));
   }
 
   /// The language's version, such as `3.11`.
@@ -69,12 +91,12 @@ public record Interpreter(
   /// The packages that are installed for this interpreter: sorted lines of name, version and the
   /// digest of RECORD.
   public String installed(Map<String, String> environment) {
-    return new Probe(executable.toString(), environment, site).installed();
+    return new Probe(executable.toString(), environment, site, libraryPath()).installed();
   }
 
   /// The tags of the wheels that can be installed for this interpreter here, best first; they are
   /// those of its own pip.
   public List<String> tags(Map<String, String> environment) {
-    return new Probe(executable.toString(), environment, site).tags();
+    return new Probe(executable.toString(), environment, site, libraryPath()).tags();
   }
 }

@@ -24,9 +24,10 @@ import org.asaman.formats.problem.Wording;
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
+import tools.jackson.databind.node.ObjectNode;
 
 /// Starts an interpreter once, isolated, and reads what it says of itself.
-record Probe(String asked, Map<String, String> environment, Site site) {
+record Probe(String asked, Map<String, String> environment, Site site, LibraryPath libraryPath) {
   private static final Duration LIMIT = Duration.ofSeconds(30);
   private static final String HINT = "pass a Python 3.8 or newer with --python";
   private static final int NO_PROGRAM = 127;
@@ -52,7 +53,7 @@ record Probe(String asked, Map<String, String> environment, Site site) {
             files.answer(
                 question,
                 () -> {
-                  JsonNode described = answer(start(program, "describe.py"));
+                  JsonNode described = describe(program);
                   return new HostFiles.Answer(described.toString(), decisive(program, described));
                 }));
     int major = answer.at("/version/0").asInt(0);
@@ -66,6 +67,42 @@ record Probe(String asked, Map<String, String> environment, Site site) {
       throw bad("its files cannot be read (" + Wording.why(e) + ")");
     } catch (IllegalArgumentException e) {
       throw bad("gives impossible facts about itself (" + e.getMessage() + ")");
+    }
+  }
+
+  /// Adds the interpreter's own library folders only if it needs them: builds get them too.
+  private JsonNode describe(Path program) {
+    LibrarySearch search = new LibrarySearch(site);
+    ChildProcess.Ended ended = start(program, "describe.py");
+    if (ended.exitCode() != 0) {
+      // Behind a shim or a copy, only the running interpreter knows where its binary is.
+      LibraryPath caller = LibrarySearch.ofCaller(environment);
+      ChildProcess.Ended helped = caller.folders().isEmpty() ? ended : start(program, caller);
+      return describe(
+          program,
+          search.beside(helped.exitCode() == 0 ? path(answer(helped).path("binary")) : program));
+    }
+    JsonNode plain = answer(ended);
+    Path binary = path(plain.path("binary"));
+    return plain
+            .path("libraries")
+            .valueStream()
+            .anyMatch(one -> search.isForeign(path(one), binary))
+        ? describe(program, search.beside(binary))
+        : plain;
+  }
+
+  private JsonNode describe(Path program, LibraryPath own) {
+    ObjectNode answer = (ObjectNode) answer(start(program, own));
+    own.folders().stream().map(Path::toString).forEach(answer.putArray("library_path")::add);
+    return answer;
+  }
+
+  private Path path(JsonNode text) {
+    try {
+      return Path.of(text.asString(""));
+    } catch (InvalidPathException e) {
+      throw bad("gives impossible facts about itself (" + e.getReason() + ")");
     }
   }
 
@@ -157,6 +194,10 @@ record Probe(String asked, Map<String, String> environment, Site site) {
     return SearchPath.isProgram(site.outside(seen));
   }
 
+  private ChildProcess.Ended start(Path program, LibraryPath tried) {
+    return new Probe(asked, environment, site, tried).start(program, "describe.py");
+  }
+
   private ChildProcess.Ended start(Path program, String script) {
     List<String> command =
         List.of(program.toString(), "-I", "-c", Resource.text(Probe.class, script));
@@ -179,7 +220,7 @@ record Probe(String asked, Map<String, String> environment, Site site) {
       }
     });
     clean.put("LC_ALL", "C.UTF-8");
-    return clean;
+    return libraryPath.addTo(clean);
   }
 
   /// The last line is the answer: a shim or a `.pth` file may print before it.

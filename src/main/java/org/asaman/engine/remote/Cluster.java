@@ -9,6 +9,7 @@ import org.asaman.engine.exec.Executor;
 import org.asaman.engine.exec.RootFolder;
 import org.asaman.engine.exec.Toolchains;
 import org.asaman.engine.index.Once;
+import org.asaman.engine.python.LibraryPath;
 import org.asaman.engine.store.Store;
 
 /// A server of the Remote Execution API with its workers, or only what it shares.
@@ -28,7 +29,8 @@ public final class Cluster implements AutoCloseable {
   /// What the machines that evaluate actions have to have in common with this one.
   ///
   /// @param files of this machine that they must have too, where no root travels with the actions
-  public record Expected(String interpreter, List<Path> files, Optional<RootFolder> root) {}
+  public record Expected(
+      String interpreter, LibraryPath libraryPath, List<Path> files, Optional<RootFolder> root) {}
 
   /// Workers that were looked at.
   private record Workplace(Executor executor, Toolchains toolchains) {}

@@ -104,7 +104,9 @@ record Workers(Server server, Executor executor, Consumer<String> warnings) {
     Command command =
         new Command(
             List.of("/" + WORK + "/python", "-I", "look.py"),
-            new TreeMap<>(Map.of("PATH", "/usr/local/bin:/usr/bin:/bin", "LC_ALL", "C.UTF-8")),
+            expected
+                .libraryPath()
+                .addTo(Map.of("PATH", "/usr/local/bin:/usr/bin:/bin", "LC_ALL", "C.UTF-8")),
             WORK,
             List.of(OUTPUT));
     return new Action(

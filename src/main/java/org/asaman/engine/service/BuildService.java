@@ -34,6 +34,7 @@ import org.asaman.engine.bundle.Bundle;
 import org.asaman.engine.event.Event;
 import org.asaman.engine.event.Listener;
 import org.asaman.engine.exec.RootSystem;
+import org.asaman.engine.exec.SandboxCheck;
 import org.asaman.engine.exec.SandboxChoice;
 import org.asaman.engine.fetch.SdistRequest;
 import org.asaman.engine.index.IndexOptions;
@@ -62,11 +63,13 @@ import org.asaman.formats.requirements.Version;
 /// Several runs may use a service at the same time. An interrupted run ends all that it started.
 public final class BuildService implements AutoCloseable {
   private final BuildHost host;
+  private final SandboxCheck sandbox;
   private final AtomicBoolean told = new AtomicBoolean();
 
   /// @param store the folder that remembers what was built; it is made where it is not there
   public BuildService(Path store, String program, Path uv, Map<String, String> environment) {
     this.host = new BuildHost(program, uv, Store.open(store), environment);
+    this.sandbox = new SandboxCheck(host.store(), environment);
   }
 
   /// What is remembered between runs.
@@ -77,6 +80,14 @@ public final class BuildService implements AutoCloseable {
   @Override
   public void close() {
     host.store().close();
+  }
+
+  /// Fails if this machine cannot make the sandbox that the request needs.
+  ///
+  /// Runs that will build call it first. A run that may get by with the results of others does not:
+  /// it stops with the same error at its first build.
+  public void requireSandbox(BuildRequest request) {
+    sandbox.require(request.sandbox(), request.root().isPresent());
   }
 
   /// Builds all that is asked for, and brings the wheels with their records into the output folder.
@@ -107,6 +118,9 @@ public final class BuildService implements AutoCloseable {
     if (known.isPresent()) {
       Interpreter only = turns.getFirst().interpreter();
       return new BuildResult(List.of(new BuildResult.Python(only, known.get())));
+    }
+    if (!turns.isEmpty() && server.isEmpty()) {
+      requireSandbox(request);
     }
     Listener listener = memory.<Listener>map(heard -> heard).orElse(said);
     try (Servers servers = Servers.open(server.stream().toList(), false, host, listener)) {
@@ -163,6 +177,9 @@ public final class BuildService implements AutoCloseable {
         "--check cannot be combined with a build server",
         "leave it out, or run asaman stress --remote");
     List<ServerChoice.Server> machines = place ? List.of() : request.servers().machines(request);
+    if (machines.size() < 2) {
+      requireSandbox(request);
+    }
     try (Servers servers = Servers.open(machines, true, host, listener)) {
       List<Job> jobs = new ArrayList<>(turn.jobs(listener));
       recorded.forEach(wheel -> jobs.add(wheel.job()));
@@ -180,6 +197,9 @@ public final class BuildService implements AutoCloseable {
     RequirementsInput input = turn.inputs().getFirst();
     LockRun.Order order = choice.order(input, turn.interpreter(), request.settings().asOf());
     Optional<ServerChoice.Server> server = request.servers().one(request, turn.inputs());
+    if (!order.lines().isEmpty() && server.isEmpty()) {
+      requireSandbox(request);
+    }
     try (Servers servers = Servers.open(server.stream().toList(), false, host, listener)) {
       return turn.setup(request.settings(), servers.one())
           .lock(order, choice.isUpgrade(), listener);
@@ -314,6 +334,9 @@ public final class BuildService implements AutoCloseable {
   }
 
   private Optional<RootSystem> root(BuildRequest request) {
+    if (request.root().isPresent()) {
+      requireSandbox(request); // before an image is downloaded
+    }
     return request
         .root()
         .map(where ->
@@ -343,6 +366,7 @@ public final class BuildService implements AutoCloseable {
     } catch (AsamanException e) {
       return root.filter(_ -> python.equals(BuildRequest.DEFAULT_PYTHON)).stream()
           .flatMap(_ -> new OtherPythons(host.environment(), files(), root).find().stream())
+          .filter(Interpreter::isStable)
           .max(Comparator.comparing(found -> Version.parse(found.minorVersion())))
           .orElseThrow(() -> e);
     }

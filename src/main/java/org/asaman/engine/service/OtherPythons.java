@@ -68,7 +68,8 @@ record OtherPythons(Map<String, String> environment, HostFiles files, Optional<R
     try (var found = Files.newDirectoryStream(folder, pattern)) {
       List<Path> paths = new ArrayList<>();
       found.forEach(path -> paths.add(path.resolve(below)));
-      paths.removeIf(path -> !Files.isExecutable(path));
+      // An absolute link of a root leads nowhere on this machine.
+      paths.removeIf(path -> !Files.isSymbolicLink(path) && !Files.isExecutable(path));
       paths.sort(Comparator.naturalOrder());
       return paths.stream();
     } catch (IOException _) {

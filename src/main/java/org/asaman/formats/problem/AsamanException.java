@@ -7,9 +7,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 
-/// The one exception of this program: carries a [Problem] that the user can mend.
+/// Carries a [Problem] that the user can mend.
 ///
-/// Bugs are other exceptions, and end the program with exit code 70.
+/// Other exceptions than this and [SetupException] are bugs, and end the program with exit code 70.
 public final class AsamanException extends RuntimeException {
   /// What helps, whatever was read or written.
   private static final Map<String, String> REMEDIES =

@@ -22,6 +22,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.asaman.engine.process.ChildProcess;
+import org.asaman.engine.python.Interpreter;
 import org.asaman.engine.store.Resource;
 import org.asaman.formats.archive.Limits;
 import org.asaman.formats.archive.ZipArchive;
@@ -135,7 +136,7 @@ public record InstalledFiles(Path root, Path packages, String python) {
   ///
   /// @param wheels the published wheel of each release; what has none is not looked at
   /// @param interpreter compiles modules, to compare their bytecode
-  public List<Change> changes(Map<Release, Path> wheels, Path interpreter) {
+  public List<Change> changes(Map<Release, Path> wheels, Interpreter interpreter) {
     try {
       Map<String, Digest> there = files();
       List<Change> changes = new ArrayList<>();
@@ -247,7 +248,7 @@ public record InstalledFiles(Path root, Path packages, String python) {
   }
 
   /// Those of the compiled modules that are not what their source compiles to. No module is run.
-  private List<String> otherBytecode(Map<String, String> compiled, Path interpreter)
+  private List<String> otherBytecode(Map<String, String> compiled, Interpreter interpreter)
       throws IOException {
     if (compiled.isEmpty()) {
       return List.of();
@@ -255,10 +256,16 @@ public record InstalledFiles(Path root, Path packages, String python) {
     StringBuilder pairs = new StringBuilder();
     compiled.forEach((bytecode, source) -> pairs.append(bytecode + "\0" + source + "\0"));
     String script = Resource.text(InstalledFiles.class, "other_bytecode.py");
-    List<String> command = List.of(interpreter.toString(), "-I", "-S", "-Wignore", "-c", script);
+    List<String> command =
+        List.of(interpreter.binary().toString(), "-I", "-S", "-Wignore", "-c", script);
     try {
       ChildProcess.Ended ended =
-          new ChildProcess(command, Map.of("LC_ALL", "C.UTF-8"), packages, pairs.toString(), LIMIT)
+          new ChildProcess(
+                  command,
+                  interpreter.hostLibraryPath().addTo(Map.of("LC_ALL", "C.UTF-8")),
+                  packages,
+                  pairs.toString(),
+                  LIMIT)
               .limited()
               .run();
       if (ended.exitCode() != 0) {

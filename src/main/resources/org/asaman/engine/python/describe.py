@@ -41,12 +41,42 @@ def libc():
         return ""
 
 
+def binary():
+    # type: () -> str
+    found = os.path.realpath(getattr(sys, "_base_executable", None) or sys.executable)
+    # Before 3.11, an environment from `venv --copies` names its own copy.
+    base = os.path.join(sys.base_prefix, "bin", "python%d.%d" % sys.version_info[:2])
+    copied = sys.prefix != sys.base_prefix and os.path.dirname(found) == os.path.realpath(sys.prefix + "/bin")
+    return os.path.realpath(base) if copied and os.path.exists(base) else found
+
+
+# Python derives its prefix from the path that started it, so a linked folder gives it a second one.
+def binary_prefix():
+    # type: () -> str
+    if os.path.realpath(sys.base_prefix) == sys.base_prefix:
+        return sys.base_prefix
+    import subprocess
+
+    script = "import json, sys; print(); print(json.dumps(sys.base_prefix))"
+    return json.loads(subprocess.check_output([binary(), "-I", "-c", script]).splitlines()[-1])
+
+
+# The binary may look for its libraries under this name of its folder.
+def configured_prefix():
+    # type: () -> str
+    prefix = os.path.dirname(sysconfig.get_config_var("LIBDIR") or "")
+    same = os.path.isabs(prefix) and os.path.realpath(prefix) == os.path.realpath(sys.base_prefix)
+    return prefix if same else sys.base_prefix
+
+
 def describe():
     implementation = sys.implementation
     variables = sysconfig.get_config_vars()
     return {
         "executable": sys.executable,
-        "binary": os.path.realpath(getattr(sys, "_base_executable", None) or sys.executable),
+        "binary": binary(),
+        "binary_prefix": binary_prefix(),
+        "configured_prefix": configured_prefix(),
         "prefix": sys.prefix,
         "base_prefix": sys.base_prefix,
         "site_packages": site_packages(),

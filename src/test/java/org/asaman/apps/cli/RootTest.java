@@ -157,6 +157,35 @@ final class RootTest {
     }
   }
 
+  /// As in pypa/manylinux: no `python3` on PATH, and absolute links in `/opt/python`.
+  @Test
+  void takesTheNewestFinalPythonOfAManylinuxImage() throws IOException {
+    Path image = HostRoot.make(folder.resolve("image"));
+    Path bin = Files.createDirectories(image.resolve("opt/_internal/final/bin"));
+    Files.move(image.resolve("usr/bin/python3"), bin.resolve("python"));
+    Files.createSymbolicLink(bin.resolveSibling("lib"), Path.of("/usr/lib"));
+    Path beta = Files.createDirectories(image.resolve("opt/_internal/beta/bin")).resolve("python");
+    Files.writeString(
+        beta,
+        """
+        #!/opt/_internal/final/bin/python
+        import platform, sys
+        platform.python_version = lambda: "3.99.0b1"
+        platform.python_version_tuple = lambda: ("3", "99", "0b1")
+        exec(sys.argv[-1])
+        """);
+    assertThat(beta.toFile().setExecutable(true, false)).isTrue();
+    Path links = Files.createDirectories(image.resolve("opt/python"));
+    Files.createSymbolicLink(links.resolve("cp311-cp311"), Path.of("/opt/_internal/final"));
+    Files.createSymbolicLink(links.resolve("cp399-cp399"), Path.of("/opt/_internal/beta"));
+    try (LockWorld world = new LockWorld(folder)) {
+      world.requirements(world.sdist("demo", "1.0"));
+      Commands.Result result = world.build("--root", image.toString());
+      assertThat(result.exitCode()).as(result.err()).isZero();
+      assertThat(world.record("demo-1.0-py3-none-any.whl")).doesNotContain("3.99");
+    }
+  }
+
   private String error(LockWorld world, Path sdist, String... options) {
     List<String> line = new ArrayList<>(List.of("-s", sdist.toString()));
     line.addAll(List.of(options));

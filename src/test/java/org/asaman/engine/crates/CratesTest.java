@@ -312,6 +312,7 @@ class CratesTest {
                     Toolchains.find(environment, HostFiles.read()),
                     environment),
             python.binary().toString(),
+            python.libraryPath(),
             "",
             environment,
             () -> Optional.of(Path.of("/etc/ssl/certs/ca-certificates.crt")),

@@ -30,6 +30,7 @@ class AsOfTest {
         p.binary(),
         p.prefix(),
         p.basePrefix(),
+        p.installation(),
         p.sitePackages(),
         p.cacheTag(),
         p.platform(),

@@ -14,6 +14,7 @@ import org.asaman.engine.exec.Protocol;
 import org.asaman.engine.exec.RootFolder;
 import org.asaman.engine.exec.Toolchains;
 import org.asaman.engine.exec.Tree;
+import org.asaman.engine.python.LibraryPath;
 import org.asaman.engine.remote.Cluster.Expected;
 import org.asaman.formats.digest.Digest;
 import org.junit.jupiter.api.AfterEach;
@@ -33,7 +34,8 @@ final class WorkersTest {
     world = new World(folder);
     cluster = world.connect(world.access(), true);
     python = Files.writeString(folder.resolve("python"), "the interpreter");
-    expected = new Expected("/usr/bin/python3", List.of(python), Optional.empty());
+    expected =
+        new Expected("/usr/bin/python3", LibraryPath.NONE, List.of(python), Optional.empty());
   }
 
   @AfterEach
@@ -140,7 +142,7 @@ final class WorkersTest {
   @Test
   void aRootTravelsWithTheActionAndItsFilesAreCompared(@TempDir Path folder) throws Exception {
     RootFolder root = root(folder);
-    expected = new Expected("/usr/bin/p0", List.of(), Optional.of(root));
+    expected = new Expected("/usr/bin/p0", LibraryPath.NONE, List.of(), Optional.of(root));
     answers("/tmp/asaman-workers", rootFiles("program 2"), false, "[]");
     assertThat(cluster.toolchains(expected)).isEqualTo(Toolchains.NONE);
     assertThat(world.fake.cas.blobs.get(root.digest())).isNotNull();
@@ -154,7 +156,7 @@ final class WorkersTest {
 
   @Test
   void aServerThatDoesNotBuildInTheRootIsRefused(@TempDir Path folder) throws Exception {
-    expected = new Expected("/usr/bin/p0", List.of(), Optional.of(root(folder)));
+    expected = new Expected("/usr/bin/p0", LibraryPath.NONE, List.of(), Optional.of(root(folder)));
     answers("/tmp/asaman-workers", rootFiles("the worker's own"), false, "[]");
     assertThat(refusal())
         .contains(
@@ -173,7 +175,7 @@ final class WorkersTest {
   void aRootThatWasAlteredInTheStoreIsNotSent(@TempDir Path folder) throws Exception {
     RootFolder root = root(folder);
     Path _ = Files.writeString(folder.resolve("usr/bin/p1"), "altered");
-    expected = new Expected("/usr/bin/p0", List.of(), Optional.of(root));
+    expected = new Expected("/usr/bin/p0", LibraryPath.NONE, List.of(), Optional.of(root));
     assertThat(org.assertj.core.api.Assertions.catchThrowable(() -> cluster.toolchains(expected)))
         .hasMessageContaining("was changed in the cache");
     assertThat(world.fake.count("Execute")).isZero();
@@ -187,7 +189,7 @@ final class WorkersTest {
       Tree tree = new Tree();
       tree.file("program", Digest.ofUtf8(name), false);
       RootFolder root = new RootFolder(folder.resolve(name), tree.digest());
-      expected = new Expected("/program", List.of(), Optional.of(root));
+      expected = new Expected("/program", LibraryPath.NONE, List.of(), Optional.of(root));
       answers(
           "/tmp/asaman-workers",
           "{\"/program\": \"%s\"}".formatted(Digest.ofUtf8(name).hash()),
