@@ -6,19 +6,16 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
-import org.asaman.engine.index.IndexOptions;
-import org.asaman.engine.index.PipConfiguration;
 import org.asaman.engine.process.Site;
 import org.asaman.engine.python.Interpreter;
 import org.asaman.engine.store.Deletion;
 import org.asaman.engine.store.HostFiles;
 import org.asaman.engine.store.Store;
 
-/// What this machine's Python and its pip say of themselves. Tests share the answers: asking again
-/// took a third of their time.
+/// What this machine's Python says of itself. Tests share the answers: asking again took a third of
+/// their time.
 public final class Answers {
   private static final String PART = "ac";
   private static final Map<Map<String, String>, Map<Path, byte[]>> KNOWN =
@@ -50,10 +47,7 @@ public final class Answers {
       try {
         try (Store store = Store.open(folder.resolve("store"))) {
           HostFiles files = HostFiles.remembered(store);
-          Interpreter python = Interpreter.probe("python3", environment, Site.HOST, files);
-          var _ =
-              PipConfiguration.ask(
-                  Optional.of(python.executable()), environment, IndexOptions.NONE, files);
+          var _ = Interpreter.probe("python3", environment, Site.HOST, files);
         }
         return read(folder.resolve("store").resolve(PART));
       } finally {

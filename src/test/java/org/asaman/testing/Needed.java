@@ -8,6 +8,11 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
 import java.util.stream.Stream;
+import org.asaman.engine.environment.PublicIndex;
+import org.asaman.engine.index.IndexConfiguration;
+import org.asaman.engine.index.IndexOptions;
+import org.asaman.engine.index.PipConfiguration;
+import org.asaman.engine.store.HostFiles;
 
 /// What tests need of the machine.
 public final class Needed {
@@ -34,5 +39,11 @@ public final class Needed {
       fail("not there: " + what);
     }
     assumeTrue(there, () -> "not there: " + what);
+  }
+
+  /// The indexes that this machine is configured to use.
+  public static IndexConfiguration configuredIndex() {
+    return PipConfiguration.of("python3", System.getenv())
+        .with(IndexOptions.NONE, new PublicIndex(uv(), HostFiles.read()));
   }
 }

@@ -116,11 +116,7 @@ final class ServeRun implements Verifier {
 
   private HostedWheels hosted(BuildService.HostedBuilds builds) {
     return VerifyRun.hosted(
-        service,
-        builds,
-        builds.builds().getFirst().interpreter(),
-        HostedWheels.Kind.BEST,
-        options.console.environment());
+        service, builds, builds.builds().getFirst().interpreter(), HostedWheels.Kind.BEST);
   }
 
   void serve() throws InterruptedException {

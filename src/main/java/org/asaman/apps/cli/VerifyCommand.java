@@ -269,8 +269,7 @@ class VerifyCommand extends ProgramCommand {
     try (BuildService.HostedBuilds builds = service.hosted(request, selection, progress)) {
       named.addLines(builds.inputs());
       Interpreter interpreter = interpreter(builds, named.environments);
-      HostedWheels hosted =
-          VerifyRun.hosted(service, builds, interpreter, kind, console.environment());
+      HostedWheels hosted = VerifyRun.hosted(service, builds, interpreter, kind);
       Listener shown = named.environments.isEmpty() ? progress : rebuilding(progress);
       VerifyRun run =
           VerifyRun.of(

@@ -5,7 +5,6 @@ import java.nio.charset.StandardCharsets;
 import java.time.LocalDate;
 import java.time.ZoneOffset;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
 import org.asaman.apps.report.ReportJson;
@@ -52,13 +51,9 @@ record VerifyRun(
       BuildService service,
       BuildService.HostedBuilds builds,
       Interpreter interpreter,
-      HostedWheels.Kind kind,
-      Map<String, String> environment) {
+      HostedWheels.Kind kind) {
     return new HostedWheels(
-        service.store(),
-        builds.index(),
-        new WheelChoice(() -> interpreter.tags(environment)),
-        kind);
+        service.store(), builds.index(), new WheelChoice(interpreter::tags), kind);
   }
 
   /// @param interpreter that the wheels are for

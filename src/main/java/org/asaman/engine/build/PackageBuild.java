@@ -7,7 +7,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
-import java.util.stream.Collectors;
 import org.asaman.engine.environment.AsOf;
 import org.asaman.engine.event.Event;
 import org.asaman.engine.fetch.SourcePackage;
@@ -29,11 +28,7 @@ final class PackageBuild implements WheelHandler<Outcome> {
     this.locked = locked;
     this.earlier = earlier;
     this.output = new OutputFolder(parts.settings.output(), parts.store);
-    this.tags =
-        new Lazy<>(() ->
-            parts.interpreter.tags(parts.setup.host().environment()).stream()
-                .flatMap(text -> Tag.parseSet(text).stream())
-                .collect(Collectors.toUnmodifiableSet()));
+    this.tags = new Lazy<>(() -> Set.copyOf(parts.interpreter.tags()));
   }
 
   @Override

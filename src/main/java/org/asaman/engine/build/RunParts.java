@@ -13,6 +13,7 @@ import org.asaman.engine.crates.Crates;
 import org.asaman.engine.environment.AsOf;
 import org.asaman.engine.environment.Environments;
 import org.asaman.engine.environment.IndexWheels;
+import org.asaman.engine.environment.PublicIndex;
 import org.asaman.engine.environment.Resolver;
 import org.asaman.engine.environment.UvTool;
 import org.asaman.engine.event.Event;
@@ -88,7 +89,7 @@ final class RunParts {
     this.buildIndex = same ? sdistIndex : index(setup.buildIndex(), configuration);
     this.sources =
         new Sources(store, sdistIndex, setup.prereleases(), Version.parse(interpreter.version()));
-    this.offered = new IndexWheels(store, buildIndex, interpreter, environment);
+    this.offered = new IndexWheels(store, buildIndex, interpreter);
     this.uv = UvTool.of(setup.host().uv(), store, configuration, environment);
     this.resolver = new Resolver(uv, interpreter, Clock.systemUTC(), anew);
     this.environments = new Environments(uv, interpreter);
@@ -196,12 +197,11 @@ final class RunParts {
   /// What pip is configured to use, with what the user said over it; says what of it is not used.
   private IndexConfiguration ask(IndexOptions options) {
     Map<String, String> environment = setup.host().environment();
+    HostFiles files = HostFiles.remembered(store);
     IndexConfiguration asked =
-        PipConfiguration.ask(
-            setup.root().isPresent() ? Optional.empty() : Optional.of(interpreter.executable()),
-            interpreter.hostLibraryPath().addTo(environment),
-            options,
-            HostFiles.remembered(store));
+        PipConfiguration.of(
+                Optional.of(interpreter).filter(_ -> setup.root().isEmpty()), environment, files)
+            .with(options, new PublicIndex(setup.host().uv(), files));
     asked.notTaken().forEach(line -> listener.on(new Event.Note(line)));
     return asked;
   }

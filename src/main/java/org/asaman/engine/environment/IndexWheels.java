@@ -3,7 +3,6 @@ package org.asaman.engine.environment;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
 import org.asaman.engine.index.DistributionFile;
@@ -27,14 +26,8 @@ public final class IndexWheels implements ToolWheels {
   private final Function<BuildPin, Optional<List<DistributionFile>>> known;
   private final Once<BuildPin, ToolWheel> wheels = new Once<>();
 
-  public IndexWheels(
-      Store store, PackageIndex index, Interpreter interpreter, Map<String, String> environment) {
-    this(
-        store,
-        index,
-        interpreter,
-        new WheelChoice(() -> interpreter.tags(environment)),
-        _ -> Optional.empty());
+  public IndexWheels(Store store, PackageIndex index, Interpreter interpreter) {
+    this(store, index, interpreter, new WheelChoice(interpreter::tags), _ -> Optional.empty());
   }
 
   private IndexWheels(

@@ -19,7 +19,9 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.asaman.engine.index.Index;
 import org.asaman.engine.index.IndexConfiguration;
+import org.asaman.engine.index.IndexOptions;
 import org.asaman.engine.index.Once;
+import org.asaman.engine.index.PackageIndex;
 import org.asaman.engine.process.ChildProcess;
 import org.asaman.engine.python.Interpreter;
 import org.asaman.engine.store.Store;
@@ -35,8 +37,6 @@ import org.asaman.formats.requirements.Requirement;
 /// needs neither uv nor a network. One resolver serves one run: what was refused is not tried
 /// again.
 public final class Resolver {
-  /// uv's exit code when it could look at everything and nothing fits; others are failures.
-  private static final int NO_SOLUTION = 1;
 
   /// What came of asking uv.
   private sealed interface Resolution {
@@ -65,6 +65,7 @@ public final class Resolver {
 
   private final UvTool uv;
   private final Store store;
+  private final PackageIndex index;
   private final Interpreter interpreter;
   private final InstantSource clock;
   private final boolean anew;
@@ -74,6 +75,7 @@ public final class Resolver {
   public Resolver(UvTool uv, Interpreter interpreter, InstantSource clock, boolean anew) {
     this.anew = anew;
     this.uv = uv;
+    this.index = new PackageIndex(IndexOptions.NONE, uv.indexes(), uv.environment());
     this.store = uv.store();
     this.interpreter = interpreter;
     this.clock = clock;
@@ -217,8 +219,8 @@ public final class Resolver {
         return resolved;
       }
       UvRefusal refusal = UvRefusal.of(ended);
-      if (!undated.addAll(refusal.undated())) {
-        return new Resolution.Refused(refusal, ended.exitCode() != NO_SOLUTION);
+      if (refusal.isFailure() || !undated.addAll(refusal.undated(index))) {
+        return new Resolution.Refused(refusal, refusal.isFailure());
       }
     }
   }

@@ -4,9 +4,9 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import org.asaman.engine.index.PackageIndex;
 import org.asaman.engine.process.ChildProcess;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
@@ -14,7 +14,14 @@ import org.asaman.formats.requirements.ProjectName;
 
 /// Why uv refused, in its own words, without colours, credentials and what only its own users could
 /// do about it.
-record UvRefusal(String errors) {
+///
+/// Where uv words something differently, its exit code and the files that it names still decide.
+record UvRefusal(String errors, int exitCode) {
+  /// uv's exit code when it could look at everything and nothing fits; others are failures.
+  private static final int NO_SOLUTION = 1;
+
+  private static final Pattern WHEEL = Pattern.compile("\\b[A-Za-z0-9][\\w.!+-]{0,250}\\.whl\\b");
+
   private static final Pattern COLOUR = Pattern.compile("\u001b\\[[0-9;]*[A-Za-z]");
   private static final Pattern CREDENTIALS = Pattern.compile("://[^/@\\s]*@");
   private static final Pattern UV_ADVICE =
@@ -56,19 +63,32 @@ record UvRefusal(String errors) {
     return new UvRefusal(
         ended.errors().isBlank()
             ? "uv ended with exit code " + ended.exitCode() + " and said nothing"
-            : ended.errors());
+            : ended.errors(),
+        ended.exitCode());
   }
 
   UvRefusal without(String text) {
-    return new UvRefusal(errors.replace(text, ""));
+    return new UvRefusal(errors.replace(text, ""), exitCode);
   }
 
-  /// Projects whose files the index gives no upload time for.
-  Set<ProjectName> undated() {
-    return lines().stream()
-        .map(UNDATED::matcher)
-        .filter(Matcher::find)
-        .map(matcher -> ProjectName.of(matcher.group(1)))
+  /// Whether uv could not finish its work, as when no index answers.
+  boolean isFailure() {
+    return exitCode != NO_SOLUTION;
+  }
+
+  /// The projects of the wheels that uv names and that the index gives no upload time for.
+  Set<ProjectName> undated(PackageIndex index) {
+    Set<String> named =
+        WHEEL.matcher(errors).results().map(found -> found.group()).collect(Collectors.toSet());
+    return named.stream()
+        .map(file -> file.split("-")[0])
+        .filter(name -> name.matches("[\\w.]*[A-Za-z0-9]"))
+        .map(ProjectName::of)
+        .distinct()
+        .filter(name ->
+            index.project(name).stream()
+                .flatMap(project -> project.files().stream())
+                .anyMatch(file -> named.contains(file.filename()) && file.uploadTime().isEmpty()))
         .collect(Collectors.toCollection(TreeSet::new));
   }
 
@@ -89,7 +109,7 @@ record UvRefusal(String errors) {
             subject,
             words,
             hint.map(Hint::advice).orElse(""),
-            hint.equals(Optional.of(UNREACHED))));
+            hint.map(UNREACHED::equals).orElseGet(this::isFailure)));
   }
 
   private List<String> lines() {

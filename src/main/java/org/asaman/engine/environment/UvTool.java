@@ -142,7 +142,7 @@ public record UvTool(
     }
   }
 
-  private static AsamanException cannotStart(Path binary, Exception e) {
+  static AsamanException cannotStart(Path binary, Exception e) {
     return new AsamanException(
         new Problem.BadTool(
             binary.toString(),

@@ -29,7 +29,7 @@ public final class WheelChoice {
   private final Lazy<Map<Tag, Integer>> ranks;
 
   /// @param tags the tags that the interpreter supports, best first; asked for when needed
-  public WheelChoice(Supplier<List<String>> tags) {
+  public WheelChoice(Supplier<List<Tag>> tags) {
     this.ranks = new Lazy<>(() -> ranks(tags.get()));
   }
 
@@ -62,11 +62,9 @@ public final class WheelChoice {
         .stream();
   }
 
-  private static Map<Tag, Integer> ranks(List<String> tags) {
+  private static Map<Tag, Integer> ranks(List<Tag> tags) {
     Map<Tag, Integer> ranks = new HashMap<>();
-    for (String text : tags) {
-      Tag.parseSet(text).forEach(tag -> ranks.putIfAbsent(tag, ranks.size()));
-    }
+    tags.forEach(tag -> ranks.putIfAbsent(tag, ranks.size()));
     return ranks;
   }
 }

@@ -16,7 +16,6 @@ import java.util.concurrent.ConcurrentMap;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.asaman.engine.store.HostFiles;
 import org.asaman.engine.store.Store;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
@@ -43,7 +42,7 @@ public final class PackageIndex {
       new ConcurrentHashMap<>();
 
   /// With what the user said; the configuration, which must hold that too, is asked for when it is
-  /// first needed: `() -> PipConfiguration.ask(python, environment, options)`.
+  /// first needed.
   public PackageIndex(
       IndexOptions options,
       Supplier<IndexConfiguration> configuration,
@@ -66,7 +65,7 @@ public final class PackageIndex {
     IndexOptions none = new IndexOptions(Optional.empty(), List.of(), List.of(), true, List.of());
     return new PackageIndex(
         none,
-        () -> PipConfiguration.ask(Optional.of(python), environment, none, HostFiles.read()),
+        () -> PipConfiguration.of(python.toString(), environment).reaching(List.of()).with(none),
         environment);
   }
 

@@ -6,6 +6,7 @@ import java.util.Map;
 import java.util.SortedMap;
 import org.asaman.engine.process.Site;
 import org.asaman.engine.store.HostFiles;
+import org.asaman.formats.wheel.Tag;
 
 /// A Python interpreter, as it described itself when it was started once.
 ///
@@ -94,9 +95,8 @@ public record Interpreter(
     return new Probe(executable.toString(), environment, site, libraryPath()).installed();
   }
 
-  /// The tags of the wheels that can be installed for this interpreter here, best first; they are
-  /// those of its own pip.
-  public List<String> tags(Map<String, String> environment) {
-    return new Probe(executable.toString(), environment, site, libraryPath()).tags();
+  /// The tags of the wheels that can be installed for this interpreter here, best first.
+  public List<Tag> tags() {
+    return new SupportedTags(this).all();
   }
 }

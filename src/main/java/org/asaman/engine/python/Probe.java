@@ -141,16 +141,6 @@ record Probe(String asked, Map<String, String> environment, Site site, LibraryPa
     return told("installed.py", "cannot list its packages", HINT);
   }
 
-  /// The tags of wheels that its pip would install, best first.
-  List<String> tags() {
-    String tags =
-        told(
-            "tags.py",
-            "its pip does not tell which wheels fit it",
-            "install pip for it, or pass another one with --python");
-    return tags.lines().filter(line -> !line.isBlank()).toList();
-  }
-
   private String told(String script, String failure, String hint) {
     ChildProcess.Ended ended = start(locate(), script);
     if (ended.exitCode() != 0) {

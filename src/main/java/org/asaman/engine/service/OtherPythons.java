@@ -19,7 +19,7 @@ import org.asaman.engine.store.HostFiles;
 import org.asaman.formats.problem.AsamanException;
 
 /// The interpreters of a system beside the one that was named: of this machine those on PATH, and
-/// those that pyenv and uv installed; of a root those that images for building wheels have.
+/// those of pyenv, uv and GitHub; of a root those that images for building wheels have.
 ///
 /// @param files gives the digests of the interpreters' own files
 record OtherPythons(Map<String, String> environment, HostFiles files, Optional<RootSystem> root) {
@@ -54,14 +54,28 @@ record OtherPythons(Map<String, String> environment, HostFiles files, Optional<R
 
   private Stream<Path> programs() {
     Path home = Path.of(environment.getOrDefault("HOME", ""));
+    Path data = folder("XDG_DATA_HOME").orElse(home.resolve(".local/share"));
     Path pyenv = Path.of(environment.getOrDefault("PYENV_ROOT", home + "/.pyenv"));
     return Stream.of(
             SearchPath.of(environment).folders().stream()
                 .filter(folder -> !folder.endsWith("shims"))
                 .flatMap(folder -> in(folder, "python3.{[0-9],[0-9][0-9]}", "")),
             in(pyenv.resolve("versions"), "3.*", "bin/python3"),
-            in(home.resolve(".local/share/uv/python"), "cpython-3.*", "bin/python3"))
+            in(
+                folder("UV_PYTHON_INSTALL_DIR").orElse(data.resolve("uv/python")),
+                "cpython-3.*",
+                "bin/python3"),
+            Stream.of("RUNNER_TOOL_CACHE", "AGENT_TOOLSDIRECTORY")
+                .flatMap(variable -> folder(variable).stream())
+                .flatMap(cache -> in(cache.resolve("Python"), "3.*", ""))
+                .flatMap(version -> in(version, "{x64,arm64}", "bin/python3")))
         .flatMap(found -> found);
+  }
+
+  private Optional<Path> folder(String variable) {
+    return Optional.ofNullable(environment.get(variable))
+        .filter(value -> !value.isEmpty())
+        .map(Path::of);
   }
 
   private static Stream<Path> in(Path folder, String pattern, String below) {

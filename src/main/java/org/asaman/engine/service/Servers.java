@@ -67,7 +67,8 @@ final class Servers implements AutoCloseable {
   /// A server whose authority was not named is checked as indexes are.
   private static Access checked(Access access, Map<String, String> environment) {
     return access.address().tls() && access.authorities().isEmpty()
-        ? access.withAuthorities(PipConfiguration.trust(environment).file(environment))
+        ? access.withAuthorities(
+            PipConfiguration.of(BuildRequest.DEFAULT_PYTHON, environment).trust().file(environment))
         : access;
   }
 

@@ -19,6 +19,7 @@ public enum Cause {
   EDITED("the wheel was changed after it was built"),
   NOT_REBUILT("it was not rebuilt here, and no builder can have signed this file"),
   NO_TOOLS("its build tools can no longer be installed together"),
+  OLD_PYTHON("its build tools need an older Python than those that were found"),
   BUILD_FAILS("the source distribution does not build here"),
   NO_SDIST("there is no source distribution"),
   NO_WHEEL("no such wheel is published: pip builds it from the source distribution"),

@@ -61,7 +61,15 @@ record Judge(Store store, HostedWheel hosted, SdistContent sdist) {
     List<Cause> causes =
         new Causes(hosted.facts(), made, sdist, texts)
             .of(grade, members, hostedName, result.fileName());
-    return new Judged(grade, members, causes, result, sameName, made.hasMachineCode());
+    boolean withAnyTools =
+        members.stream()
+            .anyMatch(member ->
+                member.concern() == Concern.NOT_IN_SDIST
+                    || member.concern() == Concern.ENTRY_POINTS
+                    || (member.concern() == Concern.OTHER_CODE
+                        && sdist.has(made.sha256(member.member()))));
+    return new Judged(
+        grade, members, causes, result, sameName, made.hasMachineCode(), withAnyTools);
   }
 
   private boolean identicalWithClock(Path file) throws IOException {

@@ -8,13 +8,16 @@ import org.asaman.engine.build.RecipeBuilds;
 /// How near one wheel that was made comes to the hosted one.
 ///
 /// @param sameName whether it has the hosted one's name
+/// @param differsWithAnyTools whether the published wheel adds a file or changes one that the build
+///   only copies
 record Judged(
     Grade grade,
     List<MemberDifference> members,
     List<Cause> causes,
     RecipeBuilds.Made made,
     boolean sameName,
-    boolean madeMachineCode) {
+    boolean madeMachineCode,
+    boolean differsWithAnyTools) {
   static final Comparator<Judged> NEAREST_FIRST =
       Comparator.comparing(Judged::grade)
           .thenComparing(judged -> !judged.sameName())

@@ -107,4 +107,10 @@ public final class Pythons {
     then.addAll(later);
     return then;
   }
+
+  /// The Python of a moment, if all that are here are newer.
+  Optional<String> missingAt(Instant moment) {
+    return Optional.of(PythonReleases.newestAt(moment))
+        .filter(minor -> Version.parse(minor).compareTo(byVersion.firstKey()) < 0);
+  }
 }

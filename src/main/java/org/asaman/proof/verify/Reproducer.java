@@ -35,6 +35,7 @@ import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.problem.Wording;
+import org.asaman.formats.wheel.Tag;
 import org.asaman.formats.wheel.WheelName;
 import org.asaman.proof.verify.Guesses.Guess;
 
@@ -91,6 +92,9 @@ public record Reproducer(
     private boolean published = true;
     private int tries;
 
+    /// The Python to install, if the tools of the wheel's time failed and only newer ones are here.
+    private Optional<String> olderPython = Optional.empty();
+
     OneWheel(Original original) {
       this.original = original;
     }
@@ -134,7 +138,17 @@ public record Reproducer(
         Task task = new Task(files, source, listing, new Judge(store, model, sdist));
         Nearest result =
             original instanceof Original.ByRecipe byRecipe ? exact(byRecipe, task) : search(task);
-        return compared(task, hosted, asked.orElseThrow(), result);
+        Reproduction found = compared(task, hosted, asked.orElseThrow(), result);
+        boolean unproven =
+            published && found.result() == Result.DIFFERS && !result.judged().differsWithAnyTools();
+        return olderPython.isPresent() && unproven
+            ? notCompared(
+                Cause.OLD_PYTHON,
+                false,
+                List.of(
+                    "needs build tools that fail on a Python as new as yours; "
+                        + howToGet(olderPython.get())))
+            : found;
       } finally {
         store.discard(folder);
       }
@@ -229,6 +243,10 @@ public record Reproducer(
           }
           if (best.isEmpty() && failure.isEmpty()) {
             failure = Optional.of(e);
+            olderPython =
+                pythons
+                    .missingAt(guesses.moment())
+                    .filter(_ -> guesses.name().tags().stream().allMatch(Tag::isAnyPlatform));
             open.addAll(guesses.after(guess, e.problem()));
           }
         }
@@ -349,7 +367,17 @@ public record Reproducer(
       boolean other =
           problem instanceof Problem.BadWheel || problem instanceof Problem.HashMismatch;
       published &= !(other && original instanceof Original.Listed);
-      return notCompared(cause, other, Wording.lines(problem));
+      List<String> lines = new ArrayList<>(Wording.lines(problem));
+      olderPython
+          .filter(_ -> cause == Cause.BUILD_FAILS || cause == Cause.NO_TOOLS)
+          .ifPresent(minor ->
+              lines.set(
+                  0, lines.getFirst() + "; it is older than your Python, so " + howToGet(minor)));
+      return notCompared(cause, other, lines);
+    }
+
+    private static String howToGet(String minor) {
+      return "run uv python install " + minor + " (if you pass --python, name that one too)";
     }
 
     private Reproduction notCompared(Cause cause, boolean isOther, List<String> lines) {

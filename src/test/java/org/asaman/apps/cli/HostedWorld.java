@@ -68,7 +68,7 @@ final class HostedWorld implements AutoCloseable {
     }
   }
 
-  private static int program(
+  static int program(
       Map<String, String> environment,
       java.io.PrintStream out,
       java.io.PrintStream err,
@@ -194,7 +194,7 @@ final class HostedWorld implements AutoCloseable {
     files.put(INFO + "RECORD", (record + INFO + "RECORD,,\n").getBytes(UTF_8));
   }
 
-  private static byte[] zip(Map<String, byte[]> files) {
+  static byte[] zip(Map<String, byte[]> files) {
     ByteArrayOutputStream bytes = new ByteArrayOutputStream();
     try (ZipOutputStream out = new ZipOutputStream(bytes)) {
       for (var file : files.entrySet()) {

@@ -11,12 +11,9 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.stream.Stream;
 import org.asaman.engine.index.IndexOptions;
 import org.asaman.engine.index.PackageIndex;
-import org.asaman.engine.index.PipConfiguration;
-import org.asaman.engine.store.HostFiles;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.requirements.ProjectName;
@@ -53,15 +50,7 @@ final class RepairTest {
   private static boolean isOffered(String project) {
     Map<String, String> environment = System.getenv();
     try {
-      return new PackageIndex(
-              IndexOptions.NONE,
-              () ->
-                  PipConfiguration.ask(
-                      Optional.of(Path.of("python3")),
-                      environment,
-                      IndexOptions.NONE,
-                      HostFiles.read()),
-              environment)
+      return new PackageIndex(IndexOptions.NONE, () -> Needed.configuredIndex(), environment)
           .project(ProjectName.of(project))
           .isPresent();
     } catch (AsamanException _) {

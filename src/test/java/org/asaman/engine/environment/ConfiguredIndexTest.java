@@ -11,13 +11,10 @@ import java.net.URI;
 import java.nio.file.Path;
 import java.time.InstantSource;
 import java.util.List;
-import java.util.Optional;
 import org.asaman.engine.index.IndexConfiguration;
-import org.asaman.engine.index.IndexOptions;
-import org.asaman.engine.index.PipConfiguration;
-import org.asaman.engine.store.HostFiles;
 import org.asaman.engine.store.Store;
 import org.asaman.formats.requirements.Version;
+import org.asaman.testing.Needed;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -34,9 +31,7 @@ class ConfiguredIndexTest {
   }
 
   private static IndexConfiguration indexes() {
-    IndexConfiguration configured =
-        PipConfiguration.ask(
-            Optional.of(PYTHON.executable()), System.getenv(), IndexOptions.NONE, HostFiles.read());
+    IndexConfiguration configured = Needed.configuredIndex();
     LockFixture.require(
         configured.indexes().stream().allMatch(index -> answers(index.url())),
         "the index that pip is configured to use");

@@ -79,7 +79,7 @@ final class LockFixture {
         new IndexOptions(
             Optional.empty(), List.of(), List.of(), indexes.noIndex(), indexes.findLinks());
     PackageIndex index = new PackageIndex(options, () -> indexes, System.getenv());
-    return new IndexWheels(store, index, PYTHON, System.getenv()).of("foo 1.0", pins);
+    return new IndexWheels(store, index, PYTHON).of("foo 1.0", pins);
   }
 
   static List<Requirement> requirements(String... texts) {

@@ -23,7 +23,7 @@ final class WheelChoiceTest {
   @TempDir Path folder;
 
   private static Optional<String> best(String... names) {
-    return new WheelChoice(() -> LockFixture.PYTHON.tags(System.getenv()))
+    return new WheelChoice(LockFixture.PYTHON::tags)
         .best(
             Release.parse("a==1.0"),
             Stream.of(names)

@@ -13,9 +13,11 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import org.asaman.engine.environment.PublicIndex;
 import org.asaman.engine.store.HostFiles;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
+import org.asaman.testing.Needed;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -40,7 +42,8 @@ class PipConfigurationTest {
 
   private static IndexConfiguration ask(
       Path python, Map<String, String> environment, IndexOptions options) {
-    return PipConfiguration.ask(Optional.of(python), environment, options, HostFiles.read());
+    return PipConfiguration.of(python.toString(), environment)
+        .with(options, new PublicIndex(Needed.uv(), HostFiles.read()));
   }
 
   private IndexConfiguration askWithFile(String content) throws IOException {
@@ -164,11 +167,11 @@ class PipConfigurationTest {
   }
 
   @Test
-  void aBrokenFileIsOneLineInPipsWords() {
+  void aBrokenFileIsOneLine() {
     assertThatThrownBy(() -> askWithFile("[global\n"))
         .isInstanceOfSatisfying(
             AsamanException.class,
-            e -> assertThat(e.problem()).isInstanceOf(Problem.BadInterpreter.class))
+            e -> assertThat(e.problem()).isInstanceOf(Problem.BadPlace.class))
         .hasMessageContaining("pip.conf")
         .hasMessageNotContaining("Traceback");
   }
@@ -179,55 +182,6 @@ class PipConfigurationTest {
         .isInstanceOf(AsamanException.class)
         .hasMessageContaining("pip's configuration")
         .hasMessageNotContaining("secret");
-  }
-
-  @Test
-  void withoutPipAnotherPythonOfThePathIsAsked() throws IOException {
-    Path python = pythonWithoutPip();
-
-    IndexConfiguration configuration =
-        ask(python, environment(Map.of("PIP_INDEX_URL", "http://h.example/")), IndexOptions.NONE);
-
-    assertThat(configuration.indexes()).containsExactly(Index.of("http://h.example/"));
-  }
-
-  @Test
-  void withoutAnyPipAnIndexMustBeNamed() throws IOException {
-    Path python = pythonWithoutPip();
-    Map<String, String> environment = environment(Map.of("PATH", "/nowhere"));
-
-    assertThatThrownBy(() -> ask(python, environment, IndexOptions.NONE))
-        .isInstanceOf(AsamanException.class)
-        .hasMessageContaining(python.toString())
-        .hasMessageContaining("--index-url");
-
-    IndexOptions named =
-        new IndexOptions(
-            Optional.of(Index.of("http://h.example/")), List.of(), List.of(), false, List.of());
-    assertThat(ask(python, environment, named).indexes())
-        .containsExactly(Index.of("http://h.example/"));
-  }
-
-  @Test
-  void anInterpreterThatDoesNotStartIsOneLine() {
-    Path missing = folder.resolve("python");
-
-    assertThatThrownBy(() -> ask(missing, environment(Map.of()), IndexOptions.NONE))
-        .isInstanceOf(AsamanException.class)
-        .hasMessageContaining(missing.toString())
-        .hasMessageContaining("--python");
-  }
-
-  @Test
-  void nothingOfTheCurrentFolderIsImported() throws IOException {
-    Path program =
-        Path.of("src/main/resources/org/asaman/engine/index/ask_pip.py").toAbsolutePath();
-    Files.writeString(folder.resolve("json.py"), "raise SystemExit('taken from here')\n");
-    Files.writeString(folder.resolve("pip.py"), "raise SystemExit('taken from here')\n");
-    ProcessBuilder builder = new ProcessBuilder("python3", "-").directory(folder.toFile());
-    Process process = builder.redirectInput(program.toFile()).redirectErrorStream(true).start();
-
-    assertThat(process.inputReader().readLine()).startsWith("{");
   }
 
   /// Python itself imports modules from there when it starts.
@@ -248,14 +202,60 @@ class PipConfigurationTest {
     }
   }
 
-  /// A real interpreter that does not see what is installed beside its standard library.
-  private Path pythonWithoutPip() throws IOException {
-    Process process =
-        new ProcessBuilder("python3", "-c", "import sys; print(sys.executable)").start();
-    String python = process.inputReader().readLine();
-    Path script = folder.resolve("python");
-    Files.writeString(script, "#!/bin/sh\nexec '" + python + "' -I -S \"$@\"\n");
-    Files.setPosixFilePermissions(script, PosixFilePermissions.fromString("rwxr-xr-x"));
-    return script;
+  @Test
+  void anEnvironmentWithoutPipHasItsOwnFile() throws IOException {
+    Path venv = folder.resolve("venv");
+    output(environment(Map.of()), "python3", "-m", "venv", "--without-pip", venv.toString());
+    Map<String, String> environment =
+        environment(Map.of("PATH", venv + "/bin", "PIP_CONFIG_FILE", ""));
+    Files.writeString(venv.resolve("pip.conf"), "[global]\nindex-url = http://venv.example/\n");
+    assertThat(ask(PYTHON, environment, IndexOptions.NONE).indexes())
+        .startsWith(Index.of("http://venv.example/"));
+  }
+
+  @Test
+  void withoutAnyPythonTheDefaultIsThatOfPip() throws IOException {
+    assertThat(ask(Map.of("PATH", "/nowhere")).indexes())
+        .containsExactly(indexOfPip(environment(Map.of())));
+  }
+
+  @Test
+  void filesOverrideEachOtherAsInPip() throws IOException {
+    Map<String, String> environment =
+        environment(
+            Map.of("XDG_CONFIG_DIRS", folder + "/system", "PIP_CONFIG_FILE", folder + "/named"));
+    List<String> files =
+        List.of("system/pip/pip.conf", ".pip/pip.conf", ".config/pip/pip.conf", "named");
+    List<String> forms =
+        List.of(
+            "[global]\nindex-url=%s",
+            "; note\r\n[global]\r\n  Index_URL : %s\r\n  retries = 1\r\n",
+            "[DEFAULT]\nindex-url = %s\n[download]\n",
+            "[global]\n--index-url =\n\n# note\n\t%s\n");
+    for (int i = 0; i < files.size(); i++) {
+      Path file = folder.resolve(files.get(i));
+      Files.createDirectories(file.getParent());
+      Files.writeString(file, forms.get(i).formatted("http://h.example/" + i));
+      assertThat(ask(PYTHON, environment, IndexOptions.NONE).indexes())
+          .as(files.get(i))
+          .startsWith(indexOfPip(environment));
+    }
+  }
+
+  private static Index indexOfPip(Map<String, String> environment) throws IOException {
+    return Index.of(
+        output(
+            environment,
+            "python3",
+            "-c",
+            "from pip._internal.commands import create_command as c; print(c('download').parse_args([])[0].index_url)"));
+  }
+
+  private static String output(Map<String, String> environment, String... command)
+      throws IOException {
+    ProcessBuilder builder = new ProcessBuilder(command);
+    builder.environment().clear();
+    builder.environment().putAll(environment);
+    return builder.start().inputReader().readAllAsString().strip();
   }
 }

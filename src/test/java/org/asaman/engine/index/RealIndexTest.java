@@ -6,8 +6,6 @@ import static org.junit.jupiter.api.Assumptions.abort;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
-import org.asaman.engine.store.HostFiles;
 import org.asaman.engine.store.Store;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
@@ -15,6 +13,7 @@ import org.asaman.formats.problem.Problem;
 import org.asaman.formats.requirements.Hash;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Version;
+import org.asaman.testing.Needed;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -30,15 +29,7 @@ class RealIndexTest {
   void fetchesSixAsPipIsConfigured() {
     Map<String, String> environment = System.getenv();
     PackageIndex index =
-        new PackageIndex(
-            IndexOptions.NONE,
-            () ->
-                PipConfiguration.ask(
-                    Optional.of(Path.of("python3")),
-                    environment,
-                    IndexOptions.NONE,
-                    HostFiles.read()),
-            environment);
+        new PackageIndex(IndexOptions.NONE, () -> Needed.configuredIndex(), environment);
     SdistFinder finder = new SdistFinder(index);
 
     SdistFinder.Fetched six = fetch(finder);
