@@ -54,7 +54,10 @@ public final class PipConfiguration {
   }
 
   private static Path pip(Interpreter python) {
-    return python.prefix().resolve(python.sitePackages()).resolve("pip");
+    Path ofDebian = python.prefix().resolve("lib/python3/dist-packages/pip");
+    return Files.exists(ofDebian)
+        ? ofDebian
+        : python.prefix().resolve(python.sitePackages()).resolve("pip");
   }
 
   /// The authorities that servers are checked against.
@@ -64,14 +67,25 @@ public final class PipConfiguration {
 
   /// Applies the user's options to pip's settings.
   ///
-  /// @param publicIndex is called only if neither of them names an index
+  /// @param publicIndex is called only if neither of them settles the index
   public IndexConfiguration with(IndexOptions options, Supplier<Index> publicIndex) {
     List<Index> indexes = new ArrayList<>();
     if (options.index().isEmpty() && !options.noIndex()) {
-      indexes.add(settings.text("index-url").map(PipConfiguration::index).orElseGet(publicIndex));
+      indexes.add(mainIndex(publicIndex));
       settings.words("extra-index-url").forEach(url -> indexes.add(index(url)));
     }
     return reaching(indexes).with(options);
+  }
+
+  /// An index for `pip install` wins over the public one, even if a file names that.
+  private Index mainIndex(Supplier<Index> publicIndex) {
+    Optional<String> named = settings.text("index-url");
+    Index downloading = named.map(PipConfiguration::index).orElseGet(publicIndex);
+    return settings
+        .forInstall("index-url")
+        .filter(url -> !named.equals(Optional.of(url)) && downloading.equals(publicIndex.get()))
+        .map(PipConfiguration::index)
+        .orElse(downloading);
   }
 
   /// pip's `find-links` is left out: the files there would decide about build tools.

@@ -3,7 +3,9 @@ package org.asaman.engine.index;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.io.IOException;
+import java.math.BigDecimal;
 import java.nio.file.Files;
+import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -25,7 +27,7 @@ final class PipSettings {
   private static final long MOST_BYTES = 1 << 20;
   private static final String VARIABLES = ":env:";
   private static final Pattern SECTION = Pattern.compile("\\[(.+)].*");
-  private static final Pattern SETTING = Pattern.compile("([^=:]+?)\\s*[=:]\\s*(.*)");
+  private static final Pattern SETTING = Pattern.compile("([^=:]+)[=:](.*)");
   private static final Map<String, String> ALIASES =
       Map.of("default-timeout", "timeout", "pypi-url", "index-url");
 
@@ -59,7 +61,15 @@ final class PipSettings {
 
   /// The value for `pip download` or, if that has none, for `pip install`.
   Optional<String> text(String name) {
-    return Stream.of(VARIABLES, "download", "global", "install")
+    return first(name, VARIABLES, "download", "global", "install");
+  }
+
+  Optional<String> forInstall(String name) {
+    return first(name, VARIABLES, "install", "global");
+  }
+
+  private Optional<String> first(String name, String... sections) {
+    return Stream.of(sections)
         .map(section -> values.getOrDefault(new Key(section, name), "").strip())
         .filter(value -> !value.isEmpty())
         .findFirst();
@@ -74,17 +84,30 @@ final class PipSettings {
   }
 
   Optional<Path> path(String name) {
-    return text(name)
-        .map(value -> value.startsWith("~/") ? home().resolve(value.substring(2)) : Path.of(value));
+    try {
+      return text(name)
+          .map(value ->
+              value.startsWith("~/") ? home().resolve(value.substring(2)) : Path.of(value));
+    } catch (InvalidPathException _) {
+      throw invalid(name, "a path");
+    }
   }
 
   Optional<Double> number(String name) {
     try {
-      return text(name).map(Double::valueOf);
-    } catch (NumberFormatException e) {
-      throw new AsamanException(
-          new Problem.Usage("pip's configuration: " + name + " is not a number", "correct it"), e);
+      return text(name).map(value -> new BigDecimal(value).doubleValue());
+    } catch (NumberFormatException _) {
+      throw invalid(name, "a number");
     }
+  }
+
+  private static AsamanException invalid(String name, String expected) {
+    return new AsamanException(
+        new Problem.Usage(
+            "pip's configuration: " + name + " is not " + expected,
+            "write only the value, without quotes or a comment, in "
+                + fileName()
+                + " or the PIP_ variable"));
   }
 
   /// Later files override earlier ones.
@@ -137,7 +160,8 @@ final class PipSettings {
   }
 
   private Path home() {
-    return Path.of(variable("HOME").orElseGet(() -> System.getProperty("user.home")));
+    String name = OperatingSystem.current() == OperatingSystem.WINDOWS ? "USERPROFILE" : "HOME";
+    return Path.of(variable(name).orElseGet(() -> System.getProperty("user.home")));
   }
 
   private Optional<String> variable(String name) {
@@ -169,7 +193,7 @@ final class PipSettings {
       } else if (setting.matches() && !sections.isEmpty()) {
         value = new StringBuilder(setting.group(2));
         valueIndent = indent;
-        found.put(new Key(sections.getLast(), setting.group(1)), value);
+        found.put(new Key(sections.getLast(), setting.group(1).strip()), value);
       } else {
         // The line may hold a password, so the message does not repeat it.
         throw new AsamanException(
@@ -196,6 +220,7 @@ final class PipSettings {
       }
       return new String(Files.readAllBytes(file), UTF_8)
           .replaceFirst("^\uFEFF", "")
+          .replaceAll("[\u00A0\u2007\u202F]", " ") // Python counts no-break spaces as spaces
           .lines()
           .toList();
     } catch (IOException e) {

@@ -12,7 +12,6 @@ import java.util.stream.Stream;
 import org.asaman.formats.wheel.Tag;
 
 /// Computes the wheel tags that an interpreter supports, best first (PEP 425, 600 and 656).
-
 record SupportedTags(Interpreter python) {
   private static final Pattern GLIBC = Pattern.compile("glibc 2\\.(\\d{1,3})\\b.*");
   private static final Map<Integer, String> OLD_MANYLINUX =

@@ -118,6 +118,49 @@ class PipConfigurationTest {
   }
 
   @Test
+  void anIndexForInstallWinsOverThePublicOne() throws IOException {
+    String file = "[global]\nindex-url = %s\n[install]\nindex-url = http://own.example/\n";
+    assertThat(askWithFile(file.formatted(ask(Map.of()).indexes().getFirst())).indexes())
+        .startsWith(Index.of("http://own.example/"));
+  }
+
+  @Test
+  void noBreakSpacesAreSpaces() throws IOException {
+    assertThat(askWithFile("[global]\nindex-url\u00A0=\u00A0http://own.example/\n").indexes())
+        .startsWith(Index.of("http://own.example/"));
+  }
+
+  @Test
+  void aBadValueNamesItsSetting() {
+    Map.of("timeout", "NaN", "retries", "\"2\"", "cert", "a\0b")
+        .forEach((name, value) ->
+            assertThatThrownBy(() -> askWithFile("[global]\n" + name + " = " + value))
+                .isInstanceOf(AsamanException.class)
+                .hasMessageContaining(name + " is not a"));
+  }
+
+  @Test
+  void aPythonWithDebiansPipIgnoresTheActiveEnvironment() throws IOException {
+    Path debian = folder.resolve("debian");
+    Path active = folder.resolve("active");
+    output(
+        environment(Map.of()),
+        "python3",
+        "-m",
+        "venv",
+        "--without-pip",
+        debian.toString(),
+        active.toString());
+    Files.createDirectories(debian.resolve("lib/python3/dist-packages/pip"));
+    Files.writeString(active.resolve("pip.conf"), "[global]\nindex-url = http://venv.example/\n");
+    Map<String, String> environment =
+        environment(Map.of("PATH", active + "/bin", "PIP_CONFIG_FILE", ""));
+    assertThat(ask(debian.resolve("bin/python3"), environment, IndexOptions.NONE).indexes())
+        .hasSizeGreaterThan(0)
+        .doesNotContain(Index.of("http://venv.example/"));
+  }
+
+  @Test
   void theEnvironmentWinsOverFiles() throws IOException {
     Path file =
         Files.writeString(folder.resolve("c"), "[global]\nindex-url = http://file.example/\n");
