@@ -1,6 +1,7 @@
 package org.asaman.formats.buildrecord;
 
 import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.ObjectNode;
 
 /// Converts `asaman/build-record/1`, which has the same facts without `inputs` and `run`.
@@ -32,6 +33,10 @@ final class FirstFormat {
     if (record.path("build-system") instanceof ObjectNode system) {
       system.putIfAbsent("config-settings", system.objectNode());
       system.putIfAbsent("settings", system.arrayNode());
+    }
+    if (record.path("toolchain") instanceof ArrayNode lines) {
+      // Packages without a version were listed although they were not installed.
+      lines.removeIf(line -> line.asString("").matches("packages: \\S+ *"));
     }
     rename(tools.path("packages"), "installed", "filename");
     rename(repair.path("tools"), "installed", "filename");

@@ -46,7 +46,7 @@ def mirrors(suite: str) -> str:
     return "".join(f"{line}\n" for line in sorted(set(lines)) if line.split()[2].split("-")[0] == suite)
 
 
-def repository(debs: Path, packages: list[dict[str, Any]], pool: Path) -> str:
+def repository(suite: str, debs: Path, packages: list[dict[str, Any]], pool: Path) -> str:
     """Copies the kept files into the pool, checks them, and returns the pool as a source for apt."""
     with (pool / "Packages").open("w") as index:
         for package in packages:
@@ -56,6 +56,9 @@ def repository(debs: Path, packages: list[dict[str, Any]], pool: Path) -> str:
                 sys.exit(f"error: {debs / name} does not have the hash in its list; restore the file")
             print(ask("dpkg-deb", "-f", pool / name), file=index)
             print(f"Filename: ./{name}\nSize: {found['size']}\nSHA256: {found['sha256']}\n", file=index)
+    # mmdebstrap looks for the essential packages by the name of the suite.
+    listed = "SHA256:\n {sha256} {size} Packages\n".format(**digest(pool / "Packages"))
+    (pool / "Release").write_text(f"Suite: {suite}\nDate: Sat, 01 Jan 2000 00:00:00 UTC\n{listed}")
     return f"deb [trusted=yes] copy://{pool} ./\n"
 
 
@@ -66,6 +69,8 @@ def install(suite: str, names: list[str], sources: str, epoch: int, work: Path) 
     command = ["unshare", "--mount", "--"] if os.getuid() == 0 else []
     command += ["mmdebstrap", "--variant=essential", "--dpkgopt=force-unsafe-io", "--skip=essential/unlink"]
     command += [f"--include={name}" for name in names]
+    if "usr-is-merged" in names:  # it refuses to install otherwise
+        command += ['--setup-hook=cd "$1" && for d in bin lib lib32 lib64 libx32 sbin; do mkdir -p usr/$d; ln -s usr/$d; done']
     command += [
         f"--customize-hook=sync-out /var/cache/apt/archives {shlex.quote(str(work / 'debs'))}",
         '--customize-hook=cd "$1" && rm -f etc/hostname etc/resolv.conf etc/apt/sources.list var/lib/apt/extended_states',
@@ -95,7 +100,7 @@ def main(suite: str, output: str, include: str, minimal: str, debs: str, epoch: 
         if debs:
             os.chmod(pool, 0o755)  # apt reads it as another user
             names = [package["name"] for package in kept["packages"]]
-            install(suite, names, repository(Path(debs), kept["packages"], Path(pool)), time, work)
+            install(suite, names, repository(suite, Path(debs), kept["packages"], Path(pool)), time, work)
         else:
             rust = "cargo-web rustc-web" if suite == "bookworm" else "cargo rustc"
             install(suite, (include if minimal else f"{include} {USUAL} {rust}").split(), mirrors(suite), time, work)
