@@ -73,7 +73,7 @@ public record ConfigReader(Path folder) {
     Path pyproject = folder.resolve(PYPROJECT);
     Optional<Table> tool =
         mayHoldSettings(pyproject, trust)
-            ? Table.read(pyproject, LIMIT, "")
+            ? Table.readSettings(pyproject, LIMIT)
                 .tableIfAny("tool")
                 .flatMap(t -> t.tableIfAny("asaman"))
                 .filter(table -> table.keys().isEmpty() || !BACKEND_KEYS.containsAll(table.keys()))
@@ -93,7 +93,7 @@ public record ConfigReader(Path folder) {
               "keep one of them"));
     }
     trust.accept(own);
-    return new ConfigReader(folder).read(Table.read(own, LIMIT, ""), KEYS);
+    return new ConfigReader(folder).read(Table.readSettings(own, LIMIT), KEYS);
   }
 
   /// A stranger's file is not parsed, and no matter if it says nothing of asaman.

@@ -53,6 +53,10 @@ public final class Table {
   ///
   /// @param hint what to do if it cannot be read
   public static Table read(Path file, long limit, String hint) {
+    return read(file, limit, hint, TomlVersion.V1_0_0);
+  }
+
+  private static Table read(Path file, long limit, String hint, TomlVersion version) {
     try {
       if (!Files.isRegularFile(file)) {
         throw AsamanException.badFile(
@@ -61,7 +65,7 @@ public final class Table {
       if (Files.size(file) > limit) {
         throw AsamanException.badFile(file, "is larger than " + (limit >> 20) + " MiB", hint);
       }
-      return parse(file.toString(), Files.readString(file), hint);
+      return parse(file.toString(), Files.readString(file), hint, version);
     } catch (CharacterCodingException _) {
       throw AsamanException.badFile(file, "is not UTF-8", hint);
     } catch (IOException e) {
@@ -69,11 +73,20 @@ public final class Table {
     }
   }
 
+  /// The same for asaman's own settings, which may use TOML 1.1.
+  public static Table readSettings(Path file, long limit) {
+    return read(file, limit, "", TomlVersion.LATEST);
+  }
+
   /// The root table of a text that is shown as `file`.
   public static Table parse(String file, String text, String hint) {
+    return parse(file, text, hint, TomlVersion.V1_0_0); // as pip and the build backends read it
+  }
+
+  private static Table parse(String file, String text, String hint, TomlVersion version) {
     TomlParseResult result;
     try {
-      result = Toml.parse(text, TomlVersion.V1_0_0); // as pip and the build backends read it
+      result = Toml.parse(text, version);
     } catch (RuntimeException e) {
       // tomlj 2.2 fails on `[{ a = 1,]` before another table.
       throw AsamanException.badFile(file, "is not TOML: a bracket or brace is not closed", hint);
