@@ -26,21 +26,28 @@ publish() {
   python3 -m pip download -q -d image/source --no-binary :all: --no-deps markupsafe==3.0.2
   in_image sh -euc '
     export PIP_NO_INDEX=1 PIP_FIND_LINKS=/wheels PIP_BREAK_SYSTEM_PACKAGES=1
-    python3 -m pip install -q auditwheel patchelf
-    mkdir -p /project /opt/python/cp311-cp311/bin
-    ln -s /usr/bin/python3 /opt/python/cp311-cp311/bin/python
+    python3.11 -m pip install -q auditwheel patchelf
+    # As in pypa/manylinux: each Python is in /opt/_internal, behind an absolute link.
+    prefix=/opt/_internal/cpython-3.11
+    mkdir -p /project /opt/python $prefix/bin $prefix/lib $prefix/include
+    cp /usr/bin/python3.11 $prefix/bin
+    cp -R /usr/lib/python3.11 /usr/lib/python3 $prefix/lib
+    cp -R /usr/include/python3.11 $prefix/include
+    ln -s python3.11 $prefix/bin/python3
+    ln -s python3 $prefix/bin/python
+    ln -s $prefix /opt/python/cp311-cp311
     tar -xf /source/*.tar.gz --strip-components 1 -C /project
     cd /project
     /opt/python/cp311-cp311/bin/python -m pip wheel -q --no-deps -w /built .
     auditwheel repair --plat manylinux_2_28_x86_64 -w /repaired /built/*.whl'
   cp image/repaired/*.whl published || return
-  rm -r image/wheels image/source image/project image/built image/repaired
+  rm -r image/usr/bin/python3 image/wheels image/source image/project image/built image/repaired
   tar --exclude='*rust*' --exclude='*LLVM*' --exclude=usr/share --exclude=usr/local -cf system.tar -C image etc usr bin lib lib64 sbin
-  tar -cf tools.tar -C image opt usr/local
+  tar --zstd -cf tools.tar.zst -C image opt usr/local
 }
 
 push() {
-  crane append --insecure -f system.tar -f tools.tar -t "$registry/wheels:new"
+  crane append --insecure --oci-empty-base -f system.tar -f tools.tar.zst -t "$registry/wheels:new"
   crane mutate --insecure "$registry/wheels:new" --env PATH=/usr/local/bin:/usr/bin:/bin --set-platform linux/amd64 -t "$registry/wheels:1"
 }
 
