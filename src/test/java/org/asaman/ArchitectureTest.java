@@ -21,7 +21,11 @@ import java.util.zip.DeflaterOutputStream;
 import java.util.zip.GZIPOutputStream;
 import java.util.zip.ZipOutputStream;
 import org.asaman.apps.cli.Main;
+import org.asaman.formats.config.VerifyConfig;
+import org.asaman.formats.requirements.Release;
+import org.asaman.proof.model.Result;
 import org.junit.jupiter.api.Test;
+import tools.jackson.databind.JsonNode;
 
 /// Holds the program to the four parts of ARCHITECTURE.md, and to the rules of CONTRIBUTING.md that
 /// can be seen in class files.
@@ -108,6 +112,31 @@ class ArchitectureTest {
             JarOutputStream.class,
             ZipOutputStream.class)
         .because("its zlib, and so the bytes, differ between machines: use CanonicalZip")
+        .check(CLASSES);
+  }
+
+  /// The old commands convert one JSON format to another.
+  @Test
+  void resultsAreTypedValues() {
+    noClasses()
+        .that()
+        .haveNameMatching(
+            ".*\\.(cli\\.(?!Legacy).*|serve\\.(Workers|Judge)|verify\\.(Verifier|Policy))")
+        .should()
+        .dependOnClassesThat()
+        .areAssignableTo(JsonNode.class)
+        .check(CLASSES);
+  }
+
+  @Test
+  void onlyThePolicyDecides() {
+    noClasses()
+        .that()
+        .resideInAPackage(ROOT + ".apps..")
+        .should()
+        .callMethod(Result.class, "compareTo", Enum.class)
+        .orShould()
+        .callMethod(VerifyConfig.class, "exception", Release.class, String.class, String.class)
         .check(CLASSES);
   }
 

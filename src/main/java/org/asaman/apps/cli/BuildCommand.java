@@ -14,6 +14,7 @@ import org.asaman.formats.buildrecord.BuildRecord;
 import org.asaman.formats.evidence.SigningKey;
 import org.asaman.proof.evidence.Author;
 import org.asaman.proof.evidence.EvidenceFolder;
+import org.asaman.proof.stress.Stress;
 import org.asaman.proof.stress.Variation;
 import org.asaman.proof.stress.Verdict;
 import picocli.CommandLine.Command;

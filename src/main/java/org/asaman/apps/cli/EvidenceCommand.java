@@ -7,7 +7,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.SortedSet;
 import java.util.TreeSet;
-import org.asaman.apps.report.ReportJson;
+import org.asaman.apps.report.VerifyJson;
 import org.asaman.engine.build.RecordedWheel;
 import org.asaman.engine.build.Repair;
 import org.asaman.engine.build.Settings;
@@ -23,12 +23,14 @@ import org.asaman.formats.requirements.Hash;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.proof.evidence.EvidenceArchive;
 import org.asaman.proof.evidence.Part;
-import org.asaman.proof.verify.Recipe;
+import org.asaman.proof.model.Recipe;
+import org.asaman.proof.model.VerificationResult;
+import org.asaman.proof.verify.SignedResults;
+import org.asaman.proof.verify.Verification;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import tools.jackson.databind.JsonNode;
 
 /// `asaman evidence`: all that somebody else needs to check the wheels of an application.
 @Command(
@@ -63,7 +65,11 @@ final class EvidenceCommand extends VerifyCommand {
 
   @Override
   void finish(
-      BuildService service, Progress progress, SignedResults results, Optional<SigningKey> key) {
+      BuildService service,
+      Progress progress,
+      Verification verification,
+      SignedResults results,
+      Optional<SigningKey> key) {
     PackageIndex index =
         service.index(
             common.request(new SourceOptions(), Repair.NONE, ServerChoice.NONE), progress);
@@ -72,18 +78,18 @@ final class EvidenceCommand extends VerifyCommand {
         new EvidenceArchive(service.store(), download, EvidenceOptions.author(key));
     results.writeTo(archive.statements());
     results.wheels().stream()
-        .filter(wheel -> VerifyReport.release(wheel).isPresent()) // a folder is no package
+        .filter(wheel -> wheel.artifact().release().isPresent()) // a folder is no package
         .forEach(wheel -> add(archive, wheel, results, download));
-    archive.add("verification.json", ReportJson.verified(Version.text(), results.wheels()));
+    archive.add("verification.json", VerifyJson.of(Version.text(), verification));
     List<String> lines =
         results.wheels().stream()
             .map(wheel ->
                 "%-9s %s %s  %s"
                     .formatted(
-                        VerifyReport.result(wheel),
-                        wheel.path("name").asString(),
-                        wheel.path("version").asString(),
-                        wheel.path("summary").asString())
+                        wheel.result(),
+                        wheel.artifact().name(),
+                        wheel.artifact().version(),
+                        wheel.summary())
                     .stripTrailing())
             .toList();
     archive.write(output, lines, Settings.DEFAULT_EPOCH);
@@ -119,15 +125,15 @@ final class EvidenceCommand extends VerifyCommand {
   }
 
   private static void add(
-      EvidenceArchive archive, JsonNode wheel, SignedResults results, Download download) {
-    String name = wheel.path("name").asString();
-    String sha256 = wheel.path("sha256").asString();
-    String filename = wheel.path("filename").asString();
+      EvidenceArchive archive, VerificationResult wheel, SignedResults results, Download download) {
+    String name = wheel.artifact().name();
+    String sha256 = wheel.artifact().sha256();
+    String filename = wheel.artifact().filename();
     Optional<BuildRecord> record = results.built(wheel).map(RecordedWheel::record);
     Part part =
         new Part(
             name,
-            wheel.path("version").asString(),
+            wheel.artifact().version(),
             sha256,
             results
                 .built(wheel)
@@ -146,8 +152,8 @@ final class EvidenceCommand extends VerifyCommand {
               .map(tool ->
                   new Recipe.Tool(tool.name(), tool.version(), tool.filename(), tool.sha256()))
               .toList());
-    } else if (wheel.path("recipe").isObject()) {
-      Recipe recipe = Recipe.of(wheel.path("recipe"));
+    } else if (wheel.attempt().recipe().isPresent()) {
+      Recipe recipe = wheel.attempt().recipe().get();
       archive.add(part, filename, recipe.sdist(), recipe.tools());
     } else {
       archive.add(part, filename);

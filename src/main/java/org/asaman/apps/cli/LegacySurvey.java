@@ -22,7 +22,7 @@ import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.requirements.Origin;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
-import org.asaman.proof.verify.HostedWheels;
+import org.asaman.proof.input.HostedWheels;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;

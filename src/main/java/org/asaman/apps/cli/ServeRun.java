@@ -9,9 +9,9 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
-import org.asaman.apps.report.ReportJson;
+import org.asaman.apps.report.VerifyText;
 import org.asaman.apps.serve.IndexServer;
-import org.asaman.apps.serve.Verifier;
+import org.asaman.apps.serve.Jobs;
 import org.asaman.apps.serve.Wheel;
 import org.asaman.apps.serve.Wheels;
 import org.asaman.engine.build.Outcome;
@@ -20,35 +20,35 @@ import org.asaman.engine.environment.AsOf;
 import org.asaman.engine.event.Event;
 import org.asaman.engine.event.Listener;
 import org.asaman.engine.index.DistributionFile;
-import org.asaman.engine.python.Interpreter;
 import org.asaman.engine.service.BuildRequest;
 import org.asaman.engine.service.BuildService;
 import org.asaman.engine.service.ServerChoice;
 import org.asaman.engine.store.Owners;
 import org.asaman.engine.store.Store;
-import org.asaman.formats.config.Config;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.evidence.SigningKey;
-import org.asaman.formats.otherlocks.Selection;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.problem.Wording;
 import org.asaman.formats.requirements.ProjectName;
-import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.Requirement;
 import org.asaman.formats.requirements.RequirementLine;
 import org.asaman.formats.requirements.Target;
-import org.asaman.formats.wheel.Tag;
 import org.asaman.formats.wheel.WheelName;
 import org.asaman.proof.evidence.EvidenceFolder;
-import org.asaman.proof.verify.HostedWheels;
-import org.asaman.proof.verify.Original;
-import org.asaman.proof.verify.Result;
-import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.json.JsonMapper;
+import org.asaman.proof.input.HostedWheels;
+import org.asaman.proof.input.WheelSelector;
+import org.asaman.proof.model.Coverage;
+import org.asaman.proof.model.Dependency;
+import org.asaman.proof.model.VerificationResult;
+import org.asaman.proof.verify.Policy;
+import org.asaman.proof.verify.ResultJson;
+import org.asaman.proof.verify.SignedResults;
+import org.asaman.proof.verify.Verifier;
+import org.asaman.proof.verify.VerifyOptions;
 
 /// A server, from its start until somebody stops it.
-final class ServeRun implements Verifier {
+final class ServeRun implements Jobs {
   private static final int LISTED = 10;
   private static final long LOOK = 300;
 
@@ -60,14 +60,13 @@ final class ServeRun implements Verifier {
   private final Progress progress;
   private volatile Listener shown;
   private final ServerChoice servers;
-  private final Config config;
-  private final Result require;
+  private final Policy policy;
   private final Set<Event> notes = ConcurrentHashMap.newKeySet();
 
   /// What installers take; nothing is built with it.
   private final BuildService.HostedBuilds listed;
 
-  private final HostedWheels hosted;
+  private final WheelSelector selector;
 
   ServeRun(
       ServeCommand options,
@@ -85,10 +84,14 @@ final class ServeRun implements Verifier {
     this.progress = progress;
     this.shown = progress;
     this.servers = options.remote.choice(options.console.environment());
-    this.config = Owners.settings(options.settings());
-    this.require = config.verify().require().map(Result::of).orElse(Result.COMPILED);
-    this.listed = builds(ServerChoice.NONE);
-    this.hosted = hosted(listed);
+    this.policy = Policy.of(Optional.empty(), Owners.settings(options.settings()).verify());
+    this.listed = verifier(ServerChoice.NONE).builds();
+    this.selector =
+        new WheelSelector(
+            service.store(),
+            listed.index(),
+            listed.builds().getFirst().interpreter(),
+            HostedWheels.Kind.BEST);
     BuildRequest request = options.common.request(new SourceOptions(), Repair.NONE, servers);
     if (servers.equals(ServerChoice.NONE)
         || servers.one(request, listed.inputs()).filter(ServerChoice.Server::executes).isEmpty()) {
@@ -96,12 +99,13 @@ final class ServeRun implements Verifier {
     }
   }
 
-  private BuildService.HostedBuilds builds(ServerChoice where) throws InterruptedException {
+  private Verifier verifier(ServerChoice where) {
     SourceOptions what = new SourceOptions();
     what.requirements = options.requirements;
-    return service.hosted(
-        options.common.request(what, Repair.NONE, where),
-        new Selection(true, Set.of(), Set.of()),
+    return new Verifier(
+        service,
+        VerifyOptions.ofServer(
+            Version.text(), options.common.request(what, Repair.NONE, where), policy),
         once());
   }
 
@@ -114,11 +118,6 @@ final class ServeRun implements Verifier {
     };
   }
 
-  private HostedWheels hosted(BuildService.HostedBuilds builds) {
-    return VerifyRun.hosted(
-        service, builds, builds.builds().getFirst().interpreter(), HostedWheels.Kind.BEST);
-  }
-
   void serve() throws InterruptedException {
     try (listed;
         ServeCommand.Log log = options.new Log();
@@ -126,7 +125,7 @@ final class ServeRun implements Verifier {
             new IndexServer(
                 new IndexServer.Place(
                     options.host, options.port, options.certificate, options.certificateKey),
-                new IndexServer.Rules(options.policy, require, config.verify()),
+                new IndexServer.Rules(options.policy, policy.require(), policy.config()),
                 new IndexServer.Parts(
                     wheels,
                     this,
@@ -193,10 +192,10 @@ final class ServeRun implements Verifier {
         .forEach(wheel ->
             shown.on(
                 new Event.Warning(wheel.filename() + " is tried again later: " + wheel.summary())));
-    List<JsonNode> results =
+    List<VerificationResult> results =
         hashes.stream()
             .flatMap(hash -> wheels.report(hash).stream())
-            .map(JsonMapper.shared()::readTree)
+            .map(ResultJson::read)
             .toList();
     settle();
     String built =
@@ -207,14 +206,12 @@ final class ServeRun implements Verifier {
     if (!built.isEmpty() && !options.common.quiet) {
       options.console.line("built from source, as the index has no wheel: " + built);
     }
-    int _ =
-        new VerifyReport(
-                options.console,
-                options.common.quiet,
-                options.common.verbose,
-                require,
-                config.verify())
-            .of(results, new ResultFiles());
+    new VerifyText(
+            options.console::line,
+            options.common.quiet,
+            options.common.verbose,
+            !policy.config().allow().isEmpty())
+        .print(policy.decide(results, Coverage.NONE));
   }
 
   /// Ends the rows of what runs: from now on, each result is a line.
@@ -225,23 +222,17 @@ final class ServeRun implements Verifier {
   }
 
   /// Nothing is asked of what no index has.
-  private Optional<String> ask(IndexServer server, RequirementLine line) {
+  private List<String> ask(IndexServer server, RequirementLine line) {
     if (!(line.target() instanceof Target.Named(Requirement named)) || named.url().isPresent()) {
-      return Optional.empty();
+      return List.of();
     }
     try {
-      return named
-          .specifier()
-          .pin()
-          .map(version ->
-              server.ask(
-                  new Original.Listed(
-                      new Release(named.name(), version), line.hashes(), line.files()),
-                  LISTED))
+      return Dependency.of(line)
+          .map(dependency -> server.ask(dependency, LISTED))
           .orElseGet(() -> server.ask(named, LISTED));
     } catch (AsamanException e) {
       shown.on(new Event.Warning(named + ": " + Wording.oneLine(e.problem())));
-      return Optional.empty();
+      return List.of();
     }
   }
 
@@ -252,13 +243,13 @@ final class ServeRun implements Verifier {
   }
 
   @Override
-  public Optional<DistributionFile> choose(Original.Listed wanted) {
-    return hosted.best(wanted);
+  public List<DistributionFile> choose(Dependency wanted) {
+    return selector.listed(wanted);
   }
 
   /// With new builds each time: what they remember is right for minutes, not for months.
   @Override
-  public JsonNode verify(Wheel wheel) throws InterruptedException {
+  public VerificationResult verify(Wheel wheel) throws InterruptedException {
     try (Store _ = inUse()) {
       return verified(wheel);
     } catch (AsamanException e) {
@@ -273,41 +264,15 @@ final class ServeRun implements Verifier {
     return Store.open(service.store().root());
   }
 
-  private JsonNode verified(Wheel wheel) throws InterruptedException {
-    WheelName name = WheelName.parse(wheel.filename());
-    if (name.tags().stream().noneMatch(ServeRun::isMadeHere)) {
-      return ReportJson.failed(
-          name, wheel.sha256(), "is for another system, which has to verify it");
+  private VerificationResult verified(Wheel wheel) throws InterruptedException {
+    VerificationResult result =
+        verifier(servers)
+            .verify(WheelName.parse(wheel.filename()), wheel.sha256(), wheel.result().isPresent());
+    synchronized (this) { // the pages of the folder list what is there
+      new SignedResults(List.of(result), List.of(), service.store())
+          .writeTo(new EvidenceFolder(evidence, EvidenceOptions.author(Optional.of(key))));
     }
-    try (BuildService.HostedBuilds builds = builds(servers)) {
-      Interpreter interpreter = builds.builds().getFirst().interpreter();
-      VerifyRun run =
-          VerifyRun.of(
-              builds,
-              interpreter,
-              hosted(builds),
-              VerifyCommand.TRIES,
-              Optional.empty(), // what a checkout trusts is not for all who use this server
-              Rebuild.ALWAYS,
-              wheel.result().isPresent(),
-              event -> shown.on(event));
-      Digest content =
-          builds
-              .index()
-              .downloadKnown(ProjectName.of(wheel.project()), file(builds, wheel), service.store());
-      JsonNode result = run.verify(new Original.OnDisk(service.store().path(content), name));
-      synchronized (this) { // the pages of the folder list what is there
-        new SignedResults(List.of(result), List.of(), service.store())
-            .writeTo(new EvidenceFolder(evidence, EvidenceOptions.author(Optional.of(key))));
-      }
-      return result;
-    }
-  }
-
-  /// Whether a build on this system can give such a wheel.
-  private static boolean isMadeHere(Tag tag) {
-    String processor = System.getProperty("os.arch").replace("amd64", "x86_64");
-    return tag.isAnyPlatform() || tag.platform().matches("(many)?linux.*_" + processor);
+    return result;
   }
 
   private static DistributionFile file(BuildService.HostedBuilds builds, Wheel wheel) {

@@ -17,6 +17,7 @@ import org.asaman.formats.digest.Digest;
 import org.asaman.formats.evidence.SigningKey;
 import org.asaman.formats.toml.Table;
 import org.asaman.proof.evidence.EvidenceFolder;
+import org.asaman.proof.stress.Stress;
 import org.asaman.proof.stress.Variation;
 import org.asaman.proof.stress.Verdict;
 import picocli.CommandLine.Command;

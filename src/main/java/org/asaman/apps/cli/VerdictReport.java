@@ -7,12 +7,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.asaman.apps.report.FindingText;
 import org.asaman.apps.report.ReportJson;
 import org.asaman.formats.problem.Wording;
 import org.asaman.proof.compare.Influence;
 import org.asaman.proof.stress.BuildScripts;
 import org.asaman.proof.stress.Finding;
+import org.asaman.proof.stress.FindingText;
 import org.asaman.proof.stress.Verdict;
 
 /// What the rebuilds of a run came to: as text, as JSON and as a page.

@@ -5,43 +5,33 @@ import static org.asaman.formats.problem.AsamanException.refuseIf;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.Consumer;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.asaman.apps.report.ReportJson;
-import org.asaman.apps.report.ReproductionText;
-import org.asaman.engine.build.RecipeBuilds;
-import org.asaman.engine.build.RecordedWheel;
+import org.asaman.apps.report.VerifyJson;
+import org.asaman.apps.report.VerifyText;
 import org.asaman.engine.build.Repair;
 import org.asaman.engine.event.Event;
-import org.asaman.engine.event.Listener;
-import org.asaman.engine.index.PackageIndex;
-import org.asaman.engine.python.Interpreter;
-import org.asaman.engine.service.BuildRequest;
 import org.asaman.engine.service.BuildService;
 import org.asaman.engine.service.ServerChoice;
 import org.asaman.engine.store.Owners;
-import org.asaman.engine.store.Store;
 import org.asaman.formats.config.Config;
 import org.asaman.formats.config.TrustConfig;
 import org.asaman.formats.config.VerifyConfig;
 import org.asaman.formats.evidence.SigningKey;
 import org.asaman.formats.otherlocks.Selection;
 import org.asaman.formats.problem.AsamanException;
-import org.asaman.formats.problem.Problem;
-import org.asaman.formats.requirements.Release;
 import org.asaman.proof.evidence.EvidenceFolder;
-import org.asaman.proof.evidence.Witnesses;
-import org.asaman.proof.verify.HostedWheels;
-import org.asaman.proof.verify.InstalledFiles;
-import org.asaman.proof.verify.Recipe;
-import org.asaman.proof.verify.Result;
+import org.asaman.proof.input.HostedWheels;
+import org.asaman.proof.input.VerifyTargets;
+import org.asaman.proof.model.Recipe;
+import org.asaman.proof.verify.Policy;
+import org.asaman.proof.verify.Rebuild;
+import org.asaman.proof.verify.SignedResults;
+import org.asaman.proof.verify.Verification;
+import org.asaman.proof.verify.Verifier;
+import org.asaman.proof.verify.VerifyOptions;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -49,7 +39,6 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import tools.jackson.databind.JsonNode;
 
 /// `asaman verify`: does the wheel I install match its source?
 @Command(
@@ -66,7 +55,6 @@ import tools.jackson.databind.JsonNode;
       "asaman verify .venv           what is installed, and what was changed since"
     })
 class VerifyCommand extends ProgramCommand {
-  static final int TRIES = 24;
 
   @Parameters(
       paramLabel = "TARGET",
@@ -130,10 +118,10 @@ class VerifyCommand extends ProgramCommand {
   @Option(
       names = "--tries",
       paramLabel = "N",
-      defaultValue = "" + TRIES,
+      defaultValue = "" + VerifyOptions.TRIES,
       order = Help.RARE,
       description = "Try up to N ways to build each wheel (default: ${DEFAULT-VALUE}).")
-  int tries = TRIES;
+  int tries = VerifyOptions.TRIES;
 
   @Option(
       names = "--wheels",
@@ -141,8 +129,8 @@ class VerifyCommand extends ProgramCommand {
       defaultValue = "best",
       order = Help.RARE,
       description =
-          "Choose the wheel of each release: best is what pip would install here, pure the one for"
-              + " every platform, native one for this platform (default: ${DEFAULT-VALUE}).")
+          "Choose the wheels of each release: best means all that an installer could take here, pure"
+              + " those for every platform, native those for this one (default: ${DEFAULT-VALUE}).")
   HostedWheels.Kind kind = HostedWheels.Kind.BEST;
 
   @Mixin CommonOptions common = new CommonOptions();
@@ -194,7 +182,9 @@ class VerifyCommand extends ProgramCommand {
         "--require " + require.orElse("") + " is not a result",
         "use " + String.join(", ", VerifyConfig.REQUIRED));
     targets = Stream.of(targets, requirements).flatMap(List::stream).toList();
-    VerifyTargets named = new VerifyTargets(targets);
+    VerifyTargets named =
+        new VerifyTargets(
+            targets.isEmpty() ? List.of(projectFile().toString()) : targets, System.in);
     refuseIf(
         named.files.isEmpty() && !(groups.isEmpty() && extras.isEmpty()),
         "--group and --extra are for lock files, and none is named",
@@ -207,8 +197,7 @@ class VerifyCommand extends ProgramCommand {
         "--no-rebuild needs builders that you trust",
         "name them in [tool.asaman.trust]");
     Optional<SigningKey> key = evidence.key(console);
-    Result worst =
-        require.or(() -> config.verify().require()).map(Result::of).orElse(Result.COMPILED);
+
     refuseIf(
         named.files.stream().map(Owners::settings).anyMatch(other -> !other.judgesLike(config)),
         "the files have different settings of what is good enough",
@@ -216,30 +205,51 @@ class VerifyCommand extends ProgramCommand {
     // Who signs here counts already.
     Optional<TrustConfig> trust =
         config.trust().map(all -> key.map(own -> all.without(own.verifying())).orElse(all));
-    List<JsonNode> wheels =
+    SourceOptions what = new SourceOptions();
+    what.requirements = named.files;
+    VerifyOptions options =
+        new VerifyOptions(
+            Version.text(),
+            common.request(what, Repair.NONE, ServerChoice.NONE),
+            new Selection(true, Set.copyOf(groups), Set.copyOf(extras)),
+            kind,
+            tries,
+            when(),
+            trust,
+            Policy.of(require, config.verify()));
+    Verification verification =
         engine(
             common,
             (service, progress) -> {
               if (targets.isEmpty()) {
                 progress.on(new Event.Note("verifying " + project));
               }
-              List<JsonNode> all =
-                  new ArrayList<>(published(service, progress, named, trust, worst));
-              if (!named.recorded.isEmpty()) {
-                all.addAll(recorded(service, progress, named.recorded, trust, worst));
-              }
+              Verification done = new Verifier(service, options, progress).verify(named);
               finish(
-                  service, progress, new SignedResults(all, named.recorded, service.store()), key);
-              return all;
+                  service,
+                  progress,
+                  done,
+                  new SignedResults(done.results(), named.recorded, service.store()),
+                  key);
+              return done;
             });
-    recipes.ifPresent(folder -> writeRecipes(wheels, folder));
-    return new VerifyReport(console, common.quiet, common.verbose, worst, config.verify())
-        .of(wheels, files);
+    recipes.ifPresent(folder ->
+        verification
+            .results()
+            .forEach(wheel -> wheel.attempt().recipe().ifPresent(recipe -> write(recipe, folder))));
+    new VerifyText(console::line, common.quiet, common.verbose, !config.verify().allow().isEmpty())
+        .print(verification);
+    files.write(VerifyJson.of(Version.text(), verification));
+    return verification.passes() ? ExitCode.OK : ExitCode.FAILED;
   }
 
   /// What is done with the results while the engine is at hand.
   void finish(
-      BuildService service, Progress progress, SignedResults results, Optional<SigningKey> key) {
+      BuildService service,
+      Progress progress,
+      Verification verification,
+      SignedResults results,
+      Optional<SigningKey> key) {
     key.ifPresent(_ -> {
       results.writeTo(new EvidenceFolder(evidence.folder(), EvidenceOptions.author(key)));
       if (!common.quiet) {
@@ -248,170 +258,25 @@ class VerifyCommand extends ProgramCommand {
     });
   }
 
-  /// Verifies what indexes publish.
-  private List<JsonNode> published(
-      BuildService service,
-      Progress progress,
-      VerifyTargets named,
-      Optional<TrustConfig> trust,
-      Result worst)
-      throws InterruptedException {
-    if (named.files.isEmpty() && named.originals.isEmpty()) {
-      return named.unknown;
+  private static void write(Recipe recipe, Path folder) {
+    try {
+      Files.createDirectories(folder);
+    } catch (IOException e) {
+      throw AsamanException.badFile(folder, "cannot be made", e, "name another --recipes");
     }
-    SourceOptions what = new SourceOptions();
-    what.requirements = named.files;
-    BuildRequest request = common.request(what, Repair.NONE, ServerChoice.NONE);
-    Selection selection = new Selection(true, Set.copyOf(groups), Set.copyOf(extras));
-    if (rebuild || (trust.isEmpty() && !noRebuild)) {
-      service.requireSandbox(request);
-    }
-    try (BuildService.HostedBuilds builds = service.hosted(request, selection, progress)) {
-      named.addLines(builds.inputs());
-      Interpreter interpreter = interpreter(builds, named.environments);
-      HostedWheels hosted = VerifyRun.hosted(service, builds, interpreter, kind);
-      Listener shown = named.environments.isEmpty() ? progress : rebuilding(progress);
-      VerifyRun run =
-          VerifyRun.of(
-              builds,
-              interpreter,
-              hosted,
-              tries,
-              trust.map(whom -> new Witnesses(whom, worst, builds.index(), keep(service), shown)),
-              when(),
-              false,
-              shown);
-      List<JsonNode> wheels = new ArrayList<>(named.unknown);
-      wheels.addAll(run.run(named.originals, common.jobs));
-      for (InstalledFiles environment : named.environments) {
-        compare(environment, wheels, service.store(), hosted, interpreter);
-        List<String> ofPytest = environment.ofPytest();
-        if (!ofPytest.isEmpty()) {
-          progress.on(
-              new Event.Warning(
-                  ofPytest.getFirst()
-                      + ReproductionText.andMore(ofPytest.size() - 1)
-                      + " was not checked: it is bytecode from pytest; delete it to be safe"));
-        }
-      }
-      return wheels;
-    }
-  }
-
-  /// Does not call a package of an environment good before its files are compared.
-  private static Listener rebuilding(Listener shown) {
-    return event ->
-        shown.on(
-            event instanceof Event.Finished(String subject, Event.Outcome outcome, _)
-                    && outcome == Event.Outcome.REPRODUCIBLE
-                ? new Event.Finished(subject, outcome, "rebuilt")
-                : event);
-  }
-
-  /// The one that wheels are installed for: that of the virtual environment, if one is named.
-  private static Interpreter interpreter(
-      BuildService.HostedBuilds builds, List<InstalledFiles> environments) {
-    List<Interpreter> all = builds.builds().stream().map(RecipeBuilds::interpreter).toList();
-    if (environments.isEmpty()) {
-      return all.getFirst();
-    }
-    InstalledFiles first = environments.getFirst();
-    refuseIf(
-        environments.stream().anyMatch(other -> !other.python().equals(first.python())),
-        "the virtual environments are of different Pythons",
-        "verify them one by one");
-    return all.stream()
-        .filter(interpreter -> interpreter.minorVersion().equals(first.python()))
-        .findFirst()
-        .orElseThrow(() ->
-            new AsamanException(
-                new Problem.BadInterpreter(
-                    "Python " + first.python(),
-                    "is what " + first.root() + " uses, and was not found",
-                    "pass its path with --python")));
-  }
-
-  /// Looks for what was changed after installation.
-  private static void compare(
-      InstalledFiles environment,
-      List<JsonNode> wheels,
-      Store store,
-      HostedWheels hosted,
-      Interpreter interpreter) {
-    List<Release> packages = environment.releases(false);
-    Map<Release, Path> installed = new HashMap<>();
-    for (JsonNode wheel : wheels) {
-      VerifyReport.release(wheel)
-          .filter(packages::contains)
-          .ifPresent(release ->
-              store
-                  .named(wheel.path("sha256").asString())
-                  .or(() -> hosted.published(release))
-                  .ifPresent(file -> installed.put(release, store.path(file))));
-    }
-    Map<Optional<Release>, List<InstalledFiles.Change>> changes =
-        environment.changes(installed, interpreter).stream()
-            .collect(Collectors.groupingBy(InstalledFiles.Change::release));
-    wheels.replaceAll(wheel -> {
-      Optional<Release> release = VerifyReport.release(wheel).filter(packages::contains);
-      if (release.isEmpty()) {
-        return wheel;
-      }
-      if (!installed.containsKey(release.get())) {
-        return ReportJson.notCompared(wheel);
-      }
-      List<InstalledFiles.Change> own = changes.getOrDefault(release, List.of());
-      return own.isEmpty() ? wheel : ReportJson.changed(wheel, own);
-    });
-    List<InstalledFiles.Change> others = changes.getOrDefault(Optional.<Release>empty(), List.of());
-    if (!others.isEmpty()) {
-      wheels.add(
-          ReportJson.changed(
-              ReportJson.notPublished(environment.root().toString(), "", ""), others));
-    }
-  }
-
-  private static void writeRecipes(List<JsonNode> wheels, Path folder) {
-    for (JsonNode wheel : wheels) {
-      if (wheel.path("recipe").isObject()) {
-        try {
-          Files.createDirectories(folder);
-        } catch (IOException e) {
-          throw AsamanException.badFile(folder, "cannot be made", e, "name another --recipes");
-        }
-        ResultFiles.write(
-            folder.resolve(wheel.at("/recipe/wheel/filename").asString() + Recipe.SUFFIX),
-            Recipe.text(wheel.path("recipe")),
-            "--recipes");
-      }
-    }
-  }
-
-  /// Verifies wheels that asaman built.
-  private List<JsonNode> recorded(
-      BuildService service,
-      Progress progress,
-      List<RecordedWheel> wheels,
-      Optional<TrustConfig> trust,
-      Result worst)
-      throws InterruptedException {
-    PackageIndex index = service.index(request(common.epoch), progress);
-    Optional<Witnesses> witnesses =
-        trust.map(whom -> new Witnesses(whom, worst, index, keep(service), progress));
-    return new RecordedRun(service, this::request, index, witnesses, when(), progress).run(wheels);
-  }
-
-  private static Consumer<byte[]> keep(BuildService service) {
-    Store store = service.store();
-    return statement -> store.makeFindable(store.put(statement));
-  }
-
-  private BuildRequest request(long epoch) {
-    common.epoch = epoch;
-    return common.request(new SourceOptions(), Repair.NONE, ServerChoice.NONE);
+    ResultFiles.write(
+        folder.resolve(recipe.wheel().filename() + Recipe.SUFFIX), recipe.text(), "--recipes");
   }
 
   private Rebuild when() {
     return rebuild ? Rebuild.ALWAYS : noRebuild ? Rebuild.NEVER : Rebuild.MISSING;
+  }
+
+  private static Path projectFile() {
+    return SourceOptions.projectFile()
+        .orElseThrow(() ->
+            CommonOptions.usage(
+                "this folder has no lock or requirements file",
+                "name one, or a package as NAME==VERSION"));
   }
 }

@@ -8,7 +8,6 @@ import io.helidon.webserver.http.ServerRequest;
 import io.helidon.webserver.http.ServerResponse;
 import java.io.IOException;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import org.asaman.engine.store.Resource;
 import org.asaman.formats.digest.Digest;
@@ -16,8 +15,8 @@ import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.problem.Wording;
 import org.asaman.formats.requirements.Release;
-import org.asaman.proof.verify.Original;
-import org.asaman.proof.verify.Result;
+import org.asaman.proof.model.Dependency;
+import org.asaman.proof.model.Result;
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
@@ -129,12 +128,13 @@ record Api(Wheels wheels, Catalogue catalogue) {
     }
     try {
       Release release = Release.parse(wanted.get());
-      Optional<String> sha256 =
-          catalogue.ask(new Original.Listed(release, List.of(), Map.of()), ASKED_BY_HAND);
-      if (sha256.isPresent()) {
-        wheels.resume(sha256.get());
+      List<String> hashes = catalogue.ask(Dependency.of(release), ASKED_BY_HAND);
+      if (!hashes.isEmpty()) {
+        hashes.forEach(wheels::resume);
         answer.status(Status.ACCEPTED_202);
-        send(answer, JsonMapper.shared().createObjectNode().put("sha256", sha256.get()).toString());
+        send(
+            answer,
+            JsonMapper.shared().createObjectNode().put("sha256", hashes.getFirst()).toString());
         return;
       }
       refuse(answer, Status.NOT_FOUND_404, "the index has no file of " + release);

@@ -19,7 +19,7 @@ import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.SpecifierSet;
 import org.asaman.formats.requirements.Version;
-import org.asaman.proof.verify.Original;
+import org.asaman.proof.model.Dependency;
 
 /// What this index offers: the files of the one behind it, and wheels that were built here.
 final class Catalogue {
@@ -40,7 +40,7 @@ final class Catalogue {
 
   private final PackageIndex index;
   private final Wheels wheels;
-  private final Verifier verifier;
+  private final Jobs verifier;
   private final Judge judge;
   private final Policy policy;
   private final InstantSource clock;
@@ -79,7 +79,7 @@ final class Catalogue {
   Catalogue(
       PackageIndex index,
       Wheels wheels,
-      Verifier verifier,
+      Jobs verifier,
       Judge judge,
       Policy policy,
       InstantSource clock) {
@@ -172,18 +172,18 @@ final class Catalogue {
 
   private void askForNewest(Project project) {
     try {
-      Optional<String> _ = askForNewest(project, SpecifierSet.ANY, 0);
+      List<String> _ = askForNewest(project, SpecifierSet.ANY, 0);
     } catch (AsamanException _) {
       // The index contradicts itself; installers get the reason.
     }
   }
 
-  /// Has the newest release verified that a requirement allows, and gives the hash of its file.
-  Optional<String> askForNewest(ProjectName name, SpecifierSet wanted, int priority) {
-    return of(name).flatMap(offer -> askForNewest(offer.project(), wanted, priority));
+  /// Has the newest release verified that a requirement allows, and gives its hashes.
+  List<String> askForNewest(ProjectName name, SpecifierSet wanted, int priority) {
+    return of(name).map(offer -> askForNewest(offer.project(), wanted, priority)).orElse(List.of());
   }
 
-  private Optional<String> askForNewest(Project project, SpecifierSet wanted, int priority) {
+  private List<String> askForNewest(Project project, SpecifierSet wanted, int priority) {
     List<Version> versions =
         project.files().stream()
             .filter(file -> file.yanked().isEmpty() && file.isFor(verifier.python()))
@@ -192,15 +192,17 @@ final class Catalogue {
     return wanted
         .pick(versions, false)
         .map(version -> new Release(project.name(), version))
-        .flatMap(release -> ask(new Original.Listed(release, List.of(), Map.of()), priority));
+        .map(release -> ask(Dependency.of(release), priority))
+        .orElse(List.of());
   }
 
-  /// Has the file verified that installers here take of a release, and gives its hash.
-  Optional<String> ask(Original.Listed listed, int priority) {
-    Release release = listed.release();
-    Optional<DistributionFile> file = verifier.choose(listed);
-    file.ifPresent(found -> ask(release, found, priority));
-    return file.flatMap(DistributionFile::sha256);
+  /// Queues the files that installers here could take of a release, and gives their hashes.
+  List<String> ask(Dependency listed, int priority) {
+    ProjectName name = listed.release().name();
+    List<DistributionFile> chosen = verifier.choose(listed);
+    chosen.forEach(
+        file -> ask(new Release(name, file.version(name).orElseThrow()), file, priority));
+    return chosen.stream().flatMap(file -> file.sha256().stream()).toList();
   }
 
   private void ask(Release release, DistributionFile file, int priority) {

@@ -26,6 +26,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.InstantSource;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
@@ -37,8 +38,8 @@ import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.problem.Wording;
 import org.asaman.formats.requirements.Requirement;
-import org.asaman.proof.verify.Original;
-import org.asaman.proof.verify.Result;
+import org.asaman.proof.model.Dependency;
+import org.asaman.proof.model.Result;
 
 /// An index for pip and others that says of each wheel whether it is proven to match its source.
 public final class IndexServer implements AutoCloseable {
@@ -71,7 +72,7 @@ public final class IndexServer implements AutoCloseable {
   /// @param log takes a line of JSON for whatever happens
   public record Parts(
       Wheels wheels,
-      Verifier verifier,
+      Jobs verifier,
       PackageIndex index,
       Store store,
       Path evidence,
@@ -229,13 +230,13 @@ public final class IndexServer implements AutoCloseable {
     Answers.send(answer, "text/plain", "ok, " + waiting + " in the queue\n");
   }
 
-  /// Has the file verified that installers here take, and gives its hash.
-  public Optional<String> ask(Original.Listed listed, int priority) {
+  /// Queues the files that installers here could take, and gives their hashes.
+  public List<String> ask(Dependency listed, int priority) {
     return catalogue.ask(listed, priority);
   }
 
   /// The same for the newest release that a requirement allows.
-  public Optional<String> ask(Requirement requirement, int priority) {
+  public List<String> ask(Requirement requirement, int priority) {
     return catalogue.askForNewest(requirement.name(), requirement.specifier(), priority);
   }
 

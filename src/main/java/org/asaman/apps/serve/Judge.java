@@ -7,15 +7,16 @@ import org.asaman.engine.index.DistributionFile;
 import org.asaman.engine.index.Project;
 import org.asaman.formats.config.VerifyConfig;
 import org.asaman.formats.requirements.ProjectName;
-import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.Version;
-import org.asaman.proof.verify.Result;
+import org.asaman.proof.model.Result;
+import org.asaman.proof.verify.Decision;
+import org.asaman.proof.verify.Policy;
 
-/// Says which files of a project are proven to come from their source.
-///
-/// @param require the worst result that is good enough
-/// @param config exceptions from that
-record Judge(Result require, VerifyConfig config) {
+/// Applies the decisions of the policy to the files of a project.
+record Judge(Policy policy) {
+  Judge(Result require, VerifyConfig config) {
+    this(new Policy(require, config));
+  }
 
   /// Why files are not proven; empty for those that are.
   Map<DistributionFile, String> objections(Project project, Map<String, Wheel> known) {
@@ -51,26 +52,23 @@ record Judge(Result require, VerifyConfig config) {
 
   /// Why a wheel is not good enough; empty if it is.
   private String objection(Optional<Wheel> known) {
-    Optional<Result> result = known.flatMap(Wheel::result);
-    if (result.isEmpty()) {
-      return "not verified yet; try again in a few minutes";
-    }
-    if (result.get().compareTo(require) <= 0) {
-      return "";
-    }
-    return allowed(known.orElseThrow()).isPresent()
-        ? ""
-        : (result.get() + ": " + known.orElseThrow().summary()).strip();
+    return known
+        .flatMap(Wheel::verified)
+        .map(wheel ->
+            policy.decide(wheel).isFailure()
+                ? (wheel.result() + ": " + wheel.summary()).strip()
+                : "")
+        .orElse("not verified yet; try again in a few minutes");
   }
 
   /// Why the settings accept a wheel all the same.
   Optional<String> allowed(Wheel wheel) {
     return wheel
-        .result()
-        .flatMap(result ->
-            config.reason(
-                new Release(ProjectName.of(wheel.project()), Version.parse(wheel.version())),
-                result.toString(),
-                wheel.sha256()));
+        .verified()
+        .map(policy::decide)
+        .flatMap(decision ->
+            decision instanceof Decision.Allowed(VerifyConfig.Allowed exception)
+                ? Optional.of(exception.reason())
+                : Optional.empty());
   }
 }

@@ -3,7 +3,7 @@ package org.asaman.apps.serve;
 import java.time.LocalDate;
 import java.util.List;
 import java.util.Map;
-import org.asaman.proof.verify.Result;
+import org.asaman.proof.model.Result;
 
 /// What the first page shows.
 ///

@@ -18,13 +18,15 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.asaman.apps.report.Page;
-import org.asaman.apps.report.ReportJson;
+import org.asaman.apps.report.VerifyJson;
 import org.asaman.engine.store.Resource;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.wheel.WheelName;
 import org.asaman.proof.evidence.EvidenceFolder;
-import org.asaman.proof.verify.Result;
-import tools.jackson.databind.JsonNode;
+import org.asaman.proof.model.Coverage;
+import org.asaman.proof.model.Result;
+import org.asaman.proof.model.VerificationResult;
+import org.asaman.proof.verify.ResultJson;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ObjectNode;
 
@@ -142,12 +144,15 @@ record Pages(
       notice(answer, Status.NOT_FOUND_404, "No result", "This wheel is not verified yet.");
       return;
     }
-    JsonNode wheel = JsonMapper.shared().readTree(report.get());
+    VerificationResult wheel = ResultJson.read(report.get());
     ObjectNode document =
-        (ObjectNode) JsonMapper.shared().readTree(ReportJson.verified(program, List.of(wheel)));
+        (ObjectNode)
+            JsonMapper.shared()
+                .readTree(
+                    VerifyJson.of(program, judge.policy().decide(List.of(wheel), Coverage.NONE)));
     ObjectNode site = document.putObject("site");
-    site.put("project", "/project/" + ProjectName.normalise(wheel.path("name").asString()));
-    String filename = wheel.path("filename").asString();
+    site.put("project", "/project/" + ProjectName.normalise(wheel.artifact().name()));
+    String filename = wheel.artifact().filename();
     if (!filename.isEmpty() && evidence.has(EvidenceFolder.folder(WheelName.parse(filename)))) {
       site.put("evidence", "/evidence/" + EvidenceFolder.folder(WheelName.parse(filename)) + "/");
     }
@@ -160,9 +165,9 @@ record Pages(
   }
 
   /// Why the settings accept it all the same.
-  private String accepted(JsonNode wheel) {
-    return wheels.of(ProjectName.normalise(wheel.path("name").asString())).stream()
-        .filter(one -> one.sha256().equals(wheel.path("sha256").asString()))
+  private String accepted(VerificationResult wheel) {
+    return wheels.of(ProjectName.normalise(wheel.artifact().name())).stream()
+        .filter(one -> one.sha256().equals(wheel.artifact().sha256()))
         .findFirst()
         .flatMap(judge::allowed)
         .orElse("");

@@ -4,7 +4,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import org.asaman.formats.requirements.Version;
-import org.asaman.proof.verify.Result;
+import org.asaman.proof.model.Result;
 
 /// What is known of a project's releases, the newest first.
 public record ProjectState(String name, List<Wheel> wheels) {

@@ -1,9 +1,13 @@
 package org.asaman.apps.serve;
 
 import java.time.Instant;
+import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
-import org.asaman.proof.verify.Result;
+import org.asaman.proof.model.Artifact;
+import org.asaman.proof.model.RebuildOutcome;
+import org.asaman.proof.model.Result;
+import org.asaman.proof.model.VerificationResult;
 
 /// A wheel of the index, and what is known of it; or a source distribution without one.
 ///
@@ -25,6 +29,17 @@ public record Wheel(
   /// The result, or where it is on its way to one.
   public String word() {
     return result.filter(_ -> state == State.DONE).map(Result::toString).orElse(state.toString());
+  }
+
+  Artifact artifact() {
+    return new Artifact(project, version, filename, sha256);
+  }
+
+  /// As much of the result as the policy needs; empty until it was verified.
+  Optional<VerificationResult> verified() {
+    return result.map(word ->
+        VerificationResult.of(
+            artifact(), new RebuildOutcome(word, summary, false, List.of(), List.of(), List.of())));
   }
 
   /// Whether there is a report.

@@ -7,15 +7,14 @@ import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CancellationException;
-import org.asaman.apps.report.ReportJson;
 import org.asaman.engine.store.Store;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.SetupException;
 import org.asaman.formats.problem.Wording;
-import org.asaman.formats.wheel.WheelName;
-import org.asaman.proof.verify.Cause;
-import org.asaman.proof.verify.Result;
-import tools.jackson.databind.JsonNode;
+import org.asaman.proof.model.Artifact;
+import org.asaman.proof.model.Result;
+import org.asaman.proof.model.VerificationResult;
+import org.asaman.proof.verify.ResultJson;
 
 /// Verifies what is in the queue. A wheel whose worker ends in the middle is taken again.
 final class Workers implements AutoCloseable {
@@ -26,7 +25,7 @@ final class Workers implements AutoCloseable {
   private static final int MOST_ATTEMPTS = 5;
 
   private final Wheels wheels;
-  private final Verifier verifier;
+  private final Jobs verifier;
   private final Store store;
   private final Log log;
   private final List<Thread> threads = new ArrayList<>();
@@ -35,7 +34,7 @@ final class Workers implements AutoCloseable {
   /// An interruption alone may get lost in a library.
   private volatile boolean ended;
 
-  Workers(Wheels wheels, Verifier verifier, Store store, Log log, int count) {
+  Workers(Wheels wheels, Jobs verifier, Store store, Log log, int count) {
     this.wheels = wheels;
     this.verifier = verifier;
     this.store = store;
@@ -112,13 +111,9 @@ final class Workers implements AutoCloseable {
         build(wheel, name);
         return;
       }
-      JsonNode report = verifier.verify(wheel);
-      why = report.path("summary").asString("");
-      mayPass =
-          report
-              .path("causes")
-              .valueStream()
-              .anyMatch(cause -> cause.asString("").equals(Cause.NO_ANSWER.toString()));
+      VerificationResult report = verifier.verify(wheel);
+      why = report.summary();
+      mayPass = report.rebuild().isTransient();
       if (!mayPass) {
         done(wheel, name, report);
         return;
@@ -148,15 +143,12 @@ final class Workers implements AutoCloseable {
   }
 
   /// An index may list files whose names are not those of wheels.
-  private static JsonNode failed(Wheel wheel, String why) {
-    if (!wheel.isSource()) {
-      try {
-        return ReportJson.failed(WheelName.parse(wheel.filename()), wheel.sha256(), why);
-      } catch (IllegalArgumentException _) {
-        // It has no tags to report.
-      }
-    }
-    return ReportJson.notPublished(wheel.project(), wheel.version(), why);
+  private static VerificationResult failed(Wheel wheel, String why) {
+    return VerificationResult.unknown(
+        wheel.artifact().wheel().isPresent()
+            ? wheel.artifact()
+            : new Artifact(wheel.project(), wheel.version(), "", ""),
+        why);
   }
 
   private void build(Wheel source, String name) throws InterruptedException {
@@ -171,10 +163,11 @@ final class Workers implements AutoCloseable {
     }
   }
 
-  private void done(Wheel wheel, String name, JsonNode report) throws InterruptedException {
-    Result result = Result.of(report.path("result").asString());
-    String summary = report.path("summary").asString("");
-    write(() -> wheels.done(wheel, name, result, summary, report.toString()));
+  private void done(Wheel wheel, String name, VerificationResult report)
+      throws InterruptedException {
+    Result result = report.result();
+    String summary = report.summary();
+    write(() -> wheels.done(wheel, name, result, summary, ResultJson.write(report)));
     log.result(wheel, result.toString(), summary);
   }
 

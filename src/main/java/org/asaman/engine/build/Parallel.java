@@ -21,7 +21,7 @@ public final class Parallel {
   }
 
   /// For work that mostly waits for others.
-  static <T, R> List<R> fetch(List<T> all, Work<T, R> work) throws InterruptedException {
+  public static <T, R> List<R> fetch(List<T> all, Work<T, R> work) throws InterruptedException {
     return run(waiting(FETCHES_AT_ONCE), all, work);
   }
 

@@ -48,4 +48,10 @@ public record Settings(
     return new Settings(
         epoch, output, other, asOf, timeout, raw, isolation, buildDeps, keepSources, repair);
   }
+
+  /// The same, with another SOURCE_DATE_EPOCH.
+  public Settings withEpoch(long other) {
+    return new Settings(
+        other, output, jobs, asOf, timeout, raw, isolation, buildDeps, keepSources, repair);
+  }
 }

@@ -167,4 +167,18 @@ public record DistributionFile(
       return Optional.empty();
     }
   }
+
+  /// The same file, which must have this hash too.
+  public DistributionFile with(Hash known) {
+    return new DistributionFile(
+        filename,
+        url,
+        Stream.concat(Stream.of(known), hashes.stream()).distinct().toList(),
+        uploadTime,
+        size,
+        requiresPython,
+        yanked,
+        provenance,
+        metadata);
+  }
 }

@@ -40,6 +40,8 @@ public final class PackageIndex {
   private final Optional<String> offline;
   private final ConcurrentMap<ProjectName, Lazy<Optional<Project>>> indexed =
       new ConcurrentHashMap<>();
+  private final ConcurrentMap<ProjectName, Lazy<List<DistributionFile>>> further =
+      new ConcurrentHashMap<>();
 
   /// With what the user said; the configuration, which must hold that too, is asked for when it is
   /// first needed.
@@ -112,6 +114,7 @@ public final class PackageIndex {
   /// Forgets every page.
   public void forget() {
     indexed.clear();
+    further.clear();
   }
 
   /// Brings a file into a store, unless it was downloaded before: equal bytes that came about here
@@ -341,8 +344,32 @@ public final class PackageIndex {
         places.isEmpty() ? "anywhere, because of --no-index" : "in " + String.join(", ", places));
   }
 
+  /// The files of a project in every place. pip chooses among all of them, not only those of the
+  /// first index.
+  public List<DistributionFile> everywhere(ProjectName name) {
+    List<DistributionFile> files =
+        new ArrayList<>(project(name).map(Project::files).orElse(List.of()));
+    indexed(name)
+        .ifPresent(first ->
+            files.addAll(further.computeIfAbsent(name, _ -> new Lazy<>(() -> after(first))).get()));
+    return files;
+  }
+
+  private List<DistributionFile> after(Project first) {
+    return configuration.get().indexes().stream()
+        .dropWhile(index -> !first.from().equals("in " + index))
+        .skip(1)
+        .flatMap(index -> ask(first.name(), List.of(index)).stream())
+        .flatMap(project -> project.files().stream())
+        .toList();
+  }
+
   private Optional<Project> ask(ProjectName name) {
-    for (Index index : configuration.get().indexes()) {
+    return ask(name, configuration.get().indexes());
+  }
+
+  private Optional<Project> ask(ProjectName name, List<Index> indexes) {
+    for (Index index : indexes) {
       URI page = Urls.withPath(index.url(), index.url().getRawPath() + name.value() + "/");
       Optional<SimplePage.Listing> found = transport.get().page(page);
       if (found.isPresent()) {

@@ -39,7 +39,7 @@ public record Sdist(ProjectName project, Version version, DistributionFile file)
   }
 
   /// How much this form is preferred; 0 is best.
-  int preference() {
+  public int preference() {
     return SUFFIXES.indexOf(suffix(file.filename()).orElseThrow());
   }
 

@@ -83,4 +83,11 @@ public record BuildRequest(
         new IndexChoice(Optional.empty(), Optional.empty(), List.of(), List.of(), false),
         ServerChoice.NONE);
   }
+
+  /// The same for other requirements files and settings.
+  public BuildRequest with(List<Path> files, Settings other) {
+    return new BuildRequest(
+        files, sources, projects, noHash, lockedBy, bundle, other, pythons, sandbox, root, index,
+        servers);
+  }
 }

@@ -28,11 +28,8 @@ public record VerifyConfig(Optional<String> require, List<Allowed> allow) {
     }
   }
 
-  /// Why the result of a wheel is accepted, if it is.
-  public Optional<String> reason(Release release, String result, String sha256) {
-    return allow.stream()
-        .filter(one -> one.covers(release, result, sha256))
-        .map(Allowed::reason)
-        .findFirst();
+  /// The exception that accepts the result of a wheel.
+  public Optional<Allowed> exception(Release release, String result, String sha256) {
+    return allow.stream().filter(one -> one.covers(release, result, sha256)).findFirst();
   }
 }

@@ -5,7 +5,6 @@ import java.net.URLDecoder;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -15,7 +14,9 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
+import org.asaman.formats.requirements.ArchiveName;
 import org.asaman.formats.requirements.Hash;
+import org.asaman.formats.requirements.LockedFile;
 import org.asaman.formats.requirements.Marker;
 import org.asaman.formats.requirements.Origin;
 import org.asaman.formats.requirements.ProjectName;
@@ -68,20 +69,36 @@ final class LockedLines {
       List<Table> files,
       Function<Table, List<Hash>> hashes,
       Optional<Marker> marker) {
-    Map<Hash, String> names = new LinkedHashMap<>();
-    files.forEach(file -> hashes.apply(file).forEach(hash -> names.put(hash, fileName(file))));
-    RequirementLine line = pinned(table, name, List.copyOf(names.keySet()), marker);
+    List<LockedFile> names = new ArrayList<>();
+    for (Table file : files) {
+      for (String fileName : fileNames(file)) {
+        hashes.apply(file).forEach(hash -> names.add(new LockedFile(fileName, hash)));
+      }
+    }
+    RequirementLine line =
+        pinned(table, name, names.stream().map(LockedFile::hash).distinct().toList(), marker);
     return new RequirementLine(line.origin(), line.target(), line.hashes(), Map.of(), names);
   }
 
-  private static String fileName(Table file) {
-    String place =
+  /// Some installers go by the stated name and others by the address, so both count.
+  private static List<String> fileNames(Table file) {
+    List<String> all =
         Stream.of("name", "file", "filename", "url", "path")
             .flatMap(key -> file.textIfAny(key).stream())
-            .findFirst()
-            .orElse("");
+            .map(LockedLines::fileName)
+            .distinct()
+            .toList();
+    return all.isEmpty()
+        ? List.of("")
+        : all.stream()
+            .filter(name -> name.equals(all.getFirst()) || ArchiveName.isWheel(name))
+            .toList();
+  }
+
+  private static String fileName(String place) {
     String last = place.replaceFirst("[?#].*", "").replaceFirst(".*/", "");
-    return URLDecoder.decode(last.replace("+", "%2B"), StandardCharsets.UTF_8);
+    return URLDecoder.decode(
+        last.replaceAll("%(?!\\p{XDigit}{2})", "%25").replace("+", "%2B"), StandardCharsets.UTF_8);
   }
 
   /// A package that comes from no index, by its name alone.

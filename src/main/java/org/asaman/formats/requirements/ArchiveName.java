@@ -29,7 +29,7 @@ public final class ArchiveName {
     return sdist.matches() ? "sdist." + sdist.group(1).toLowerCase(Locale.ROOT) : "sdist";
   }
 
-  static boolean isWheel(String fileName) {
+  public static boolean isWheel(String fileName) {
     return isArchive(fileName) && fileName.toLowerCase(Locale.ROOT).endsWith(".whl");
   }
 }

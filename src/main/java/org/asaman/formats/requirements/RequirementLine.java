@@ -16,10 +16,10 @@ public record RequirementLine(
     Target target,
     List<Hash> hashes,
     Map<String, List<String>> configSettings,
-    Map<Hash, String> files) {
+    List<LockedFile> files) {
   public RequirementLine(
       Origin origin, Target target, List<Hash> hashes, Map<String, List<String>> configSettings) {
-    this(origin, target, hashes, configSettings, Map.of());
+    this(origin, target, hashes, configSettings, List.of());
   }
 
   /// Whether nobody but this machine can ever give another version or other bytes for it.

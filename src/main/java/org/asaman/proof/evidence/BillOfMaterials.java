@@ -20,7 +20,7 @@ import org.asaman.formats.requirements.MetadataHeaders;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Requirement;
 import org.asaman.formats.wheel.WheelMetadata;
-import org.asaman.proof.verify.Recipe;
+import org.asaman.proof.model.Recipe;
 import tools.jackson.databind.SerializationFeature;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ArrayNode;

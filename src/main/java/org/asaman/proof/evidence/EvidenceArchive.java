@@ -20,7 +20,7 @@ import org.asaman.engine.store.WholeFile;
 import org.asaman.formats.archive.CanonicalZip;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
-import org.asaman.proof.verify.Recipe;
+import org.asaman.proof.model.Recipe;
 
 /// One file with all that somebody else needs to check the wheels of an application: a bill of
 /// materials, statements on each wheel, and the source distributions.

@@ -28,9 +28,10 @@ import org.asaman.formats.problem.Problem;
 import org.asaman.formats.problem.Wording;
 import org.asaman.formats.requirements.Hash;
 import org.asaman.formats.wheel.WheelName;
-import org.asaman.proof.evidence.Votes.Vote;
-import org.asaman.proof.verify.HostedWheels;
-import org.asaman.proof.verify.Result;
+import org.asaman.proof.model.Original;
+import org.asaman.proof.model.Result;
+import org.asaman.proof.model.Votes;
+import org.asaman.proof.model.Votes.Vote;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.MissingNode;
 
@@ -103,15 +104,16 @@ public record Witnesses(
   }
 
   /// What they say of a published wheel; nothing of one that the index does not fully list.
-  public Votes on(Optional<HostedWheels.Published> published) {
+  public Votes on(Optional<Original.Published> published) {
     return published
+        .filter(one -> one.source().isPresent())
         .map(one ->
             ask(
                 new Question(
                     Provenance.Kind.REBUILD,
-                    one.wheel(),
+                    one.name(),
                     one.sha256(),
-                    one.source(),
+                    one.source().orElseThrow(),
                     MissingNode.getInstance())))
         .orElse(new Votes(trust.quorum(), require, List.of()));
   }

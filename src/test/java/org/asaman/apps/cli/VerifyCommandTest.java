@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import org.asaman.formats.evidence.SigningKey;
-import org.asaman.proof.verify.Cause;
+import org.asaman.proof.model.Cause;
 import org.asaman.testing.Commands.Result;
 import org.asaman.testing.FakeIndex;
 import org.junit.jupiter.api.AfterEach;
@@ -132,7 +132,7 @@ final class VerifyCommandTest {
     Files.writeString(file, "tool==1.0 --hash=sha512:" + "0".repeat(128) + "\n");
     Result result = world.verify(file.toString(), "--no-rebuild");
     assertThat(result.exitCode()).isEqualTo(ExitCode.FAILED);
-    assertThat(result.out()).contains("no builder can have signed this file");
+    assertThat(result.out()).contains("hash mismatch");
   }
 
   /// The index may have it as a wheel for another system, which nobody looks at.

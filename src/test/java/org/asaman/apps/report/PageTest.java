@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.List;
 import java.util.stream.Stream;
 import org.asaman.proof.compare.Influence;
+import org.asaman.proof.model.Concern;
 import org.asaman.proof.stress.Verdict;
-import org.asaman.proof.verify.Concern;
 import org.jsoup.Jsoup;
 import org.jsoup.nodes.Document;
 import org.junit.jupiter.api.Test;
@@ -43,7 +43,7 @@ class PageTest {
                 Verdict.Result.values(),
                 Influence.values(),
                 org.asaman.proof.compare.Likeness.values(),
-                org.asaman.proof.verify.Result.values(),
+                org.asaman.proof.model.Result.values(),
                 Stream.of(Concern.values()).filter(Concern::isGrave).toArray())
             .flatMap(Stream::of);
     assertThat(words)

@@ -37,8 +37,10 @@ import org.asaman.formats.config.VerifyConfig;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Version;
-import org.asaman.proof.verify.Original;
-import org.asaman.proof.verify.Result;
+import org.asaman.proof.model.Dependency;
+import org.asaman.proof.model.RebuildOutcome;
+import org.asaman.proof.model.Result;
+import org.asaman.proof.model.VerificationResult;
 import org.asaman.testing.FakeIndex;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -64,30 +66,34 @@ final class IndexServerTest {
   private volatile Instant now = Instant.now();
 
   /// Says of a wheel what its own name says.
-  private record Stated(PackageIndex index) implements Verifier {
+  private record Stated(PackageIndex index) implements Jobs {
     @Override
     public Version python() {
       return Version.parse("3.11");
     }
 
     @Override
-    public Optional<DistributionFile> choose(Original.Listed listed) {
+    public List<DistributionFile> choose(Dependency listed) {
       ProjectName name = listed.release().name();
       return index.project(name).stream()
           .flatMap(project -> project.files().stream())
           .filter(file -> file.version(name).equals(Optional.of(listed.release().version())))
-          .findFirst();
+          .limit(1)
+          .toList();
     }
 
     @Override
-    public JsonNode verify(Wheel wheel) {
-      return JsonMapper.shared()
-          .createObjectNode()
-          .put("name", wheel.project())
-          .put("version", wheel.version())
-          .put("filename", wheel.filename())
-          .put("result", (wheel.filename().equals(BAD) ? Result.DIFFERS : Result.MATCH).toString())
-          .put("summary", wheel.filename().equals(BAD) ? "installs <b>more</b>" : "");
+    public VerificationResult verify(Wheel wheel) {
+      boolean bad = wheel.filename().equals(BAD);
+      return VerificationResult.of(
+          wheel.artifact(),
+          new RebuildOutcome(
+              bad ? Result.DIFFERS : Result.MATCH,
+              bad ? "installs <b>more</b>" : "",
+              false,
+              List.of(),
+              List.of(),
+              List.of()));
     }
 
     @Override

@@ -4,31 +4,31 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.Optional;
+import java.util.List;
 import org.asaman.engine.index.DistributionFile;
 import org.asaman.engine.store.Store;
 import org.asaman.formats.requirements.Version;
-import org.asaman.proof.verify.Original;
-import org.asaman.proof.verify.Result;
+import org.asaman.proof.model.Dependency;
+import org.asaman.proof.model.Result;
+import org.asaman.proof.model.VerificationResult;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import tools.jackson.databind.JsonNode;
 
 final class WorkersTest {
-  private static final Verifier REFUSING =
-      new Verifier() {
+  private static final Jobs REFUSING =
+      new Jobs() {
         @Override
         public Version python() {
           return Version.parse("3.11");
         }
 
         @Override
-        public Optional<DistributionFile> choose(Original.Listed listed) {
-          return Optional.empty();
+        public List<DistributionFile> choose(Dependency listed) {
+          return List.of();
         }
 
         @Override
-        public JsonNode verify(Wheel wheel) {
+        public VerificationResult verify(Wheel wheel) {
           throw new IllegalArgumentException(wheel.filename() + " is no name of a wheel");
         }
 

@@ -1,0 +1,152 @@
+package org.asaman.apps.report;
+
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.asaman.formats.config.VerifyConfig;
+import org.asaman.proof.evidence.Witnesses;
+import org.asaman.proof.model.Publisher;
+import org.asaman.proof.model.Result;
+import org.asaman.proof.model.VerificationResult;
+import org.asaman.proof.model.Votes;
+import org.asaman.proof.verify.Decision;
+import org.asaman.proof.verify.Verification;
+
+/// The lines that say how a verification went as a whole.
+record VerifySummary(Verification verification, Consumer<String> out) {
+  void print() {
+    List<VerificationResult> wheels =
+        verification.entries().stream()
+            .filter(entry -> !(entry.decision() instanceof Decision.NotCounted))
+            .map(Verification.Entry::wheel)
+            .toList();
+    out.accept(total(wheels));
+    builders();
+    name(
+        "not counted, as no such wheel is published: ",
+        verification.with(Decision.NotCounted.class).stream());
+    name(
+        "compiled, which is no proof: ",
+        verification.entries().stream()
+            .filter(entry -> !entry.decision().isFailure())
+            .map(Verification.Entry::wheel)
+            .filter(wheel -> wheel.result() == Result.COMPILED));
+    wheels.stream()
+        .flatMap(wheel ->
+            wheel
+                .publication()
+                .publisher()
+                .filter(Publisher::changed)
+                .map(publisher ->
+                    "publisher changed: %s was published by %s, the release before by %s"
+                        .formatted(wheel.artifact().subject(), publisher, publisher.before()))
+                .stream())
+        .distinct()
+        .forEach(out);
+    wheels.stream()
+        .filter(VerificationResult::isAltered)
+        .forEach(wheel -> out.accept("not the published file: " + wheel.artifact().subject()));
+    for (Verification.Entry entry : verification.entries()) {
+      if (entry.decision() instanceof Decision.Allowed(VerifyConfig.Allowed exception)) {
+        out.accept(
+            "allowed: %s: %s (%s)"
+                .formatted(
+                    entry.wheel().artifact().subject(),
+                    entry.wheel().result(),
+                    exception.reason()));
+      }
+    }
+  }
+
+  private void name(String label, Stream<VerificationResult> wheels) {
+    String names =
+        wheels
+            .map(wheel -> wheel.artifact().subject())
+            .distinct()
+            .collect(Collectors.joining(", "));
+    if (!names.isEmpty()) {
+      out.accept(label + names);
+    }
+  }
+
+  /// Says which results come from others alone, and who disagrees with a good one.
+  private void builders() {
+    Set<String> trusted = new TreeSet<>();
+    int signed = 0;
+    Map<String, List<String>> objections = new TreeMap<>();
+    for (VerificationResult wheel : verification.with(Decision.Passes.class)) {
+      if (wheel.votes().isPresent()) {
+        Votes votes = wheel.votes().get();
+        if (!votes.fromHere()) {
+          signed++;
+          votes.agreeing().forEach(vote -> trusted.add(vote.builder()));
+        }
+        votes
+            .objections()
+            .forEach((what, who) ->
+                objections
+                    .computeIfAbsent(who + " (" + what + ")", _ -> new ArrayList<>())
+                    .add(wheel.artifact().subject()));
+      }
+    }
+    if (signed > 0) {
+      out.accept(
+          signed
+              + " of them not rebuilt here: "
+              + String.join(", ", trusted)
+              + " signed the result");
+    }
+    int unconfirmed = verification.with(Decision.Unconfirmed.class).size();
+    if (unconfirmed > 0) {
+      out.accept("too few of the builders that you trust confirm " + unconfirmed + " of them");
+    }
+    objections.forEach((who, subjects) ->
+        out.accept(
+            (who.contains(Witnesses.REFUSED) ? "not counted: " : "outvoted: ")
+                + who
+                + " on "
+                + String.join(", ", subjects)));
+  }
+
+  /// Files of a virtual environment that belong to none of its packages.
+  private static boolean isStray(VerificationResult wheel) {
+    return wheel.result() == Result.DIFFERS && wheel.artifact().version().isEmpty();
+  }
+
+  private static String total(List<VerificationResult> all) {
+    List<VerificationResult> wheels = all.stream().filter(wheel -> !isStray(wheel)).toList();
+    long matching = wheels.stream().filter(wheel -> wheel.result() == Result.MATCH).count();
+    long copied = wheels.stream().filter(wheel -> wheel.rebuild().timesCopied()).count();
+    String text =
+        matching
+            + " of "
+            + wheels.size()
+            + (wheels.size() == 1 ? " wheel matches its" : " wheels match their")
+            + " source distribution"
+            + (copied == 0
+                ? ""
+                : copied == matching
+                    ? ", except for timestamps"
+                    : " (" + copied + " except for timestamps)");
+    String others =
+        Arrays.stream(Result.values())
+            .skip(1)
+            .map(result -> {
+              long count = wheels.stream().filter(wheel -> wheel.result() == result).count();
+              String word = count > 1 && result == Result.DIFFERS ? "differ" : result.toString();
+              return count == 0 ? "" : count + " " + word;
+            })
+            .filter(part -> !part.isEmpty())
+            .collect(Collectors.joining(", "));
+    return text
+        + (others.isEmpty() ? "" : "; " + others)
+        + (wheels.size() < all.size() ? "; some files belong to no package" : "");
+  }
+}

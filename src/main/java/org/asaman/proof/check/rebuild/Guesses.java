@@ -1,0 +1,309 @@
+package org.asaman.proof.check.rebuild;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.asaman.engine.build.RecipeBuilds.Tools;
+import org.asaman.engine.environment.PythonReleases;
+import org.asaman.engine.fetch.SourcePackage;
+import org.asaman.formats.problem.Problem;
+import org.asaman.formats.requirements.ProjectName;
+import org.asaman.formats.requirements.Requirement;
+import org.asaman.formats.requirements.Version;
+import org.asaman.formats.wheel.Tag;
+import org.asaman.formats.wheel.WheelName;
+import org.asaman.proof.model.Cause;
+import org.asaman.proof.model.Finding;
+import org.asaman.proof.model.Imitation;
+import org.asaman.proof.model.Imitation.FrontEnd;
+import org.asaman.proof.model.Imitation.SourceFiles;
+
+/// Which recipes are plausible for one hosted wheel: the first from what it tells of its making,
+/// the further ones from what differs when one was tried.
+///
+/// @param moment when the wheel was uploaded, or what comes nearest to that
+/// @param alsoNative whether the release has wheels with machine code too
+/// @param pythons the minor versions that may have built it, the likeliest first
+/// @param switches variables by which the build script is asked for extension modules
+/// @param repairs whether wheels can be repaired where they are built
+/// @param setuptools the newest setuptools of a moment
+record Guesses(
+    WheelName name,
+    WheelFacts wheel,
+    SourcePackage source,
+    Instant moment,
+    boolean alsoNative,
+    List<String> pythons,
+    List<String> switches,
+    boolean repairs,
+    Function<Instant, Optional<Version>> setuptools) {
+  /// How long before the upload the publisher may have installed the tools.
+  private static final List<Integer> DAYS_BEFORE = List.of(7, 30, 90, 180, 365, 730, 1095);
+
+  /// Setuptools uses an installed `wheel` before its own copy: releases that wrote METADATA each in
+  /// another way.
+  private static final List<String> OLDER_WHEELS =
+      List.of("wheel==0.37.1", "wheel==0.34.2", "wheel==0.30.0", "wheel==0.43.0");
+
+  /// What a build script needs that is asked for extension modules, by a word of the variable.
+  private static final Map<String, String> COMPILERS = Map.of("MYPYC", "mypy", "CYTHON", "cython");
+
+  /// What tools write where nobody tells them the time: 1980, 2016 and 2020-02-02.
+  private static final Set<Long> CONSTANT_TIMES = Set.of(315532800L, 1451606400L, 1580601600L);
+
+  /// How a hosted wheel may have been made: one point of the space that is searched.
+  ///
+  /// @param python the minor version of the interpreter
+  record Guess(String python, Tools.Resolved tools, Imitation imitation) {
+
+    Guess withPython(String other) {
+      return new Guess(other, tools, imitation);
+    }
+
+    Guess withPins(List<String> pins, boolean instead) {
+      return new Guess(python, new Tools.Resolved(pins, instead, tools.asOf()), imitation);
+    }
+
+    Guess withAsOf(Instant asOf) {
+      return new Guess(python, new Tools.Resolved(tools.pins(), tools.instead(), asOf), imitation);
+    }
+
+    Guess with(Imitation other) {
+      return new Guess(python, tools, other);
+    }
+  }
+
+  /// What the wheel itself says.
+  Guess first() {
+    List<String> pins = wheel.generator().map(g -> g.pins(source.buildSystem())).orElse(List.of());
+    return new Guess(
+        pythons.getFirst(),
+        new Tools.Resolved(pins, false, moment),
+        new Imitation(
+            FrontEnd.PEP517,
+            List.of(),
+            wheel
+                .lastTime()
+                .filter(time -> wheel.times().size() == 1 && !CONSTANT_TIMES.contains(time)),
+            umask(),
+            SourceFiles.FILTERED,
+            wheel.zipSystem(),
+            !isBuiltWithoutExtensions(),
+            List.of(),
+            platform().filter(_ -> repairs)));
+  }
+
+  /// The platform that the wheel was repaired for: the newest of those that it names.
+  private Optional<String> platform() {
+    return name.tags().stream()
+        .map(Tag::platform)
+        .filter(platform -> platform.matches(Imitation.PLATFORM))
+        .max(Comparator.comparing(Guesses::libc));
+  }
+
+  /// The version of the C library that a platform tag asks for.
+  private static Version libc(String platform) {
+    String numbers = platform.replaceFirst("^[a-z]+_?(\\d+(_\\d+)?).*", "$1");
+    return Version.parse(
+        switch (numbers) {
+          case "1" -> "2.5";
+          case "2010" -> "2.12";
+          case "2014" -> "2.17";
+          default -> numbers.replace('_', '.');
+        });
+  }
+
+  /// A pure wheel beside others with machine code was built without it: compiling is in vain.
+  private boolean isBuiltWithoutExtensions() {
+    return alsoNative
+        && usesSetuptools()
+        && !wheel.hasMachineCode()
+        && name.tags().stream().allMatch(Tag::isAnyPlatform);
+  }
+
+  private String umask() {
+    return wheel.zipSystem() == 0
+        ? "000"
+        : switch (wheel.usualMode() & 066) {
+          case 064 -> "002";
+          case 066 -> "000";
+          case 0 -> "077";
+          default -> "022";
+        };
+  }
+
+  /// What may be meant if this one gave no wheel.
+  List<Guess> after(Guess guess, Problem problem) {
+    List<Guess> next = new ArrayList<>();
+    if (guess.imitation().platform().isPresent()) {
+      next.add(guess.with(guess.imitation().withoutRepair()));
+    }
+    // Tools that are older than the Python here may not run on it.
+    PythonReleases.first(guess.python())
+        .filter(guess.tools().asOf()::isBefore)
+        .map(guess::withAsOf)
+        .ifPresent(later -> {
+          next.add(later);
+          next.add(later.withPins(List.of(), false));
+        });
+    if (problem instanceof Problem.Unresolved) {
+      next.add(guess.withPins(instead(guess.tools().pins()), true));
+      next.add(guess.withAsOf(moment.plus(Duration.ofDays(30))));
+      next.add(guess.withPins(List.of(), false));
+    }
+    otherPythons(guess).limit(3).forEach(next::add);
+    if (usesSetuptools()) {
+      next.add(guess.with(guess.imitation().byBdistWheel(List.of())));
+    }
+    DAYS_BEFORE.stream().skip(2).map(days -> before(guess, days)).forEach(next::add);
+    return next;
+  }
+
+  /// What the source asks for, the pins in place of what it says of the same projects.
+  private List<String> instead(List<String> pins) {
+    Set<ProjectName> pinned = names(pins);
+    return Stream.concat(
+            source.requires().stream()
+                .filter(text -> !pinned.contains(Requirement.parse(text).name())),
+            pins.stream())
+        .toList();
+  }
+
+  /// What the wheel names as its tools, and a guess does without.
+  List<String> leftOut(Guess guess) {
+    Set<ProjectName> chosen = names(guess.tools().pins());
+    return first().tools().pins().stream()
+        .filter(pin -> !chosen.contains(Requirement.parse(pin).name()))
+        .toList();
+  }
+
+  private static Set<ProjectName> names(List<String> requirements) {
+    return requirements.stream()
+        .map(text -> Requirement.parse(text).name())
+        .collect(Collectors.toSet());
+  }
+
+  private Stream<Guess> otherPythons(Guess guess) {
+    return pythons.stream().filter(python -> !python.equals(guess.python())).map(guess::withPython);
+  }
+
+  /// With the setuptools of an earlier day, and all else as it was.
+  private Guess olderSetuptools(Guess guess, int days) {
+    List<String> pins = new ArrayList<>(guess.tools().pins());
+    pins.removeIf(pin -> pin.startsWith("setuptools"));
+    setuptools
+        .apply(guess.tools().asOf().minus(Duration.ofDays(days)))
+        .ifPresent(version -> pins.add("setuptools==" + version));
+    return guess.withPins(pins, guess.tools().instead());
+  }
+
+  private Guess before(Guess guess, int days) {
+    return guess.withAsOf(moment.minus(Duration.ofDays(days)));
+  }
+
+  /// What may be meant if this one came so near.
+  List<Guess> after(Guess guess, Judged judged) {
+    List<Guess> next = new ArrayList<>();
+    if (judged.grade() == Grade.IDENTICAL || judged.machineCodeAlone()) {
+      return next; // each further try would compile it all again
+    }
+    Imitation imitation = guess.imitation();
+    if (judged.grade() == Grade.IDENTICAL_WITH_CLOCK) {
+      // One time for all files may be the backend's own.
+      if (imitation.sourceDateEpoch().isPresent()) {
+        next.add(guess.with(imitation.withoutEpoch()));
+      }
+      return next;
+    }
+    if (!judged.sameName() && usesSetuptools()) {
+      tagOptions(judged.made().fileName())
+          .ifPresent(options -> next.add(guess.with(imitation.byBdistWheel(options))));
+    }
+    if (judged.madeMachineCode() && !wheel.hasMachineCode()) {
+      next.add(guess.with(imitation.withExtensions(false, List.of())));
+    }
+    if (!judged.madeMachineCode() && wheel.hasMachineCode() && !switches.isEmpty()) {
+      next.add(withSwitches(guess, switches));
+      if (switches.size() > 1) {
+        switches.forEach(one -> next.add(withSwitches(guess, List.of(one))));
+      }
+    }
+    if (judged.causes().contains(Cause.MODES)) {
+      modes(guess, next);
+    }
+    if (imitation.sourceDateEpoch().filter(time -> time % 2 == 0).isPresent()
+        && judged.members().stream().anyMatch(Finding::isInstalled)) {
+      next.addFirst(guess.with(imitation.oneSecondLater()));
+    }
+    if (judged.grade() == Grade.EQUIVALENT || judged.onlyHasMore()) {
+      return next;
+    }
+    List<String> pins = guess.tools().pins();
+    if (pins.stream().anyMatch(pin -> pin.startsWith("setuptools=="))) {
+      OLDER_WHEELS.forEach(
+          older -> next.add(guess.withPins(List.of(pins.getFirst(), older), false)));
+    }
+    boolean anySetuptools = pins.isEmpty() || pins.getFirst().startsWith("wheel==");
+    if (anySetuptools || judged.members().stream().anyMatch(Finding::isInstalled)) {
+      DAYS_BEFORE.forEach(
+          days -> next.add(anySetuptools ? olderSetuptools(guess, days) : before(guess, days)));
+    }
+    if (imitation.frontEnd() == FrontEnd.PEP517 && usesSetuptools()) {
+      next.add(guess.with(imitation.byBdistWheel(List.of())));
+    }
+    otherPythons(guess).forEach(next::add);
+    return next;
+  }
+
+  /// With the extension modules that a build script makes only when it is asked to.
+  private Guess withSwitches(Guess guess, List<String> names) {
+    List<String> pins = new ArrayList<>(guess.tools().pins());
+    COMPILERS.forEach((word, tool) -> {
+      if (names.stream().anyMatch(name -> name.contains(word))
+          && !tool.equals(source.name().value())) { // which has itself at hand
+        pins.add(tool);
+      }
+    });
+    return guess
+        .withPins(pins, guess.tools().instead())
+        .with(guess.imitation().withExtensions(true, names));
+  }
+
+  private boolean usesSetuptools() {
+    return source.buildSystem().backend().startsWith("setuptools");
+  }
+
+  /// A wheel for Python 2 and 3 was asked for as such; one for a certain Python built by it.
+  private Optional<List<String>> tagOptions(String madeName) {
+    Set<String> languages = name.tags().stream().map(Tag::interpreter).collect(Collectors.toSet());
+    if (languages.equals(Set.of("py2", "py3"))) {
+      return Optional.of(List.of("--universal"));
+    }
+    if (languages.size() > 1) {
+      return Optional.empty();
+    }
+    String language = languages.iterator().next();
+    if (name.tags().stream().allMatch(tag -> tag.abi().equals("abi3"))) {
+      return Optional.of(List.of("--py-limited-api", language));
+    }
+    return madeName.contains("-" + language + "-") || !language.matches(Imitation.LANGUAGE)
+        ? Optional.empty()
+        : Optional.of(List.of("--python-tag", language));
+  }
+
+  private static void modes(Guess guess, List<Guess> next) {
+    for (String umask : List.of("022", "002", "077", "000")) {
+      for (SourceFiles files : SourceFiles.values()) {
+        next.add(guess.with(guess.imitation().withModes(umask, files)));
+      }
+    }
+  }
+}

@@ -1,0 +1,135 @@
+package org.asaman.proof.check.rebuild;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+import org.asaman.engine.build.RecipeBuilds;
+import org.asaman.engine.store.Store;
+import org.asaman.formats.archive.ZipTimes;
+import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.Printable;
+import org.asaman.proof.compare.Comparer;
+import org.asaman.proof.compare.Difference;
+import org.asaman.proof.model.Cause;
+import org.asaman.proof.model.Concern;
+import org.asaman.proof.model.Finding;
+
+/// Holds wheels that were made against a hosted one.
+record Judge(Store store, HostedWheel hosted, SdistContent sdist) {
+  /// More files than these are not named by a grade.
+  private static final int MOST_NAMED = 3;
+
+  private static final Comparator<Finding> GRAVEST_FIRST =
+      Comparator.comparing(Finding::concern).thenComparing(Finding::member);
+
+  /// Grades a wheel of the store. One that is named otherwise is for other interpreters, whatever
+  /// it holds, and never the same.
+  Judged judge(RecipeBuilds.Made result) {
+    Path folder = store.temporaryFolder("reproduce");
+    try {
+      Path file = folder.resolve("made.whl");
+      store.place(result.wheel(), file, false);
+      try (Texts texts = new Texts(hosted.file(), file)) {
+        return judge(result, file, texts);
+      }
+    } catch (IOException e) {
+      throw AsamanException.badFile(folder, "cannot be used", e, "");
+    } finally {
+      store.discard(folder);
+    }
+  }
+
+  private Judged judge(RecipeBuilds.Made result, Path file, Texts texts) throws IOException {
+    WheelFacts made = WheelFacts.of(file);
+    List<Finding> members = members(file, made, texts);
+    String hostedName = hosted.name().fileName();
+    boolean sameName = result.fileName().equals(hostedName);
+    Grade grade;
+    if (result.wheel().equals(hosted.digest())) {
+      grade = sameName ? Grade.IDENTICAL : Grade.EQUIVALENT;
+    } else if (identicalWithClock(file)) {
+      grade = sameName ? Grade.IDENTICAL_WITH_CLOCK : Grade.EQUIVALENT;
+    } else {
+      grade = grade(members);
+    }
+    List<Cause> causes =
+        new Causes(hosted.facts(), made, sdist, texts)
+            .of(grade, members, hostedName, result.fileName());
+    boolean withAnyTools =
+        members.stream()
+            .anyMatch(member ->
+                member.concern() == Concern.NOT_IN_SDIST
+                    || member.concern() == Concern.ENTRY_POINTS
+                    || (member.concern() == Concern.OTHER_CODE
+                        && sdist.has(made.sha256(member.member()))));
+    return new Judged(
+        grade, members, causes, result, sameName, made.hasMachineCode(), withAnyTools);
+  }
+
+  private boolean identicalWithClock(Path file) throws IOException {
+    if (Files.size(file) != Files.size(hosted.file())) {
+      return false;
+    }
+    Path clocked = file.resolveSibling("clock.whl");
+    ZipTimes.copy(file, hosted.file(), clocked);
+    return Files.mismatch(clocked, hosted.file()) < 0;
+  }
+
+  private static Grade grade(List<Finding> members) {
+    Set<Concern> concerns = members.stream().map(Finding::concern).collect(Collectors.toSet());
+    if (Set.of(Concern.RECORD, Concern.ARCHIVE, Concern.COMPRESSED).containsAll(concerns)) {
+      return Grade.EQUIVALENT;
+    }
+    if (concerns.contains(Concern.NOT_IN_SDIST)) {
+      return Grade.NOT_FROM_SDIST;
+    }
+    if (concerns.contains(Concern.ENTRY_POINTS) || concerns.contains(Concern.REQUIREMENTS)) {
+      return Grade.DIFFERENT;
+    }
+    List<Finding> installed = members.stream().filter(Finding::isInstalled).toList();
+    if (installed.isEmpty()) {
+      return Grade.METADATA_ONLY;
+    }
+    return installed.size() <= MOST_NAMED
+            && installed.stream()
+                .allMatch(member ->
+                    member.hosted() && member.made() && !WheelFacts.isMachineCode(member.member()))
+        ? Grade.SOURCE_ONLY_DIFFERS_IN
+        : Grade.DIFFERENT;
+  }
+
+  /// What differs, by member, the gravest first. Which members differ is known from their hashes: a
+  /// comparison tells only so much, and tells names in a printable form.
+  private List<Finding> members(Path file, WheelFacts made, Texts texts) {
+    Map<String, List<Difference>> byMember = new LinkedHashMap<>();
+    Map<String, String> paths = new HashMap<>();
+    Set<String> all = new TreeSet<>(hosted.facts().files().keySet());
+    all.addAll(made.files().keySet());
+    for (String path : all) {
+      paths.put(Printable.of(path), path);
+      if (!hosted.facts().sha256(path).equals(made.sha256(path))) {
+        byMember.put(path, new ArrayList<>());
+      }
+    }
+    for (Difference difference : new Comparer().compare(hosted.file(), file).differences()) {
+      String told = difference.member();
+      String outer = told.replaceFirst("!/.*", "");
+      String path = paths.getOrDefault(told, paths.getOrDefault(outer, outer));
+      byMember.computeIfAbsent(path, _ -> new ArrayList<>()).add(difference);
+    }
+    Concerns concerns = Concerns.of(hosted.facts(), made, sdist, texts);
+    return byMember.entrySet().stream()
+        .map(entry -> concerns.of(entry.getKey(), entry.getValue()))
+        .sorted(GRAVEST_FIRST)
+        .toList();
+  }
+}

@@ -1,0 +1,68 @@
+package org.asaman.proof.check.rebuild;
+
+import java.util.Comparator;
+import java.util.List;
+import java.util.Set;
+import org.asaman.engine.build.RecipeBuilds;
+import org.asaman.proof.model.Cause;
+import org.asaman.proof.model.Concern;
+import org.asaman.proof.model.Finding;
+
+/// How near one wheel that was made comes to the hosted one.
+///
+/// @param sameName whether it has the hosted one's name
+/// @param differsWithAnyTools whether the published wheel adds a file or changes one that the build
+///   only copies
+record Judged(
+    Grade grade,
+    List<Finding> members,
+    List<Cause> causes,
+    RecipeBuilds.Made made,
+    boolean sameName,
+    boolean madeMachineCode,
+    boolean differsWithAnyTools) {
+  static final Comparator<Judged> NEAREST_FIRST =
+      Comparator.comparing(Judged::grade)
+          .thenComparing(judged -> !judged.sameName())
+          .thenComparingInt(judged -> judged.members().size())
+          .thenComparingInt(Judged::lines);
+
+  /// How many lines differ, for what is alike in all else.
+  private int lines() {
+    return members.stream()
+        .flatMap(member -> member.differences().stream())
+        .mapToInt(difference -> 1 + difference.lines().size())
+        .sum();
+  }
+
+  /// Whether machine code differs, which no recipe can mend, and beside it nothing of the source or
+  /// the metadata but what repairing changes.
+  boolean machineCodeAlone() {
+    return members.stream()
+            .map(Finding::concern)
+            .anyMatch(Set.of(Concern.MACHINE_CODE, Concern.COMPILED)::contains)
+        && members.stream()
+            .allMatch(member ->
+                switch (member.concern()) {
+                  case MACHINE_CODE, COMPILED, GRAFTED, RECORD, ARCHIVE -> true;
+                  case METADATA -> member.member().matches(".*/(WHEEL|sboms/.*)");
+                  default -> false;
+                });
+  }
+
+  /// Whether the hosted wheel only has more files, of which the source has none and which no tool
+  /// generates.
+  boolean onlyHasMore() {
+    return members.stream()
+        .allMatch(member ->
+            switch (member.concern()) {
+              case RECORD, ARCHIVE -> true;
+              case NOT_IN_SDIST, METADATA ->
+                  member.isInstalled()
+                      && !member.made()
+                      && !WheelFacts.isMachineCode(member.member())
+                      && !Causes.isVersionFile(member.member());
+              default -> false;
+            });
+  }
+}

@@ -1,0 +1,517 @@
+package org.asaman.proof.check.rebuild;
+
+import static java.time.temporal.ChronoUnit.DAYS;
+
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.time.Clock;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.Deque;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.asaman.engine.build.RecipeBuilds;
+import org.asaman.engine.build.RecipeBuilds.Tools;
+import org.asaman.engine.environment.BuildPin;
+import org.asaman.engine.event.Event;
+import org.asaman.engine.event.Listener;
+import org.asaman.engine.exec.Folders;
+import org.asaman.engine.fetch.SdistRequest;
+import org.asaman.engine.fetch.SourcePackage;
+import org.asaman.engine.index.DistributionFile;
+import org.asaman.engine.index.PackageIndex;
+import org.asaman.engine.source.SdistListing;
+import org.asaman.engine.store.Store;
+import org.asaman.formats.config.Config;
+import org.asaman.formats.digest.Digest;
+import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.Problem;
+import org.asaman.formats.problem.Wording;
+import org.asaman.formats.requirements.ProjectName;
+import org.asaman.formats.requirements.Release;
+import org.asaman.formats.wheel.Tag;
+import org.asaman.formats.wheel.WheelName;
+import org.asaman.proof.check.rebuild.Guesses.Guess;
+import org.asaman.proof.input.HostedWheels;
+import org.asaman.proof.model.Artifact;
+import org.asaman.proof.model.Cause;
+import org.asaman.proof.model.Failure;
+import org.asaman.proof.model.Finding;
+import org.asaman.proof.model.Imitation;
+import org.asaman.proof.model.Original;
+import org.asaman.proof.model.Publication;
+import org.asaman.proof.model.RebuildAttempt;
+import org.asaman.proof.model.RebuildOutcome;
+import org.asaman.proof.model.Rebuilt;
+import org.asaman.proof.model.Recipe;
+import org.asaman.proof.model.Result;
+import org.asaman.proof.model.VerificationResult;
+
+/// Makes hosted wheels again: tries recipes, each nearer to the wheel than the one before, until
+/// the bytes are equal or the tries are spent.
+///
+/// @param mostTries how many recipes are tried for one wheel; with none it is only looked for
+public record Reproducer(
+    Store store, HostedWheels hostedWheels, Pythons pythons, int mostTries, Listener listener) {
+  private static final Pattern WORD = Pattern.compile("[\"']([A-Z][A-Z0-9_]{2,60})[\"']");
+  private static final int MOST_SWITCHES = 5;
+  private static final long MOST_SCRIPT = 1L << 20;
+
+  /// After so many tries that came no nearer none will.
+  private static final int MOST_IN_VAIN = 12;
+
+  /// Says of a wheel only what the index knows.
+  public Reproducer withoutBuilds() {
+    return new Reproducer(store, hostedWheels, pythons, 0, listener);
+  }
+
+  /// The builds of one release so far, which its other wheels may match too.
+  public static final class Siblings {
+    private final List<Nearest> built = new ArrayList<>();
+  }
+
+  public VerificationResult reproduce(Original original, Siblings siblings)
+      throws InterruptedException {
+    OneWheel wheel = new OneWheel(original, siblings);
+    try {
+      return wheel.reproduce();
+    } catch (AsamanException e) {
+      return wheel.failed(e.problem());
+    } catch (OutOfMemoryError _) {
+      return wheel.failed(Problem.tooLarge(original.release().subject()));
+    }
+  }
+
+  /// What is known of a wheel before it is built.
+  private record Task(
+      HostedWheels.Files files, SourcePackage source, SdistListing listing, Judge judge) {
+
+    Judged build(RecipeBuilds builds, Tools tools, Imitation imitation)
+        throws InterruptedException {
+      return judge.judge(builds.build(source, tools, imitation.variant(source, listing)));
+    }
+  }
+
+  private record Nearest(Recipe recipe, Judged judged, List<String> leftOut) {}
+
+  /// The work on one wheel, and how far it came.
+  private final class OneWheel {
+    private final Original original;
+    private final Siblings siblings;
+    private final long began = System.nanoTime();
+    private Optional<HostedWheel> asked = Optional.empty();
+    private Optional<Instant> uploaded = Optional.empty();
+    private boolean published = true;
+    private int tries;
+
+    /// The Python to install, if the tools of the wheel's time failed and only newer ones are here.
+    private Optional<String> olderPython = Optional.empty();
+
+    OneWheel(Original original, Siblings siblings) {
+      this.siblings = siblings;
+      this.original = original;
+    }
+
+    VerificationResult reproduce() throws InterruptedException {
+      HostedWheels.Files files = hostedWheels.find(original);
+
+      uploaded = files.wheel().flatMap(DistributionFile::uploadTime);
+      if (mostTries == 0) {
+        return notCompared(Cause.NOT_REBUILT, false, List.of());
+      }
+      ProjectName project = original.release().name();
+      SourcePackage source =
+          pythons
+              .any()
+              .source(
+                  new SdistRequest.ForBuild(
+                      new Release(
+                          project,
+                          files.sdist().version(project).orElse(original.release().version())),
+                      List.of(),
+                      Config.NONE,
+                      Optional.of(files.sdist())));
+      SdistListing listing =
+          SdistListing.read(source.sdist().fileName(), source.sdist().digest(), store);
+      SdistContent sdist = SdistContent.of(listing);
+      Path folder = store.temporaryFolder("hosted");
+      try {
+        Optional<HostedWheel> hosted =
+            files
+                .wheel()
+                .map(wheel ->
+                    HostedWheel.of(
+                        hostedWheels.fetch(original.release().name(), wheel),
+                        WheelName.parse(wheel.filename()),
+                        folder.resolve("hosted"),
+                        store));
+        asked =
+            original instanceof Original.OnDisk(Path path, WheelName name)
+                ? Optional.of(
+                    HostedWheel.of(store.putFile(path), name, folder.resolve("given"), store))
+                : hosted;
+        HostedWheel model = hosted.or(() -> asked).orElseThrow();
+        Task task = new Task(files, source, listing, new Judge(store, model, sdist));
+        Nearest result =
+            original instanceof Original.ByRecipe byRecipe ? exact(byRecipe, task) : search(task);
+        VerificationResult found = compared(task, hosted, asked.orElseThrow(), result);
+        boolean unproven =
+            published && found.result() == Result.DIFFERS && !result.judged().differsWithAnyTools();
+        return olderPython.isPresent() && unproven
+            ? notCompared(
+                Cause.OLD_PYTHON,
+                false,
+                List.of(
+                    "needs build tools that fail on a Python as new as yours; "
+                        + howToGet(olderPython.get())))
+            : found;
+      } finally {
+        store.discard(folder);
+      }
+    }
+
+    private Nearest exact(Original.ByRecipe byRecipe, Task task) throws InterruptedException {
+      Recipe recipe = byRecipe.recipe();
+      tries = 1;
+      listener.on(new Event.Phase(original.release().subject(), "recipe"));
+      RecipeBuilds builds =
+          pythons
+              .of(recipe.pythonMinor())
+              .orElseThrow(() ->
+                  new AsamanException(
+                      new Problem.BadInterpreter(
+                          "Python " + recipe.pythonMinor(),
+                          "is what " + byRecipe.file() + " builds with, and is not here",
+                          "pass its path with --python")));
+      Optional<String> root = builds.root().map(folder -> folder.digest().toString());
+      if (!recipe.root().equals(root)) {
+        String wanted =
+            recipe
+                .root()
+                .map(digest -> "the root file system " + digest)
+                .orElse("no root file system");
+        String hint = recipe.root().isPresent() ? "name it with --root" : "leave --root out";
+        throw AsamanException.badFile(byRecipe.file(), "builds in " + wanted, hint);
+      }
+      List<BuildPin> pins = recipe.tools().stream().map(Recipe.Tool::pin).toList();
+      Tools tools = new Tools.Exact(pins, byRecipe.file());
+      return new Nearest(recipe, task.build(builds, tools, recipe.imitation()), List.of());
+    }
+
+    private Nearest search(Task task) throws InterruptedException {
+      HostedWheel wheel = task.judge().hosted();
+      DistributionFile sdist = task.files().sdist();
+      Instant moment = uploaded.orElseGet(() -> made(wheel, sdist));
+      Optional<String> requiresPython = sdist.requiresPython();
+      pythons.requireFor(wheel.name());
+      List<String> likeliest = pythons.likeliest(moment, requiresPython, wheel.name());
+      if (likeliest.isEmpty()) {
+        throw new AsamanException(
+            new Problem.Unresolved(
+                task.source().subject(),
+                List.of("it needs Python " + requiresPython.orElse("")),
+                "pass its path with --python"));
+      }
+      Guesses guesses =
+          new Guesses(
+              wheel.name(),
+              wheel.facts(),
+              task.source(),
+              moment,
+              task.files().alsoNative(),
+              likeliest,
+              switches(task.source()),
+              pythons.any().root().flatMap(root -> root.program("auditwheel")).isPresent(),
+              hostedWheels::setuptools);
+      Optional<Nearest> shared = shared(task, likeliest);
+      if (shared.isPresent()) {
+        return shared.get();
+      }
+      Nearest found = nearest(guesses, task);
+      siblings.built.add(found);
+      return found;
+    }
+
+    /// An earlier build of the same source that no further try would improve on.
+    private Optional<Nearest> shared(Task task, List<String> pythons) {
+      return siblings.built.stream()
+          .filter(earlier ->
+              earlier.recipe().sdist().sha256().equals(task.source().sdist().digest().hash())
+                  && pythons.contains(earlier.recipe().pythonMinor()))
+          .map(earlier ->
+              new Nearest(
+                  earlier.recipe().withWheel(listed(task)),
+                  task.judge().judge(earlier.judged().made()),
+                  earlier.leftOut()))
+          .filter(one ->
+              switch (result(one.judged().grade(), one.judged().members())) {
+                case MATCH -> true;
+                case COMPILED -> one.recipe().root().isEmpty();
+                default -> false;
+              })
+          .findFirst();
+    }
+
+    private static Recipe.ListedFile listed(Task task) {
+      HostedWheel wheel = task.judge().hosted();
+      return new Recipe.ListedFile(
+          wheel.name().fileName(),
+          wheel.digest().hash(),
+          task.files().wheel().flatMap(file -> PackageIndex.publicUrl(file.url())));
+    }
+
+    /// Tries guesses, from the likeliest on, always further from the one that came nearest.
+    ///
+    /// @throws AsamanException with what was wrong with the first guess, if none gave a wheel
+    private Nearest nearest(Guesses guesses, Task task) throws InterruptedException {
+      SourcePackage source = task.source();
+      Optional<Nearest> best = Optional.empty();
+      int bestTry = 0;
+      Optional<AsamanException> failure = Optional.empty();
+      Deque<Guess> open = new ArrayDeque<>(List.of(guesses.first()));
+      Set<Guess> tried = new HashSet<>();
+      while (!open.isEmpty() && tries < mostTries && tries < bestTry + MOST_IN_VAIN) {
+        Guess guess = open.remove();
+        if (!tried.add(guess)) {
+          continue;
+        }
+        tries++;
+        listener.on(new Event.Phase(source.subject(), "recipe " + tries));
+        RecipeBuilds builds = pythons.of(guess.python()).orElseThrow();
+        try {
+          Judged judged = task.build(builds, guess.tools(), guess.imitation());
+          if (best.isEmpty() || Judged.NEAREST_FIRST.compare(judged, best.get().judged()) < 0) {
+            Recipe recipe = recipe(task, guess, judged.made());
+            best = Optional.of(new Nearest(recipe, judged, guesses.leftOut(guess)));
+            bestTry = tries;
+            open.clear();
+            open.addAll(guesses.after(guess, judged));
+          }
+        } catch (AsamanException e) {
+          if (e.problem().mayPass()) {
+            throw e; // this may be the right recipe
+          }
+          if (best.isEmpty() && failure.isEmpty()) {
+            failure = Optional.of(e);
+            olderPython =
+                pythons
+                    .missingAt(guesses.moment())
+                    .filter(_ -> guesses.name().tags().stream().allMatch(Tag::isAnyPlatform));
+            open.addAll(guesses.after(guess, e.problem()));
+          }
+        }
+      }
+      return best.orElseThrow(failure::get);
+    }
+
+    /// The variables by which the source's build script is asked for extension modules.
+    private List<String> switches(SourcePackage source) {
+      Folders folders = new Folders(store);
+      return Stream.concat(
+              folders.file(source.tree(), "setup.py").stream()
+                  .flatMap(script -> WORD.matcher(text(script)).results())
+                  .map(found -> found.group(1))
+                  .filter(name -> name.matches(Imitation.SWITCH)),
+              folders.file(source.tree(), "pyproject.toml").stream()
+                  .filter(project -> text(project).contains("hatch-mypyc"))
+                  .map(_ -> "HATCH_BUILD_HOOKS_ENABLE"))
+          .distinct()
+          .limit(MOST_SWITCHES)
+          .toList();
+    }
+
+    private String text(Digest file) {
+      return file.size() > MOST_SCRIPT ? "" : new String(store.read(file), StandardCharsets.UTF_8);
+    }
+
+    /// When a wheel that is not published may have been made: after its source was published, and
+    /// not before the day of its newest file.
+    private static Instant made(HostedWheel wheel, DistributionFile sdist) {
+      Instant now = Instant.now(Clock.systemUTC());
+      return Stream.of(
+              sdist.uploadTime(),
+              wheel.facts().lastTime().map(time -> Instant.ofEpochSecond(time).plus(1, DAYS)))
+          .flatMap(Optional::stream)
+          .max(Comparator.naturalOrder())
+          .filter(now::isAfter)
+          .orElse(now);
+    }
+
+    private Recipe recipe(Task task, Guess guess, RecipeBuilds.Made made) {
+      SourcePackage source = task.source();
+      return new Recipe(
+          source.name().toString(),
+          source.version().toString(),
+          listed(task),
+          new Recipe.ListedFile(
+              source.sdist().fileName(), source.sdist().digest().hash(), source.sdist().url()),
+          pythons.of(guess.python()).orElseThrow().interpreter().version(),
+          Optional.of(guess.tools().asOf()),
+          made.installed().stream()
+              .map(tool ->
+                  new Recipe.Tool(
+                      tool.name().toString(),
+                      tool.version().toString(),
+                      tool.fileName(),
+                      tool.digest().hash()))
+              .toList(),
+          pythons.any().root().map(root -> root.digest().toString()),
+          guess.imitation());
+    }
+
+    /// What is said of the wheel that was asked about, which may be another than the hosted one.
+    private VerificationResult compared(
+        Task task, Optional<HostedWheel> hosted, HostedWheel wheel, Nearest result) {
+      List<String> remarks = new ArrayList<>();
+      Judged judged = result.judged();
+      published = hosted.filter(one -> one.digest().equals(wheel.digest())).isPresent();
+      if (!published) {
+        remarks.add(notPublished(hosted.map(one -> one.digest().hash())));
+        judged = new Judge(store, wheel, task.judge().sdist()).judge(judged.made());
+      }
+      wheel
+          .refusal()
+          .map(problem -> "contradicts itself: " + Wording.oneLine(problem))
+          .ifPresent(remarks::add);
+      if (!result.leftOut().isEmpty()) {
+        String tools = String.join(", ", result.leftOut());
+        remarks.add("was rebuilt without " + tools + ", which cannot be installed any more");
+      }
+      if (!judged.sameName()) {
+        remarks.add("the rebuilt wheel is called " + judged.made().fileName());
+      }
+      if (judged.grade().compareTo(Grade.EQUIVALENT) > 0) {
+        int all = wheel.facts().files().size();
+        long others = judged.members().stream().filter(Finding::hosted).count();
+        remarks.add(all - others + " of " + all + " files are identical");
+      }
+      boolean edited =
+          !published && result.judged().grade().compareTo(Grade.IDENTICAL_WITH_CLOCK) <= 0;
+      return reproduction(
+          judged.grade(),
+          edited ? List.of(Cause.EDITED) : judged.causes(),
+          judged.members(),
+          remarks,
+          Optional.of(result));
+    }
+
+    /// What is said where there is nothing to compare.
+    VerificationResult failed(Problem problem) {
+      if (problem instanceof Problem.BadInterpreter && original instanceof Original.ByRecipe) {
+        throw new AsamanException(problem);
+      }
+      Failure failure = Failure.of(problem);
+      Cause cause = failure.cause();
+      boolean other = failure.contradicts();
+      published &= !(other && original instanceof Original.Published);
+      List<String> lines = new ArrayList<>(Wording.lines(problem));
+      olderPython
+          .filter(_ -> cause == Cause.BUILD_FAILS || cause == Cause.NO_TOOLS)
+          .ifPresent(minor ->
+              lines.set(
+                  0, lines.getFirst() + "; it is older than your Python, so " + howToGet(minor)));
+      return notCompared(cause, other, lines);
+    }
+
+    private static String howToGet(String minor) {
+      return "run uv python install " + minor + " (if you pass --python, name that one too)";
+    }
+
+    private VerificationResult notCompared(Cause cause, boolean isOther, List<String> lines) {
+      boolean other = isOther;
+      List<String> remarks = new ArrayList<>();
+      if (original instanceof Original.OnDisk(Path path, WheelName name)) {
+        // Whether it is the published one needs no source to be told.
+        try {
+          Optional<String> own = Optional.of(Digest.ofFile(path).hash());
+          Optional<String> hosted = hostedWheels.sha256(name);
+          if (!hosted.equals(own)) {
+            published = false;
+            remarks.add(notPublished(hosted));
+            other = other || hosted.isPresent();
+          }
+        } catch (AsamanException _) {
+          // The index does not answer, which is told.
+        } catch (IOException e) {
+          throw AsamanException.unreadable(path, e);
+        }
+      }
+      remarks.addAll(lines);
+      return reproduction(
+          other ? Grade.DIFFERENT : Grade.UNBUILDABLE,
+          List.of(cause),
+          List.of(),
+          remarks,
+          Optional.empty());
+    }
+
+    private static String notPublished(Optional<String> hosted) {
+      return hosted
+          .map(sha256 -> "is not the published wheel of this name, which has sha256 " + sha256)
+          .orElse("no wheel of this name is published");
+    }
+
+    private VerificationResult reproduction(
+        Grade grade,
+        List<Cause> causes,
+        List<Finding> members,
+        List<String> remarks,
+        Optional<Nearest> nearest) {
+      Artifact artifact =
+          asked
+              .map(wheel -> Artifact.of(wheel.name(), wheel.digest().hash()))
+              .orElseGet(() ->
+                  switch (original) {
+                    case Original.Published wheel -> Artifact.of(wheel.name(), wheel.sha256());
+                    case Original.OnDisk wheel -> Artifact.of(wheel.name(), "");
+                    case Original.ByRecipe _ -> Artifact.of(original.release());
+                  });
+      return VerificationResult.of(
+              artifact,
+              RebuildOutcome.of(
+                  original.release(),
+                  result(grade, members),
+                  grade == Grade.IDENTICAL_WITH_CLOCK,
+                  causes,
+                  remarks,
+                  members))
+          .with(
+              new Publication(
+                  published ? Publication.Status.PUBLISHED : Publication.Status.ALTERED,
+                  asked
+                      .filter(_ -> published)
+                      .flatMap(wheel -> hostedWheels.publisher(wheel.name())),
+                  uploaded))
+          .with(
+              new RebuildAttempt(
+                  asked
+                      .flatMap(wheel -> wheel.facts().generator())
+                      .map(Object::toString)
+                      .orElse(""),
+                  nearest.map(Nearest::recipe),
+                  nearest.map(found -> Rebuilt.of(found.judged().made())),
+                  tries,
+                  Duration.ofNanos(System.nanoTime() - began)));
+    }
+  }
+
+  private static Result result(Grade grade, List<Finding> findings) {
+    return switch (grade) {
+      case IDENTICAL, IDENTICAL_WITH_CLOCK -> Result.MATCH;
+      case UNBUILDABLE -> Result.UNKNOWN;
+      default ->
+          findings.stream()
+              .map(finding -> finding.concern().result())
+              .max(Comparator.naturalOrder())
+              .orElse(grade == Grade.EQUIVALENT ? Result.REPACKED : Result.DIFFERS);
+    };
+  }
+}

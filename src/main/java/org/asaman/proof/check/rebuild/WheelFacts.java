@@ -1,0 +1,158 @@
+package org.asaman.proof.check.rebuild;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.time.ZoneOffset;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Function;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import org.asaman.formats.archive.Limits;
+import org.asaman.formats.archive.ZipArchive;
+import org.asaman.formats.archive.ZipMember;
+import org.asaman.formats.digest.Digest;
+import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.requirements.Requirement;
+import org.asaman.formats.requirements.SpecifierSet;
+import org.asaman.formats.wheel.WheelMetadata;
+
+/// What a wheel holds, and what that tells of its making; read loosely, since a wheel need not
+/// agree with itself to be compared.
+///
+/// @param generator what wrote it, from the `Generator` of WHEEL
+/// @param times of the members, in seconds since 1970, as if they were in UTC
+/// @param usualMode the permission bits that most modules have
+/// @param zipSystem the system that entries name: 3 is Unix, 0 FAT
+/// @param files the SHA-256 of each, by path
+/// @param requires the `Requires-Dist` and `Requires-Python` of METADATA, each in one form whoever
+///   wrote it
+record WheelFacts(
+    Optional<Generator> generator,
+    SortedSet<Long> times,
+    int usualMode,
+    int zipSystem,
+    SortedMap<String, String> files,
+    SortedSet<String> requires,
+    SortedSet<String> entryPoints) {
+  /// As much METADATA as any wheel may have that is built here.
+  private static final int MOST_TEXT = 16 << 20;
+
+  private static final Pattern REQUIRES =
+      Pattern.compile("(?im)^Requires-(?:Dist:|(?=Python:))(.*)$");
+  private static final Pattern MACHINE_CODE =
+      Pattern.compile("\\.(so|pyd|dll|dylib)(\\.[0-9.]+)?$");
+
+  /// The SHA-256 of a file; empty if there is no such file.
+  String sha256(String path) {
+    return files.getOrDefault(path, "");
+  }
+
+  static WheelFacts of(Path wheel) {
+    try (ZipArchive archive = ZipArchive.open(wheel, Limits.DEFAULT)) {
+      List<ZipMember> members = archive.members().stream().filter(m -> !m.directory()).toList();
+      SortedMap<String, String> files = new TreeMap<>();
+      for (ZipMember member : members) {
+        try (InputStream in = archive.read(member)) {
+          files.put(member.name(), Digest.copy(in, OutputStream.nullOutputStream()).hash());
+        }
+      }
+      return new WheelFacts(
+          Generator.of(text(archive, "WHEEL")),
+          members.stream()
+              .map(member -> member.modified().toEpochSecond(ZoneOffset.UTC))
+              .collect(Collectors.toCollection(TreeSet::new)),
+          usualMode(members),
+          members.stream().allMatch(member -> member.system() == 0) ? 0 : 3,
+          files,
+          requires(text(archive, "METADATA")),
+          entryPoints(text(archive, "entry_points.txt")));
+    } catch (IOException e) {
+      throw AsamanException.unreadable(wheel, e);
+    }
+  }
+
+  Optional<Long> lastTime() {
+    return times.isEmpty() ? Optional.empty() : Optional.of(times.last());
+  }
+
+  private static int usualMode(List<ZipMember> members) {
+    return members.stream()
+        .filter(member -> member.name().endsWith(".py"))
+        .map(member -> member.unixMode() & 0777)
+        .collect(Collectors.groupingBy(Function.identity(), TreeMap::new, Collectors.counting()))
+        .entrySet()
+        .stream()
+        .max(Map.Entry.comparingByValue())
+        .map(Map.Entry::getKey)
+        .orElse(0644);
+  }
+
+  static boolean isMachineCode(String path) {
+    return MACHINE_CODE.matcher(path).find();
+  }
+
+  boolean hasMachineCode() {
+    return files.keySet().stream().anyMatch(WheelFacts::isMachineCode);
+  }
+
+  /// A file of `.dist-info`; empty if there is none.
+  private static String text(ZipArchive archive, String name) throws IOException {
+    Optional<ZipMember> member = WheelMetadata.member(archive, name);
+    if (member.isEmpty()) {
+      return "";
+    }
+    long size = member.get().size();
+    if (size > MOST_TEXT) {
+      return "Requires-Dist: what is in a " + name + " of " + size + " bytes";
+    }
+    try (InputStream in = archive.read(member.get())) {
+      return new String(in.readAllBytes(), StandardCharsets.UTF_8);
+    }
+  }
+
+  /// Each with its group before it.
+  private static SortedSet<String> entryPoints(String text) {
+    SortedSet<String> entryPoints = new TreeSet<>();
+    String group = "";
+    for (String line : text.lines().map(line -> line.replaceAll("\\s", "")).toList()) {
+      if (line.startsWith("[")) {
+        group = line;
+      } else if (!line.isEmpty()) {
+        entryPoints.add(group + line);
+      }
+    }
+    return entryPoints;
+  }
+
+  private static SortedSet<String> requires(String metadata) {
+    return REQUIRES
+        .matcher(headers(metadata))
+        .results()
+        .map(match -> requirement(match.group(1).strip()))
+        .collect(Collectors.toCollection(TreeSet::new));
+  }
+
+  /// The fields before the description, each in one line.
+  private static String headers(String metadata) {
+    return metadata.split("\r?\n\r?\n", 2)[0].replaceAll("\r?\n(?=[ \t])", " ");
+  }
+
+  private static String requirement(String text) {
+    try {
+      return text.startsWith("Python:")
+          ? "Python " + SpecifierSet.parse(text.substring("Python:".length()).strip())
+          : Requirement.parse(text).toString();
+    } catch (IllegalArgumentException _) {
+      return text;
+    }
+  }
+}

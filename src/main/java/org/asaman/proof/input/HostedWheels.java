@@ -1,0 +1,258 @@
+package org.asaman.proof.input;
+
+import java.net.URI;
+import java.time.Instant;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import org.asaman.engine.index.DistributionFile;
+import org.asaman.engine.index.PackageIndex;
+import org.asaman.engine.index.Project;
+import org.asaman.engine.index.Sdist;
+import org.asaman.engine.index.SdistFinder;
+import org.asaman.engine.store.Store;
+import org.asaman.formats.digest.Digest;
+import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.Problem;
+import org.asaman.formats.requirements.Hash;
+import org.asaman.formats.requirements.ProjectName;
+import org.asaman.formats.requirements.Release;
+import org.asaman.formats.requirements.SpecifierSet;
+import org.asaman.formats.requirements.Version;
+import org.asaman.formats.wheel.WheelName;
+import org.asaman.proof.model.Original;
+import org.asaman.proof.model.Publisher;
+import org.asaman.proof.model.Recipe;
+
+/// Finds and fetches the wheels that an index hosts.
+public record HostedWheels(Store store, PackageIndex index) {
+  private static final ProjectName SETUPTOOLS = ProjectName.of("setuptools");
+
+  /// Which of a release's wheels are meant.
+  public enum Kind {
+    /// All that an installer could take here.
+    BEST,
+    /// Those for every platform.
+    PURE,
+    /// Those for this platform.
+    NATIVE;
+
+    @Override
+    public String toString() {
+      return name().toLowerCase(Locale.ROOT);
+    }
+  }
+
+  /// A release's wheel and sdist as an index lists them.
+  ///
+  /// @param wheel none where a wheel was named that the index does not have
+  /// @param alsoNative whether the release has wheels with machine code too
+  public record Files(
+      Optional<DistributionFile> wheel, DistributionFile sdist, boolean alsoNative) {}
+
+  /// The newest setuptools that had a wheel at a moment.
+  public Optional<Version> setuptools(Instant moment) {
+    return index.project(SETUPTOOLS).stream()
+        .flatMap(project -> project.files().stream())
+        .filter(file -> file.isWheel() && file.yanked().isEmpty())
+        .filter(file -> file.uploadTime().filter(moment::isAfter).isPresent())
+        .flatMap(file -> file.version(SETUPTOOLS).stream())
+        .filter(version -> !version.isPrerelease())
+        .max(Comparator.naturalOrder());
+  }
+
+  /// The wheel that is meant, if the index has it, and the sdist of its release.
+  public Files find(Original original) {
+    return switch (original) {
+      case Original.Published published -> listed(published);
+      case Original.OnDisk onDisk -> named(onDisk.name());
+      case Original.ByRecipe byRecipe -> stated(byRecipe.recipe());
+    };
+  }
+
+  private Files listed(Original.Published wheel) {
+    ProjectName name = wheel.release().name();
+    Hash source =
+        new Hash(
+            "sha256",
+            wheel
+                .source()
+                .orElseThrow(() ->
+                    new AsamanException(
+                        new Problem.NotFound("source distribution", project(name).from(), ""))));
+    List<DistributionFile> all = index.everywhere(name);
+    String version = wheel.release().version().toString();
+    SpecifierSet pin = SpecifierSet.pinnedTo(Version.parse(version.replaceFirst("\\+.*", "")));
+    List<DistributionFile> own =
+        all.stream().filter(file -> file.version(name).filter(pin::contains).isPresent()).toList();
+    return new Files(
+        Optional.of(file(wheel)),
+        withHash(
+            own.stream().filter(file -> !file.isWheel()).toList(), source, "source distribution"),
+        !own.stream().allMatch(HostedWheels::isPure));
+  }
+
+  private DistributionFile file(Original.Published wheel) {
+    return withHash(
+        index.everywhere(wheel.release().name()).stream()
+            .filter(file -> file.filename().equals(wheel.filename()))
+            .toList(),
+        new Hash("sha256", wheel.sha256()),
+        wheel.filename());
+  }
+
+  /// Where an index states no hashes, only the content tells several files apart.
+  private DistributionFile withHash(List<DistributionFile> files, Hash hash, String what) {
+    return files.stream()
+        .filter(file -> file.hashes().contains(hash))
+        .findFirst()
+        .or(() ->
+            files.stream()
+                .filter(file -> file.sha256().isEmpty())
+                .filter(file ->
+                    files.size() == 1
+                        || index.download(file, List.of(), store).hash().equals(hash.hex()))
+                .findFirst())
+        .orElseThrow(() -> new AsamanException(new Problem.NotFound(what, index.places(), "")))
+        .with(hash);
+  }
+
+  /// The content of a published wheel.
+  public Digest fetch(Original.Published wheel) {
+    return store.named(wheel.sha256()).orElseGet(() -> fetch(wheel.release().name(), file(wheel)));
+  }
+
+  /// The SHA-256 of the hosted wheel of a file's name, if the index tells one.
+  public Optional<String> sha256(WheelName name) {
+    return index.project(name.name()).stream()
+        .flatMap(project -> project.files().stream())
+        .filter(file -> file.filename().equals(name.fileName()))
+        .findFirst()
+        .flatMap(DistributionFile::sha256);
+  }
+
+  /// Who published a wheel; empty if the index does not list it.
+  public Optional<Publisher> publisher(WheelName name) {
+    return index
+        .project(name.name())
+        .flatMap(project ->
+            project.files().stream()
+                .filter(file -> file.filename().equals(name.fileName()))
+                .findFirst()
+                .map(file -> Publisher.of(index, project, file)));
+  }
+
+  /// The published wheel with the same name and bytes; empty where the index cannot say so much.
+  public Optional<Original.Published> published(Original original) {
+    if (original instanceof Original.Published published) {
+      return Optional.of(published);
+    }
+    try {
+      Files files = find(original);
+      String sha256 =
+          original instanceof Original.OnDisk file
+              ? file.digest().hash()
+              : files.wheel().flatMap(DistributionFile::sha256).orElse("");
+      return files
+          .wheel()
+          .filter(wheel -> wheel.sha256().equals(Optional.of(sha256)))
+          .map(wheel -> new Original.Published(wheel.filename(), sha256, files.sdist().sha256()));
+    } catch (AsamanException _) {
+      return Optional.empty(); // the rebuild meets the same, and reports it
+    }
+  }
+
+  /// The hosted wheel of a file's name, if there is one, and the sdist of its release.
+  private Files named(WheelName name) {
+    Optional<DistributionFile> wheel =
+        wheels(name.release()).stream()
+            .filter(file -> file.filename().equals(name.fileName()))
+            .findFirst();
+    return files(name.release(), wheel);
+  }
+
+  /// The wheel and the sdist that a recipe names.
+  private Files stated(Recipe recipe) {
+    List<DistributionFile> known = project(ProjectName.of(recipe.name())).files();
+    return new Files(
+        Optional.of(stated(recipe.wheel(), known)), stated(recipe.sdist(), known), false);
+  }
+
+  /// Refuses a file that no index has: nothing shows that it is the project's.
+  private static DistributionFile stated(Recipe.ListedFile file, List<DistributionFile> known) {
+    Hash hash = new Hash("sha256", file.sha256());
+    if (known.stream()
+        .noneMatch(one -> one.filename().equals(file.filename()) && one.hashes().contains(hash))) {
+      throw new AsamanException(
+          new Problem.BadArchive(file.filename(), "", "is a file that the index does not have"));
+    }
+    URI url = PackageIndex.stated(file.url());
+    return new DistributionFile(
+        file.filename(), url, List.of(hash), Optional.empty(), OptionalLong.empty());
+  }
+
+  private Files files(Release release, Optional<DistributionFile> wheel) {
+    List<DistributionFile> wheels = wheels(release);
+    try {
+      Sdist sdist =
+          new SdistFinder(index).pinned(release.name(), release.version(), List.of()).getFirst();
+      boolean alsoNative = wheels.stream().anyMatch(file -> !isPure(file));
+      return new Files(wheel, sdist.file(), alsoNative);
+    } catch (AsamanException e) {
+      if (!wheels.isEmpty() && e.problem() instanceof Problem.NotFound(_, String where, _)) {
+        throw new AsamanException(new Problem.NotFound("source distribution", where, ""), e);
+      }
+      throw e;
+    }
+  }
+
+  private Project project(ProjectName name) {
+    return index
+        .project(name)
+        .orElseThrow(() ->
+            new AsamanException(
+                new Problem.NotFound(
+                    name.value(), "in the index", "check its name and which index is configured")));
+  }
+
+  private List<DistributionFile> wheels(Release release) {
+    List<DistributionFile> wheels =
+        project(release.name()).files().stream()
+            .filter(file -> name(file).map(WheelName::release).filter(release::equals).isPresent())
+            .toList();
+    Map<String, DistributionFile> known = new HashMap<>();
+    for (DistributionFile wheel : wheels) {
+      DistributionFile other = known.putIfAbsent(wheel.filename(), wheel);
+      if (other != null && !other.hashes().equals(wheel.hashes())) {
+        throw new AsamanException(
+            new Problem.BadWheel(
+                wheel.filename(), "", "is listed twice, with different hashes; do not install it"));
+      }
+    }
+    return wheels;
+  }
+
+  /// Empty for what is no wheel.
+  private static Optional<WheelName> name(DistributionFile file) {
+    try {
+      return Optional.of(WheelName.parse(file.filename()));
+    } catch (IllegalArgumentException _) {
+      return Optional.empty();
+    }
+  }
+
+  static boolean isPure(DistributionFile file) {
+    return name(file).stream()
+        .flatMap(name -> name.tags().stream())
+        .allMatch(tag -> tag.isAnyPlatform() && tag.abi().equals("none"));
+  }
+
+  /// The content of a hosted wheel, fetched once and checked against the index's hash.
+  public Digest fetch(ProjectName project, DistributionFile wheel) {
+    return index.downloadKnown(project, wheel, store);
+  }
+}

@@ -1,0 +1,198 @@
+package org.asaman.proof.input;
+
+import java.nio.file.Path;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import org.asaman.engine.index.DistributionFile;
+import org.asaman.engine.index.Hashes;
+import org.asaman.engine.index.PackageIndex;
+import org.asaman.engine.index.Project;
+import org.asaman.engine.index.Sdist;
+import org.asaman.engine.index.SdistFinder;
+import org.asaman.engine.python.Interpreter;
+import org.asaman.engine.store.Store;
+import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.Problem;
+import org.asaman.formats.requirements.Hash;
+import org.asaman.formats.requirements.Release;
+import org.asaman.formats.requirements.SpecifierSet;
+import org.asaman.formats.wheel.Tag;
+import org.asaman.formats.wheel.WheelName;
+import org.asaman.proof.model.Coverage;
+import org.asaman.proof.model.Dependency;
+import org.asaman.proof.model.Original;
+
+/// Finds every wheel of a dependency that the input permits and that an installer could take.
+///
+/// Installers rank wheels differently, and differ on yanked files and `requires-python`. So nothing
+/// is ranked here.
+public final class WheelSelector {
+  private final Store store;
+  private final PackageIndex index;
+  private final Set<Tag> tags;
+  private final HostedWheels.Kind kind;
+
+  public WheelSelector(
+      Store store, PackageIndex index, Interpreter python, HostedWheels.Kind kind) {
+    this.store = store;
+    this.index = index;
+    this.kind = kind;
+    this.tags = new HashSet<>(python.tags());
+    tags.add(new Tag("cp3", "none", "any")); // pip before 20 takes it
+  }
+
+  /// The wheels of one dependency. Without any, an installer builds its source distribution.
+  public record Selected(List<Original.Published> wheels, List<Coverage.LeftOut> leftOut) {}
+
+  /// @throws AsamanException if the index lacks the release or contradicts the input
+  public Selected select(Dependency dependency) {
+    Release release = dependency.release();
+    List<DistributionFile> files =
+        ofRelease(release, index.everywhere(release.name())).stream()
+            .map(file -> !file.isWheel() || isInstallable(file) ? hashed(file, dependency) : file)
+            .toList();
+    LockBinding.require(dependency, files);
+    List<DistributionFile> permitted =
+        permitted(files.stream().filter(DistributionFile::isWheel).toList(), dependency);
+    List<DistributionFile> chosen = chosen(permitted);
+    if (chosen.isEmpty()) {
+      List<Sdist> _ = new SdistFinder(index).pinned(release.name(), release.version(), List.of());
+    }
+    return new Selected(
+        chosen.stream()
+            .map(wheel ->
+                new Original.Published(
+                    wheel.filename(),
+                    sha256(wheel),
+                    source(name(wheel).release(), files, dependency)
+                        .flatMap(DistributionFile::sha256)))
+            .distinct()
+            .toList(),
+        permitted.stream()
+            .filter(wheel -> !chosen.contains(wheel))
+            .map(wheel ->
+                new Coverage.LeftOut(
+                    isInstallable(wheel) ? Coverage.Reason.KIND : Coverage.Reason.PLATFORM,
+                    wheel.filename()))
+            .distinct()
+            .toList());
+  }
+
+  /// The same wheels by the first index's word alone or, if there are none, the source
+  /// distribution. Downloads nothing.
+  public List<DistributionFile> listed(Dependency dependency) {
+    Release release = dependency.release();
+    List<DistributionFile> files =
+        ofRelease(release, index.project(release.name()).map(Project::files).orElse(List.of()));
+    List<DistributionFile> wheels =
+        permitted(files.stream().filter(this::isInstallable).toList(), dependency);
+    return wheels.isEmpty() ? source(release, files, dependency).stream().toList() : wheels;
+  }
+
+  /// `==1.0` also permits `1.0+local`.
+  private List<DistributionFile> ofRelease(Release release, List<DistributionFile> files) {
+    if (files.isEmpty()) {
+      throw new AsamanException(
+          new Problem.NotFound(
+              release.name().value(),
+              "in the index",
+              "check its name and which index is configured"));
+    }
+    SpecifierSet pin = SpecifierSet.pinnedTo(release.version());
+    return files.stream()
+        .filter(file -> file.version(release.name()).filter(pin::contains).isPresent())
+        .toList();
+  }
+
+  /// An input that lists none of these files says nothing about them, as one with only the hashes
+  /// of sources.
+  private static List<DistributionFile> permitted(
+      List<DistributionFile> files, Dependency dependency) {
+    List<DistributionFile> listed =
+        files.stream().filter(file -> file.has(dependency.hashes())).toList();
+    return listed.isEmpty() ? files : listed;
+  }
+
+  private List<DistributionFile> chosen(List<DistributionFile> wheels) {
+    List<DistributionFile> meant =
+        wheels.stream()
+            .filter(wheel ->
+                kind == HostedWheels.Kind.BEST
+                    || HostedWheels.isPure(wheel) == (kind == HostedWheels.Kind.PURE))
+            .toList();
+    List<DistributionFile> installable = meant.stream().filter(this::isInstallable).toList();
+    return installable.isEmpty() && kind == HostedWheels.Kind.PURE ? meant : installable;
+  }
+
+  /// The locked source distribution, if the input locks one; that of the wheel's own version comes
+  /// first.
+  private static Optional<DistributionFile> source(
+      Release release, List<DistributionFile> files, Dependency dependency) {
+    return permitted(files.stream().filter(file -> !file.isWheel()).toList(), dependency).stream()
+        .flatMap(file -> Sdist.of(file, release.name()).stream())
+        .min(
+            Comparator.comparing((Sdist sdist) -> !sdist.version().equals(release.version()))
+                .thenComparingInt(Sdist::preference))
+        .map(Sdist::file);
+  }
+
+  /// Reads only the tags: older installers accept names that are otherwise invalid.
+  private boolean isInstallable(DistributionFile file) {
+    List<String> parts =
+        List.of(file.filename().toLowerCase(Locale.ROOT).replaceFirst("\\.whl$", "").split("-"));
+    if (!file.isWheel() || parts.size() < 5) {
+      return false;
+    }
+    List<List<String>> sets =
+        parts.subList(parts.size() - 3, parts.size()).stream()
+            .map(part -> List.of(part.split("\\.")))
+            .toList();
+    return sets.get(0).stream()
+        .anyMatch(interpreter ->
+            sets.get(1).stream()
+                .anyMatch(abi ->
+                    sets.get(2).stream()
+                        .anyMatch(platform -> tags.contains(new Tag(interpreter, abi, platform)))));
+  }
+
+  private static WheelName name(DistributionFile wheel) {
+    try {
+      return WheelName.parse(wheel.filename());
+    } catch (IllegalArgumentException e) {
+      throw new AsamanException(
+          new Problem.BadArchive(
+              wheel.filename(), "", "has an invalid name, but some installers take it"),
+          e);
+    }
+  }
+
+  private String sha256(DistributionFile file) {
+    return file.sha256().orElseGet(() -> index.download(file, List.of(), store).hash());
+  }
+
+  /// Downloads and hashes a file, unless one stated SHA-256 decides whether the input permits it.
+  private DistributionFile hashed(DistributionFile file, Dependency dependency) {
+    Set<String> algorithms = new TreeSet<>(Set.of("sha256"));
+    dependency.hashes().forEach(hash -> algorithms.add(hash.algorithm()));
+    if (algorithms.size() == 1
+        && file.hashes().stream()
+                .filter(hash -> hash.algorithm().equals("sha256"))
+                .distinct()
+                .count()
+            == 1) {
+      return file;
+    }
+    Path content = store.path(index.download(file, List.of(), store));
+    file.hashes().forEach(stated -> Hashes.check(file.filename(), content, List.of(stated)));
+    DistributionFile known = file;
+    for (Hash hash : Hashes.of(content, algorithms)) {
+      known = known.with(hash);
+    }
+    return known;
+  }
+}

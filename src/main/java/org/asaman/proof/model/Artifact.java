@@ -1,0 +1,43 @@
+package org.asaman.proof.model;
+
+import java.util.Optional;
+import org.asaman.formats.requirements.Release;
+import org.asaman.formats.wheel.WheelName;
+
+/// What a result is about: a wheel, or something in its place. Unknown parts are empty.
+public record Artifact(String name, String version, String filename, String sha256) {
+  public static Artifact of(WheelName wheel, String sha256) {
+    return new Artifact(
+        wheel.name().toString(), wheel.version().toString(), wheel.fileName(), sha256);
+  }
+
+  public static Artifact of(Release release) {
+    return new Artifact(release.name().toString(), release.version().toString(), "", "");
+  }
+
+  /// Something that is no release, such as a folder.
+  public static Artifact named(String name) {
+    return new Artifact(name, "", "", "");
+  }
+
+  public Optional<Release> release() {
+    try {
+      return Optional.of(Release.parse(name + "==" + version));
+    } catch (IllegalArgumentException _) {
+      return Optional.empty();
+    }
+  }
+
+  public Optional<WheelName> wheel() {
+    try {
+      return Optional.of(WheelName.parse(filename));
+    } catch (IllegalArgumentException _) {
+      return Optional.empty();
+    }
+  }
+
+  /// Such as `six 1.16.0`.
+  public String subject() {
+    return (name + " " + version).strip();
+  }
+}

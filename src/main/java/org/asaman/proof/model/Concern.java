@@ -1,0 +1,56 @@
+package org.asaman.proof.model;
+
+import java.util.Locale;
+
+/// What a difference between the hosted wheel and the one that was made again may mean, the gravest
+/// first: an attack looks like the first ones.
+public enum Concern {
+  /// The hosted wheel has a file that is not in the sdist, and no build gave it.
+  NOT_IN_SDIST,
+  /// A file of the hosted wheel has code that the sdist does not give.
+  OTHER_CODE,
+  /// The hosted wheel has other machine code.
+  MACHINE_CODE,
+  /// The hosted wheel has a shared library that was put in after the build, as auditwheel does it:
+  /// it is of the publisher's system and not of the sdist.
+  GRAFTED,
+  /// The hosted wheel brings other commands or plug-ins.
+  ENTRY_POINTS,
+  /// The hosted wheel requires other packages.
+  REQUIREMENTS,
+  /// The hosted wheel has a file that is in the sdist, and that a build of it leaves out or
+  /// changes.
+  MORE_FILES,
+  /// The hosted wheel lacks a file, or lines of one, that a build gives.
+  LESS,
+  /// The hosted wheel has machine code of another compiler; all that can be seen of it agrees.
+  COMPILED,
+  /// The hosted wheel has a file packed with gzip, or has it not, and the same is in it.
+  COMPRESSED,
+  /// What the hosted wheel tells of itself is worded otherwise.
+  METADATA,
+  /// RECORD differs, as whatever it lists does; or it does not fit what the wheel holds.
+  RECORD,
+  /// The archive is written otherwise: times, modes, order, compression.
+  ARCHIVE;
+
+  /// Whether it may change what an installed package does, beyond what its sdist says.
+  public boolean isGrave() {
+    return compareTo(MORE_FILES) < 0;
+  }
+
+  /// What is said of a wheel that has no graver difference.
+  public Result result() {
+    return switch (this) {
+      case COMPRESSED, METADATA, RECORD, ARCHIVE -> Result.REPACKED;
+      case COMPILED -> Result.COMPILED;
+      default -> Result.DIFFERS;
+    };
+  }
+
+  /// As reports have it, such as `not-in-sdist`.
+  @Override
+  public String toString() {
+    return name().toLowerCase(Locale.ROOT).replace('_', '-');
+  }
+}

@@ -1,0 +1,40 @@
+package org.asaman.proof.model;
+
+import java.util.List;
+import java.util.Optional;
+import org.asaman.formats.requirements.Hash;
+import org.asaman.formats.requirements.LockedFile;
+import org.asaman.formats.requirements.Origin;
+import org.asaman.formats.requirements.Release;
+import org.asaman.formats.requirements.Requirement;
+import org.asaman.formats.requirements.RequirementLine;
+import org.asaman.formats.requirements.Target;
+
+/// A release that gets installed, with the files that the input permits.
+///
+/// @param hashes empty if the input permits every file
+/// @param files the names that a lock gives to the hashes
+public record Dependency(
+    Release release, List<Hash> hashes, List<LockedFile> files, Optional<Origin> listedAt) {
+  public static Dependency of(Release release) {
+    return new Dependency(release, List.of(), List.of(), Optional.empty());
+  }
+
+  /// Empty unless the line pins one version from an index.
+  public static Optional<Dependency> of(RequirementLine line) {
+    return line.target() instanceof Target.Named(Requirement named)
+        ? pinned(named)
+            .map(release ->
+                new Dependency(release, line.hashes(), line.files(), Optional.of(line.origin())))
+        : Optional.empty();
+  }
+
+  /// The one release of an index that a requirement names.
+  public static Optional<Release> pinned(Requirement requirement) {
+    return requirement
+        .specifier()
+        .pin()
+        .filter(_ -> requirement.url().isEmpty())
+        .map(version -> new Release(requirement.name(), version));
+  }
+}

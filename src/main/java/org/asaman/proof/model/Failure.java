@@ -1,0 +1,44 @@
+package org.asaman.proof.model;
+
+import java.util.List;
+import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.Problem;
+import org.asaman.formats.requirements.Release;
+
+/// What a problem with one release means for its result.
+///
+/// @param contradicts whether a file is not the one that the input or the index lists
+public record Failure(Cause cause, boolean contradicts) {
+  /// @throws AsamanException if the problem says nothing about the release
+  public static Failure of(Problem problem) {
+    Cause cause =
+        switch (problem) {
+          case Problem.NotFound _ -> Cause.NO_SDIST;
+          case Problem.StaleLock _, Problem.BuildFailed _ -> Cause.BUILD_FAILS;
+          case Problem.Unresolved unresolved ->
+              unresolved.unreached() ? Cause.NO_ANSWER : Cause.NO_TOOLS;
+          case Problem.BadInterpreter _ -> Cause.NO_TOOLS;
+          case Problem.BadArchive _, Problem.BadWheel _, Problem.HashMismatch _ -> Cause.UNREADABLE;
+          case Problem.IndexFailed _, Problem.BadTool _ -> Cause.NO_ANSWER;
+          default -> throw new AsamanException(problem);
+        };
+    return new Failure(
+        cause, problem instanceof Problem.BadWheel || problem instanceof Problem.HashMismatch);
+  }
+
+  /// The result of a release none of whose wheels could be looked at.
+  public VerificationResult resultOf(Release release, List<String> remarks) {
+    return VerificationResult.of(
+            Artifact.of(release),
+            RebuildOutcome.of(
+                release,
+                contradicts ? Result.DIFFERS : Result.UNKNOWN,
+                false,
+                List.of(cause),
+                remarks,
+                List.of()))
+        .with(
+            Publication.NOT_ASKED.with(
+                contradicts ? Publication.Status.ALTERED : Publication.Status.PUBLISHED));
+  }
+}

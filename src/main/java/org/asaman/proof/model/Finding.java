@@ -1,0 +1,78 @@
+package org.asaman.proof.model;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.asaman.proof.compare.Difference;
+import org.asaman.proof.compare.Difference.Kind;
+
+/// One thing that a check found in a file of a wheel. [ResultText] words it.
+///
+/// @param concern that of the rule, or what a stored report says
+/// @param member the path of the file; empty for the archive itself
+/// @param fact the first line or symbol that only the published wheel has, unless the rule names
+///   another
+/// @param hosted whether the published wheel has the file
+/// @param made whether the rebuilt wheel has it
+/// @param differences between the published wheel (left) and the rebuilt one (right)
+public record Finding(
+    Rule rule,
+    Concern concern,
+    String member,
+    Optional<String> fact,
+    boolean hosted,
+    boolean made,
+    List<Difference> differences) {
+  public Finding(
+      Rule rule,
+      String member,
+      Optional<String> fact,
+      boolean hosted,
+      boolean made,
+      List<Difference> differences) {
+    this(rule, rule.concern(), member, fact, hosted, made, differences);
+  }
+
+  /// A finding in a file that was not compared with a rebuilt one.
+  public static Finding of(Rule rule, String member, Optional<String> fact) {
+    return new Finding(rule, member, fact, true, false, List.of());
+  }
+
+  /// Whether something that is installed differs, beside what `.dist-info` tells.
+  public boolean isInstalled() {
+    return !member.isEmpty() && !isInfo(member);
+  }
+
+  /// Whether a file describes the package, and is none of its own.
+  public static boolean isInfo(String path) {
+    return path.matches("[^/]+\\.dist-info/.*");
+  }
+
+  /// What only one side has, a line each: `-` before what the hosted wheel has, `+` before what the
+  /// one that was made has.
+  public static List<String> lines(List<Difference> differences) {
+    return differences.stream().flatMap(Finding::lines).toList();
+  }
+
+  /// The first line that only the hosted wheel has.
+  public static Optional<String> added(List<Difference> differences) {
+    return lines(differences).stream()
+        .filter(line -> line.startsWith("-") && !line.substring(1).isBlank())
+        .map(line -> line.substring(1).strip())
+        .findFirst();
+  }
+
+  private static Stream<String> lines(Difference difference) {
+    List<String> within =
+        difference.lines().stream()
+            .filter(line -> line.matches("(?!---|\\+\\+\\+)[-+].*"))
+            .toList();
+    if (!within.isEmpty()) {
+      return within.stream();
+    }
+    return difference.kind() == Kind.MEMBER || difference.kind() == Kind.ARCHIVE
+        ? Stream.empty()
+        : Stream.of("-" + difference.left(), "+" + difference.right())
+            .filter(line -> line.length() > 1);
+  }
+}

@@ -1,0 +1,23 @@
+package org.asaman.proof.model;
+
+import java.time.Instant;
+import java.util.Optional;
+
+/// What the index says of a wheel.
+public record Publication(
+    Status status, Optional<Publisher> publisher, Optional<Instant> uploaded) {
+  public static final Publication NOT_ASKED =
+      new Publication(Status.NOT_ASKED, Optional.empty(), Optional.empty());
+
+  /// Whether the wheel is the file that the index has under its name.
+  public enum Status {
+    PUBLISHED,
+    /// It is another file, or was changed after installation.
+    ALTERED,
+    NOT_ASKED
+  }
+
+  public Publication with(Status other) {
+    return new Publication(other, publisher, uploaded);
+  }
+}

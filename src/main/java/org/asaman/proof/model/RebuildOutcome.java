@@ -1,0 +1,76 @@
+package org.asaman.proof.model;
+
+import java.util.List;
+import java.util.stream.Stream;
+import org.asaman.formats.requirements.Release;
+
+/// Whether a rebuild gives the wheel, and why not.
+///
+/// @param summary the line that is signed with the result
+/// @param timesCopied whether it matches only with the published timestamps
+/// @param findings the worst first
+public record RebuildOutcome(
+    Result result,
+    String summary,
+    boolean timesCopied,
+    List<Cause> causes,
+    List<String> remarks,
+    List<Finding> findings) {
+  public static RebuildOutcome of(
+      Release release,
+      Result result,
+      boolean timesCopied,
+      List<Cause> causes,
+      List<String> remarks,
+      List<Finding> findings) {
+    return new RebuildOutcome(
+        result,
+        timesCopied
+            ? ResultText.COPIED
+            : ResultText.summary(release, result, findings, remarks, causes),
+        timesCopied,
+        causes,
+        remarks,
+        findings);
+  }
+
+  public static RebuildOutcome unknown(String why) {
+    return new RebuildOutcome(Result.UNKNOWN, why, false, List.of(), List.of(), List.of());
+  }
+
+  /// What trusted builders signed.
+  public static RebuildOutcome signed(Votes votes) {
+    boolean copied =
+        votes.result() == Result.MATCH
+            && votes.agreeing().stream().anyMatch(vote -> vote.what().equals(ResultText.COPIED));
+    return new RebuildOutcome(
+        votes.result(), copied ? ResultText.COPIED : "", copied, List.of(), List.of(), List.of());
+  }
+
+  /// Puts findings first that make the wheel differ, whatever the rebuild gave.
+  public RebuildOutcome overruledBy(List<Finding> worse) {
+    return new RebuildOutcome(
+        Result.DIFFERS,
+        ResultText.worst(worse),
+        false,
+        causes,
+        remarks,
+        Stream.concat(worse.stream(), findings.stream()).toList());
+  }
+
+  /// Adds findings that do not change the result.
+  public RebuildOutcome noting(List<Finding> more) {
+    return new RebuildOutcome(
+        result,
+        summary,
+        timesCopied,
+        causes,
+        remarks,
+        Stream.concat(findings.stream(), more.stream()).toList());
+  }
+
+  /// Whether a passing fault decided it, such as an index that did not answer.
+  public boolean isTransient() {
+    return causes.contains(Cause.NO_ANSWER);
+  }
+}

@@ -1,0 +1,159 @@
+package org.asaman.proof.model;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import org.asaman.formats.requirements.Release;
+import org.asaman.proof.compare.Difference;
+
+/// Words results and findings. Signed statements and the server store these words too.
+public final class ResultText {
+  /// What the processor runs and reads; all else tells of the making.
+  private static final Set<String> LOADED =
+      Set.of(".text", ".rodata", ".data", ".init", ".fini", ".init_array", ".fini_array", ".plt");
+
+  private static final Pattern MACHINE_CODE = Pattern.compile(".*\\.(so|pyd|dll|dylib|exe)");
+
+  private ResultText() {}
+
+  /// Said of a match that has the published files' own times.
+  static final String COPIED = "except for timestamps";
+
+  /// What to look at, in one line.
+  static String summary(
+      Release release,
+      Result result,
+      List<Finding> findings,
+      List<String> remarks,
+      List<Cause> causes) {
+    return switch (result) {
+      case MATCH -> "";
+      case REPACKED -> "only the archive or the package's description differs";
+      case COMPILED -> "only machine code differs, as it does with another compiler";
+      case DIFFERS, UNKNOWN ->
+          !findings.isEmpty()
+              ? worst(findings)
+              : remarks.stream()
+                  .map(remark ->
+                      remark
+                          .replaceFirst("^\\Q" + release.subject() + ": \\E", "")
+                          .replaceFirst(
+                              "^source distribution: not found", "has no source distribution"))
+                  .findFirst()
+                  .orElseGet(() -> causes.getFirst().sentence());
+    };
+  }
+
+  /// The first finding, and how many more make the wheel differ.
+  static String worst(List<Finding> findings) {
+    long differing =
+        findings.stream().filter(finding -> finding.concern().result() == Result.DIFFERS).count();
+    return findings.getFirst().member() + " " + what(findings.getFirst()) + andMore(differing - 1);
+  }
+
+  /// Says after a file's name how many more there are.
+  public static String andMore(long files) {
+    return files < 1 ? "" : " (and " + files + (files == 1 ? " more file)" : " more files)");
+  }
+
+  /// What differs in a member, in one line.
+  public static String what(Finding member) {
+    return switch (member.rule()) {
+      case ADDED_FILE ->
+          MACHINE_CODE.matcher(member.member()).matches()
+              ? "is compiled, and a rebuild compiles nothing: the publisher may have used a switch"
+              : "is not in the source distribution"
+                  + (member.member().endsWith(".pth") ? ", and runs whenever Python starts" : "");
+      case CHANGED_FILE ->
+          member
+              .fact()
+              .map(line -> "has a line that the source does not give: " + line)
+              .orElse("differs from the source distribution");
+      case MACHINE_CODE ->
+          member
+              .fact()
+              .map(what -> what + ", and the rebuilt file does not")
+              .orElse("contains different machine code");
+      case OTHER_COMPILER -> machineCode(member.differences());
+      case BUNDLED_LIBRARY -> "is a library of another system, added after the build";
+      case ENTRY_POINTS -> "defines other commands or plug-ins";
+      case REQUIREMENTS -> "requires other packages or another Python";
+      case SOURCE_FILE ->
+          member.made()
+              ? "is as in the source distribution, but a rebuild changes it"
+              : "is in the source distribution, but a rebuild leaves it out";
+      case MISSING_CONTENT ->
+          member.hosted()
+              ? "lacks lines that the source gives"
+              : "is missing, but a rebuild has it";
+      case GZIP -> "was packed with gzip after the build";
+      case METADATA ->
+          Finding.isInfo(member.member())
+              ? "describes the package differently"
+              : member.hosted()
+                  ? "is an empty file that a rebuild does not have"
+                  : "is a hidden file that only a rebuild has";
+      case INSTALLED_CHANGED -> "was changed after installation";
+      case INSTALLED_REMOVED -> "was removed after installation";
+      case INSTALLED_STRAY -> "belongs to no package";
+      case INSTALLED_LINK -> "is a link, which no wheel has";
+      case INSTALLED_BYTECODE -> "is not the bytecode of " + member.fact().orElse("its module");
+      case OTHER_BUILDER ->
+          member.differences().stream()
+              .map(Difference::place)
+              .distinct()
+              .limit(3)
+              .collect(
+                  Collectors.joining(
+                      ", ", "is different for " + member.fact().orElse("") + " (", ")"));
+      case UNNAMED -> member.fact().orElse("");
+      case RECORD -> "lists different hashes";
+      case ARCHIVE ->
+          member.differences().stream()
+              .map(Difference::place)
+              .distinct()
+              .collect(Collectors.joining(", ", "differs in ", ""));
+    };
+  }
+
+  private static String machineCode(List<Difference> differences) {
+    TreeMap<String, Difference> sections = new TreeMap<>();
+    for (Difference difference : differences) {
+      if (difference.place().startsWith("section ")) {
+        sections.put(difference.place().substring(8), difference);
+      }
+    }
+    List<String> words = new ArrayList<>();
+    Difference comment = sections.get(".comment");
+    if (comment != null) {
+      words.add(
+          "compiled by " + compilers(comment, "-") + ", and here by " + compilers(comment, "+"));
+    }
+    Difference debug = sections.get(".debug_info");
+    if (debug != null && debug.left().isEmpty()) {
+      words.add("its debug information was removed");
+    }
+    Set<String> loaded = new TreeSet<>(sections.keySet());
+    loaded.retainAll(LOADED);
+    words.add(
+        sections.isEmpty()
+            ? "its bytes differ"
+            : loaded.isEmpty()
+                ? "the code itself is the same"
+                : "other code or data (" + String.join(" ", loaded) + ")");
+    return String.join("; ", words);
+  }
+
+  private static String compilers(Difference comment, String sign) {
+    String compilers =
+        Finding.lines(List.of(comment)).stream()
+            .filter(line -> line.startsWith(sign))
+            .map(line -> line.substring(1))
+            .collect(Collectors.joining(" and "));
+    return compilers.isEmpty() ? "an unknown compiler" : compilers;
+  }
+}

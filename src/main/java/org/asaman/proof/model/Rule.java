@@ -1,0 +1,46 @@
+package org.asaman.proof.model;
+
+import java.util.Locale;
+
+/// The kind of a [Finding]. Reports name it by an id that never changes.
+public enum Rule {
+  ADDED_FILE(Concern.NOT_IN_SDIST),
+  CHANGED_FILE(Concern.OTHER_CODE),
+  MACHINE_CODE(Concern.MACHINE_CODE),
+  BUNDLED_LIBRARY(Concern.GRAFTED),
+  ENTRY_POINTS(Concern.ENTRY_POINTS),
+  REQUIREMENTS(Concern.REQUIREMENTS),
+  SOURCE_FILE(Concern.MORE_FILES),
+  MISSING_CONTENT(Concern.LESS),
+  OTHER_COMPILER(Concern.COMPILED),
+  GZIP(Concern.COMPRESSED),
+  METADATA(Concern.METADATA),
+  RECORD(Concern.RECORD),
+  ARCHIVE(Concern.ARCHIVE),
+  INSTALLED_CHANGED(Concern.OTHER_CODE),
+  INSTALLED_REMOVED(Concern.OTHER_CODE),
+  INSTALLED_STRAY(Concern.OTHER_CODE),
+  INSTALLED_LINK(Concern.OTHER_CODE),
+  /// The fact is the module's source file.
+  INSTALLED_BYTECODE(Concern.OTHER_CODE),
+  /// The fact is the name of the builder.
+  OTHER_BUILDER(Concern.OTHER_CODE),
+  /// From a stored report that names no rule. The fact is its text.
+  UNNAMED(Concern.OTHER_CODE);
+
+  private final Concern concern;
+
+  Rule(Concern concern) {
+    this.concern = concern;
+  }
+
+  public Concern concern() {
+    return concern;
+  }
+
+  /// The id, such as `added-file`.
+  @Override
+  public String toString() {
+    return name().toLowerCase(Locale.ROOT).replace('_', '-');
+  }
+}

@@ -1,0 +1,69 @@
+package org.asaman.proof.model;
+
+import java.util.Optional;
+import org.asaman.formats.requirements.Origin;
+
+/// All that the checks found out about one wheel. Whether that is good enough is for the policy to
+/// say.
+///
+/// @param listedAt the line of the lock or requirements file that asks for it
+public record VerificationResult(
+    Artifact artifact,
+    RebuildOutcome rebuild,
+    RebuildAttempt attempt,
+    Publication publication,
+    Optional<Votes> votes,
+    Optional<Origin> listedAt) {
+  public static VerificationResult of(Artifact artifact, RebuildOutcome rebuild) {
+    return new VerificationResult(
+        artifact,
+        rebuild,
+        RebuildAttempt.NONE,
+        Publication.NOT_ASKED,
+        Optional.empty(),
+        Optional.empty());
+  }
+
+  public static VerificationResult unknown(Artifact artifact, String why) {
+    return of(artifact, RebuildOutcome.unknown(why));
+  }
+
+  public Result result() {
+    return rebuild.result();
+  }
+
+  public String summary() {
+    return rebuild.summary();
+  }
+
+  /// Whether it is not the published file, or was changed after installation.
+  public boolean isAltered() {
+    return publication.status() == Publication.Status.ALTERED;
+  }
+
+  /// Adds the votes of others, and the rebuild here as one more.
+  public VerificationResult countedWith(Votes others) {
+    return with(others.with(result(), summary()));
+  }
+
+  public VerificationResult with(RebuildOutcome other) {
+    return new VerificationResult(artifact, other, attempt, publication, votes, listedAt);
+  }
+
+  public VerificationResult with(RebuildAttempt other) {
+    return new VerificationResult(artifact, rebuild, other, publication, votes, listedAt);
+  }
+
+  public VerificationResult with(Publication other) {
+    return new VerificationResult(artifact, rebuild, attempt, other, votes, listedAt);
+  }
+
+  public VerificationResult with(Votes other) {
+    return new VerificationResult(
+        artifact, rebuild, attempt, publication, Optional.of(other), listedAt);
+  }
+
+  public VerificationResult at(Optional<Origin> other) {
+    return new VerificationResult(artifact, rebuild, attempt, publication, votes, other);
+  }
+}

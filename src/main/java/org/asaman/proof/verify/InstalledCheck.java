@@ -1,0 +1,100 @@
+package org.asaman.proof.verify;
+
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import org.asaman.engine.event.Event;
+import org.asaman.engine.event.Listener;
+import org.asaman.engine.python.Interpreter;
+import org.asaman.formats.requirements.Release;
+import org.asaman.proof.check.installed.InstalledFiles;
+import org.asaman.proof.input.HostedWheels;
+import org.asaman.proof.input.WheelSelector;
+import org.asaman.proof.model.Artifact;
+import org.asaman.proof.model.Finding;
+import org.asaman.proof.model.Original;
+import org.asaman.proof.model.Publication;
+import org.asaman.proof.model.RebuildOutcome;
+import org.asaman.proof.model.ResultText;
+import org.asaman.proof.model.VerificationResult;
+
+/// Compares a virtual environment with the published wheels of its packages.
+record InstalledCheck(
+    InstalledFiles environment, HostedWheels hosted, Interpreter python, Listener listener) {
+  /// Keeps the one wheel that was installed: the nearest to the files that are there.
+  WheelSelector.Selected installed(Release release, WheelSelector.Selected selected) {
+    return new WheelSelector.Selected(
+        selected.wheels().stream()
+            .filter(wheel -> wheel.release().equals(release))
+            .min(Comparator.comparingLong(wheel -> environment.distance(file(wheel))))
+            .stream()
+            .toList(),
+        List.of());
+  }
+
+  private Path file(Original.Published wheel) {
+    return hosted.store().path(hosted.fetch(wheel));
+  }
+
+  /// Adds what was changed after installation to the results of the environment's wheels.
+  List<VerificationResult> check(List<VerificationResult> wheels) {
+    Map<Release, Path> files = new HashMap<>();
+    for (VerificationResult wheel : wheels) {
+      Artifact artifact = wheel.artifact();
+      artifact
+          .wheel()
+          .filter(_ -> !wheel.isAltered())
+          .ifPresent(name ->
+              files.put(
+                  name.release(),
+                  file(
+                      new Original.Published(
+                          name.fileName(), artifact.sha256(), Optional.empty()))));
+    }
+    Map<Optional<Release>, List<Finding>> changes =
+        environment.changes(files, python).stream()
+            .collect(
+                Collectors.groupingBy(
+                    InstalledFiles.Change::release,
+                    Collectors.mapping(InstalledFiles.Change::finding, Collectors.toList())));
+    List<VerificationResult> results = new ArrayList<>();
+    for (VerificationResult wheel : wheels) {
+      Optional<Release> release = wheel.artifact().release();
+      results.add(
+          release.filter(files::containsKey).isPresent() || wheel.isAltered()
+              ? changed(wheel, changes.getOrDefault(release, List.of()))
+              : wheel.with(
+                  RebuildOutcome.unknown(
+                      "has no published wheel to compare its installed files with")));
+    }
+    List<Finding> stray = changes.getOrDefault(Optional.<Release>empty(), List.of());
+    if (!stray.isEmpty()) {
+      results.add(
+          changed(
+              VerificationResult.unknown(Artifact.named(environment.root().toString()), ""),
+              stray));
+    }
+    List<String> ofPytest = environment.ofPytest();
+    if (!ofPytest.isEmpty()) {
+      listener.on(
+          new Event.Warning(
+              ofPytest.getFirst()
+                  + ResultText.andMore(ofPytest.size() - 1)
+                  + " was not checked: it is bytecode from pytest; delete it to be safe"));
+    }
+    return results;
+  }
+
+  private static VerificationResult changed(VerificationResult wheel, List<Finding> changes) {
+    return changes.isEmpty()
+        ? wheel
+        : wheel
+            .with(wheel.rebuild().overruledBy(changes))
+            .with(wheel.publication().with(Publication.Status.ALTERED));
+  }
+}

@@ -1,0 +1,55 @@
+package org.asaman.proof.verify;
+
+import java.util.List;
+import java.util.Optional;
+import org.asaman.formats.config.VerifyConfig;
+import org.asaman.formats.requirements.Release;
+import org.asaman.proof.model.Cause;
+import org.asaman.proof.model.Coverage;
+import org.asaman.proof.model.Result;
+import org.asaman.proof.model.VerificationResult;
+
+/// Decides which results are good enough, for exit codes and for what a server offers. It reads and
+/// writes nothing.
+///
+/// @param require the worst result that passes
+public record Policy(Result require, VerifyConfig config) {
+  /// @param require from the command line, which overrides the settings
+  public static Policy of(Optional<String> require, VerifyConfig config) {
+    return new Policy(require.or(config::require).map(Result::of).orElse(Result.COMPILED), config);
+  }
+
+  public Verification decide(List<VerificationResult> results, Coverage coverage) {
+    return new Verification(
+        results.stream().map(wheel -> new Verification.Entry(wheel, decide(wheel))).toList(),
+        coverage);
+  }
+
+  public Decision decide(VerificationResult wheel) {
+    if (wheel.rebuild().causes().contains(Cause.NO_WHEEL)) {
+      return new Decision.NotCounted();
+    }
+    Result result = wheel.result();
+    boolean good = result.compareTo(require) <= 0;
+    boolean unconfirmed =
+        wheel
+            .votes()
+            .filter(votes ->
+                !votes.suffice() && (good || (result == Result.UNKNOWN && !votes.fromHere())))
+            .isPresent();
+    if (good && !unconfirmed) {
+      return new Decision.Passes();
+    }
+    // That nothing is known is no answer to builders who object.
+    boolean disputed =
+        result == Result.UNKNOWN
+            && wheel.votes().filter(votes -> !votes.objections().isEmpty()).isPresent();
+    Optional<Release> allowable =
+        wheel.artifact().release().filter(_ -> !wheel.isAltered() && !disputed);
+    return allowable
+        .flatMap(release -> config.exception(release, result.toString(), wheel.artifact().sha256()))
+        .<Decision>map(Decision.Allowed::new)
+        .orElse(
+            unconfirmed ? new Decision.Unconfirmed() : new Decision.Fails(allowable.isPresent()));
+  }
+}

@@ -1,0 +1,152 @@
+package org.asaman.proof.verify;
+
+import static org.asaman.formats.problem.AsamanException.refuseIf;
+
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+import org.asaman.engine.build.Parallel;
+import org.asaman.engine.build.RecipeBuilds;
+import org.asaman.engine.event.Event;
+import org.asaman.engine.event.Listener;
+import org.asaman.engine.python.Interpreter;
+import org.asaman.engine.service.BuildService;
+import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.Problem;
+import org.asaman.proof.check.installed.InstalledFiles;
+import org.asaman.proof.check.rebuild.Reproducer;
+import org.asaman.proof.evidence.Witnesses;
+import org.asaman.proof.input.HostedWheels;
+import org.asaman.proof.input.VerifyTargets;
+import org.asaman.proof.input.WheelSelector;
+import org.asaman.proof.model.Coverage;
+import org.asaman.proof.model.Dependency;
+import org.asaman.proof.model.Original;
+import org.asaman.proof.model.Result;
+import org.asaman.proof.model.VerificationResult;
+
+/// Verifies the published wheels of one run: selects them, then checks each release.
+final class PublishedRun {
+  private final VerifyTargets targets;
+  private final int jobs;
+  private final Listener listener;
+  private final Interpreter python;
+  private final HostedWheels hosted;
+  private final SelectionCache selections;
+  private final RebuildCheck rebuilds;
+  private final List<Coverage.LeftOut> leftOut = new ArrayList<>();
+
+  PublishedRun(
+      VerifyTargets targets,
+      BuildService.HostedBuilds builds,
+      RebuildCheck rebuilds,
+      VerifyOptions options,
+      Listener listener) {
+    this.targets = targets;
+    this.jobs = options.request().settings().jobs();
+    this.listener = listener;
+    this.rebuilds = rebuilds;
+    this.python = interpreter(builds, targets.environments);
+    this.hosted = rebuilds.reproducer().hostedWheels();
+    this.selections =
+        new SelectionCache(
+            hosted.store(),
+            new WheelSelector(hosted.store(), hosted.index(), python, options.kind()),
+            List.of(
+                    options.program(),
+                    python.fingerprint(),
+                    python.libc(),
+                    options.kind(),
+                    hosted.index().places())
+                .toString());
+  }
+
+  List<VerificationResult> run() throws InterruptedException {
+    int releases =
+        targets.dependencies.size()
+            + targets.originals.size()
+            + targets.environments.stream().mapToInt(one -> one.releases(false).size()).sum();
+    listener.on(new Event.Planned(releases));
+    List<ReleasePlan> plans =
+        new ArrayList<>(
+            Parallel.fetch(
+                targets.dependencies,
+                dependency -> ReleasePlan.of(dependency, selections::select)));
+    targets.originals.forEach(wheel -> plans.add(ReleasePlan.of(wheel)));
+    plans.forEach(plan -> leftOut.addAll(plan.leftOut()));
+    List<VerificationResult> results = new ArrayList<>(check(plans, listener));
+    for (InstalledFiles environment : targets.environments) {
+      InstalledCheck installed = new InstalledCheck(environment, hosted, python, listener);
+      List<ReleasePlan> own =
+          Parallel.fetch(
+              environment.releases(false),
+              release ->
+                  ReleasePlan.of(
+                      Dependency.of(release),
+                      dependency -> installed.installed(release, selections.select(dependency))));
+      results.addAll(installed.check(check(own, rebuilding(listener))));
+    }
+    rebuilds.witnesses().filter(_ -> releases > 0).ifPresent(Witnesses::warnOfUseless);
+    return results;
+  }
+
+  /// Complete once [#run] has returned.
+  Coverage coverage() {
+    return new Coverage(Optional.of(python.version()), List.copyOf(leftOut));
+  }
+
+  private List<VerificationResult> check(List<ReleasePlan> plans, Listener progress)
+      throws InterruptedException {
+    return Parallel.build(jobs, plans, plan -> check(plan, progress)).stream()
+        .flatMap(List::stream)
+        .toList();
+  }
+
+  private List<VerificationResult> check(ReleasePlan plan, Listener progress)
+      throws InterruptedException {
+    List<VerificationResult> results = new ArrayList<>(plan.settled());
+    Reproducer.Siblings siblings = new Reproducer.Siblings();
+    for (Original wheel : plan.wheels()) {
+      results.add(rebuilds.check(wheel, siblings));
+    }
+    List<Result> all = results.stream().map(VerificationResult::result).toList();
+    progress.on(
+        (all.contains(Result.DIFFERS) ? Result.DIFFERS : Collections.max(all))
+            .finished(plan.release().subject()));
+    return results.stream().map(result -> result.at(plan.listedAt())).toList();
+  }
+
+  /// Does not call a package of an environment good before its files are compared.
+  private static Listener rebuilding(Listener shown) {
+    return event ->
+        shown.on(
+            event instanceof Event.Finished(String subject, Event.Outcome outcome, _)
+                    && outcome == Event.Outcome.REPRODUCIBLE
+                ? new Event.Finished(subject, outcome, "rebuilt")
+                : event);
+  }
+
+  /// The one that wheels are installed for: that of the virtual environment, if one is named.
+  private static Interpreter interpreter(
+      BuildService.HostedBuilds builds, List<InstalledFiles> environments) {
+    List<Interpreter> all = builds.builds().stream().map(RecipeBuilds::interpreter).toList();
+    if (environments.isEmpty()) {
+      return all.getFirst();
+    }
+    InstalledFiles first = environments.getFirst();
+    refuseIf(
+        environments.stream().anyMatch(other -> !other.python().equals(first.python())),
+        "the virtual environments are of different Pythons",
+        "verify them one by one");
+    return all.stream()
+        .filter(interpreter -> interpreter.minorVersion().equals(first.python()))
+        .findFirst()
+        .orElseThrow(() ->
+            new AsamanException(
+                new Problem.BadInterpreter(
+                    "Python " + first.python(),
+                    "is what " + first.root() + " uses, and was not found",
+                    "pass its path with --python")));
+  }
+}

@@ -1,0 +1,53 @@
+package org.asaman.proof.verify;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
+import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.Wording;
+import org.asaman.formats.requirements.Origin;
+import org.asaman.formats.requirements.Release;
+import org.asaman.proof.input.WheelSelector;
+import org.asaman.proof.model.Cause;
+import org.asaman.proof.model.Coverage;
+import org.asaman.proof.model.Dependency;
+import org.asaman.proof.model.Failure;
+import org.asaman.proof.model.Original;
+import org.asaman.proof.model.VerificationResult;
+
+/// The work for one dependency: wheels that share their builds, and results that need no check.
+record ReleasePlan(
+    Release release,
+    List<Original> wheels,
+    List<VerificationResult> settled,
+    List<Coverage.LeftOut> leftOut,
+    Optional<Origin> listedAt) {
+  static ReleasePlan of(Original wheel) {
+    return new ReleasePlan(wheel.release(), List.of(wheel), List.of(), List.of(), Optional.empty());
+  }
+
+  static ReleasePlan of(
+      Dependency dependency, Function<Dependency, WheelSelector.Selected> selector) {
+    Release release = dependency.release();
+    try {
+      WheelSelector.Selected selected = selector.apply(dependency);
+      List<VerificationResult> settled =
+          selected.wheels().isEmpty()
+              ? List.of(new Failure(Cause.NO_WHEEL, false).resultOf(release, List.of()))
+              : List.of();
+      return new ReleasePlan(
+          release,
+          List.copyOf(selected.wheels()),
+          settled,
+          selected.leftOut(),
+          dependency.listedAt());
+    } catch (AsamanException e) {
+      return new ReleasePlan(
+          release,
+          List.of(),
+          List.of(Failure.of(e.problem()).resultOf(release, Wording.lines(e.problem()))),
+          List.of(),
+          dependency.listedAt());
+    }
+  }
+}

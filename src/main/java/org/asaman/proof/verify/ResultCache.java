@@ -1,0 +1,57 @@
+package org.asaman.proof.verify;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.time.LocalDate;
+import java.time.ZoneOffset;
+import java.util.Optional;
+import java.util.function.Supplier;
+import org.asaman.engine.store.Store;
+import org.asaman.formats.digest.Digest;
+import org.asaman.proof.model.Original;
+import org.asaman.proof.model.Result;
+import org.asaman.proof.model.VerificationResult;
+
+/// Remembers the results of rebuilds, by the wheel, its source, the rules and the conditions.
+///
+/// @param toolchain what else may decide a result that is not good
+record ResultCache(Store store, String conditions, Supplier<String> toolchain) {
+  Optional<VerificationResult> find(Original wheel) {
+    return identity(wheel)
+        .flatMap(text -> store.cached(key(text, true)).or(() -> store.cached(key(text, false))))
+        .map(bytes -> ResultJson.read(new String(bytes, UTF_8)));
+  }
+
+  void keep(Original wheel, VerificationResult result) {
+    // A damaged download says nothing about the file with that hash.
+    if (!result.rebuild().isTransient()
+        && !(wheel instanceof Original.Published && result.isAltered())) {
+      boolean good = result.result().compareTo(Result.COMPILED) <= 0;
+      identity(wheel)
+          .ifPresent(
+              text -> store.cache(key(text, good), ResultJson.write(result).getBytes(UTF_8)));
+    }
+  }
+
+  private static Optional<String> identity(Original wheel) {
+    return switch (wheel) {
+      case Original.Published published ->
+          published
+              .source()
+              .map(source -> String.join(" ", published.filename(), published.sha256(), source));
+      case Original.OnDisk file -> Optional.of(file.name() + " " + file.digest());
+      case Original.ByRecipe _ -> Optional.empty();
+    };
+  }
+
+  /// A good result stays. Any other is checked again the next day, or when the compilers change.
+  private Digest key(String identity, boolean good) {
+    return Digest.ofUtf8(
+        String.join(
+            "\n",
+            "rebuild by rules " + Verifier.RULES,
+            conditions,
+            identity,
+            good ? "" : LocalDate.now(ZoneOffset.UTC) + toolchain.get()));
+  }
+}

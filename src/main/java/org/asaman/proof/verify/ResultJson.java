@@ -1,0 +1,171 @@
+package org.asaman.proof.verify;
+
+import com.fasterxml.jackson.annotation.JsonInclude;
+import com.fasterxml.jackson.annotation.JsonProperty;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import org.asaman.formats.requirements.Origin;
+import org.asaman.proof.compare.Difference;
+import org.asaman.proof.model.Artifact;
+import org.asaman.proof.model.Cause;
+import org.asaman.proof.model.Concern;
+import org.asaman.proof.model.Finding;
+import org.asaman.proof.model.Publication;
+import org.asaman.proof.model.Publisher;
+import org.asaman.proof.model.RebuildAttempt;
+import org.asaman.proof.model.RebuildOutcome;
+import org.asaman.proof.model.Rebuilt;
+import org.asaman.proof.model.Recipe;
+import org.asaman.proof.model.Result;
+import org.asaman.proof.model.ResultText;
+import org.asaman.proof.model.Rule;
+import org.asaman.proof.model.VerificationResult;
+import org.asaman.proof.model.Votes;
+import tools.jackson.databind.DeserializationFeature;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.MapperFeature;
+import tools.jackson.databind.json.JsonMapper;
+
+/// One wheel of the format `asaman/verify/1`, which reports, the cache and the server's database
+/// share.
+///
+/// Fields are only ever added, so every stored result stays readable.
+public record ResultJson(
+    String name,
+    String version,
+    String filename,
+    String sha256,
+    Result result,
+    String summary,
+    @JsonProperty("times-copied") boolean timesCopied,
+    Optional<Boolean> published,
+    Optional<JsonNode> recipe,
+    List<Cause> causes,
+    List<String> detail,
+    List<Member> members,
+    String backend,
+    int tries,
+    double seconds,
+    Optional<Publisher> publisher,
+    Optional<Rebuilt> rebuilt,
+    @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Instant> uploaded,
+    @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Votes> votes,
+    @JsonInclude(JsonInclude.Include.NON_ABSENT) @JsonProperty("listed-at")
+        Optional<Origin> listedAt) {
+  private static final JsonMapper JSON =
+      JsonMapper.builder()
+          .disable(MapperFeature.SORT_PROPERTIES_ALPHABETICALLY)
+          .disable(DeserializationFeature.FAIL_ON_NULL_FOR_PRIMITIVES)
+          .build();
+
+  /// A [Finding].
+  public record Member(
+      String member,
+      Concern concern,
+      boolean grave,
+      String what,
+      List<Place> differences,
+      Optional<Rule> rule,
+      Optional<String> fact,
+      boolean hosted,
+      boolean made) {
+    static Member of(Finding finding) {
+      return new Member(
+          finding.member(),
+          finding.concern(),
+          finding.concern().isGrave(),
+          ResultText.what(finding),
+          finding.differences().stream()
+              .map(one -> new Place(one.kind(), one.place(), one.left(), one.right(), one.lines()))
+              .toList(),
+          Optional.of(finding.rule()),
+          finding.fact(),
+          finding.hosted(),
+          finding.made());
+    }
+
+    Finding finding() {
+      return new Finding(
+          rule.orElse(Rule.UNNAMED),
+          concern,
+          member,
+          rule.isPresent() ? fact : Optional.of(what),
+          hosted,
+          made,
+          differences.stream()
+              .map(one ->
+                  new Difference(
+                      member, one.kind(), one.place(), one.hosted(), one.made(), one.lines()))
+              .toList());
+    }
+  }
+
+  /// A [Difference].
+  public record Place(
+      Difference.Kind kind, String place, String hosted, String made, List<String> lines) {}
+
+  public static ResultJson of(VerificationResult wheel) {
+    Artifact artifact = wheel.artifact();
+    RebuildOutcome outcome = wheel.rebuild();
+    RebuildAttempt attempt = wheel.attempt();
+    Publication publication = wheel.publication();
+    return new ResultJson(
+        artifact.name(),
+        artifact.version(),
+        artifact.filename(),
+        artifact.sha256(),
+        outcome.result(),
+        outcome.summary(),
+        outcome.timesCopied(),
+        Optional.of(!wheel.isAltered())
+            .filter(_ -> publication.status() != Publication.Status.NOT_ASKED),
+        attempt.recipe().map(Recipe::json),
+        outcome.causes(),
+        outcome.remarks(),
+        outcome.findings().stream().map(Member::of).toList(),
+        attempt.backend(),
+        attempt.tries(),
+        attempt.time().toMillis() / 1000.0,
+        publication.publisher(),
+        attempt.rebuilt(),
+        publication.uploaded(),
+        wheel.votes(),
+        wheel.listedAt());
+  }
+
+  public static String write(VerificationResult wheel) {
+    return JSON.writeValueAsString(of(wheel));
+  }
+
+  public static VerificationResult read(String text) {
+    return JSON.readValue(text, ResultJson.class).typed();
+  }
+
+  private VerificationResult typed() {
+    return new VerificationResult(
+        new Artifact(name, version, filename, sha256),
+        new RebuildOutcome(
+            result,
+            summary,
+            timesCopied,
+            causes,
+            detail,
+            members.stream().map(Member::finding).toList()),
+        new RebuildAttempt(
+            backend,
+            recipe.filter(JsonNode::isObject).map(Recipe::of),
+            rebuilt,
+            tries,
+            Duration.ofMillis(Math.round(seconds * 1000))),
+        new Publication(
+            published
+                .map(same -> same ? Publication.Status.PUBLISHED : Publication.Status.ALTERED)
+                .orElse(Publication.Status.NOT_ASKED),
+            publisher,
+            uploaded),
+        votes,
+        listedAt);
+  }
+}

@@ -1,0 +1,74 @@
+package org.asaman.proof.verify;
+
+import java.util.List;
+import java.util.Optional;
+import org.asaman.engine.build.RecordedWheel;
+import org.asaman.engine.store.Store;
+import org.asaman.proof.evidence.EvidenceFolder;
+import org.asaman.proof.evidence.Provenance;
+import org.asaman.proof.model.Artifact;
+import org.asaman.proof.model.Publication;
+import org.asaman.proof.model.RebuildAttempt;
+import org.asaman.proof.model.Result;
+import org.asaman.proof.model.VerificationResult;
+import org.asaman.proof.model.Votes;
+
+/// Signs what came of verifying published wheels.
+///
+/// @param recorded those among them that asaman built, with their records
+/// @param store has the statements of others
+public record SignedResults(
+    List<VerificationResult> wheels, List<RecordedWheel> recorded, Store store) {
+
+  /// Of a wheel that is not the published one, or that could not be rebuilt, there is nothing to
+  /// sign.
+  public void writeTo(EvidenceFolder folder) {
+    wheels.forEach(wheel -> write(wheel, folder));
+  }
+
+  private void write(VerificationResult wheel, EvidenceFolder folder) {
+    Optional<Votes> votes = wheel.votes();
+    Artifact artifact = wheel.artifact();
+    RebuildAttempt attempt = wheel.attempt();
+    Optional<RecordedWheel> built = built(wheel);
+    votes.ifPresent(all -> copy(all, folder));
+    if (attempt.rebuilt().isPresent()
+        && wheel.publication().status() == Publication.Status.PUBLISHED) {
+      folder.add(
+          attempt.recipe().orElseThrow(),
+          attempt.rebuilt().get(),
+          new Provenance.Published(
+              artifact.filename(), artifact.sha256(), wheel.result(), wheel.summary()),
+          votes);
+    } else if (built.isPresent()) {
+      if (wheel.result() == Result.MATCH && attempt.tries() > 0) {
+        folder.add(built.get().record(), built.get().wheel());
+      }
+    } else if (!wheel.isAltered() && votes.filter(Votes::reproduced).isPresent()) {
+      folder.add(
+          artifact.wheel().orElseThrow(),
+          artifact.sha256(),
+          Optional.empty(),
+          Optional.empty(),
+          votes);
+    } else {
+      artifact.wheel().ifPresent(folder::withdraw);
+    }
+  }
+
+  /// Whoever reads a summary can then read what it is based on.
+  private void copy(Votes votes, EvidenceFolder folder) {
+    votes.agreeing().stream()
+        .flatMap(vote -> vote.statement().stream())
+        .forEach(file ->
+            store
+                .named(file.sha256())
+                .ifPresent(content -> folder.copy(file.path(), store.path(content))));
+  }
+
+  public Optional<RecordedWheel> built(VerificationResult wheel) {
+    return recorded.stream()
+        .filter(one -> one.digest().hash().equals(wheel.artifact().sha256()))
+        .findFirst();
+  }
+}

@@ -1,0 +1,39 @@
+package org.asaman.proof.verify;
+
+import java.util.Comparator;
+import java.util.List;
+import org.asaman.proof.model.Coverage;
+import org.asaman.proof.model.Result;
+import org.asaman.proof.model.VerificationResult;
+
+/// The results of a run with the policy's decisions. Formats only print it.
+public record Verification(List<Entry> entries, Coverage coverage) {
+  /// One result and the decision on it.
+  public record Entry(VerificationResult wheel, Decision decision) {}
+
+  public boolean passes() {
+    return failures().isEmpty();
+  }
+
+  public List<VerificationResult> results() {
+    return entries.stream().map(Entry::wheel).toList();
+  }
+
+  /// The results with one kind of decision.
+  public List<VerificationResult> with(Class<? extends Decision> kind) {
+    return entries.stream()
+        .filter(entry -> kind.isInstance(entry.decision()))
+        .map(Entry::wheel)
+        .toList();
+  }
+
+  /// What needs a look, the worst first.
+  public List<Entry> failures() {
+    return entries.stream()
+        .filter(entry -> entry.decision().isFailure())
+        .sorted(
+            Comparator.comparing((Entry entry) -> entry.wheel().result() != Result.DIFFERS)
+                .thenComparing(entry -> entry.wheel().result()))
+        .toList();
+  }
+}

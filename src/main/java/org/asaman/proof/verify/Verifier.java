@@ -1,0 +1,114 @@
+package org.asaman.proof.verify;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import org.asaman.engine.event.Listener;
+import org.asaman.engine.index.PackageIndex;
+import org.asaman.engine.service.BuildRequest;
+import org.asaman.engine.service.BuildService;
+import org.asaman.engine.store.Store;
+import org.asaman.formats.digest.Digest;
+import org.asaman.formats.wheel.Tag;
+import org.asaman.formats.wheel.WheelName;
+import org.asaman.proof.check.rebuild.Reproducer;
+import org.asaman.proof.evidence.Witnesses;
+import org.asaman.proof.input.HostedWheels;
+import org.asaman.proof.input.VerifyTargets;
+import org.asaman.proof.model.Artifact;
+import org.asaman.proof.model.Coverage;
+import org.asaman.proof.model.Original;
+import org.asaman.proof.model.VerificationResult;
+
+/// The one way to verify wheels, for `asaman verify`, `evidence` and `serve`.
+public record Verifier(BuildService service, VerifyOptions options, Listener listener) {
+  /// The version of the rules. Raise it when they get stricter: stored results are then checked
+  /// again.
+  public static final int RULES = 2;
+
+  /// Checks all targets, and has the policy decide on each result.
+  public Verification verify(VerifyTargets targets) throws InterruptedException {
+    BuildRequest request = options.request();
+    List<VerificationResult> results = new ArrayList<>();
+    Coverage coverage = Coverage.NONE;
+    if (targets.hasPublished()) {
+      if (options.rebuild() == Rebuild.ALWAYS || options.trust().isEmpty()) {
+        service.requireSandbox(request);
+      }
+      try (BuildService.HostedBuilds builds = builds()) {
+        targets.addLines(builds.inputs());
+        PublishedRun run = new PublishedRun(targets, builds, rebuilds(builds), options, listener);
+        results.addAll(run.run());
+        coverage = run.coverage();
+      }
+    }
+    results.addAll(0, targets.unknown);
+    if (!targets.recorded.isEmpty()) {
+      BuildRequest bare = request.with(List.of(), request.settings());
+      PackageIndex index = service.index(bare, listener);
+      results.addAll(
+          new RecordedRun(service, bare, index, witnesses(index), options.rebuild(), listener)
+              .run(targets.recorded));
+    }
+    return options.policy().decide(results, coverage);
+  }
+
+  /// Checks one wheel of the index, whatever Python it is for.
+  ///
+  /// @param again whether to ignore a cached result
+  public VerificationResult verify(WheelName name, String sha256, boolean again)
+      throws InterruptedException {
+    if (name.tags().stream().noneMatch(Verifier::isMadeHere)) {
+      return VerificationResult.unknown(
+          Artifact.of(name, sha256), "is for another system, which has to verify it");
+    }
+    try (BuildService.HostedBuilds builds = builds()) {
+      RebuildCheck rebuilds = rebuilds(builds);
+      Digest content =
+          rebuilds
+              .reproducer()
+              .hostedWheels()
+              .fetch(new Original.Published(name.fileName(), sha256, Optional.empty()));
+      Original wheel = new Original.OnDisk(service.store().path(content), name);
+      Reproducer.Siblings none = new Reproducer.Siblings();
+      VerificationResult result =
+          again ? rebuilds.withoutCache(wheel, none) : rebuilds.check(wheel, none);
+      listener.on(result.result().finished(name.release().subject()));
+      return result;
+    }
+  }
+
+  /// Reads the input files and finds the interpreters. Index pages are remembered until it is
+  /// closed.
+  public BuildService.HostedBuilds builds() throws InterruptedException {
+    return service.hosted(options.request(), options.selection(), listener);
+  }
+
+  private RebuildCheck rebuilds(BuildService.HostedBuilds builds) {
+    return RebuildCheck.of(
+        builds,
+        new HostedWheels(service.store(), builds.index()),
+        options,
+        witnesses(builds.index()),
+        listener);
+  }
+
+  private Optional<Witnesses> witnesses(PackageIndex index) {
+    Store store = service.store();
+    return options
+        .trust()
+        .map(trust ->
+            new Witnesses(
+                trust,
+                options.policy().require(),
+                index,
+                statement -> store.makeFindable(store.put(statement)),
+                listener));
+  }
+
+  /// Whether a build on this system can give such a wheel.
+  private static boolean isMadeHere(Tag tag) {
+    String processor = System.getProperty("os.arch").replace("amd64", "x86_64");
+    return tag.isAnyPlatform() || tag.platform().matches("(many)?linux.*_" + processor);
+  }
+}

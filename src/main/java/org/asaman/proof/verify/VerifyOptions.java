@@ -1,0 +1,39 @@
+package org.asaman.proof.verify;
+
+import java.util.Optional;
+import java.util.Set;
+import org.asaman.engine.service.BuildRequest;
+import org.asaman.formats.config.TrustConfig;
+import org.asaman.formats.otherlocks.Selection;
+import org.asaman.proof.input.HostedWheels;
+
+/// How a [Verifier] works.
+///
+/// @param program its name and version
+/// @param request the input files, indexes, interpreters and sandbox
+/// @param tries how many recipes are tried for one wheel
+public record VerifyOptions(
+    String program,
+    BuildRequest request,
+    Selection selection,
+    HostedWheels.Kind kind,
+    int tries,
+    Rebuild rebuild,
+    Optional<TrustConfig> trust,
+    Policy policy) {
+  public static final int TRIES = 24;
+
+  /// A server rebuilds everything itself: its users need not trust the builders that its checkout
+  /// trusts.
+  public static VerifyOptions ofServer(String program, BuildRequest request, Policy policy) {
+    return new VerifyOptions(
+        program,
+        request,
+        new Selection(true, Set.of(), Set.of()),
+        HostedWheels.Kind.BEST,
+        TRIES,
+        Rebuild.ALWAYS,
+        Optional.empty(),
+        policy);
+  }
+}
