@@ -2,6 +2,7 @@ package org.asaman.apps.cli;
 
 import static org.asaman.formats.problem.AsamanException.refuseIf;
 
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -133,14 +134,16 @@ final class BuildCommand extends ProgramCommand {
     if (what.requirements.isEmpty()) {
       return result.outcomes().stream()
           .filter(Outcome.Wheel.class::isInstance)
-          .map(outcome -> "To install it: pip install " + ((Outcome.Wheel) outcome).file())
+          .map(
+              outcome -> "To install it: " + pip() + " install " + ((Outcome.Wheel) outcome).file())
           .limit(1)
           .toList();
     }
     String folder = output.normalize().toString();
     List<String> lines = new ArrayList<>(List.of("To install these wheels and nothing else:"));
     StringBuilder install =
-        new StringBuilder("  pip install --no-index --find-links " + folder + " --require-hashes");
+        new StringBuilder(
+            "  " + pip() + " install --no-index --find-links " + folder + " --require-hashes");
     for (Path file : what.requirements) {
       lines.add(
           "  asaman-generate " + (folder.equals("wheels") ? "" : "-w " + folder + " ") + file);
@@ -149,5 +152,11 @@ final class BuildCommand extends ProgramCommand {
     }
     lines.add(install.toString());
     return lines;
+  }
+
+  /// In an active environment without pip, `pip` would install somewhere else.
+  private String pip() {
+    String active = console.environment().getOrDefault("VIRTUAL_ENV", "");
+    return active.isEmpty() || Files.exists(Path.of(active, "bin", "pip")) ? "pip" : "uv pip";
   }
 }
