@@ -7,7 +7,6 @@ import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.Wording;
 import org.asaman.proof.compare.Comparison;
 import org.asaman.proof.compare.InputDifference;
-
 import org.asaman.proof.stress.Finding;
 import org.asaman.proof.stress.FindingText;
 import org.asaman.proof.stress.Verdict;

@@ -14,7 +14,7 @@ import org.asaman.proof.model.VerificationResult;
 ///
 /// @param require the worst result that passes
 public record Policy(Result require, VerifyConfig config) {
-  /// @param require from the command line, which overrides the settings
+  /// The policy of the settings; a `require` from the command line overrides theirs.
   public static Policy of(Optional<String> require, VerifyConfig config) {
     return new Policy(require.or(config::require).map(Result::of).orElse(Result.COMPILED), config);
   }

@@ -132,9 +132,9 @@ final class IndexServerTest {
   /// Has all three releases verified.
   private void verified() throws Exception {
     for (String version : List.of("1.0", "2.0", "3.0")) {
-      Optional<String> asked =
+      List<String> asked =
           server.ask(org.asaman.formats.requirements.Requirement.parse("tool==" + version), 1);
-      for (int i = 0; i < 600 && wheels.isWaiting(asked.orElseThrow()); i++) {
+      for (int i = 0; i < 600 && wheels.isWaiting(asked.getFirst()); i++) {
         Thread.sleep(50);
       }
     }

@@ -47,7 +47,7 @@ class RecipeTest {
     Recipe recipe = read(RECIPE);
     assertThat(recipe.tools()).hasSize(1);
     assertThat(recipe.imitation().sourceDateEpoch()).isEmpty();
-    assertThat(read(Recipe.text(recipe.json()))).isEqualTo(recipe);
+    assertThat(read(recipe.text())).isEqualTo(recipe);
   }
 
   @ParameterizedTest(name = "{0} as {1}")
