@@ -39,6 +39,7 @@ record Api(Wheels wheels, Catalogue catalogue) {
     IndexServer.get(rules, "/api/queue", (_, answer) -> send(answer, json(wheels.queue(MOST))));
     IndexServer.get(rules, "/api/wheels", this::list);
     IndexServer.get(rules, "/api/wheels/{sha256}", this::report);
+    IndexServer.get(rules, "/api/wheels/{sha256}/history", this::history);
     IndexServer.get(
         rules,
         "/api/projects",
@@ -110,6 +111,19 @@ record Api(Wheels wheels, Catalogue catalogue) {
     } else {
       refuse(answer, Status.NOT_FOUND_404, "there is no result for this wheel");
     }
+  }
+
+  private void history(ServerRequest request, ServerResponse answer) {
+    ArrayNode all = JsonMapper.shared().createArrayNode();
+    for (History.Entry entry : wheels.history().of(request.path().pathParameters().get("sha256"))) {
+      all.addObject()
+          .put("rules", entry.rules())
+          .put("result", entry.result().toString())
+          .put("summary", entry.summary())
+          .put("changed", entry.changed().toString())
+          .set("report", JsonMapper.shared().readTree(entry.report()));
+    }
+    send(answer, all.toString());
   }
 
   private static void changed(ServerResponse answer, boolean found) {

@@ -24,6 +24,7 @@ import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.requirements.Hash;
 import org.asaman.proof.model.Result;
+import org.asaman.proof.verify.Verifier;
 import org.flywaydb.core.Flyway;
 import org.jdbi.v3.core.Jdbi;
 import org.jdbi.v3.core.statement.StatementContext;
@@ -71,7 +72,7 @@ public final class Wheels implements AutoCloseable {
           Flyway.configure()
               .dataSource(source)
               .locations(new String[0])
-              .javaMigrations(new Migration(1, "wheels"))
+              .javaMigrations(new Migration(1, "wheels"), new Migration(2, "history"))
               .load()
               .migrate();
       Wheels wheels = new Wheels(source, shared ? source : connections(place, 1), shared);
@@ -81,6 +82,7 @@ public final class Wheels implements AutoCloseable {
           int _ = handle.execute("update wheel set alive = 0");
         });
       }
+      new History(wheels.writing).retireBefore(Verifier.RULES);
       return wheels;
     } catch (RuntimeException e) {
       String why = String.valueOf(e.getMessage()).lines().findFirst().orElse("");
@@ -195,12 +197,13 @@ public final class Wheels implements AutoCloseable {
             .createUpdate(
                 """
                 update wheel set state = 'done', result = :result, summary = :summary,
-                  report = :report, changed = :now, worker = ''
+                  report = :report, rules = :rules, changed = :now, worker = ''
                 where sha256 = :sha256 and worker = :worker
                 """)
             .bind("result", result.toString())
             .bind("summary", cut(summary))
             .bind("report", report)
+            .bind("rules", Verifier.RULES)
             .bind("now", now())
             .bind("sha256", wheel.sha256())
             .bind("worker", worker)
@@ -512,6 +515,10 @@ public final class Wheels implements AutoCloseable {
             .bind("sha256", sha256)
             .mapTo(String.class)
             .findFirst());
+  }
+
+  History history() {
+    return new History(database);
   }
 
   /// How many wheels came to each result.

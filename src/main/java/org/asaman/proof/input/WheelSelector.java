@@ -49,7 +49,7 @@ public final class WheelSelector {
   /// The wheels of one dependency. Without any, an installer builds its source distribution.
   public record Selected(List<Original.Published> wheels, List<Coverage.LeftOut> leftOut) {}
 
-  /// @throws AsamanException if the index lacks the release or contradicts the input
+  /// Fails if the index lacks the release or contradicts the input.
   public Selected select(Dependency dependency) {
     Release release = dependency.release();
     List<DistributionFile> files =

@@ -9,7 +9,7 @@ import org.asaman.formats.requirements.Release;
 ///
 /// @param contradicts whether a file is not the one that the input or the index lists
 public record Failure(Cause cause, boolean contradicts) {
-  /// @throws AsamanException if the problem says nothing about the release
+  /// Throws the problem if it says nothing about the release.
   public static Failure of(Problem problem) {
     Cause cause =
         switch (problem) {

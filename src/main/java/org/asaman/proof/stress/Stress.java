@@ -21,7 +21,7 @@ import org.asaman.formats.requirements.Version;
 public record Stress(
     Set<Variation> vary, boolean naked, boolean fresh, List<RecordedWheel> recorded) {
 
-  /// @param place whether the wheels are brought into the output folder
+  /// Gives a verdict for each wheel. With `place`, the wheels go into the output folder too.
   public List<Verdict> run(
       BuildService service, BuildRequest request, boolean place, Listener listener)
       throws InterruptedException {

@@ -13,6 +13,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import org.asaman.proof.model.Result;
+import org.asaman.proof.verify.Verifier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -190,5 +191,26 @@ abstract class WheelsTest {
           assertThat(day.wheels()).isEqualTo(2);
           assertThat(day.matching()).isOne();
         });
+  }
+
+  @Test
+  void whatPassedUnderOlderRulesIsKeptAndVerifiedAgain() {
+    List<Result> results = List.of(Result.MATCH, Result.REPACKED, Result.DIFFERS);
+    for (int i = 0; i < 3; i++) {
+      ask(i, 0);
+      wheels.done(wheels.take("a").orElseThrow(), "a", results.get(i), "", "{}");
+    }
+    wheels.history().retireBefore(Verifier.RULES);
+    assertThat(wheels.waiting()).isZero();
+
+    wheels.history().retireBefore(Verifier.RULES + 1);
+    wheels.history().retireBefore(Verifier.RULES + 1);
+
+    assertThat(wheels.queue(9)).map(Wheel::version).containsExactlyInAnyOrder("1.0", "1.1");
+    assertThat(wheels.results()).containsOnlyKeys(Result.MATCH, Result.DIFFERS);
+    assertThat(wheels.history().of(sha256(1)))
+        .singleElement()
+        .extracting(History.Entry::result, History.Entry::report)
+        .containsExactly(Result.REPACKED, "{}");
   }
 }

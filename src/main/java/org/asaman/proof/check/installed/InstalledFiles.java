@@ -183,7 +183,8 @@ public record InstalledFiles(Path root, Path packages, String python) {
         String source = compiled.get(path);
         Optional<Release> owner = Optional.ofNullable(owners.get(source));
         changes.add(
-            new Change(owner, Finding.of(Rule.INSTALLED_BYTECODE, path, Optional.of(source))));
+            new Change(
+                owner, Finding.of(Rule.INSTALLED_BYTECODE, path, Optional.ofNullable(source))));
       }
       return changes;
     } catch (IOException e) {

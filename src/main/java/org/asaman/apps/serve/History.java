@@ -1,0 +1,61 @@
+package org.asaman.apps.serve;
+
+import java.time.Instant;
+import java.util.List;
+import org.asaman.proof.model.Result;
+import org.jdbi.v3.core.Jdbi;
+
+/// Results that passed under older rules. They are kept here, and their wheels are verified again.
+record History(Jdbi database) {
+  private static final String OUTDATED =
+      " where rules < :rules and result not in ('', 'differs', 'unknown')";
+
+  /// One earlier result, with its report as JSON.
+  record Entry(int rules, Result result, String summary, Instant changed, String report) {}
+
+  /// Queues the outdated results. Equal bytes depend on no rule, so a match counts in the meantime.
+  void retireBefore(int rules) {
+    database.useTransaction(handle -> {
+      int _ =
+          handle
+              .createUpdate(
+                  "insert into history select sha256, rules, result, summary, changed, report from wheel"
+                      + OUTDATED
+                      + " on conflict (sha256, rules) do nothing")
+              .bind("rules", rules)
+              .execute();
+      int _ =
+          handle
+              .createUpdate(
+                  "update wheel set state = 'queued', attempts = 0, due = 0"
+                      + OUTDATED
+                      + " and state = 'done'")
+              .bind("rules", rules)
+              .execute();
+      int _ =
+          handle
+              .createUpdate(
+                  "update wheel set result = '', summary = '', report = ''"
+                      + OUTDATED
+                      + " and result <> 'match'")
+              .bind("rules", rules)
+              .execute();
+    });
+  }
+
+  /// The oldest first.
+  List<Entry> of(String sha256) {
+    return database.withHandle(handle ->
+        handle
+            .createQuery("select * from history where sha256 = :sha256 order by rules")
+            .bind("sha256", sha256)
+            .map((row, _) ->
+                new Entry(
+                    row.getInt("rules"),
+                    Result.of(row.getString("result")),
+                    row.getString("summary"),
+                    Instant.ofEpochSecond(row.getLong("changed")),
+                    row.getString("report")))
+            .list());
+  }
+}
