@@ -22,6 +22,13 @@ check 'asaman-generate is installed too' bin/asaman-generate --help
 "$uv" tool run -q --isolated --python "$python" --from "$url" asaman --version > shown || :
 check 'uvx --from runs it' cmp version shown
 
+"$uv" venv -q --python "$python" active
+grep -A1 '^six==' "$checkout/examples/requirements.txt" > requirements.txt
+printf '[global]\nindex-url = file://%s/index-of-active\n' "$scratch" > active/pip.conf
+env -u PIP_INDEX_URL -u PIP_CONFIG_FILE VIRTUAL_ENV="$scratch/active" PATH="$scratch/active/bin:$PATH" XDG_CACHE_HOME="$scratch/cache" \
+  "$uv" tool run -q --isolated --python "$python" --from "$url" asaman build requirements.txt > shown 2>&1 || :
+check 'with uvx it uses the activated environment' grep index-of-active shown
+
 # fails_with PATTERN COMMAND...: one line has the message, and there is no stack trace.
 fails_with() {
   pattern=$1

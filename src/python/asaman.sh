@@ -7,6 +7,10 @@ case $self in */*) bin=${self%/*} ;; *) bin=. ;; esac
 case $bin in /*) ;; *) bin=$PWD/$bin ;; esac
 uv=$bin/uv
 [ -x "$uv" ] || uv=uv
+# uvx puts its own environment first on PATH. The Python to build for is that of the activated environment.
+if [ -n "${UV-}" ] && [ -n "${VIRTUAL_ENV-}" ] && [ "${PATH%%:*}" -ef "$bin" ] && ! [ "$VIRTUAL_ENV/bin" -ef "$bin" ]; then
+  PATH=$VIRTUAL_ENV/bin:$PATH
+fi
 # The caller's Java options are for the caller's programs. In one UTF-8 locale every path can be named.
 unset JAVA_TOOL_OPTIONS JDK_JAVA_OPTIONS _JAVA_OPTIONS
 export LC_ALL=C.UTF-8
