@@ -33,6 +33,7 @@ def commands(text):
 
 def plain(line):
     """A line without times, and without the width of columns that comes from them."""
+    line = re.sub(r"^for Python [\w.+]+", "for Python VERSION", line)
     return " ".join(re.sub(r"\b(\d+m)?\d+(\.\d+)?s\b", "TIME", line).split())
 
 

@@ -118,6 +118,8 @@ final class ServeCommand extends ProgramCommand {
               + " invalid.")
   boolean newToken;
 
+  @Mixin LockScopeOptions scope = new LockScopeOptions();
+
   @Mixin RemoteOptions remote = new RemoteOptions();
 
   @Mixin CommonOptions common = new CommonOptions();

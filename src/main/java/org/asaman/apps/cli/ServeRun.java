@@ -9,6 +9,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.asaman.apps.report.VerifyText;
 import org.asaman.apps.serve.IndexServer;
 import org.asaman.apps.serve.Jobs;
@@ -37,6 +38,7 @@ import org.asaman.formats.requirements.Target;
 import org.asaman.formats.wheel.WheelName;
 import org.asaman.proof.evidence.EvidenceFolder;
 import org.asaman.proof.input.HostedWheels;
+import org.asaman.proof.input.InputCoverage;
 import org.asaman.proof.input.WheelSelector;
 import org.asaman.proof.model.Coverage;
 import org.asaman.proof.model.Dependency;
@@ -86,6 +88,7 @@ final class ServeRun implements Jobs {
     this.servers = options.remote.choice(options.console.environment());
     this.policy = Policy.of(Optional.empty(), Owners.settings(options.settings()).verify());
     this.listed = verifier(ServerChoice.NONE).builds();
+    InputCoverage.requireContent(listed.inputs());
     this.selector =
         new WheelSelector(
             service.store(),
@@ -105,7 +108,10 @@ final class ServeRun implements Jobs {
     return new Verifier(
         service,
         VerifyOptions.ofServer(
-            Version.text(), options.common.request(what, Repair.NONE, where), policy),
+            Version.text(),
+            options.common.request(what, Repair.NONE, where),
+            options.scope.selection(List.of(), List.of()),
+            policy),
         once());
   }
 
@@ -197,6 +203,18 @@ final class ServeRun implements Jobs {
             .flatMap(hash -> wheels.report(hash).stream())
             .map(ResultJson::read)
             .toList();
+    Coverage coverage =
+        new InputCoverage(
+                listed.inputs(),
+                listed.builds().getFirst().interpreter(),
+                new HostedWheels(service.store(), listed.index()),
+                shown)
+            .report(
+                results,
+                lines.stream()
+                    .flatMap(line -> Dependency.of(line).stream())
+                    .flatMap(this::otherWheels)
+                    .toList());
     settle();
     String built =
         hashes.stream()
@@ -211,7 +229,15 @@ final class ServeRun implements Jobs {
             options.common.quiet,
             options.common.verbose,
             !policy.config().allow().isEmpty())
-        .print(policy.decide(results, Coverage.NONE));
+        .print(policy.decide(results, coverage));
+  }
+
+  private Stream<Coverage.LeftOut> otherWheels(Dependency dependency) {
+    try {
+      return selector.select(dependency).leftOut().stream();
+    } catch (AsamanException _) {
+      return Stream.empty(); // asking the server for it has reported this
+    }
   }
 
   /// Ends the rows of what runs: from now on, each result is a line.
@@ -307,6 +333,7 @@ final class ServeRun implements Jobs {
         options
             .common
             .request(what, folder.resolve("wheels"), false, false, Repair.NONE, servers)
+            .withPython(listed.builds().getFirst().interpreter().executable())
             .asOf(
                 AsOf.choices(
                         file.uploadTime(),

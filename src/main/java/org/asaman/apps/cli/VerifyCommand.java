@@ -7,7 +7,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.stream.Stream;
 import org.asaman.apps.report.VerifyJson;
 import org.asaman.apps.report.VerifyText;
@@ -20,7 +19,6 @@ import org.asaman.formats.config.Config;
 import org.asaman.formats.config.TrustConfig;
 import org.asaman.formats.config.VerifyConfig;
 import org.asaman.formats.evidence.SigningKey;
-import org.asaman.formats.otherlocks.Selection;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.proof.evidence.EvidenceFolder;
 import org.asaman.proof.input.HostedWheels;
@@ -89,6 +87,8 @@ class VerifyCommand extends ProgramCommand {
       description = "Also verify this extra of the locked project.")
   List<String> extras = List.of();
 
+  @Mixin LockScopeOptions scope = new LockScopeOptions();
+
   @Mixin ResultFiles files = new ResultFiles();
 
   @Mixin EvidenceOptions evidence = new EvidenceOptions();
@@ -152,7 +152,7 @@ class VerifyCommand extends ProgramCommand {
     describe(
         command,
         "--python",
-        "Verify the wheels for this interpreter (default: python3). Others are tried too.");
+        "Verify the wheels for this interpreter (default: the project's, or python3). Others are tried too.");
     return commandLine;
   }
 
@@ -211,7 +211,7 @@ class VerifyCommand extends ProgramCommand {
         new VerifyOptions(
             Version.text(),
             common.request(what, Repair.NONE, ServerChoice.NONE),
-            new Selection(true, Set.copyOf(groups), Set.copyOf(extras)),
+            scope.selection(groups, extras),
             kind,
             tries,
             when(),

@@ -23,6 +23,7 @@ public final class VerifyJson {
     document.put("wheels", verification.results().stream().map(ResultJson::of).toList());
     document.put("python", verification.coverage().python());
     document.put("left-out", verification.coverage().leftOut());
+    document.put("skipped-groups", verification.coverage().skippedGroups());
     return ReportJson.text(document);
   }
 }

@@ -27,8 +27,9 @@ record VerifySummary(Verification verification, Consumer<String> out) {
             .filter(entry -> !(entry.decision() instanceof Decision.NotCounted))
             .map(Verification.Entry::wheel)
             .toList();
-    out.accept(total(wheels));
+    out.accept(wheels.isEmpty() ? nothing() : total(wheels));
     builders();
+    new CoverageText(verification.coverage(), out).summarize();
     name(
         "not counted, as no such wheel is published: ",
         verification.with(Decision.NotCounted.class).stream());
@@ -63,6 +64,12 @@ record VerifySummary(Verification verification, Consumer<String> out) {
                     exception.reason()));
       }
     }
+  }
+
+  private String nothing() {
+    return verification.coverage().noDependencies()
+        ? "nothing to verify: the project has no dependencies"
+        : "no wheel was verified";
   }
 
   private void name(String label, Stream<VerificationResult> wheels) {

@@ -60,6 +60,7 @@ public record VerifyText(
       offerExceptions(failures);
     }
     if (verbose) {
+      new CoverageText(verification.coverage(), out).list();
       verification.entries().stream()
           .map(Verification.Entry::wheel)
           .forEach(wheel -> explain(wheel, oneOfSeveral.test(wheel)));

@@ -189,8 +189,10 @@ record Probe(String asked, Map<String, String> environment, Site site, LibraryPa
   }
 
   private ChildProcess.Ended start(Path program, String script) {
+    // -S keeps the .pth files of installed packages from running.
+    String flags = script.equals("describe.py") ? "-IS" : "-I";
     List<String> command =
-        List.of(program.toString(), "-I", "-c", Resource.text(Probe.class, script));
+        List.of(program.toString(), flags, "-c", Resource.text(Probe.class, script));
     try {
       return site.run(
           new ChildProcess(command, cleanEnvironment(), Path.of(""), "", LIMIT), List.of());

@@ -90,4 +90,21 @@ public record BuildRequest(
         files, sources, projects, noHash, lockedBy, bundle, other, pythons, sandbox, root, index,
         servers);
   }
+
+  /// The same for one other interpreter.
+  public BuildRequest withPython(Path python) {
+    return new BuildRequest(
+        requirements,
+        sources,
+        projects,
+        noHash,
+        lockedBy,
+        bundle,
+        settings,
+        List.of(python.toString()),
+        sandbox,
+        root,
+        index,
+        servers);
+  }
 }

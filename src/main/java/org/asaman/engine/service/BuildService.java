@@ -49,13 +49,11 @@ import org.asaman.engine.store.Owners;
 import org.asaman.engine.store.Store;
 import org.asaman.formats.config.Config;
 import org.asaman.formats.digest.Digest;
-import org.asaman.formats.otherlocks.InputReader;
 import org.asaman.formats.otherlocks.Selection;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.requirements.RequirementLine;
 import org.asaman.formats.requirements.RequirementsFile;
-import org.asaman.formats.requirements.SpecifierSet;
 import org.asaman.formats.requirements.Version;
 
 /// Builds wheels from source: the one way into the engine.
@@ -263,23 +261,9 @@ public final class BuildService implements AutoCloseable {
           }
         };
     Optional<RootSystem> root = root(request);
-    List<Interpreter> all = new ArrayList<>(interpreters(request, root));
-    if (request.pythons().equals(List.of(BuildRequest.DEFAULT_PYTHON))) {
-      all.addAll(new OtherPythons(host.environment(), files(), root).find());
-    }
-    Interpreter chosen = fitting(request.requirements(), all);
-    if (!chosen.equals(all.getFirst())) {
-      listener.on(
-          new Event.Note(
-              "using Python %s, because %s does not support %s"
-                  .formatted(
-                      chosen.minorVersion(),
-                      request.requirements().getFirst(),
-                      all.getFirst().minorVersion())));
-      all.remove(chosen);
-      all.addFirst(chosen);
-    }
-    Turn turn = turn(request, root, chosen, selection);
+    List<Interpreter> all =
+        new VerifyPythons(request, host.environment(), files(), root).find(listener);
+    Turn turn = turn(request, root, all.getFirst(), selection);
     List<ServerChoice.Server> wanted =
         request.servers().equals(ServerChoice.NONE)
             ? List.of()
@@ -291,27 +275,6 @@ public final class BuildService implements AutoCloseable {
         all.stream().map(interpreter -> setup.with(interpreter).recipeBuilds(once)).toList(),
         setup.sdistIndex(once),
         servers);
-  }
-
-  /// The first interpreter that all lock files are for.
-  private static Interpreter fitting(List<Path> files, List<Interpreter> all) {
-    List<Interpreter> left = all;
-    for (Path file : files) {
-      Optional<SpecifierSet> versions = InputReader.requiresPython(file);
-      if (versions.isPresent()) {
-        left =
-            left.stream()
-                .filter(one -> versions.get().contains(Version.parse(one.version())))
-                .toList();
-        if (left.isEmpty()) {
-          throw AsamanException.badFile(
-              file,
-              "needs Python " + versions.get() + ", which was not found",
-              "pass its path with --python");
-        }
-      }
-    }
-    return left.getFirst();
   }
 
   /// What every run says first.
@@ -495,5 +458,17 @@ public final class BuildService implements AutoCloseable {
           request.bundle().map(file -> "in " + file),
           name -> files.stream().anyMatch(file -> file.options().prereleases(name)));
     }
+  }
+
+  /// The request with the interpreter that a verification may run, which is never a program of an
+  /// activated environment.
+  public BuildRequest withTrustedPython(BuildRequest request, Listener listener) {
+    return request.root().isPresent() || request.pythons().size() > 1
+        ? request
+        : request.withPython(
+            new VerifyPythons(request, host.environment(), files(), Optional.empty())
+                .find(listener)
+                .getFirst()
+                .executable());
   }
 }

@@ -5,10 +5,11 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.LinkedHashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.asaman.engine.exec.RootFolder;
 import org.asaman.engine.exec.RootSystem;
@@ -26,7 +27,16 @@ record OtherPythons(Map<String, String> environment, HostFiles files, Optional<R
 
   /// One for each minor version; what cannot be used as an interpreter is left out.
   List<Interpreter> find() {
-    Map<String, Interpreter> byMinor = new LinkedHashMap<>();
+    return onePerMinor(all());
+  }
+
+  static List<Interpreter> onePerMinor(List<Interpreter> all) {
+    Set<String> seen = new HashSet<>();
+    return all.stream().filter(one -> seen.add(one.minorVersion())).toList();
+  }
+
+  List<Interpreter> all() {
+    List<Interpreter> all = new ArrayList<>();
     root.map(OtherPythons::programs)
         .orElseGet(this::programs)
         .forEach(program -> {
@@ -37,12 +47,12 @@ record OtherPythons(Map<String, String> environment, HostFiles files, Optional<R
                     environment,
                     root.<Site>map(system -> system).orElse(Site.HOST),
                     files);
-            byMinor.putIfAbsent(found.minorVersion(), found);
+            all.add(found);
           } catch (AsamanException _) {
             // It is too old, or a shim without a version behind it.
           }
         });
-    return List.copyOf(byMinor.values());
+    return all;
   }
 
   private static Stream<Path> programs(RootSystem system) {
@@ -69,7 +79,8 @@ record OtherPythons(Map<String, String> environment, HostFiles files, Optional<R
                 .flatMap(variable -> folder(variable).stream())
                 .flatMap(cache -> in(cache.resolve("Python"), "3.*", ""))
                 .flatMap(version -> in(version, "{x64,arm64}", "bin/python3")))
-        .flatMap(found -> found);
+        .flatMap(found -> found)
+        .filter(program -> Files.notExists(program.resolveSibling("../pyvenv.cfg")));
   }
 
   private Optional<Path> folder(String variable) {

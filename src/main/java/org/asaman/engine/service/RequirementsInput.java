@@ -11,6 +11,7 @@ import org.asaman.engine.python.Interpreter;
 import org.asaman.engine.store.Owners;
 import org.asaman.formats.config.Config;
 import org.asaman.formats.otherlocks.InputReader;
+import org.asaman.formats.otherlocks.Omissions;
 import org.asaman.formats.otherlocks.Selection;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
@@ -23,7 +24,11 @@ import org.asaman.formats.requirements.Target;
 /// A requirements file, or the lock file of another program, as far as it applies to an
 /// interpreter, and the settings beside it.
 public record RequirementsInput(
-    Path path, RequirementsFile file, List<RequirementLine> lines, Config config) {
+    Path path,
+    RequirementsFile file,
+    List<RequirementLine> lines,
+    Config config,
+    Omissions omissions) {
 
   /// Every file that has a say in what is built, whether it is there or not.
   List<Path> read() {
@@ -85,7 +90,8 @@ public record RequirementsInput(
     List<RequirementsInput> inputs = new ArrayList<>();
     for (Path path : paths) {
       try {
-        RequirementsFile file = reader.read(path, problems);
+        InputReader.Input input = reader.readWithOmissions(path, problems);
+        RequirementsFile file = input.file();
         List<RequirementLine> lines = file.applying(interpreter.markers());
         if (!selection.installed()) {
           boolean hashesRequired = !noHash || file.options().requireHashes();
@@ -104,7 +110,8 @@ public record RequirementsInput(
           lines.forEach(line -> line.unbuildable(hashesRequired && !all).ifPresent(problems::add));
           problems.addAll(twice(lines));
         }
-        inputs.add(new RequirementsInput(path, file, lines, Owners.settings(path)));
+        inputs.add(
+            new RequirementsInput(path, file, lines, Owners.settings(path), input.omissions()));
       } catch (AsamanException e) {
         problems.add(e.problem());
       }

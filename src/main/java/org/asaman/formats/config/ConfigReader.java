@@ -156,7 +156,7 @@ public record ConfigReader(Path folder) {
   }
 
   private static VerifyConfig verify(Table table) {
-    table.allowOnly("require allow", "");
+    table.allowOnly("require allow all-groups all-extras", "");
     List<VerifyConfig.Allowed> allowed = new ArrayList<>();
     for (Table one : table.tables("allow")) {
       one.allowOnly("package result sha256 reason", "");
@@ -168,7 +168,10 @@ public record ConfigReader(Path folder) {
               one.parsed("reason", ConfigReader::reason)));
     }
     return new VerifyConfig(
-        table.parsedIfAny("require", text -> oneOf(text, VerifyConfig.REQUIRED)), allowed);
+        table.parsedIfAny("require", text -> oneOf(text, VerifyConfig.REQUIRED)),
+        allowed,
+        table.isTrue("all-groups"),
+        table.isTrue("all-extras"));
   }
 
   private TrustConfig trust(Table table) {

@@ -7,8 +7,10 @@ import org.asaman.formats.requirements.Release;
 /// What a project asks of the wheels that it installs.
 ///
 /// @param require the weakest result that is good enough, if that is said
-public record VerifyConfig(Optional<String> require, List<Allowed> allow) {
-  public static final VerifyConfig NONE = new VerifyConfig(Optional.empty(), List.of());
+public record VerifyConfig(
+    Optional<String> require, List<Allowed> allow, boolean allGroups, boolean allExtras) {
+  public static final VerifyConfig NONE =
+      new VerifyConfig(Optional.empty(), List.of(), false, false);
 
   /// The results that `require` may name, and those that an exception may have.
   public static final List<String> REQUIRED = List.of("match", "repacked", "compiled");

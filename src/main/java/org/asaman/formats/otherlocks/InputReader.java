@@ -25,23 +25,45 @@ public record InputReader(
   /// How a file begins that `asaman-generate` wrote.
   public static final String GENERATED = "# Written by asaman-generate";
 
-  private static final String PYLOCK = "pylock(\\.[^.]+)?\\.toml";
+  /// What is selected of a file, and what is not.
+  public record Input(RequirementsFile file, Omissions omissions) {}
 
   /// Reads a file; what is wrong in single lines is added to `problems`.
   public RequirementsFile read(Path file, List<Problem> problems) {
-    return switch (String.valueOf(file.getFileName())) {
-      case "poetry.lock" -> PoetryLock.read(file, markers, selection, problems);
-      case "uv.lock" -> UvLock.read(file, markers.get(), selection, problems);
-      case String name when name.matches(PYLOCK) -> Pylock.read(file, markers, selection, problems);
-      default -> requirements(file, problems);
-    };
+    return ParsedLock.of(file, markers)
+        .map(lock -> lock.select(selection, problems))
+        .orElseGet(() -> requirements(file, problems));
+  }
+
+  /// Like [#read], and finds out what an installer could take besides.
+  public Input readWithOmissions(Path file, List<Problem> problems) {
+    Optional<ParsedLock> lock = ParsedLock.of(file, markers);
+    RequirementsFile selected =
+        lock.map(one -> one.select(selection, problems))
+            .orElseGet(() -> requirements(file, problems));
+    if (!selection.installed() || !problems.isEmpty()) {
+      return new Input(selected, Omissions.NONE);
+    }
+    return new Input(
+        selected,
+        lock.map(one -> one.omissions(selection, selected))
+            .orElseGet(() ->
+                Omissions.ofMarkers(
+                    selected.lines().stream()
+                        .filter(line -> !line.appliesTo(markers.get()))
+                        .map(Omissions::subject)
+                        .toList())));
+  }
+
+  public static boolean isLock(Path file) {
+    return ParsedLock.Format.of(file).isPresent();
   }
 
   /// The versions of Python that a lock file was made for; empty for a requirements file, which
   /// does not say.
   public static Optional<SpecifierSet> requiresPython(Path file) {
     String name = String.valueOf(file.getFileName());
-    if (!name.matches("(uv|poetry)\\.lock|" + PYLOCK)) {
+    if (!isLock(file)) {
       return Optional.empty();
     }
     Table root = Table.read(file, LockedLines.LIMIT, "");
@@ -72,7 +94,7 @@ public record InputReader(
   }
 
   private RequirementsFile requirements(Path file, List<Problem> problems) {
-    if (!selection.isDefault()) {
+    if (selection.hasNames()) {
       throw AsamanException.badFile(
           file, "has no groups or extras", "name a lock file, or leave out --group and --extra");
     }

@@ -21,16 +21,21 @@ import org.asaman.formats.toml.Table;
 /// names no groups everything.
 ///
 /// @param filesOfAll where format 1.1 has the files, by the names of the packages
-record PoetryLock(Table filesOfAll, Supplier<Map<String, String>> markers, Selection selection) {
+record PoetryLock(
+    Table filesOfAll,
+    Set<String> extras,
+    Supplier<Map<String, String>> markers,
+    Selection selection) {
   private static final String MAIN = "main";
   private static final Set<String> NOT_FROM_AN_INDEX = Set.of("git", "url", "file", "directory");
 
   static RequirementsFile read(
       Path file,
+      Table root,
       Supplier<Map<String, String>> markers,
       Selection selection,
       List<Problem> problems) {
-    Table root = Table.read(file, LockedLines.LIMIT, "");
+
     Table metadata = root.table("metadata");
     String version = metadata.text("lock-version");
     if (!version.matches("(1\\.1|2\\.[0-9]+)")) {
@@ -42,7 +47,12 @@ record PoetryLock(Table filesOfAll, Supplier<Map<String, String>> markers, Selec
         root,
         packages.stream().flatMap(table -> table.texts("groups").stream()).toList(),
         root.tableOrEmpty("extras").keys());
-    PoetryLock lock = new PoetryLock(metadata.tableOrEmpty("files"), markers, selection);
+    PoetryLock lock =
+        new PoetryLock(
+            metadata.tableOrEmpty("files"),
+            selection.extrasOf(root.tableOrEmpty("extras").keys()),
+            markers,
+            selection);
     return LockedLines.file(file, packages, lock::line, problems);
   }
 
@@ -50,9 +60,17 @@ record PoetryLock(Table filesOfAll, Supplier<Map<String, String>> markers, Selec
   private boolean isSelected(Table table) {
     List<String> groups = table.has("groups") ? table.texts("groups") : List.of(MAIN);
     return groups.stream()
-        .filter(group -> group.equals(MAIN) || selection.groups().contains(group))
+        .filter(group ->
+            group.equals(MAIN) || selection.allGroups() || selection.groups().contains(group))
         .anyMatch(group -> {
           Optional<Marker> marker = marker(table, group);
+          if (selection.isOpen() && marker.isPresent()) {
+            return new PossibleChoices(table, markers.get(), Map.of("extra", extras), List.of())
+                .satisfy(marker.get());
+          }
+          if (selection.allExtras()) {
+            return true;
+          }
           if (!table.isTrue("optional") || !group.equals(MAIN)) {
             return selection.isDefault() || marker.isEmpty() || holds(table, marker.get(), "");
           }
@@ -114,5 +132,13 @@ record PoetryLock(Table filesOfAll, Supplier<Map<String, String>> markers, Selec
             ? LockedLines.installed(
                 table, name, files, file -> List.of(file.parsed("hash", Hash::parse)), marker)
             : LockedLines.pinned(table, name, hashes, marker));
+  }
+
+  /// The groups that count only if they are selected.
+  static List<String> groups(Table root) {
+    return root.tables("package").stream()
+        .flatMap(table -> table.texts("groups").stream())
+        .filter(group -> !group.equals(MAIN))
+        .toList();
   }
 }

@@ -20,16 +20,21 @@ import org.asaman.formats.toml.Table;
 
 /// Reads `pylock.toml` (PEP 751).
 record Pylock(
-    Path folder, Supplier<Map<String, String>> markers, Set<String> groups, Selection selection) {
+    Path folder,
+    Supplier<Map<String, String>> markers,
+    Set<String> groups,
+    Set<String> extras,
+    Selection selection) {
   private static final Pattern CHOICE = Pattern.compile("\\b(extras?|dependency_groups)\\b");
   private static final String HINT = "lock it again with the tool that wrote it";
 
   static RequirementsFile read(
       Path file,
+      Table root,
       Supplier<Map<String, String>> markers,
       Selection selection,
       List<Problem> problems) {
-    Table root = Table.read(file, LockedLines.LIMIT, "");
+
     String version = root.text("lock-version");
     if (!version.matches("1\\.[0-9]+")) {
       throw root.refuse(
@@ -38,8 +43,9 @@ record Pylock(
     Path folder = file.toAbsolutePath().resolveSibling("");
     selection.require(root, root.texts("dependency-groups"), root.texts("extras"));
     Set<String> groups = new TreeSet<>(root.texts("default-groups"));
-    groups.addAll(selection.groups());
-    Pylock pylock = new Pylock(folder, markers, groups, selection);
+    groups.addAll(selection.groupsOf(root.texts("dependency-groups")));
+    Pylock pylock =
+        new Pylock(folder, markers, groups, selection.extrasOf(root.texts("extras")), selection);
     return LockedLines.file(file, root.tables("packages"), pylock::line, problems);
   }
 
@@ -48,9 +54,13 @@ record Pylock(
     Optional<Marker> marker = table.parsedIfAny("marker", Marker::parse);
     // What asks for extras or groups only the reader of the lock file can decide.
     if (marker.filter(m -> CHOICE.matcher(m.toString()).find()).isPresent()) {
-      Map<String, Set<String>> sets =
-          Map.of("extras", selection.extras(), "dependency_groups", groups);
-      if (!LockedLines.holds(table, marker.orElseThrow(), markers.get(), sets)) {
+      Map<String, Set<String>> sets = Map.of("extras", extras, "dependency_groups", groups);
+      boolean needed =
+          selection.isOpen()
+              ? new PossibleChoices(table, markers.get(), sets, List.of())
+                  .satisfy(marker.orElseThrow())
+              : LockedLines.holds(table, marker.orElseThrow(), markers.get(), sets);
+      if (!needed) {
         return Optional.empty();
       }
       marker = Optional.empty();
@@ -119,5 +129,12 @@ record Pylock(
                 marker)
             : new Target.Url(Optional.of(name), new TreeSet<>(), archive.address("url"), marker);
     return LockedLines.line(archive, target, hashes);
+  }
+
+  /// The groups that count only if they are selected.
+  static List<String> optionalGroups(Table root) {
+    return root.texts("dependency-groups").stream()
+        .filter(group -> !root.texts("default-groups").contains(group))
+        .toList();
   }
 }

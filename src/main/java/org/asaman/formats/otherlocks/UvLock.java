@@ -1,7 +1,9 @@
 package org.asaman.formats.otherlocks;
 
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.Deque;
@@ -38,6 +40,7 @@ record UvLock(
     Selection selection,
     Set<ProjectName> members,
     Set<String> chosen,
+    List<Set<String>> conflicts,
     Map<ProjectName, List<Table>> packages) {
   private static final Set<String> OWN = Set.of("editable", "virtual", "directory");
 
@@ -45,8 +48,12 @@ record UvLock(
   private record Visit(Table entry, String extra) {}
 
   static RequirementsFile read(
-      Path file, Map<String, String> markers, Selection selection, List<Problem> problems) {
-    Table root = Table.read(file, LockedLines.LIMIT, "");
+      Path file,
+      Table root,
+      Map<String, String> markers,
+      Selection selection,
+      List<Problem> problems) {
+
     long version = root.numberIfAny("version").orElse(0);
     if (version != 1) {
       throw root.refuse("version", "uv.lock of format " + version + " is not known", "1 is");
@@ -58,6 +65,7 @@ record UvLock(
             selection,
             Set.copyOf(root.tableOrEmpty("manifest").parsedAll("members", ProjectName::of)),
             new HashSet<>(),
+            selection.isOpen() ? conflictsOf(root) : List.of(),
             root.tables("package").stream()
                 .collect(Collectors.groupingBy(UvLock::name, TreeMap::new, Collectors.toList())));
     List<Table> needed =
@@ -76,6 +84,16 @@ record UvLock(
 
   /// The packages that are reached from the projects.
   private List<Table> needed(List<Problem> problems) {
+    // A dependency can turn on an extra that an earlier marker asked for.
+    int before = -1;
+    while (selection.isOpen() && before != chosen.size()) {
+      before = chosen.size();
+      walk(new ArrayList<>());
+    }
+    return walk(problems);
+  }
+
+  private List<Table> walk(List<Problem> problems) {
     Set<Visit> seen = new LinkedHashSet<>();
     Deque<Visit> open = roots();
     while (!open.isEmpty()) {
@@ -104,18 +122,23 @@ record UvLock(
     List<Table> projects =
         packages.values().stream().flatMap(List::stream).filter(this::isOwn).toList();
     for (Table entry : projects) {
-      visit(entry, selection.extras(), roots);
-      selection.groups().forEach(group -> chosen.add(choice("group", entry, group)));
+      visit(entry, selection.extrasOf(entry.tableOrEmpty("optional-dependencies").keys()), roots);
+      selection
+          .groupsOf(groupNames(entry))
+          .forEach(group -> chosen.add(choice("group", name(entry), group)));
       extras.addAll(entry.tableOrEmpty("optional-dependencies").keys());
     }
     for (Table entry : projects) { // once all is known that was chosen
       Table own = entry.tableOrEmpty("dev-dependencies");
       groups.addAll(own.keys());
-      selection.groups().forEach(group -> follow(own.tables(group), roots));
+      selection.groupsOf(own.keys()).forEach(group -> follow(own.tables(group), roots));
     }
+    Table shared = workspaceGroups(root);
+    groups.addAll(shared.keys());
+    selection.groupsOf(shared.keys()).forEach(group -> follow(shared.tables(group), roots));
     selection.require(root, groups, extras);
     follow(root.tableOrEmpty("manifest").tables("requirements"), roots);
-    if (roots.isEmpty()) {
+    if (roots.isEmpty() && shared.keys().isEmpty()) {
       throw root.refuse("package", "no package is the project that was locked", "");
     }
     return roots;
@@ -125,18 +148,20 @@ record UvLock(
     open.add(new Visit(entry, ""));
     for (String extra : extras) {
       open.add(new Visit(entry, extra));
-      chosen.add(choice("extra", entry, extra));
+      chosen.add(choice("extra", name(entry), extra));
     }
   }
 
   /// Such as `extra-3-app-gpu`: uv writes `extra == 'extra-3-app-gpu'`.
-  private static String choice(String kind, Table project, String name) {
-    String of = name(project).value();
+  private static String choice(String kind, ProjectName project, String name) {
+    String of = project.value();
     return kind + "-" + of.length() + "-" + of + "-" + ProjectName.normalise(name);
   }
 
   private boolean holds(Table entry, Marker marker) {
-    return LockedLines.holds(entry, marker, markers, Map.of("extra", chosen));
+    return selection.isOpen()
+        ? new PossibleChoices(entry, markers, Map.of("extra", chosen), conflicts).satisfy(marker)
+        : LockedLines.holds(entry, marker, markers, Map.of("extra", chosen));
   }
 
   /// A project of the workspace; where the lock does not list them, what lies where the lock does.
@@ -149,7 +174,7 @@ record UvLock(
   }
 
   /// Whether it comes from a folder of the user's, and from nowhere else.
-  private static boolean isFolder(Table entry) {
+  static boolean isFolder(Table entry) {
     return OWN.containsAll(entry.table("source").keys()) && !entry.table("source").keys().isEmpty();
   }
 
@@ -157,15 +182,16 @@ record UvLock(
     for (Table dependency : dependencies) {
       Optional<Marker> marker = dependency.parsedIfAny("marker", Marker::parse);
       if (marker.isEmpty() || holds(dependency, marker.get())) {
-        Table entry = entry(dependency);
-        visit(entry, dependency.textOrTexts("extra"), open);
-        visit(entry, dependency.texts("extras"), open);
+        for (Table entry : entries(dependency)) {
+          visit(entry, dependency.textOrTexts("extra"), open);
+          visit(entry, dependency.texts("extras"), open);
+        }
       }
     }
   }
 
-  /// The one package that a dependency means in this environment.
-  private Table entry(Table dependency) {
+  /// The package that a dependency means here; several if that depends on groups or extras.
+  private List<Table> entries(Table dependency) {
     ProjectName name = name(dependency);
     Optional<Version> version = dependency.parsedIfAny("version", Version::parse);
     List<Table> candidates =
@@ -177,11 +203,12 @@ record UvLock(
       candidates =
           candidates.stream()
               .filter(entry ->
-                  entry.parsedAll("resolution-markers", Marker::parse).stream()
-                      .anyMatch(marker -> holds(entry, marker)))
+                  (selection.isOpen() && !entry.has("resolution-markers"))
+                      || entry.parsedAll("resolution-markers", Marker::parse).stream()
+                          .anyMatch(marker -> holds(entry, marker)))
               .toList();
     }
-    if (candidates.size() != 1) {
+    if (candidates.isEmpty() || (candidates.size() > 1 && !selection.isOpen())) {
       throw dependency.refuse(
           "name",
           candidates.isEmpty()
@@ -189,7 +216,7 @@ record UvLock(
               : "the lock does not tell which " + name + " is meant",
           "run uv lock again");
     }
-    return candidates.getFirst();
+    return candidates;
   }
 
   private RequirementLine line(Table entry) {
@@ -226,5 +253,50 @@ record UvLock(
     }
     List<Hash> hashes = List.of(entry.table("sdist").parsed("hash", Hash::parse));
     return LockedLines.pinned(entry, name, hashes, Optional.empty());
+  }
+
+  static List<String> groups(Table root) {
+    return Stream.concat(
+            workspaceGroups(root).keys().stream(),
+            root.tables("package").stream().flatMap(entry -> groupNames(entry).stream()))
+        .toList();
+  }
+
+  private static List<String> groupNames(Table entry) {
+    return entry.tableOrEmpty("dev-dependencies").keys();
+  }
+
+  /// The groups of a workspace whose root is no project.
+  private static Table workspaceGroups(Table root) {
+    return root.tableOrEmpty("manifest").tableOrEmpty("dependency-groups");
+  }
+
+  /// Those of these groups that a plain `uv sync` installs.
+  static List<String> defaultGroups(Path lock, List<String> groups) {
+    Path project = lock.resolveSibling("pyproject.toml");
+    List<String> defaults =
+        Optional.of(project)
+            .filter(Files::isRegularFile)
+            .map(file ->
+                Table.readSettings(file, LockedLines.LIMIT).tableOrEmpty("tool").tableOrEmpty("uv"))
+            .filter(uv -> uv.has("default-groups"))
+            .map(uv ->
+                uv.textOrTexts("default-groups").stream().map(ProjectName::normalise).toList())
+            .orElse(List.of("dev"));
+    return groups.stream()
+        .filter(group -> defaults.contains("all") || defaults.contains(group))
+        .toList();
+  }
+
+  private static List<Set<String>> conflictsOf(Table root) {
+    return root.tableLists("conflicts").stream()
+        .map(items -> items.stream().flatMap(UvLock::conflicting).collect(Collectors.toSet()))
+        .toList();
+  }
+
+  private static Stream<String> conflicting(Table item) {
+    return Stream.of("extra", "group")
+        .filter(item::has)
+        .map(kind -> choice(kind, item.parsed("package", ProjectName::of), item.text(kind)));
   }
 }

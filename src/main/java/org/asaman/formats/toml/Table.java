@@ -272,6 +272,19 @@ public final class Table {
     return elements(key, TomlTable.class, "tables", (element, at) -> new Table(file, element, at));
   }
 
+  /// The tables in an array of arrays.
+  public List<List<Table>> tableLists(String key) {
+    return elements(
+        key,
+        TomlArray.class,
+        "arrays",
+        (array, at) ->
+            array.toList().stream()
+                .filter(TomlTable.class::isInstance)
+                .map(element -> new Table(file, (TomlTable) element, at))
+                .toList());
+  }
+
   /// A key that holds one string or an array of them.
   public List<String> textOrTexts(String key) {
     return table.get(List.of(key)) instanceof String text ? List.of(text) : texts(key);

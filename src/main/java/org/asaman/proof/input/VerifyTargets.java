@@ -1,6 +1,7 @@
 package org.asaman.proof.input;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.asaman.formats.problem.AsamanException.refuseIf;
 
 import java.io.BufferedReader;
 import java.io.InputStream;
@@ -64,7 +65,12 @@ public final class VerifyTargets {
   private void add(String word, InputStream input) {
     Path path = Path.of(word);
     if (word.equals("-")) {
+      int before = dependencies.size() + unknown.size();
       frozen(input);
+      refuseIf(
+          dependencies.size() + unknown.size() == before,
+          "standard input lists no package, so there is nothing to verify",
+          "check the command before the pipe");
     } else if (word.endsWith(Recipe.SUFFIX)) {
       originals.add(new Original.ByRecipe(path, Recipe.read(path)));
     } else if (InstalledFiles.isEnvironment(path)) {
@@ -131,6 +137,9 @@ public final class VerifyTargets {
 
   /// Adds what the lines of the files name.
   public void addLines(List<RequirementsInput> inputs) {
+    if (Stream.of(dependencies, originals, recorded, environments).allMatch(List::isEmpty)) {
+      InputCoverage.requireContent(inputs);
+    }
     for (RequirementsInput input : inputs) {
       for (RequirementLine line : input.lines()) {
         Dependency.of(line)

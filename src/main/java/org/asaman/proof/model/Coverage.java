@@ -7,8 +7,17 @@ import java.util.Optional;
 /// What a run was for, and what it did not verify.
 ///
 /// @param python the version of the interpreter that the wheels are for
-public record Coverage(Optional<String> python, List<LeftOut> leftOut) {
-  public static final Coverage NONE = new Coverage(Optional.empty(), List.of());
+/// @param noDependencies whether the input is valid and names no package at all
+public record Coverage(
+    Optional<String> python,
+    List<LeftOut> leftOut,
+    List<String> skippedGroups,
+    boolean noDependencies) {
+  public static final Coverage NONE = new Coverage(Optional.empty(), List.of(), List.of(), false);
+
+  public List<String> names(Reason reason) {
+    return leftOut.stream().filter(one -> one.reason() == reason).map(LeftOut::name).toList();
+  }
 
   /// A file or package that the input permits and that was not verified.
   public record LeftOut(Reason reason, String name) {}
@@ -18,7 +27,15 @@ public record Coverage(Optional<String> python, List<LeftOut> leftOut) {
     /// A wheel that no installer takes for this Python and machine.
     PLATFORM,
     /// A wheel that `--wheels` excludes.
-    KIND;
+    KIND,
+    /// A package whose marker excludes this Python or machine.
+    MARKER,
+    /// A package that only a dependency group needs that is not selected.
+    GROUP,
+    /// A package that only an extra needs that is not selected.
+    EXTRA,
+    /// A package that a wheel needs and the requirements files do not list.
+    UNLISTED;
 
     @Override
     public String toString() {

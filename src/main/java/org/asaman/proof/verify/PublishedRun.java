@@ -5,19 +5,20 @@ import static org.asaman.formats.problem.AsamanException.refuseIf;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
-import java.util.Optional;
 import org.asaman.engine.build.Parallel;
 import org.asaman.engine.build.RecipeBuilds;
 import org.asaman.engine.event.Event;
 import org.asaman.engine.event.Listener;
 import org.asaman.engine.python.Interpreter;
 import org.asaman.engine.service.BuildService;
+import org.asaman.engine.service.RequirementsInput;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
 import org.asaman.proof.check.installed.InstalledFiles;
 import org.asaman.proof.check.rebuild.Reproducer;
 import org.asaman.proof.evidence.Witnesses;
 import org.asaman.proof.input.HostedWheels;
+import org.asaman.proof.input.InputCoverage;
 import org.asaman.proof.input.VerifyTargets;
 import org.asaman.proof.input.WheelSelector;
 import org.asaman.proof.model.Coverage;
@@ -92,8 +93,8 @@ final class PublishedRun {
   }
 
   /// Complete once [#run] has returned.
-  Coverage coverage() {
-    return new Coverage(Optional.of(python.version()), List.copyOf(leftOut));
+  Coverage coverage(List<RequirementsInput> inputs, List<VerificationResult> results) {
+    return new InputCoverage(inputs, python, hosted, listener).report(results, leftOut);
   }
 
   private List<VerificationResult> check(List<ReleasePlan> plans, Listener progress)

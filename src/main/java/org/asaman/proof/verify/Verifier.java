@@ -8,6 +8,7 @@ import org.asaman.engine.index.PackageIndex;
 import org.asaman.engine.service.BuildRequest;
 import org.asaman.engine.service.BuildService;
 import org.asaman.engine.store.Store;
+import org.asaman.formats.config.VerifyConfig;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.wheel.Tag;
 import org.asaman.formats.wheel.WheelName;
@@ -39,12 +40,13 @@ public record Verifier(BuildService service, VerifyOptions options, Listener lis
         targets.addLines(builds.inputs());
         PublishedRun run = new PublishedRun(targets, builds, rebuilds(builds), options, listener);
         results.addAll(run.run());
-        coverage = run.coverage();
+        coverage = run.coverage(builds.inputs(), results);
       }
     }
     results.addAll(0, targets.unknown);
     if (!targets.recorded.isEmpty()) {
-      BuildRequest bare = request.with(List.of(), request.settings());
+      BuildRequest bare =
+          service.withTrustedPython(request.with(List.of(), request.settings()), listener);
       PackageIndex index = service.index(bare, listener);
       results.addAll(
           new RecordedRun(service, bare, index, witnesses(index), options.rebuild(), listener)
@@ -81,7 +83,11 @@ public record Verifier(BuildService service, VerifyOptions options, Listener lis
   /// Reads the input files and finds the interpreters. Index pages are remembered until it is
   /// closed.
   public BuildService.HostedBuilds builds() throws InterruptedException {
-    return service.hosted(options.request(), options.selection(), listener);
+    VerifyConfig settings = options.policy().config();
+    return service.hosted(
+        options.request(),
+        options.selection().withAll(settings.allGroups(), settings.allExtras()),
+        listener);
   }
 
   private RebuildCheck rebuilds(BuildService.HostedBuilds builds) {

@@ -1,7 +1,6 @@
 package org.asaman.proof.verify;
 
 import java.util.Optional;
-import java.util.Set;
 import org.asaman.engine.service.BuildRequest;
 import org.asaman.formats.config.TrustConfig;
 import org.asaman.formats.otherlocks.Selection;
@@ -25,11 +24,12 @@ public record VerifyOptions(
 
   /// A server rebuilds everything itself: its users need not trust the builders that its checkout
   /// trusts.
-  public static VerifyOptions ofServer(String program, BuildRequest request, Policy policy) {
+  public static VerifyOptions ofServer(
+      String program, BuildRequest request, Selection selection, Policy policy) {
     return new VerifyOptions(
         program,
         request,
-        new Selection(true, Set.of(), Set.of()),
+        selection,
         HostedWheels.Kind.BEST,
         TRIES,
         Rebuild.ALWAYS,

@@ -58,7 +58,7 @@ def binary_prefix():
     import subprocess
 
     script = "import json, sys; print(); print(json.dumps(sys.base_prefix))"
-    return json.loads(subprocess.check_output([binary(), "-I", "-c", script]).splitlines()[-1])
+    return json.loads(subprocess.check_output([binary(), "-IS", "-c", script]).splitlines()[-1])
 
 
 # The binary may look for its libraries under this name of its folder.
@@ -69,7 +69,17 @@ def configured_prefix():
     return prefix if same else sys.base_prefix
 
 
+# Before 3.14 the module site does this, and it is turned off so that no .pth file runs.
+def enter_environment():
+    # type: () -> None
+    folder = os.path.dirname(os.path.abspath(sys.executable))
+    prefix = os.path.dirname(folder)
+    if any(os.path.isfile(os.path.join(place, "pyvenv.cfg")) for place in (folder, prefix)):
+        sys.prefix = sys.exec_prefix = prefix
+
+
 def describe():
+    enter_environment()
     implementation = sys.implementation
     variables = sysconfig.get_config_vars()
     return {

@@ -272,7 +272,7 @@ final class TamperedWheelTest {
         world.tampered(
             files -> put(files, "tool/core.py", "def pay(amount):\n    return amount * 2\n")));
     Result result = world.verify("tool==1.0");
-    assertThat(result.out().lines().limit(3))
+    assertThat(result.out().lines().filter(line -> !line.startsWith("for Python ")).limit(3))
         .containsExactly(
             "0 of 1 wheel matches its source distribution; 1 differs",
             "",

@@ -102,6 +102,10 @@ final class InputReaderTest {
     Selection extra = new Selection(false, Set.of(), Set.of("extra"));
 
     assertThat(usual).doesNotContain("iniconfig", "six");
+    assertThat(applying(lock, Requirements.LINUX, Selection.TO_BUILD.withAll(true, false)))
+        .isEqualTo(applying(lock, Requirements.LINUX, dev));
+    assertThat(applying(lock, Requirements.LINUX, Selection.TO_BUILD.withAll(false, true)))
+        .isEqualTo(applying(lock, Requirements.LINUX, extra));
     assertThat(applying(lock, Requirements.LINUX, dev)).containsAll(usual).contains("iniconfig");
     assertThat(applying(lock, Requirements.LINUX, dev)).hasSize(usual.size() + 1);
     assertThat(applying(lock, Requirements.LINUX, extra)).containsAll(usual).contains("six");
@@ -165,6 +169,9 @@ final class InputReaderTest {
         .extracting(line -> line.target().toString())
         .filteredOn(target -> target.startsWith("idna"))
         .containsExactly("idna==" + version);
+    assertThat(lines(lock, Requirements.LINUX, selection.withAll(true, true)))
+        .extracting(line -> line.target().toString())
+        .containsExactlyInAnyOrder("idna==3.6", "idna==3.7", "idna==3.10", "requests==2");
   }
 
   /// An installer takes what comes from an index, whatever else the lock says of it.

@@ -1,0 +1,50 @@
+package org.asaman.apps.report;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Consumer;
+import org.asaman.proof.model.Coverage;
+
+/// Says which Python a verification was for, and what it left out.
+record CoverageText(Coverage coverage, Consumer<String> out) {
+  void summarize() {
+    List<String> counts = new ArrayList<>();
+    for (Coverage.Reason reason : Coverage.Reason.values()) {
+      int count = coverage.names(reason).size();
+      if (count > 0) {
+        counts.add(counted(reason, count));
+      }
+    }
+    coverage
+        .python()
+        .ifPresent(python ->
+            out.accept(
+                "for Python "
+                    + python
+                    + (counts.isEmpty() ? "" : "; left out: " + String.join(", ", counts))));
+  }
+
+  void list() {
+    for (Coverage.Reason reason : Coverage.Reason.values()) {
+      List<String> names = coverage.names(reason);
+      if (!names.isEmpty()) {
+        out.accept("");
+        out.accept("left out: " + counted(reason, names.size()));
+        names.forEach(name -> out.accept("  " + name));
+      }
+    }
+  }
+
+  private String counted(Coverage.Reason reason, int count) {
+    String wheels = count + (count == 1 ? " wheel" : " wheels");
+    String packages = count + (count == 1 ? " package" : " packages");
+    return switch (reason) {
+      case PLATFORM -> wheels + " for other platforms";
+      case KIND -> wheels + " excluded by --wheels";
+      case MARKER -> packages + " excluded by markers";
+      case GROUP -> packages + " in groups (" + String.join(", ", coverage.skippedGroups()) + ")";
+      case EXTRA -> packages + " in extras";
+      case UNLISTED -> packages + " not listed";
+    };
+  }
+}

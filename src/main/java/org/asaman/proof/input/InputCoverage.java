@@ -1,0 +1,106 @@
+package org.asaman.proof.input;
+
+import java.nio.file.Path;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+import org.asaman.engine.event.Event;
+import org.asaman.engine.event.Listener;
+import org.asaman.engine.python.Interpreter;
+import org.asaman.engine.service.RequirementsInput;
+import org.asaman.formats.otherlocks.InputReader;
+import org.asaman.formats.otherlocks.Omissions;
+import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.requirements.ProjectName;
+import org.asaman.formats.requirements.RequirementLine;
+import org.asaman.proof.model.Artifact;
+import org.asaman.proof.model.Coverage;
+import org.asaman.proof.model.VerificationResult;
+
+/// Collects what an installer may take from the input files and a run does not verify.
+public record InputCoverage(
+    List<RequirementsInput> inputs, Interpreter python, HostedWheels hosted, Listener listener) {
+  /// Refuses files that list nothing, as a failed export leaves them. A lock file can state that a
+  /// project has no dependencies.
+  public static void requireContent(List<RequirementsInput> inputs) {
+    if (!inputs.isEmpty()
+        && inputs.stream()
+            .allMatch(
+                input -> !InputReader.isLock(input.path()) && input.file().lines().isEmpty())) {
+      throw AsamanException.badFile(
+          inputs.getFirst().path(),
+          "lists no package, so there is nothing to verify",
+          "check the command that wrote it, or name a lock file");
+    }
+  }
+
+  /// Also warns of skipped groups and of dependencies that are not listed.
+  ///
+  /// @param wheels what was left out of the releases that were verified
+  public Coverage report(List<VerificationResult> results, List<Coverage.LeftOut> wheels) {
+    List<Artifact> artifacts = results.stream().map(VerificationResult::artifact).toList();
+    Set<Coverage.LeftOut> leftOut = new LinkedHashSet<>(wheels);
+    Set<String> groups = new TreeSet<>();
+    for (RequirementsInput input : inputs) {
+      Omissions omitted = input.omissions();
+      leftOut.addAll(entries(Coverage.Reason.MARKER, omitted.byMarker()));
+      leftOut.addAll(entries(Coverage.Reason.GROUP, omitted.byGroup()));
+      leftOut.addAll(entries(Coverage.Reason.EXTRA, omitted.byExtra()));
+      groups.addAll(omitted.groups());
+      if (!omitted.groups().isEmpty()) {
+        warnOfGroups(input.path(), omitted);
+      }
+    }
+    leftOut.addAll(entries(Coverage.Reason.UNLISTED, unlisted(artifacts)));
+    Set<String> verified = artifacts.stream().map(Artifact::subject).collect(Collectors.toSet());
+    leftOut.removeIf(one -> verified.contains(one.name()));
+    return new Coverage(
+        Optional.of(python.version()),
+        List.copyOf(leftOut),
+        List.copyOf(groups),
+        results.isEmpty()
+            && leftOut.isEmpty()
+            && inputs.stream().allMatch(input -> input.lines().isEmpty()));
+  }
+
+  private static List<Coverage.LeftOut> entries(Coverage.Reason reason, List<String> names) {
+    return names.stream().map(name -> new Coverage.LeftOut(reason, name)).toList();
+  }
+
+  private void warnOfGroups(Path file, Omissions omitted) {
+    String synced =
+        omitted.syncedGroups().isEmpty()
+            ? ""
+            : " (uv sync installs " + String.join(", ", omitted.syncedGroups()) + ")";
+    listener.on(
+        new Event.Warning(
+            "%s: dependency groups not verified: %s%s; add --all-groups"
+                .formatted(file, String.join(", ", omitted.groups()), synced)));
+  }
+
+  private List<String> unlisted(List<Artifact> artifacts) {
+    List<RequirementLine> lines =
+        inputs.stream()
+            .filter(input -> !InputReader.isLock(input.path()))
+            .flatMap(input -> input.lines().stream())
+            .toList();
+    SortedMap<ProjectName, ProjectName> unlisted =
+        new UnlistedDependencies(hosted, python.markers(), listener).find(lines, artifacts);
+    if (!unlisted.isEmpty()) {
+      String names =
+          unlisted.entrySet().stream()
+              .map(one -> one.getKey() + " (for " + one.getValue() + ")")
+              .collect(Collectors.joining(", "));
+      listener.on(
+          new Event.Warning(
+              "dependencies not listed, and so not verified: "
+                  + names
+                  + "; list them all with uv pip compile or pip-compile"));
+    }
+    return unlisted.keySet().stream().map(ProjectName::value).toList();
+  }
+}

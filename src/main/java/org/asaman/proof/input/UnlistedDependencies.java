@@ -1,0 +1,107 @@
+package org.asaman.proof.input;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import org.asaman.engine.event.Event;
+import org.asaman.engine.event.Listener;
+import org.asaman.engine.store.Store;
+import org.asaman.formats.digest.Digest;
+import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.requirements.ProjectName;
+import org.asaman.formats.requirements.Requirement;
+import org.asaman.formats.requirements.RequirementLine;
+import org.asaman.formats.wheel.WheelMetadata;
+import org.asaman.proof.model.Artifact;
+import org.asaman.proof.model.Original;
+
+/// Finds what wheels need and their requirements files do not list. pip installs it all the same.
+record UnlistedDependencies(HostedWheels hosted, Map<String, String> markers, Listener listener) {
+  private record Wanted(ProjectName name, Set<String> extras) {}
+
+  /// Each such project, with one that needs it.
+  SortedMap<ProjectName, ProjectName> find(List<RequirementLine> lines, List<Artifact> artifacts) {
+    Map<String, List<Artifact>> byName =
+        artifacts.stream().collect(Collectors.groupingBy(one -> ProjectName.normalise(one.name())));
+    Set<ProjectName> listed = new HashSet<>();
+    Deque<Wanted> open = new ArrayDeque<>();
+    for (RequirementLine line : lines) {
+      line.target()
+          .name()
+          .ifPresent(name -> {
+            listed.add(name);
+            open.add(new Wanted(name, line.target().extras()));
+          });
+    }
+    // With hashes, pip refuses what is not listed, and a cached run must need no index.
+    boolean download = lines.stream().allMatch(line -> line.hashes().isEmpty());
+    SortedMap<ProjectName, ProjectName> unlisted = new TreeMap<>();
+    Set<Wanted> seen = new HashSet<>(open);
+    while (!open.isEmpty()) {
+      Wanted wanted = open.remove();
+      List<Requirement> needs =
+          byName.getOrDefault(wanted.name().value(), List.of()).stream()
+              .flatMap(wheel -> needs(wheel, wanted.extras(), download).stream())
+              .toList();
+      for (Requirement need : needs) {
+        Wanted next = new Wanted(need.name(), need.extras());
+        if (!listed.contains(need.name()) && !byName.containsKey(need.name().value())) {
+          unlisted.putIfAbsent(need.name(), wanted.name());
+        } else if (seen.add(next)) {
+          open.add(next);
+        }
+      }
+    }
+    return unlisted;
+  }
+
+  private List<Requirement> needs(Artifact wheel, Set<String> extras, boolean download) {
+    if (wheel.sha256().isEmpty() || wheel.wheel().isEmpty()) {
+      return List.of();
+    }
+    try {
+      return requiresDist(wheel, download)
+          .lines()
+          .map(Requirement::parse)
+          .filter(need -> need.appliesTo(markers, extras))
+          .toList();
+    } catch (AsamanException | IllegalArgumentException _) {
+      listener.on(
+          new Event.Warning(
+              "cannot read the dependencies of "
+                  + wheel.subject()
+                  + "; check that you list them all"));
+      return List.of();
+    }
+  }
+
+  /// One requirement on each line. It is cached, so that later runs open no wheel.
+  private String requiresDist(Artifact wheel, boolean download) {
+    Store store = hosted.store();
+    Digest key = Digest.ofUtf8("Requires-Dist of " + wheel.sha256());
+    Optional<byte[]> known = store.cached(key);
+    if (known.isPresent()) {
+      return new String(known.get(), UTF_8);
+    }
+    if (!download && store.named(wheel.sha256()).isEmpty()) {
+      return "";
+    }
+    Digest content =
+        hosted.fetch(new Original.Published(wheel.filename(), wheel.sha256(), Optional.empty()));
+    String text =
+        WheelMetadata.of(store.path(content)).all("Requires-Dist").stream()
+            .map(field -> field.replaceAll("\\R", " "))
+            .collect(Collectors.joining("\n"));
+    store.cache(key, text.getBytes(UTF_8));
+    return text;
+  }
+}
