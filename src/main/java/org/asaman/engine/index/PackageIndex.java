@@ -107,6 +107,7 @@ public final class PackageIndex {
     if (!noIndex) {
       Optional<Project> _ = latest.get();
       indexed.put(name, latest);
+      further.remove(name);
     }
     return project(name);
   }

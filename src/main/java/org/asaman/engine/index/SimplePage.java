@@ -41,6 +41,7 @@ final class SimplePage implements Transport.Exchange<Optional<SimplePage.Listing
   private static final Pattern SIMPLE =
       Pattern.compile("application/vnd\\.pypi\\.simple\\.v(\\d+)\\+(json|html)");
 
+  private static final Pattern WHEEL_PATH = Pattern.compile("\\.whl/*+$");
   private static final Pattern CHARSET = Pattern.compile("charset\\s*=\\s*\"?([^\\s\";]+)");
 
   @Override
@@ -123,7 +124,7 @@ final class SimplePage implements Transport.Exchange<Optional<SimplePage.Listing
   }
 
   private static Stream<DistributionFile> file(URI base, Element link) {
-    return Urls.link(base, link.attr("href"))
+    return address(base, link.attr("href"))
         .filter(url -> DistributionFile.isFileName(Urls.fileName(url)))
         .map(DistributionFile::of)
         .map(file ->
@@ -142,6 +143,22 @@ final class SimplePage implements Transport.Exchange<Optional<SimplePage.Listing
                     .filter(parts -> parts.length == 2)
                     .flatMap(parts -> DistributionFile.hash(parts[0], parts[1]))))
         .stream();
+  }
+
+  private static Optional<URI> address(URI base, String href) {
+    Optional<URI> url = Urls.link(base, href);
+    if (url.map(Urls::fileName).filter(DistributionFile::isFileName).isEmpty()) {
+      refuseWheel(href);
+    }
+    return url;
+  }
+
+  /// A wheel is never left out silently: installers follow more kinds of link than asaman does.
+  private static void refuseWheel(String href) {
+    String path = href.strip().split("[?#]", 2)[0].replaceAll("[\t\r\n]", "");
+    if (WHEEL_PATH.matcher(Urls.decode(path.replaceAll("%(?!\\p{XDigit}{2})", "%25"))).find()) {
+      throw new IllegalArgumentException("it links to a wheel by an invalid name or address");
+    }
   }
 
   private static Optional<String> attribute(Element link, String name) {
@@ -167,8 +184,12 @@ final class SimplePage implements Transport.Exchange<Optional<SimplePage.Listing
 
   private static Stream<DistributionFile> file(URI page, JsonNode entry) {
     Optional<String> name = text(entry, "filename").filter(DistributionFile::isFileName);
-    Optional<URI> url = text(entry, "url").flatMap(href -> Urls.link(page, href));
+    Optional<URI> url = text(entry, "url").flatMap(href -> address(page, href));
     if (name.isEmpty() || url.isEmpty()) {
+      if (entry.has("url")) {
+        refuseWheel(name.orElse(""));
+        refuseWheel(text(entry, "url").orElse(""));
+      }
       return Stream.empty();
     }
     if (!Urls.fileName(url.get()).equals(name.get())) {

@@ -2,9 +2,7 @@ package org.asaman.proof.input;
 
 import java.nio.file.Path;
 import java.util.Comparator;
-import java.util.HashSet;
 import java.util.List;
-import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
@@ -21,7 +19,6 @@ import org.asaman.formats.problem.Problem;
 import org.asaman.formats.requirements.Hash;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.SpecifierSet;
-import org.asaman.formats.wheel.Tag;
 import org.asaman.formats.wheel.WheelName;
 import org.asaman.proof.model.Coverage;
 import org.asaman.proof.model.Dependency;
@@ -34,7 +31,7 @@ import org.asaman.proof.model.Original;
 public final class WheelSelector {
   private final Store store;
   private final PackageIndex index;
-  private final Set<Tag> tags;
+  private final InstallableNames names;
   private final HostedWheels.Kind kind;
 
   public WheelSelector(
@@ -42,8 +39,7 @@ public final class WheelSelector {
     this.store = store;
     this.index = index;
     this.kind = kind;
-    this.tags = new HashSet<>(python.tags());
-    tags.add(new Tag("cp3", "none", "any")); // pip before 20 takes it
+    this.names = new InstallableNames(python);
   }
 
   /// The wheels of one dependency. Without any, an installer builds its source distribution.
@@ -54,13 +50,14 @@ public final class WheelSelector {
     Release release = dependency.release();
     List<DistributionFile> files =
         ofRelease(release, index.everywhere(release.name())).stream()
-            .map(file -> !file.isWheel() || isInstallable(file) ? hashed(file, dependency) : file)
+            .map(file ->
+                !file.isWheel() || names.isInstallable(file) ? hashed(file, dependency) : file)
             .toList();
     LockBinding.require(dependency, files);
     List<DistributionFile> permitted =
         permitted(files.stream().filter(DistributionFile::isWheel).toList(), dependency);
     List<DistributionFile> chosen = chosen(permitted);
-    if (chosen.isEmpty()) {
+    if (chosen.isEmpty() && files.stream().allMatch(DistributionFile::isWheel)) {
       List<Sdist> _ = new SdistFinder(index).pinned(release.name(), release.version(), List.of());
     }
     return new Selected(
@@ -77,7 +74,7 @@ public final class WheelSelector {
             .filter(wheel -> !chosen.contains(wheel))
             .map(wheel ->
                 new Coverage.LeftOut(
-                    isInstallable(wheel) ? Coverage.Reason.KIND : Coverage.Reason.PLATFORM,
+                    names.isInstallable(wheel) ? Coverage.Reason.KIND : Coverage.Reason.PLATFORM,
                     wheel.filename()))
             .distinct()
             .toList());
@@ -90,7 +87,7 @@ public final class WheelSelector {
     List<DistributionFile> files =
         ofRelease(release, index.project(release.name()).map(Project::files).orElse(List.of()));
     List<DistributionFile> wheels =
-        permitted(files.stream().filter(this::isInstallable).toList(), dependency);
+        permitted(files.stream().filter(names::isInstallable).toList(), dependency);
     return wheels.isEmpty() ? source(release, files, dependency).stream().toList() : wheels;
   }
 
@@ -105,7 +102,8 @@ public final class WheelSelector {
     }
     SpecifierSet pin = SpecifierSet.pinnedTo(release.version());
     return files.stream()
-        .filter(file -> file.version(release.name()).filter(pin::contains).isPresent())
+        .filter(file ->
+            InstallableNames.version(file, release.name()).filter(pin::contains).isPresent())
         .toList();
   }
 
@@ -125,7 +123,7 @@ public final class WheelSelector {
                 kind == HostedWheels.Kind.BEST
                     || HostedWheels.isPure(wheel) == (kind == HostedWheels.Kind.PURE))
             .toList();
-    List<DistributionFile> installable = meant.stream().filter(this::isInstallable).toList();
+    List<DistributionFile> installable = meant.stream().filter(names::isInstallable).toList();
     return installable.isEmpty() && kind == HostedWheels.Kind.PURE ? meant : installable;
   }
 
@@ -139,25 +137,6 @@ public final class WheelSelector {
             Comparator.comparing((Sdist sdist) -> !sdist.version().equals(release.version()))
                 .thenComparingInt(Sdist::preference))
         .map(Sdist::file);
-  }
-
-  /// Reads only the tags: older installers accept names that are otherwise invalid.
-  private boolean isInstallable(DistributionFile file) {
-    List<String> parts =
-        List.of(file.filename().toLowerCase(Locale.ROOT).replaceFirst("\\.whl$", "").split("-"));
-    if (!file.isWheel() || parts.size() < 5) {
-      return false;
-    }
-    List<List<String>> sets =
-        parts.subList(parts.size() - 3, parts.size()).stream()
-            .map(part -> List.of(part.split("\\.")))
-            .toList();
-    return sets.get(0).stream()
-        .anyMatch(interpreter ->
-            sets.get(1).stream()
-                .anyMatch(abi ->
-                    sets.get(2).stream()
-                        .anyMatch(platform -> tags.contains(new Tag(interpreter, abi, platform)))));
   }
 
   private static WheelName name(DistributionFile wheel) {
@@ -179,7 +158,11 @@ public final class WheelSelector {
   private DistributionFile hashed(DistributionFile file, Dependency dependency) {
     Set<String> algorithms = new TreeSet<>(Set.of("sha256"));
     dependency.hashes().forEach(hash -> algorithms.add(hash.algorithm()));
-    if (algorithms.size() == 1
+    // Installers may download a wheel whose stated hash is not listed, and accept it by its bytes.
+    boolean unlisted =
+        file.isWheel() && dependency.files().isEmpty() && !file.has(dependency.hashes());
+    if (!unlisted
+        && algorithms.size() == 1
         && file.hashes().stream()
                 .filter(hash -> hash.algorithm().equals("sha256"))
                 .distinct()

@@ -1,0 +1,79 @@
+package org.asaman.proof.input;
+
+import java.net.URLDecoder;
+import java.nio.charset.StandardCharsets;
+import java.util.Collections;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.asaman.engine.index.DistributionFile;
+import org.asaman.engine.python.Interpreter;
+import org.asaman.formats.requirements.ProjectName;
+import org.asaman.formats.requirements.Version;
+import org.asaman.formats.wheel.Tag;
+
+/// Reads the names of wheels as leniently as any installer does.
+final class InstallableNames {
+  private final Set<Tag> tags;
+
+  InstallableNames(Interpreter python) {
+    tags = new HashSet<>(python.tags());
+    tags.add(new Tag("cp3", "none", "any")); // pip before 20 takes it
+  }
+
+  /// The version of a wheel or source distribution. Older pip reads `1.0_1` as `1.0.post1`, and
+  /// drops a suffix such as `_py3.9`.
+  static Optional<Version> version(DistributionFile file, ProjectName project) {
+    if (!file.isWheel()) {
+      return file.version(project);
+    }
+    List<String> parts = parts(file);
+    return parts.size() > 2 && ProjectName.normalise(parts.getFirst()).equals(project.value())
+        ? Version.tryParse(parts.get(1))
+            .or(() ->
+                Version.tryParse(parts.get(1).replace('_', '-').replaceFirst("-py3\\.\\d$", "")))
+        : Optional.empty();
+  }
+
+  /// Whether some installer takes the file as a wheel for this Python and machine.
+  boolean isInstallable(DistributionFile file) {
+    List<String> parts = parts(file);
+    int size = parts.size();
+    if (!file.isWheel() || size < 5) {
+      return false;
+    }
+    // With too many dashes, installers disagree on where the tags are. Then any part may be one.
+    boolean regular = size == 5 || (size == 6 && parts.get(2).matches("\\d.*"));
+    List<Set<String>> sets =
+        (regular
+                ? parts.subList(size - 3, size)
+                : Collections.nCopies(3, String.join(".", parts.subList(2, size))))
+            .stream().map(InstallableNames::readings).toList();
+    return tags.stream()
+        .anyMatch(tag ->
+            sets.get(0).contains(tag.interpreter())
+                && sets.get(1).contains(tag.abi())
+                && sets.get(2).contains(tag.platform()));
+  }
+
+  /// uv parses the numbers in a tag, so `manylinux_2_017` means `manylinux_2_17`.
+  private static Set<String> readings(String tagSet) {
+    return Stream.of(tagSet.split("\\."))
+        .flatMap(tag -> Stream.of(tag, tag.replaceAll("(^[a-z]+3|_pp\\d|_)\\+?0*(?=\\d)", "$1")))
+        .collect(Collectors.toSet());
+  }
+
+  /// Older pip decodes the percent escapes of a name twice.
+  private static List<String> parts(DistributionFile file) {
+    String escaped = file.filename().replaceAll("%(?!\\p{XDigit}{2})", "%25").replace("+", "%2B");
+    return List.of(
+        URLDecoder.decode(escaped, StandardCharsets.UTF_8)
+            .toLowerCase(Locale.ROOT)
+            .replaceFirst("\\.whl$", "")
+            .split("-", -1));
+  }
+}
