@@ -71,6 +71,24 @@ public final class SdistBuilder {
     return this;
   }
 
+  /// Gives the wheel a platform's tag, and a `_fast.so` that is compiled from C code.
+  public SdistBuilder extension(String code, String tag) {
+    String compiling =
+        files
+            .get("backend/own.py")
+            .replace("py3-none-any", tag)
+            .replace("text.encode()", "text")
+            .replace(
+                "record = \"\"",
+                """
+                record = ""
+                    files = {path: text.encode() for path, text in files.items()}
+                    os.system("gcc -shared -o _fast.so _fast.c")
+                    files["_fast.so"] = open("_fast.so", "rb").read()
+                """);
+    return file("_fast.c", code).file("backend/own.py", compiling);
+  }
+
   /// Adds Python code to the end of the backend.
   public SdistBuilder backend(String code) {
     files.merge("backend/own.py", code, (all, more) -> all + "\n" + more);
