@@ -7,9 +7,11 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.asaman.proof.model.Concern;
+import org.asaman.proof.model.FileRole;
 import org.asaman.proof.model.Finding;
+import org.asaman.proof.model.Result;
 import org.asaman.proof.model.ResultText;
+import org.asaman.proof.model.Rule;
 import org.asaman.proof.model.VerificationResult;
 import org.asaman.proof.model.Votes;
 import org.asaman.proof.verify.Decision;
@@ -23,6 +25,7 @@ public record VerifyText(
     Consumer<String> out, boolean quiet, boolean verbose, boolean hasExceptions) {
   private static final int MOST_WHEELS = 40;
   private static final int MOST_LINES = 3;
+  private static final int MOST_FILES = 10;
   private static final String INDENT = " ".repeat(10);
 
   public void print(Verification verification) {
@@ -112,20 +115,47 @@ public record VerifyText(
     if (nameFile) {
       out.accept(INDENT + "in " + wheel.artifact().filename());
     }
-    wheel.rebuild().findings().stream()
-        .filter(finding -> finding.concern().isGrave())
-        .limit(MOST_LINES)
-        .forEach(finding -> {
-          if (!wheel.summary().startsWith(finding.member() + " ")) {
-            out.accept(INDENT + name(finding) + " " + ResultText.what(finding));
-          }
-          if (finding.concern() == Concern.OTHER_CODE) {
-            lines(finding)
-                .filter(line -> line.startsWith("-"))
-                .limit(MOST_LINES)
-                .forEach(line -> out.accept(INDENT + "  " + line.substring(1).strip()));
-          }
-        });
+    showFiles(wheel);
+  }
+
+  /// Names or counts every file that an exception would accept.
+  private void showFiles(VerificationResult wheel) {
+    List<Finding> files =
+        wheel.rebuild().findings().stream()
+            .filter(finding ->
+                wheel.result() != Result.DIFFERS || finding.concern().result() != Result.REPACKED)
+            .sorted(Finding.WORST_FIRST)
+            .toList();
+    int shown = Math.min(files.size(), MOST_FILES);
+    for (Finding finding : files.subList(0, shown)) {
+      String line = name(finding) + " " + ResultText.what(finding);
+      if (!wheel.summary().startsWith(line)) {
+        out.accept(INDENT + line);
+      }
+      code(finding).limit(MOST_LINES).forEach(code -> out.accept(INDENT + "  " + code));
+    }
+    int more = files.size() - shown;
+    if (more > 0) {
+      long code = files.stream().skip(shown).filter(file -> file.role() != FileRole.DATA).count();
+      out.accept(
+          INDENT
+              + "and "
+              + more
+              + (more == 1 ? " more file" : " more files")
+              + (code == 0 ? "" : ", " + code + " with code")
+              + "; -v shows all");
+    }
+  }
+
+  private static Stream<String> code(Finding finding) {
+    return switch (finding.concern()) {
+      case NOT_IN_SDIST -> finding.fact().filter(_ -> finding.rule() == Rule.ADDED_FILE).stream();
+      case OTHER_CODE, ENTRY_POINTS ->
+          lines(finding)
+              .filter(line -> line.startsWith("-"))
+              .map(line -> line.substring(1).strip());
+      default -> Stream.empty();
+    };
   }
 
   /// Everything that is known of a wheel.

@@ -1,8 +1,11 @@
 package org.asaman.formats.wheel;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
 import org.asaman.formats.archive.Limits;
@@ -14,6 +17,7 @@ import org.asaman.formats.requirements.MetadataHeaders;
 /// Reads `.dist-info` of a wheel that need not agree with itself.
 public final class WheelMetadata {
   private static final int LIMIT = 16 << 20;
+  private static final int MOST_ROWS = 1_000_000;
 
   private WheelMetadata() {}
 
@@ -37,5 +41,15 @@ public final class WheelMetadata {
     return archive.members().stream()
         .filter(member -> member.name().matches("[^/]+\\.dist-info/" + Pattern.quote(name)))
         .findFirst();
+  }
+
+  /// The paths that a RECORD lists; empty if it is malformed.
+  public static Optional<List<String>> recordedPaths(byte[] record) {
+    String rows = new String(record, UTF_8).replaceAll("[\r\n]+", "\n");
+    try {
+      return Optional.of(Csv.rows(rows, MOST_ROWS).stream().map(List::getFirst).toList());
+    } catch (IllegalArgumentException _) {
+      return Optional.empty();
+    }
   }
 }

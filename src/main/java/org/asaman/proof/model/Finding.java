@@ -1,5 +1,6 @@
 package org.asaman.proof.model;
 
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -23,6 +24,14 @@ public record Finding(
     boolean hosted,
     boolean made,
     List<Difference> differences) {
+  /// What makes a wheel differ comes first, and of that, code that runs.
+  public static final Comparator<Finding> WORST_FIRST =
+      Comparator.comparing((Finding finding) -> finding.concern().result())
+          .reversed()
+          .thenComparing(finding -> finding.rule() == Rule.LINE_ENDS)
+          .thenComparing(Finding::role)
+          .thenComparing(Finding::concern);
+
   public Finding(
       Rule rule,
       String member,
@@ -36,6 +45,18 @@ public record Finding(
   /// A finding in a file that was not compared with a rebuilt one.
   public static Finding of(Rule rule, String member, Optional<String> fact) {
     return new Finding(rule, member, fact, true, false, List.of());
+  }
+
+  /// What the difference can do. Missing files and harmless differences run nothing.
+  public FileRole role() {
+    if (!hosted || rule == Rule.LINE_ENDS || concern.result() == Result.REPACKED) {
+      return FileRole.DATA;
+    }
+    FileRole byPlace = FileRole.of(member);
+    return byPlace == FileRole.DATA
+            && (concern == Concern.REQUIREMENTS || concern == Concern.MACHINE_CODE)
+        ? FileRole.CODE
+        : byPlace;
   }
 
   /// Whether something that is installed differs, beside what `.dist-info` tells.

@@ -48,7 +48,8 @@ public record RebuildOutcome(
   }
 
   /// Puts findings first that make the wheel differ, whatever the rebuild gave.
-  public RebuildOutcome overruledBy(List<Finding> worse) {
+  public RebuildOutcome overruledBy(List<Finding> more) {
+    List<Finding> worse = more.stream().sorted(Finding.WORST_FIRST).toList();
     return new RebuildOutcome(
         Result.DIFFERS,
         ResultText.worst(worse),

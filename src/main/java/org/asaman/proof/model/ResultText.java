@@ -67,7 +67,9 @@ public final class ResultText {
           MACHINE_CODE.matcher(member.member()).matches()
               ? "is compiled, and a rebuild compiles nothing: the publisher may have used a switch"
               : "is not in the source distribution"
-                  + (member.member().endsWith(".pth") ? ", and runs whenever Python starts" : "");
+                  + (FileRole.of(member.member()) == FileRole.STARTUP
+                      ? ", and runs whenever Python starts"
+                      : "");
       case CHANGED_FILE ->
           member
               .fact()
@@ -91,12 +93,14 @@ public final class ResultText {
               ? "lacks lines that the source gives"
               : "is missing, but a rebuild has it";
       case GZIP -> "was packed with gzip after the build";
-      case METADATA ->
-          Finding.isInfo(member.member())
-              ? "describes the package differently"
-              : member.hosted()
-                  ? "is an empty file that a rebuild does not have"
-                  : "is a hidden file that only a rebuild has";
+      case METADATA, ENTRY_POINTS_FORMAT, WHEEL_TAGS, SBOM, BUILD_NOTE, SOURCE_DOCUMENT ->
+          "describes the package differently";
+      case EMPTY_MARKER -> "is an empty file that a rebuild does not have";
+      case HIDDEN_FILE -> "is a hidden file that only a rebuild has";
+      case LINE_ENDS -> "differs only in line ends";
+      case FILE_TYPE -> "is a link in only one of the two wheels";
+      case FOREIGN_RECORD ->
+          "is malformed, or lists files of others, which uninstalling would delete";
       case INSTALLED_CHANGED -> "was changed after installation";
       case INSTALLED_REMOVED -> "was removed after installation";
       case INSTALLED_STRAY -> "belongs to no package";

@@ -2,14 +2,24 @@ package org.asaman.proof.verify;
 
 import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 import org.asaman.proof.model.Coverage;
+import org.asaman.proof.model.Finding;
 import org.asaman.proof.model.Result;
+import org.asaman.proof.model.Rule;
 import org.asaman.proof.model.VerificationResult;
 
 /// The results of a run with the policy's decisions. Formats only print it.
 public record Verification(List<Entry> entries, Coverage coverage) {
   /// One result and the decision on it.
-  public record Entry(VerificationResult wheel, Decision decision) {}
+  public record Entry(VerificationResult wheel, Decision decision) {
+    /// A wheel that fails without a finding, such as one with a wrong hash, may hold any code.
+    private Finding worst() {
+      return wheel.rebuild().findings().stream()
+          .min(Finding.WORST_FIRST)
+          .orElseGet(() -> Finding.of(Rule.MACHINE_CODE, "", Optional.empty()));
+    }
+  }
 
   public boolean passes() {
     return failures().isEmpty();
@@ -33,7 +43,8 @@ public record Verification(List<Entry> entries, Coverage coverage) {
         .filter(entry -> entry.decision().isFailure())
         .sorted(
             Comparator.comparing((Entry entry) -> entry.wheel().result() != Result.DIFFERS)
-                .thenComparing(entry -> entry.wheel().result()))
+                .thenComparing(entry -> entry.wheel().result())
+                .thenComparing(Entry::worst, Finding.WORST_FIRST))
         .toList();
   }
 }

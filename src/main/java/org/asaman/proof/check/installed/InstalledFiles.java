@@ -31,6 +31,7 @@ import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.requirements.PortablePath;
 import org.asaman.formats.requirements.Release;
+import org.asaman.proof.check.content.Content;
 import org.asaman.proof.model.FileRole;
 import org.asaman.proof.model.Finding;
 import org.asaman.proof.model.Rule;
@@ -43,6 +44,7 @@ import org.asaman.proof.model.Rule;
 /// @param python the minor version of its Python
 public record InstalledFiles(Path root, Path packages, String python) {
   private static final Duration LIMIT = Duration.ofMinutes(5);
+  private static final int MOST_NOTE = 64 << 20;
 
   /// What installers write, and what they leave out of their lists.
   private static final Pattern WRITTEN =
@@ -152,7 +154,7 @@ public record InstalledFiles(Path root, Path packages, String python) {
             .forEach((path, digest) -> {
               owners.put(path, wheel.getKey());
               Digest installed = there.get(path);
-              if (!digest.equals(installed) && !WRITTEN.matcher(path).matches()) {
+              if (!digest.equals(installed) && !isInstallerNote(path)) {
                 Rule rule = installed == null ? Rule.INSTALLED_REMOVED : Rule.INSTALLED_CHANGED;
                 changes.add(new Change(Optional.of(wheel.getKey()), path, rule));
               }
@@ -168,8 +170,9 @@ public record InstalledFiles(Path root, Path packages, String python) {
         } else if (!owners.containsKey(path)
             && !isOfPytest(path, there.keySet())
             && !others.contains(path)
-            && !OF_VIRTUALENV.contains(file.getValue().hash())
-            && !WRITTEN.matcher(path).matches()) {
+            && !(path.matches("_virtualenv\\.(py|pth)")
+                && OF_VIRTUALENV.contains(file.getValue().hash()))
+            && !isInstallerNote(path)) {
           changes.add(new Change(Optional.empty(), path, Rule.INSTALLED_STRAY));
         }
       }
@@ -189,6 +192,23 @@ public record InstalledFiles(Path root, Path packages, String python) {
       return changes;
     } catch (IOException e) {
       throw AsamanException.unreadable(packages, e);
+    }
+  }
+
+  private boolean isInstallerNote(String path) {
+    if (!WRITTEN.matcher(path).matches()) {
+      return false;
+    }
+    Path file = packages.resolve(path);
+    if (!Files.isRegularFile(file)) {
+      return true;
+    }
+    try (InputStream in = Files.newInputStream(file)) {
+      byte[] content = in.readNBytes(MOST_NOTE);
+      return in.read() < 0
+          && (path.endsWith(".json") ? Content.isJson(content) : Content.isPlainText(content));
+    } catch (IOException e) {
+      throw AsamanException.unreadable(file, e);
     }
   }
 

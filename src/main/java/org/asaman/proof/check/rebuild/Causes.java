@@ -8,9 +8,10 @@ import org.asaman.proof.compare.Difference;
 import org.asaman.proof.model.Cause;
 import org.asaman.proof.model.Concern;
 import org.asaman.proof.model.Finding;
+import org.asaman.proof.model.Rule;
 
 /// Names why a wheel that was made is not the hosted one.
-record Causes(WheelFacts hosted, WheelFacts made, SdistContent sdist, Texts texts) {
+record Causes(WheelFacts hosted, WheelFacts made, SdistContent sdist, WheelPair wheels) {
   private static final Pattern VERSION_FILE =
       Pattern.compile(
           "(^|/)_*(version|git_|scm_|build_info|release)[^/]*\\.(py|pyi|txt|json)$",
@@ -56,14 +57,15 @@ record Causes(WheelFacts hosted, WheelFacts made, SdistContent sdist, Texts text
             .filter(member -> member.concern().compareTo(Concern.RECORD) < 0)
             .map(Finding::member)
             .toList();
-    return !differing.isEmpty() && differing.stream().allMatch(texts::sameLines);
+    return !differing.isEmpty() && differing.stream().allMatch(wheels::sameLines);
   }
 
   private void content(Finding difference, Set<Cause> causes) {
     String member = difference.member();
     switch (difference.concern()) {
       case COMPRESSED -> causes.add(Cause.COMPRESSED);
-      case NOT_IN_SDIST, LESS, MORE_FILES -> causes.add(presence(member));
+      case NOT_IN_SDIST, LESS, MORE_FILES ->
+          causes.add(difference.rule() == Rule.LINE_ENDS ? Cause.LINE_ENDINGS : presence(member));
       case OTHER_CODE ->
           causes.add(
               isVersionFile(member)

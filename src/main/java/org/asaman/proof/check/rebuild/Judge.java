@@ -3,22 +3,15 @@ package org.asaman.proof.check.rebuild;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.Comparator;
-import java.util.HashMap;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
-import java.util.TreeSet;
 import java.util.stream.Collectors;
 import org.asaman.engine.build.RecipeBuilds;
 import org.asaman.engine.store.Store;
 import org.asaman.formats.archive.ZipTimes;
 import org.asaman.formats.problem.AsamanException;
-import org.asaman.formats.problem.Printable;
+import org.asaman.proof.check.content.WheelFiles;
 import org.asaman.proof.compare.Comparer;
-import org.asaman.proof.compare.Difference;
 import org.asaman.proof.model.Cause;
 import org.asaman.proof.model.Concern;
 import org.asaman.proof.model.Finding;
@@ -28,9 +21,6 @@ record Judge(Store store, HostedWheel hosted, SdistContent sdist) {
   /// More files than these are not named by a grade.
   private static final int MOST_NAMED = 3;
 
-  private static final Comparator<Finding> GRAVEST_FIRST =
-      Comparator.comparing(Finding::concern).thenComparing(Finding::member);
-
   /// Grades a wheel of the store. One that is named otherwise is for other interpreters, whatever
   /// it holds, and never the same.
   Judged judge(RecipeBuilds.Made result) {
@@ -38,8 +28,9 @@ record Judge(Store store, HostedWheel hosted, SdistContent sdist) {
     try {
       Path file = folder.resolve("made.whl");
       store.place(result.wheel(), file, false);
-      try (Texts texts = new Texts(hosted.file(), file)) {
-        return judge(result, file, texts);
+      try (WheelFiles published = new WheelFiles(hosted.file());
+          WheelFiles rebuilt = new WheelFiles(file)) {
+        return judge(result, file, new WheelPair(published, rebuilt, sdist));
       }
     } catch (IOException e) {
       throw AsamanException.badFile(folder, "cannot be used", e, "");
@@ -48,9 +39,14 @@ record Judge(Store store, HostedWheel hosted, SdistContent sdist) {
     }
   }
 
-  private Judged judge(RecipeBuilds.Made result, Path file, Texts texts) throws IOException {
+  private Judged judge(RecipeBuilds.Made result, Path file, WheelPair wheels) throws IOException {
     WheelFacts made = WheelFacts.of(file);
-    List<Finding> members = members(file, made, texts);
+    List<Finding> members =
+        Findings.of(
+            wheels,
+            hosted.facts(),
+            made,
+            new Comparer().compare(hosted.file(), file).differences());
     String hostedName = hosted.name().fileName();
     boolean sameName = result.fileName().equals(hostedName);
     Grade grade;
@@ -62,7 +58,7 @@ record Judge(Store store, HostedWheel hosted, SdistContent sdist) {
       grade = grade(members);
     }
     List<Cause> causes =
-        new Causes(hosted.facts(), made, sdist, texts)
+        new Causes(hosted.facts(), made, sdist, wheels)
             .of(grade, members, hostedName, result.fileName());
     boolean withAnyTools =
         members.stream()
@@ -97,7 +93,7 @@ record Judge(Store store, HostedWheel hosted, SdistContent sdist) {
     }
     List<Finding> installed = members.stream().filter(Finding::isInstalled).toList();
     if (installed.isEmpty()) {
-      return Grade.METADATA_ONLY;
+      return concerns.stream().anyMatch(Concern::isGrave) ? Grade.DIFFERENT : Grade.METADATA_ONLY;
     }
     return installed.size() <= MOST_NAMED
             && installed.stream()
@@ -105,31 +101,5 @@ record Judge(Store store, HostedWheel hosted, SdistContent sdist) {
                     member.hosted() && member.made() && !WheelFacts.isMachineCode(member.member()))
         ? Grade.SOURCE_ONLY_DIFFERS_IN
         : Grade.DIFFERENT;
-  }
-
-  /// What differs, by member, the gravest first. Which members differ is known from their hashes: a
-  /// comparison tells only so much, and tells names in a printable form.
-  private List<Finding> members(Path file, WheelFacts made, Texts texts) {
-    Map<String, List<Difference>> byMember = new LinkedHashMap<>();
-    Map<String, String> paths = new HashMap<>();
-    Set<String> all = new TreeSet<>(hosted.facts().files().keySet());
-    all.addAll(made.files().keySet());
-    for (String path : all) {
-      paths.put(Printable.of(path), path);
-      if (!hosted.facts().sha256(path).equals(made.sha256(path))) {
-        byMember.put(path, new ArrayList<>());
-      }
-    }
-    for (Difference difference : new Comparer().compare(hosted.file(), file).differences()) {
-      String told = difference.member();
-      String outer = told.replaceFirst("!/.*", "");
-      String path = paths.getOrDefault(told, paths.getOrDefault(outer, outer));
-      byMember.computeIfAbsent(path, _ -> new ArrayList<>()).add(difference);
-    }
-    Concerns concerns = Concerns.of(hosted.facts(), made, sdist, texts);
-    return byMember.entrySet().stream()
-        .map(entry -> concerns.of(entry.getKey(), entry.getValue()))
-        .sorted(GRAVEST_FIRST)
-        .toList();
   }
 }

@@ -21,8 +21,6 @@ import org.asaman.formats.archive.ZipArchive;
 import org.asaman.formats.archive.ZipMember;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
-import org.asaman.formats.requirements.Requirement;
-import org.asaman.formats.requirements.SpecifierSet;
 import org.asaman.formats.wheel.WheelMetadata;
 
 /// What a wheel holds, and what that tells of its making; read loosely, since a wheel need not
@@ -33,21 +31,15 @@ import org.asaman.formats.wheel.WheelMetadata;
 /// @param usualMode the permission bits that most modules have
 /// @param zipSystem the system that entries name: 3 is Unix, 0 FAT
 /// @param files the SHA-256 of each, by path
-/// @param requires the `Requires-Dist` and `Requires-Python` of METADATA, each in one form whoever
-///   wrote it
 record WheelFacts(
     Optional<Generator> generator,
     SortedSet<Long> times,
     int usualMode,
     int zipSystem,
-    SortedMap<String, String> files,
-    SortedSet<String> requires,
-    SortedSet<String> entryPoints) {
-  /// As much METADATA as any wheel may have that is built here.
+    SortedMap<String, String> files) {
+
   private static final int MOST_TEXT = 16 << 20;
 
-  private static final Pattern REQUIRES =
-      Pattern.compile("(?im)^Requires-(?:Dist:|(?=Python:))(.*)$");
   private static final Pattern MACHINE_CODE =
       Pattern.compile("\\.(so|pyd|dll|dylib)(\\.[0-9.]+)?$");
 
@@ -72,9 +64,7 @@ record WheelFacts(
               .collect(Collectors.toCollection(TreeSet::new)),
           usualMode(members),
           members.stream().allMatch(member -> member.system() == 0) ? 0 : 3,
-          files,
-          requires(text(archive, "METADATA")),
-          entryPoints(text(archive, "entry_points.txt")));
+          files);
     } catch (IOException e) {
       throw AsamanException.unreadable(wheel, e);
     }
@@ -110,49 +100,9 @@ record WheelFacts(
     if (member.isEmpty()) {
       return "";
     }
-    long size = member.get().size();
-    if (size > MOST_TEXT) {
-      return "Requires-Dist: what is in a " + name + " of " + size + " bytes";
-    }
+
     try (InputStream in = archive.read(member.get())) {
-      return new String(in.readAllBytes(), StandardCharsets.UTF_8);
-    }
-  }
-
-  /// Each with its group before it.
-  private static SortedSet<String> entryPoints(String text) {
-    SortedSet<String> entryPoints = new TreeSet<>();
-    String group = "";
-    for (String line : text.lines().map(line -> line.replaceAll("\\s", "")).toList()) {
-      if (line.startsWith("[")) {
-        group = line;
-      } else if (!line.isEmpty()) {
-        entryPoints.add(group + line);
-      }
-    }
-    return entryPoints;
-  }
-
-  private static SortedSet<String> requires(String metadata) {
-    return REQUIRES
-        .matcher(headers(metadata))
-        .results()
-        .map(match -> requirement(match.group(1).strip()))
-        .collect(Collectors.toCollection(TreeSet::new));
-  }
-
-  /// The fields before the description, each in one line.
-  private static String headers(String metadata) {
-    return metadata.split("\r?\n\r?\n", 2)[0].replaceAll("\r?\n(?=[ \t])", " ");
-  }
-
-  private static String requirement(String text) {
-    try {
-      return text.startsWith("Python:")
-          ? "Python " + SpecifierSet.parse(text.substring("Python:".length()).strip())
-          : Requirement.parse(text).toString();
-    } catch (IllegalArgumentException _) {
-      return text;
+      return new String(in.readNBytes(MOST_TEXT), StandardCharsets.UTF_8);
     }
   }
 }
