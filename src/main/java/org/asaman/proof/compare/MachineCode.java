@@ -57,14 +57,23 @@ public final class MachineCode {
   private static final Map<String, Pattern> LIBRARIES =
       Map.of(
           "OpenSSL",
-              Pattern.compile("OpenSSL (\\d+\\.\\d+\\.\\d+[a-z]?) +\\d+ [A-Z][a-z]{2} \\d{4}"),
-          "zlib", Pattern.compile("(?:in|de)flate (\\d+\\.[0-9.]+) Copyright"),
-          "libpng", Pattern.compile("libpng version (\\d+\\.\\d+\\.\\d+)"),
-          "expat", Pattern.compile("expat_(\\d+\\.\\d+\\.\\d+)"),
-          "SQLite", Pattern.compile("SQLite format 3()"),
-          "libxml2", Pattern.compile("Start tag expected, '<' not found()"),
-          "libyaml", Pattern.compile("did not find expected <document start>()"),
-          "libffi", Pattern.compile("cffistatic_ffi_call()"));
+          Pattern.compile("OpenSSL (\\d+\\.\\d+\\.\\d+[a-z]?) +\\d+ [A-Z][a-z]{2} \\d{4}"),
+          "zlib",
+          Pattern.compile("(?:in|de)flate (\\d+\\.[0-9.]+) Copyright"),
+          "libpng",
+          Pattern.compile("libpng version (\\d+\\.\\d+\\.\\d+)"),
+          "expat",
+          Pattern.compile("expat_(\\d+\\.\\d+\\.\\d+)"),
+          "SQLite",
+          Pattern.compile("SQLite format 3()"),
+          "libxml2",
+          Pattern.compile("Start tag expected, '<' not found()"),
+          "libyaml",
+          Pattern.compile("did not find expected <document start>()"),
+          "parts of libstdc++",
+          Pattern.compile("_ZGTtNKSt11logic_error4whatEv()"),
+          "libffi",
+          Pattern.compile("cffistatic_ffi_call()"));
 
   /// What auditwheel makes of the name of a library that it puts into a wheel, where it is seen;
   /// the system has it by its first number alone.
