@@ -96,6 +96,7 @@ public final class ResultText {
       case METADATA, ENTRY_POINTS_FORMAT, WHEEL_TAGS, SBOM, BUILD_NOTE, SOURCE_DOCUMENT ->
           "describes the package differently";
       case EMPTY_MARKER -> "is an empty file that a rebuild does not have";
+      case PURE_FALLBACK -> "is compiled by a rebuild, and left out of this pure wheel";
       case HIDDEN_FILE -> "is a hidden file that only a rebuild has";
       case LINE_ENDS -> "differs only in line ends";
       case FILE_TYPE -> "is a link in only one of the two wheels";

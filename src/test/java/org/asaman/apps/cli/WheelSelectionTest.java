@@ -132,6 +132,30 @@ class WheelSelectionTest {
   }
 
   @Test
+  void passesAPureFallbackBesideANativeWheel() throws Exception {
+    world.publish(
+        List.of(
+            nativeSdist(),
+            world.wheel("1.0-cp3MINOR-cp3MINOR-linux_MACHINE", compiled()),
+            world.wheel(PURE, HONEST)));
+    assertPasses(world.verify("tool==1.0"), 2);
+  }
+
+  @Test
+  void excusesOnlyTheMissingExtensionOfAPureWheel() throws IOException {
+    Upload marked = world.wheel(PURE, MARKED);
+    world.publish(List.of(nativeSdist(), marked));
+    assertDiffers(world.verify("tool==1.0"), marked);
+    for (Upload wheel :
+        List.of(
+            world.wheel(PURE, Map.of("tool.py", HONEST, "_fast.py", MARKED)),
+            world.wheel("1.0-cp3MINOR-cp3MINOR-linux_MACHINE", HONEST))) {
+      world.publish(List.of(nativeSdist(), wheel));
+      assertThat(world.verify("tool==1.0").out()).containsPattern("differs +tool 1.0 +_fast");
+    }
+  }
+
+  @Test
   void sharesOneBuildBetweenWheels() throws Exception {
     world.publish(
         List.of(

@@ -164,6 +164,16 @@ enum Stabilizer {
     }
   },
 
+  /// A wheel for every platform lacks machine code that the rebuild compiled.
+  PURE_FALLBACK(Rule.PURE_FALLBACK) {
+    @Override
+    boolean excuses(WheelPair wheels, String path) {
+      return !wheels.published.has(path)
+          && wheels.isCompiledByRebuild(path)
+          && wheels.isPublishedPure();
+    }
+  },
+
   /// A hidden file that only the rebuild has, such as `.gitignore`.
   HIDDEN_FILE(Rule.HIDDEN_FILE) {
     @Override

@@ -5,6 +5,7 @@ import java.util.Optional;
 import java.util.function.BiPredicate;
 import java.util.function.Predicate;
 import org.asaman.formats.digest.Digest;
+import org.asaman.formats.requirements.MetadataHeaders;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.proof.check.content.Content;
 import org.asaman.proof.check.content.WheelFiles;
@@ -75,11 +76,27 @@ final class WheelPair {
 
   /// Whether both are ELF files, and the rebuilt one is no copy from the source distribution.
   boolean isCompiled(String path) {
-    return rebuilt
-            .bytes(path, MOST_CODE)
-            .filter(code -> Content.isElf(code) && !sdist.has(Digest.of(code).hash()))
-            .isPresent()
+    return isCompiledByRebuild(path)
         && published.bytes(path, MOST_CODE).filter(Content::isElf).isPresent();
+  }
+
+  boolean isCompiledByRebuild(String path) {
+    return rebuilt
+        .bytes(path, MOST_CODE)
+        .filter(code -> Content.isElf(code) && !sdist.has(Digest.of(code).hash()))
+        .isPresent();
+  }
+
+  /// Whether the published wheel has no extension module, and says that it is for every platform.
+  boolean isPublishedPure() {
+    List<String> tags =
+        published
+            .bytes(publishedInfo + "WHEEL")
+            .map(content -> MetadataHeaders.parse(content).all("Tag"))
+            .orElse(List.of());
+    return !tags.isEmpty()
+        && tags.stream().allMatch(tag -> tag.endsWith("-none-any"))
+        && published.paths().noneMatch(WheelFacts::isMachineCode);
   }
 
   /// What the published machine code has and the rebuilt one does not explain.
