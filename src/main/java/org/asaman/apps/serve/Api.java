@@ -123,7 +123,11 @@ record Api(Wheels wheels, Catalogue catalogue) {
           .put("changed", entry.changed().toString())
           .set("report", JsonMapper.shared().readTree(entry.report()));
     }
-    send(answer, all.toString());
+    if (all.isEmpty()) {
+      refuse(answer, Status.NOT_FOUND_404, "there is no earlier result for this wheel");
+    } else {
+      send(answer, all.toString());
+    }
   }
 
   private static void changed(ServerResponse answer, boolean found) {
