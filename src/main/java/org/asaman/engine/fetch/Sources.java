@@ -153,6 +153,7 @@ public record Sources(
     return switch (line.target()) {
       case Target.Named(Requirement requirement) ->
           fromIndex(requirement.name(), requirement.specifier(), line.hashes());
+      case Target.NoArchive other -> throw new AsamanException(other.refusal(line.origin()));
       case Target.ArchivePath path -> local(path.path(), line.hashes());
       case Target.Url url -> {
         DistributionFile file = DistributionFile.of(url.uri());

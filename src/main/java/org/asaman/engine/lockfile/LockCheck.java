@@ -88,6 +88,7 @@ public record LockCheck(
   private static boolean isSame(DistributionFile sdist, Target target) {
     return switch (target) {
       case Target.Named _ -> true;
+      case Target.NoArchive _ -> false;
       case Target.Url url -> PackageIndex.place(url.uri()).equals(sdist.url());
       case Target.ArchivePath path -> {
         try {

@@ -77,7 +77,8 @@ final class LockedLines {
     }
     RequirementLine line =
         pinned(table, name, names.stream().map(LockedFile::hash).distinct().toList(), marker);
-    return new RequirementLine(line.origin(), line.target(), line.hashes(), Map.of(), names);
+    return new RequirementLine(
+        line.origin(), line.target(), line.hashes(), Map.of(), names, Optional.empty());
   }
 
   /// Some installers go by the stated name and others by the address, so both count.

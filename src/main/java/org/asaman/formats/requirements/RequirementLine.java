@@ -11,15 +11,17 @@ import org.asaman.formats.problem.Problem;
 ///   fragment
 /// @param configSettings `--config-settings` by key, for the build backend
 /// @param files the names that a lock gives to the files with these hashes
+/// @param index the index that a lock names for it
 public record RequirementLine(
     Origin origin,
     Target target,
     List<Hash> hashes,
     Map<String, List<String>> configSettings,
-    List<LockedFile> files) {
+    List<LockedFile> files,
+    Optional<LockedIndex> index) {
   public RequirementLine(
       Origin origin, Target target, List<Hash> hashes, Map<String, List<String>> configSettings) {
-    this(origin, target, hashes, configSettings, List.of());
+    this(origin, target, hashes, configSettings, List.of(), Optional.empty());
   }
 
   /// Whether nobody but this machine can ever give another version or other bytes for it.
@@ -29,6 +31,7 @@ public record RequirementLine(
           !hashes.isEmpty() && named.specifier().pin().isPresent();
       case Target.Url _ -> !hashes.isEmpty();
       case Target.ArchivePath _ -> true;
+      case Target.NoArchive _ -> false;
     };
   }
 
@@ -46,6 +49,9 @@ public record RequirementLine(
   /// Why it cannot be built, if so: it must name an archive that can be, if any, and, unless hashes
   /// are waived, one version and a hash.
   public Optional<Problem> unbuildable(boolean hashesRequired) {
+    if (target instanceof Target.NoArchive other) {
+      return Optional.of(other.refusal(origin));
+    }
     Optional<String> archive = target.fileName();
     if (archive.filter(ArchiveName::isWheel).isPresent()) {
       return Optional.of(
@@ -97,6 +103,6 @@ public record RequirementLine(
             "see " + constraintOrigin);
       }
     }
-    return new RequirementLine(origin, constrained, both, configSettings, files);
+    return new RequirementLine(origin, constrained, both, configSettings, files, index);
   }
 }

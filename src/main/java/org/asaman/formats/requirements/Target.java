@@ -6,6 +6,7 @@ import java.nio.file.Path;
 import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import org.asaman.formats.problem.Problem;
 
 /// What a line of a requirements file asks for.
 public sealed interface Target {
@@ -93,6 +94,62 @@ public sealed interface Target {
     @Override
     public String toString() {
       return path.toString();
+    }
+  }
+
+  /// An entry that leads to no archive that asaman can fetch.
+  sealed interface NoArchive extends Target {
+    @Override
+    default SortedSet<String> extras() {
+      return new TreeSet<>();
+    }
+
+    /// Why it cannot be built.
+    default Problem refusal(Origin origin) {
+      return origin.problem(
+          "'" + this + "' does not come from an index", "name a source distribution instead");
+    }
+  }
+
+  /// A dependency from a repository, a URL or a path.
+  record Elsewhere(ProjectName project, Optional<Version> version, Optional<Marker> marker)
+      implements NoArchive {
+    @Override
+    public Optional<ProjectName> name() {
+      return Optional.of(project);
+    }
+
+    @Override
+    public String toString() {
+      return project + version.map(known -> " " + known).orElse("");
+    }
+  }
+
+  /// The user's own project, or a member of its workspace. Commands skip it.
+  record OwnProject(Optional<ProjectName> name, Optional<Marker> marker) implements NoArchive {
+    @Override
+    public String toString() {
+      return name.map(ProjectName::value).orElse(".");
+    }
+  }
+
+  /// An entry that cannot be read. It gets its own result, and the run goes on.
+  record Odd(Optional<ProjectName> name, Optional<Version> version, Problem problem)
+      implements NoArchive {
+    @Override
+    public Optional<Marker> marker() {
+      return Optional.empty();
+    }
+
+    @Override
+    public Problem refusal(Origin origin) {
+      return problem;
+    }
+
+    @Override
+    public String toString() {
+      return name.map(ProjectName::value).orElse("unnamed entry")
+          + version.map(known -> " " + known).orElse("");
     }
   }
 }

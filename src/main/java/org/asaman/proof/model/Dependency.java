@@ -4,6 +4,7 @@ import java.util.List;
 import java.util.Optional;
 import org.asaman.formats.requirements.Hash;
 import org.asaman.formats.requirements.LockedFile;
+import org.asaman.formats.requirements.LockedIndex;
 import org.asaman.formats.requirements.Origin;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.Requirement;
@@ -14,10 +15,15 @@ import org.asaman.formats.requirements.Target;
 ///
 /// @param hashes empty if the input permits every file
 /// @param files the names that a lock gives to the hashes
+/// @param index the index that a lock names for it
 public record Dependency(
-    Release release, List<Hash> hashes, List<LockedFile> files, Optional<Origin> listedAt) {
+    Release release,
+    List<Hash> hashes,
+    List<LockedFile> files,
+    Optional<Origin> listedAt,
+    Optional<LockedIndex> index) {
   public static Dependency of(Release release) {
-    return new Dependency(release, List.of(), List.of(), Optional.empty());
+    return new Dependency(release, List.of(), List.of(), Optional.empty(), Optional.empty());
   }
 
   /// Empty unless the line pins one version from an index.
@@ -25,7 +31,8 @@ public record Dependency(
     return line.target() instanceof Target.Named(Requirement named)
         ? pinned(named)
             .map(release ->
-                new Dependency(release, line.hashes(), line.files(), Optional.of(line.origin())))
+                new Dependency(
+                    release, line.hashes(), line.files(), Optional.of(line.origin()), line.index()))
         : Optional.empty();
   }
 

@@ -67,7 +67,7 @@ record PipAnswers(Path folder) {
     out.put(
         "place",
         switch (target) {
-          case Target.Named _ -> null;
+          case Target.Named _, Target.NoArchive _ -> null;
           case Target.Url url -> url.uri().toString();
           case Target.ArchivePath archive -> folder.relativize(archive.path()).toString();
         });
