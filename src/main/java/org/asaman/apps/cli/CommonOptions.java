@@ -51,8 +51,10 @@ final class CommonOptions {
       names = {"-i", "--index-url"},
       paramLabel = "URL",
       order = Help.INDEX,
-      description = "Use this index (default: the one that pip is configured to use).")
+      description = "Use this index (default: those that your installer is configured to use).")
   Optional<String> indexUrl = Optional.empty();
+
+@Option(names = "--extra-index-url", paramLabel = "URL", order = Help.RARE, description = "Look in this index too.") List<String> extraIndexUrls = List.of();
 
   @Option(
       names = "--with-index",
@@ -261,7 +263,7 @@ final class CommonOptions {
         pythons,
         sandbox,
         root,
-        new IndexChoice(indexUrl, withIndex, trustedHosts, findLinks, noIndex),
+        new IndexChoice(indexUrl, extraIndexUrls, withIndex, trustedHosts, findLinks, noIndex),
         servers);
   }
 }

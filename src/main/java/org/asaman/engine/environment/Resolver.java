@@ -167,7 +167,8 @@ public final class Resolver {
     lines.add(interpreter.fingerprint());
     lines.add("no-index " + UvTool.isWithoutIndex(configuration));
     configuration.indexes().forEach(index -> lines.add("index " + index));
-    configuration.findLinks().forEach(link -> lines.addAll(offered(link)));
+    lines.addAll(configuration.routes().shown());
+configuration.findLinks().forEach(link -> lines.addAll(offered(link)));
     return String.join("\n", lines);
   }
 

@@ -1,5 +1,8 @@
 package org.asaman.engine.environment;
 
+import java.util.regex.Pattern;
+import org.asaman.formats.requirements.ProjectName;
+
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Path;
@@ -34,7 +37,8 @@ public record UvTool(
     Store store,
     Supplier<IndexConfiguration> indexes,
     Map<String, String> environment) {
-  private static final Duration LIMIT = Duration.ofMinutes(15);
+  private static final Pattern NAME = Pattern.compile("^\\p{Alnum}([\\w.-]*\\p{Alnum})?");
+private static final Duration LIMIT = Duration.ofMinutes(15);
 
   /// The uv at a path, which is asked for its version.
   public static UvTool of(
@@ -70,7 +74,7 @@ public record UvTool(
   /// the input, never among the arguments, which every user of the machine can see.
   ChildProcess.Ended compile(
       LibraryPath libraryPath, List<String> options, List<String> requirements) {
-    IndexConfiguration configuration = indexes.get().withLogins(environment);
+    IndexConfiguration configuration = indexes.get().preferring(names(requirements)).withLogins(environment);
     List<String> arguments = new ArrayList<>(List.of(binary.toString(), "pip", "compile"));
     arguments.addAll(List.of("--only-binary", ":all:"));
     arguments.addAll(
@@ -164,4 +168,6 @@ public record UvTool(
             .collect(Collectors.joining());
     return findLinks + requirements.stream().map(r -> r + "\n").collect(Collectors.joining());
   }
+
+private static List<ProjectName> names(List<String> requirements) { return requirements.stream().flatMap(line -> NAME.matcher(line).results()).map(name -> ProjectName.of(name.group())).toList(); }
 }

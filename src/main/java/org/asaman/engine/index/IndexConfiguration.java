@@ -1,5 +1,7 @@
 package org.asaman.engine.index;
 
+import org.asaman.formats.requirements.ProjectName;
+
 import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -24,7 +26,10 @@ public record IndexConfiguration(
     int retries,
     boolean noIndex,
     List<URI> findLinks,
-    List<String> notTaken) {
+    List<String> notTaken, IndexRoutes routes, Keyring keyring) {
+/// Without pinned packages and without a keyring.
+public IndexConfiguration(List<Index> indexes, CaCertificates trust, Optional<Path> clientCert, Optional<URI> proxy, List<String> trustedHosts, Duration timeout, int retries, boolean noIndex, List<URI> findLinks, List<String> notTaken) { this(indexes, trust, clientCert, proxy, trustedHosts, timeout, retries, noIndex, findLinks, notTaken, IndexRoutes.NONE, Keyring.NONE); }
+
 
   /// pip's own defaults.
   static final Duration TIMEOUT = Duration.ofSeconds(15);
@@ -65,7 +70,7 @@ public record IndexConfiguration(
         retries,
         noIndex || options.noIndex(),
         Stream.concat(findLinks.stream(), options.findLinks().stream()).distinct().toList(),
-        notTaken);
+        notTaken, routes, keyring);
   }
 
   /// The same with the logins of the netrc file in the addresses, so that whoever gets them from
@@ -73,7 +78,7 @@ public record IndexConfiguration(
   public IndexConfiguration withLogins(Map<String, String> environment) {
     Netrc netrc = Netrc.of(environment);
     return new IndexConfiguration(
-        indexes.stream().map(index -> new Index(netrc.into(index.url()))).toList(),
+        indexes.stream().map(index -> new Index(keyring.into(netrc.into(index.url())))).toList(),
         trust,
         clientCert,
         proxy,
@@ -81,8 +86,8 @@ public record IndexConfiguration(
         timeout,
         retries,
         noIndex,
-        findLinks.stream().map(netrc::into).toList(),
-        notTaken);
+        findLinks.stream().map(netrc::into).map(keyring::into).toList(),
+        notTaken, routes, keyring);
   }
 
   /// Without the proxy's credentials.
@@ -91,4 +96,13 @@ public record IndexConfiguration(
     return "IndexConfiguration[indexes=%s, proxy=%s, findLinks=%s]"
         .formatted(indexes, proxy.map(Urls::shown), findLinks.stream().map(Urls::shown).toList());
   }
+
+/// Puts the indexes that these packages are pinned to first, for a resolver that knows no pins.
+public IndexConfiguration preferring(List<ProjectName> packages) {
+ return routed(Stream.concat(packages.stream().flatMap(name -> routes.pinned(name).stream()), indexes.stream()).toList(), routes, keyring);
+}
+
+IndexConfiguration routed(List<Index> general, IndexRoutes rules, Keyring logins) {
+ return new IndexConfiguration(general.stream().map(rules::withLogin).distinct().toList(), trust, clientCert, proxy, trustedHosts, timeout, retries, noIndex, findLinks, notTaken, rules, logins);
+}
 }

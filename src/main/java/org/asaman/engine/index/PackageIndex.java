@@ -1,5 +1,7 @@
 package org.asaman.engine.index;
 
+import org.asaman.formats.problem.SetupException;
+
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -105,7 +107,8 @@ public final class PackageIndex {
   public Optional<Project> latest(ProjectName name) {
     Lazy<Optional<Project>> latest = new Lazy<>(() -> ask(name));
     if (!noIndex) {
-      Optional<Project> _ = latest.get();
+      try { Optional<Project> _ = latest.get(); } catch (SetupException e) { throw e.fault(); // a server outlives an expired login
+}
       indexed.put(name, latest);
       further.remove(name);
     }
@@ -339,7 +342,7 @@ public final class PackageIndex {
   public String places() {
     List<String> places = new ArrayList<>(findLinks.shown());
     if (!noIndex) {
-      configuration.get().indexes().forEach(index -> places.add(index.toString()));
+      configuration.get().indexes().forEach(index -> places.add(index.toString())); places.addAll(configuration.get().routes().shown());
     }
     return offline.orElse(
         places.isEmpty() ? "anywhere, because of --no-index" : "in " + String.join(", ", places));
@@ -357,7 +360,7 @@ public final class PackageIndex {
   }
 
   private List<DistributionFile> after(Project first) {
-    return configuration.get().indexes().stream()
+    return indexes(first.name()).stream()
         .dropWhile(index -> !first.from().equals("in " + index))
         .skip(1)
         .flatMap(index -> ask(first.name(), List.of(index)).stream())
@@ -366,13 +369,13 @@ public final class PackageIndex {
   }
 
   private Optional<Project> ask(ProjectName name) {
-    return ask(name, configuration.get().indexes());
+    return ask(name, indexes(name));
   }
 
   private Optional<Project> ask(ProjectName name, List<Index> indexes) {
     for (Index index : indexes) {
       URI page = Urls.withPath(index.url(), index.url().getRawPath() + name.value() + "/");
-      Optional<SimplePage.Listing> found = transport.get().page(page);
+      Optional<SimplePage.Listing> found = transport.get().page(page, () -> hidesUnknownProjects(index, name));
       if (found.isPresent()) {
         return Optional.of(
             new Project(name, "in " + index, found.get().files(), found.get().status()));
@@ -380,4 +383,11 @@ public final class PackageIndex {
     }
     return Optional.empty();
   }
+
+private List<Index> indexes(ProjectName name) { return configuration.get().routes().choose(name, configuration.get().indexes()); }
+
+/// Storage buckets answer 403 for what they lack. A refused login must not pass for that.
+private boolean hidesUnknownProjects(Index index, ProjectName name) {
+ return (indexes(name).size() > 1 && transport.get().login(index.url()).isEmpty()) || read(index.url(), 0).isPresent();
+}
 }

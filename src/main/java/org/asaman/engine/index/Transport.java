@@ -1,5 +1,7 @@
 package org.asaman.engine.index;
 
+import org.asaman.formats.problem.SetupException;
+
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.URI;
@@ -13,6 +15,7 @@ import java.nio.file.Path;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CancellationException;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
@@ -128,7 +131,10 @@ final class Transport {
 
   /// Gets a page whose links will be believed: its address must be secure, or be trusted all the
   /// same, as pip has it too.
-  Optional<SimplePage.Listing> page(URI url) {
+  Optional<SimplePage.Listing> page(URI url) { return page(url, () -> false); }
+
+/// @param forbiddenIsMissing decides whether status 403 means that there is no such page
+Optional<SimplePage.Listing> page(URI url, BooleanSupplier forbiddenIsMissing) {
     boolean secure = Urls.isFile(url) || Urls.isHttps(url) || Urls.isThisMachine(url);
     if (!secure && !isTrusted(url)) {
       throw failed(
@@ -136,7 +142,14 @@ final class Transport {
           "is not secure, and the host is not trusted",
           "use https, or --trusted-host " + url.getHost());
     }
-    return get(url, new SimplePage());
+    SimplePage page = new SimplePage();
+return get(url, new Exchange<>() {
+ @Override public Map<String, String> requestHeaders() { return page.requestHeaders(); }
+
+ @Override public boolean takes(int status) { return status == 403 && forbiddenIsMissing.getAsBoolean(); }
+
+ @Override public Optional<SimplePage.Listing> read(Answer answer) throws IOException { return answer.status() == 403 ? Optional.empty() : page.read(answer); }
+});
   }
 
   private boolean isTrusted(URI url) {
@@ -166,7 +179,7 @@ final class Transport {
       throws IOException {
     URI url = first;
     for (int redirects = 0; redirects <= MOST_REDIRECTS; redirects++) {
-      HttpResponse<InputStream> response = send(url, exchange.requestHeaders(), login.apply(url));
+      Optional<String> sent = login.apply(url); HttpResponse<InputStream> response = send(url, exchange.requestHeaders(), sent);
       try (InputStream body = response.body()) {
         int status = response.statusCode();
         Optional<String> location = response.headers().firstValue("Location");
@@ -174,7 +187,10 @@ final class Transport {
           url = redirected(url, location.get());
           continue;
         }
-        if (!exchange.takes(status)) {
+        if (!exchange.takes(status)) { if (status == 401 && (credentials.isConfigured(url) || credentials.isConfigured(first))) {
+ if (credentials.askKeyring(url) && !login.apply(url).equals(sent)) { continue; }
+ throw new SetupException(failed(url, (sent.isPresent() ? "refuses the login" : "needs a login") + " (status 401)", "check the credentials: in your installer's settings, the netrc file or keyring"));
+}
           refuse(url, status, response.headers());
         }
         InputStream limited = new ServerStream(body, url, configuration.timeout(), exchange.pace());

@@ -167,7 +167,7 @@ final class Urls {
     return URI.create(url.toString().replaceFirst("://", "://" + userInfo + "@"));
   }
 
-  private static String encode(String text) {
+  static String encode(String text) {
     return URLEncoder.encode(text, StandardCharsets.UTF_8).replace("+", "%20");
   }
 

@@ -80,7 +80,7 @@ public record BuildRequest(
         List.of(DEFAULT_PYTHON),
         SandboxChoice.AUTO,
         Optional.empty(),
-        new IndexChoice(Optional.empty(), Optional.empty(), List.of(), List.of(), false),
+        new IndexChoice(Optional.empty(), List.of(), Optional.empty(), List.of(), List.of(), false),
         ServerChoice.NONE);
   }
 

@@ -1,5 +1,7 @@
 package org.asaman.engine.service;
 
+import org.asaman.engine.index.IndexSource;
+
 import java.net.URI;
 import java.util.List;
 import java.util.Optional;
@@ -16,14 +18,14 @@ import org.asaman.formats.requirements.RequirementsFile;
 /// @param index where sdists and build requirements are looked for, instead of what files say
 /// @param buildRequirements the index of the build requirements, if it is another one
 public record IndexChoice(
-    Optional<String> index,
+    Optional<String> index, List<String> extraIndexes,
     Optional<String> buildRequirements,
     List<String> trustedHosts,
     List<String> findLinks,
     boolean noIndex) {
 
   /// Where sdists are looked for; of several indexes the last named wins, as in pip.
-  IndexOptions sdists(List<RequirementsFile> files) {
+  IndexOptions sdists(List<RequirementsFile> files, List<IndexSource> configured) {
     return new IndexOptions(
         index
             .or(() ->
@@ -31,15 +33,14 @@ public record IndexChoice(
                     .flatMap(file -> file.options().indexUrl().stream())
                     .reduce((_, last) -> last))
             .map(IndexChoice::index),
-        files.stream()
-            .flatMap(file -> file.options().extraIndexUrls().stream())
+        both(extraIndexes, files, file -> file.options().extraIndexUrls()).stream()
             .map(IndexChoice::index)
             .toList(),
         both(trustedHosts, files, file -> file.options().trustedHosts()),
         noIndex || files.stream().anyMatch(file -> file.options().noIndex()),
         both(findLinks, files, file -> file.options().findLinks()).stream()
             .map(IndexChoice::location)
-            .toList());
+            .toList(), index.isPresent() ? logins(configured) : configured);
   }
 
   /// Where build requirements are looked for.
@@ -49,7 +50,7 @@ public record IndexChoice(
         buildRequirements.isPresent() ? List.of() : sdists.extraIndexes(),
         sdists.trustedHosts(),
         sdists.noIndex(),
-        sdists.findLinks());
+        sdists.findLinks(), buildRequirements.isPresent() ? logins(sdists.sources()) : sdists.sources());
   }
 
   private static List<String> both(
@@ -75,4 +76,6 @@ public record IndexChoice(
           new Problem.Usage(what + " cannot be used: " + e.getMessage(), hint));
     }
   }
+
+private static List<IndexSource> logins(List<IndexSource> sources) { return sources.stream().map(IndexSource::loginOnly).toList(); }
 }

@@ -253,7 +253,10 @@ public final class Table {
     return table.get(List.of(key)) instanceof TomlTable;
   }
 
-  public Table table(String key) {
+  /// Whether a key holds an array that starts with a table.
+public boolean holdsTables(String key) { return table.get(List.of(key)) instanceof TomlArray array && !array.isEmpty() && array.get(0) instanceof TomlTable; }
+
+public Table table(String key) {
     return required(key, tableIfAny(key));
   }
 

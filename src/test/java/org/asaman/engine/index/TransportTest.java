@@ -1,5 +1,7 @@
 package org.asaman.engine.index;
 
+import org.asaman.formats.problem.SetupException;
+
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -172,7 +174,7 @@ class TransportTest {
   }
 
   @ParameterizedTest
-  @ValueSource(ints = {400, 401, 403, 405, 451})
+  @ValueSource(ints = {400, 403, 405, 451})
   void aRefusalIsNotTriedAgain(int status) {
     fake.failing(PAGE, status(status));
 
@@ -205,9 +207,7 @@ class TransportTest {
     assertThat(index.project(FOO).orElseThrow().from()).doesNotContain("secret");
     fake.failing("/files/foo-1.tar.gz", status(401));
     assertThatThrownBy(() -> index.download(file, List.of(), folder.resolve("file")))
-        .isInstanceOf(AsamanException.class)
-        .hasMessageNotContaining("secret")
-        .hasMessageContaining("credentials");
+        .isInstanceOf(SetupException.class).hasMessageNotContaining("secret").hasMessageContaining("credentials");
   }
 
   @Test

@@ -1,0 +1,55 @@
+package org.asaman.engine.index;
+
+import java.util.Collection;
+import java.nio.file.FileSystems;
+import java.util.HashSet;
+import java.util.Optional;
+import java.nio.file.Path;
+import org.asaman.formats.requirements.ProjectName;
+import java.util.Set;
+
+import java.nio.file.PathMatcher;
+
+/// An index in the settings of uv, Poetry, PDM or Pipenv, and the packages that it serves.
+///
+/// @param index empty for the tool's default, which pip's configuration decides
+/// @param pinned names or patterns of the packages that no other index may serve
+/// @param excluded names or patterns of the packages that it does not serve
+public record IndexSource(String name, Optional<Index> index, Role role, Set<String> pinned, Set<String> excluded) {
+  static final IndexSource FALLBACK = new IndexSource("pypi", Optional.empty(), Role.MAIN);
+
+  public enum Role {
+    /// Replaces the public index.
+    MAIN,
+    /// Serves any package, beside the main index.
+    EXTRA,
+    /// Serves only its pinned packages.
+    EXPLICIT
+  }
+
+  IndexSource(String name, Optional<Index> index, Role role) { this(name, index, role, Set.of(), Set.of()); }
+
+  IndexSource at(Index address) { return new IndexSource(name, Optional.of(address), role, pinned, excluded); }
+
+  /// The same with more pinned packages.
+  public IndexSource pinning(Collection<String> packages) {
+    Set<String> all = new HashSet<>(pinned);
+    all.addAll(packages);
+    return new IndexSource(name, index, role, all, excluded);
+  }
+
+  /// Keeps the login, and serves no package.
+  public IndexSource loginOnly() { return new IndexSource(name, index, Role.EXPLICIT); }
+
+  boolean pins(ProjectName project) { return matches(pinned, project); }
+
+  boolean excludes(ProjectName project) { return matches(excluded, project); }
+
+  private static boolean matches(Set<String> patterns, ProjectName project) {
+    return patterns.contains(project.value()) || patterns.stream()
+        .filter(text -> text.contains("*") || text.contains("?") || text.contains("["))
+        .anyMatch(text -> glob(text).matches(Path.of(project.value())));
+  }
+
+  static PathMatcher glob(String pattern) { return FileSystems.getDefault().getPathMatcher("glob:" + pattern); }
+}
