@@ -54,7 +54,12 @@ final class CommonOptions {
       description = "Use this index (default: those that your installer is configured to use).")
   Optional<String> indexUrl = Optional.empty();
 
-@Option(names = "--extra-index-url", paramLabel = "URL", order = Help.RARE, description = "Look in this index too.") List<String> extraIndexUrls = List.of();
+  @Option(
+      names = "--extra-index-url",
+      paramLabel = "URL",
+      order = Help.RARE,
+      description = "Look in this index too.")
+  List<String> extraIndexUrls = List.of();
 
   @Option(
       names = "--with-index",

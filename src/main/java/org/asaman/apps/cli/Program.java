@@ -86,7 +86,6 @@ public final class Program {
           Map.entry("--no-cache-dir", "--cache-dir with a new folder"),
           Map.entry("--wheel-dir", "--output"),
           Map.entry("--out-dir", "--output"),
-          
           Map.entry("--config-settings", "'config-settings' in [tool.asaman.packages.NAME]"),
           Map.entry("--build-constraint", "asaman lock, which pins all build tools"),
           Map.entry("--no-cache", "--cache-dir with a new folder"),

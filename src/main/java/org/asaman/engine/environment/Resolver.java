@@ -168,7 +168,7 @@ public final class Resolver {
     lines.add("no-index " + UvTool.isWithoutIndex(configuration));
     configuration.indexes().forEach(index -> lines.add("index " + index));
     lines.addAll(configuration.routes().shown());
-configuration.findLinks().forEach(link -> lines.addAll(offered(link)));
+    configuration.findLinks().forEach(link -> lines.addAll(offered(link)));
     return String.join("\n", lines);
   }
 

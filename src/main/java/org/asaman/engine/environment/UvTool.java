@@ -1,8 +1,5 @@
 package org.asaman.engine.environment;
 
-import java.util.regex.Pattern;
-import org.asaman.formats.requirements.ProjectName;
-
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Path;
@@ -13,6 +10,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.asaman.engine.index.IndexConfiguration;
 import org.asaman.engine.process.ChildProcess;
@@ -23,6 +21,7 @@ import org.asaman.engine.store.HostFiles;
 import org.asaman.engine.store.Store;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
+import org.asaman.formats.requirements.ProjectName;
 
 /// uv, the resolver and installer of build requirements: a program of its own, run without any
 /// configuration but ours.
@@ -38,7 +37,7 @@ public record UvTool(
     Supplier<IndexConfiguration> indexes,
     Map<String, String> environment) {
   private static final Pattern NAME = Pattern.compile("^\\p{Alnum}([\\w.-]*\\p{Alnum})?");
-private static final Duration LIMIT = Duration.ofMinutes(15);
+  private static final Duration LIMIT = Duration.ofMinutes(15);
 
   /// The uv at a path, which is asked for its version.
   public static UvTool of(
@@ -74,7 +73,8 @@ private static final Duration LIMIT = Duration.ofMinutes(15);
   /// the input, never among the arguments, which every user of the machine can see.
   ChildProcess.Ended compile(
       LibraryPath libraryPath, List<String> options, List<String> requirements) {
-    IndexConfiguration configuration = indexes.get().preferring(names(requirements)).withLogins(environment);
+    IndexConfiguration configuration =
+        indexes.get().preferring(names(requirements)).withLogins(environment);
     List<String> arguments = new ArrayList<>(List.of(binary.toString(), "pip", "compile"));
     arguments.addAll(List.of("--only-binary", ":all:"));
     arguments.addAll(
@@ -169,5 +169,10 @@ private static final Duration LIMIT = Duration.ofMinutes(15);
     return findLinks + requirements.stream().map(r -> r + "\n").collect(Collectors.joining());
   }
 
-private static List<ProjectName> names(List<String> requirements) { return requirements.stream().flatMap(line -> NAME.matcher(line).results()).map(name -> ProjectName.of(name.group())).toList(); }
+  private static List<ProjectName> names(List<String> requirements) {
+    return requirements.stream()
+        .flatMap(line -> NAME.matcher(line).results())
+        .map(name -> ProjectName.of(name.group()))
+        .toList();
+  }
 }

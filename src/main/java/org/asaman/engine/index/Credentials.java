@@ -1,8 +1,7 @@
 package org.asaman.engine.index;
 
-import java.util.Comparator;
-
 import java.net.URI;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -17,11 +16,17 @@ final class Credentials {
   private static final int USUAL_PORT = 443;
 
   private final List<URI> named;
-  private final Netrc netrc; private final Keyring keyring;
+  private final Netrc netrc;
+  private final Keyring keyring;
 
   Credentials(IndexConfiguration configuration, Map<String, String> environment) {
     this.netrc = Netrc.of(environment);
-    this.keyring = configuration.keyring(); Stream<URI> indexes = Stream.concat(configuration.indexes().stream(), configuration.routes().indexes(_ -> true).stream()).map(Index::url);
+    this.keyring = configuration.keyring();
+    Stream<URI> indexes =
+        Stream.concat(
+                configuration.indexes().stream(),
+                configuration.routes().indexes(_ -> true).stream())
+            .map(Index::url);
     this.named =
         Stream.concat(indexes, configuration.findLinks().stream())
             .filter(Urls::isWeb)
@@ -35,8 +40,11 @@ final class Credentials {
     String origin = Urls.origin(url);
     boolean chosenByUs = origin.equals(Urls.origin(first));
     boolean usual = Urls.isHttps(url) && Urls.port(url) == USUAL_PORT;
-    Optional<String> stored = places(url).findFirst().flatMap(keyring::known); if (stored.isPresent()) { return stored.map(HttpProxy::basic); }
-return Stream.concat(chosenByUs ? Stream.of(url, first) : Stream.empty(), places(url))
+    Optional<String> stored = places(url).findFirst().flatMap(keyring::known);
+    if (stored.isPresent()) {
+      return stored.map(HttpProxy::basic);
+    }
+    return Stream.concat(chosenByUs ? Stream.of(url, first) : Stream.empty(), places(url))
         .filter(place -> Urls.origin(place).equals(origin))
         .flatMap(place -> Urls.login(place).stream())
         .findFirst()
@@ -44,14 +52,24 @@ return Stream.concat(chosenByUs ? Stream.of(url, first) : Stream.empty(), places
         .map(HttpProxy::basic);
   }
 
-/// Whether the user configured a place on this server.
-boolean isConfigured(URI url) { return places(url).findAny().isPresent(); }
+  /// Whether the user configured a place on this server.
+  boolean isConfigured(URI url) {
+    return places(url).findAny().isPresent();
+  }
 
-/// Asks the keyring after a refusal, and tells whether it has a login.
-boolean askKeyring(URI url) { return places(url).findFirst().flatMap(keyring::login).isPresent(); }
+  /// Asks the keyring after a refusal, and tells whether it has a login.
+  boolean askKeyring(URI url) {
+    return places(url).findFirst().flatMap(keyring::login).isPresent();
+  }
 
-/// The configured places on this server, with those above the address first.
-private Stream<URI> places(URI url) {
- return named.stream().filter(place -> Urls.origin(place).equals(Urls.origin(url))).sorted(Comparator.comparingInt(place -> url.getRawPath().startsWith(place.getRawPath()) ? -place.getRawPath().length() : 0));
-}
+  /// The configured places on this server, with those above the address first.
+  private Stream<URI> places(URI url) {
+    return named.stream()
+        .filter(place -> Urls.origin(place).equals(Urls.origin(url)))
+        .sorted(
+            Comparator.comparingInt(place ->
+                url.getRawPath().startsWith(place.getRawPath())
+                    ? -place.getRawPath().length()
+                    : 0));
+  }
 }

@@ -1,8 +1,7 @@
 package org.asaman.engine.index;
 
-import java.util.Optional;
-
 import java.net.URI;
+import java.util.Optional;
 
 /// A package index: the address of its simple repository, which may hold credentials.
 public record Index(URI url) {
@@ -27,13 +26,22 @@ public record Index(URI url) {
     return Urls.shown(url);
   }
 
-/// Whether both have the same address, whatever their logins.
-public boolean isSamePlace(Index other) { return toString().equals(other.toString()); }
+  /// Whether both have the same address, whatever their logins.
+  public boolean isSamePlace(Index other) {
+    return toString().equals(other.toString());
+  }
 
-/// Adds a login, unless the address has a password.
-Index withLogin(Optional<String> user, Optional<String> password) {
-  String own = Urls.login(url).orElse(":");
-  if (!Urls.isWeb(url) || own.indexOf(':') < own.length() - 1 || (user.isEmpty() && password.isEmpty())) { return this; }
-  return new Index(Urls.withUserInfo(Urls.withoutUserInfo(url), user.map(name -> name + ":").orElse(own) + password.orElse("")));
-}
+  /// Adds a login, unless the address has a password.
+  Index withLogin(Optional<String> user, Optional<String> password) {
+    String own = Urls.login(url).orElse(":");
+    if (!Urls.isWeb(url)
+        || own.indexOf(':') < own.length() - 1
+        || (user.isEmpty() && password.isEmpty())) {
+      return this;
+    }
+    return new Index(
+        Urls.withUserInfo(
+            Urls.withoutUserInfo(url),
+            user.map(name -> name + ":").orElse(own) + password.orElse("")));
+  }
 }

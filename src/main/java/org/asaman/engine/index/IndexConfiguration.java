@@ -1,7 +1,5 @@
 package org.asaman.engine.index;
 
-import org.asaman.formats.requirements.ProjectName;
-
 import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -10,6 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
+import org.asaman.formats.requirements.ProjectName;
 
 /// Where packages come from and how they are reached: pip's configuration and what the user said
 /// over it.
@@ -26,10 +25,35 @@ public record IndexConfiguration(
     int retries,
     boolean noIndex,
     List<URI> findLinks,
-    List<String> notTaken, IndexRoutes routes, Keyring keyring) {
-/// Without pinned packages and without a keyring.
-public IndexConfiguration(List<Index> indexes, CaCertificates trust, Optional<Path> clientCert, Optional<URI> proxy, List<String> trustedHosts, Duration timeout, int retries, boolean noIndex, List<URI> findLinks, List<String> notTaken) { this(indexes, trust, clientCert, proxy, trustedHosts, timeout, retries, noIndex, findLinks, notTaken, IndexRoutes.NONE, Keyring.NONE); }
-
+    List<String> notTaken,
+    IndexRoutes routes,
+    Keyring keyring) {
+  /// Without pinned packages and without a keyring.
+  public IndexConfiguration(
+      List<Index> indexes,
+      CaCertificates trust,
+      Optional<Path> clientCert,
+      Optional<URI> proxy,
+      List<String> trustedHosts,
+      Duration timeout,
+      int retries,
+      boolean noIndex,
+      List<URI> findLinks,
+      List<String> notTaken) {
+    this(
+        indexes,
+        trust,
+        clientCert,
+        proxy,
+        trustedHosts,
+        timeout,
+        retries,
+        noIndex,
+        findLinks,
+        notTaken,
+        IndexRoutes.NONE,
+        Keyring.NONE);
+  }
 
   /// pip's own defaults.
   static final Duration TIMEOUT = Duration.ofSeconds(15);
@@ -70,7 +94,9 @@ public IndexConfiguration(List<Index> indexes, CaCertificates trust, Optional<Pa
         retries,
         noIndex || options.noIndex(),
         Stream.concat(findLinks.stream(), options.findLinks().stream()).distinct().toList(),
-        notTaken, routes, keyring);
+        notTaken,
+        routes,
+        keyring);
   }
 
   /// The same with the logins of the netrc file in the addresses, so that whoever gets them from
@@ -87,7 +113,9 @@ public IndexConfiguration(List<Index> indexes, CaCertificates trust, Optional<Pa
         retries,
         noIndex,
         findLinks.stream().map(netrc::into).map(keyring::into).toList(),
-        notTaken, routes, keyring);
+        notTaken,
+        routes,
+        keyring);
   }
 
   /// Without the proxy's credentials.
@@ -97,12 +125,29 @@ public IndexConfiguration(List<Index> indexes, CaCertificates trust, Optional<Pa
         .formatted(indexes, proxy.map(Urls::shown), findLinks.stream().map(Urls::shown).toList());
   }
 
-/// Puts the indexes that these packages are pinned to first, for a resolver that knows no pins.
-public IndexConfiguration preferring(List<ProjectName> packages) {
- return routed(Stream.concat(packages.stream().flatMap(name -> routes.pinned(name).stream()), indexes.stream()).toList(), routes, keyring);
-}
+  /// Puts the indexes that these packages are pinned to first, for a resolver that knows no pins.
+  public IndexConfiguration preferring(List<ProjectName> packages) {
+    return routed(
+        Stream.concat(
+                packages.stream().flatMap(name -> routes.pinned(name).stream()), indexes.stream())
+            .toList(),
+        routes,
+        keyring);
+  }
 
-IndexConfiguration routed(List<Index> general, IndexRoutes rules, Keyring logins) {
- return new IndexConfiguration(general.stream().map(rules::withLogin).distinct().toList(), trust, clientCert, proxy, trustedHosts, timeout, retries, noIndex, findLinks, notTaken, rules, logins);
-}
+  IndexConfiguration routed(List<Index> general, IndexRoutes rules, Keyring logins) {
+    return new IndexConfiguration(
+        general.stream().map(rules::withLogin).distinct().toList(),
+        trust,
+        clientCert,
+        proxy,
+        trustedHosts,
+        timeout,
+        retries,
+        noIndex,
+        findLinks,
+        notTaken,
+        rules,
+        logins);
+  }
 }

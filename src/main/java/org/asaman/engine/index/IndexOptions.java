@@ -13,10 +13,17 @@ public record IndexOptions(
     List<Index> extraIndexes,
     List<String> trustedHosts,
     boolean noIndex,
-    List<URI> findLinks, List<IndexSource> sources) {
-/// Without the settings of another tool.
-public IndexOptions(Optional<Index> index, List<Index> extraIndexes, List<String> trustedHosts, boolean noIndex, List<URI> findLinks) { this(index, extraIndexes, trustedHosts, noIndex, findLinks, List.of()); }
-
+    List<URI> findLinks,
+    List<IndexSource> sources) {
+  /// Without the settings of another tool.
+  public IndexOptions(
+      Optional<Index> index,
+      List<Index> extraIndexes,
+      List<String> trustedHosts,
+      boolean noIndex,
+      List<URI> findLinks) {
+    this(index, extraIndexes, trustedHosts, noIndex, findLinks, List.of());
+  }
 
   public static final IndexOptions NONE =
       new IndexOptions(Optional.empty(), List.of(), List.of(), false, List.of());

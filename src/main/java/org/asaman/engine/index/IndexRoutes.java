@@ -1,47 +1,63 @@
 package org.asaman.engine.index;
 
 import java.util.ArrayList;
-import org.asaman.formats.digest.Digest;
 import java.util.List;
-import java.util.function.Predicate;
-import org.asaman.formats.requirements.ProjectName;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Predicate;
+import org.asaman.formats.digest.Digest;
+import org.asaman.formats.requirements.ProjectName;
 
 /// Decides which indexes are asked for a package. Every source here has its address.
 public record IndexRoutes(List<IndexSource> sources) {
   static final IndexRoutes NONE = new IndexRoutes(List.of());
 
   /// The indexes that a package is pinned to, if any.
-  public List<Index> pinned(ProjectName name) { return indexes(source -> source.pins(name)); }
+  public List<Index> pinned(ProjectName name) {
+    return indexes(source -> source.pins(name));
+  }
 
   List<Index> choose(ProjectName name, List<Index> general) {
     List<Index> pinned = pinned(name);
     List<Index> excluded = indexes(source -> source.excludes(name));
-    return pinned.isEmpty() ? general.stream().filter(index -> !excluded.contains(index)).toList() : pinned;
+    return pinned.isEmpty()
+        ? general.stream().filter(index -> !excluded.contains(index)).toList()
+        : pinned;
   }
 
   List<Index> indexes(Predicate<IndexSource> wanted) {
-    return sources.stream().filter(wanted).flatMap(source -> source.index().stream()).distinct().toList();
+    return sources.stream()
+        .filter(wanted)
+        .flatMap(source -> source.index().stream())
+        .distinct()
+        .toList();
   }
 
   /// Adds the login that the settings have for the same address.
   Index withLogin(Index index) {
-    return index.url().getRawUserInfo() != null ? index : indexes(_ -> true).stream().filter(index::isSamePlace).findFirst().orElse(index);
+    return index.url().getRawUserInfo() != null
+        ? index
+        : indexes(_ -> true).stream().filter(index::isSamePlace).findFirst().orElse(index);
   }
 
   /// Every rule, without logins, for messages and cache keys.
   public List<String> shown() {
     List<String> rules = new ArrayList<>();
     for (IndexSource source : sources) {
-      if (!source.pinned().isEmpty()) { rules.add(source.index().orElseThrow() + " for " + shown(source.pinned())); }
-      if (!source.excluded().isEmpty()) { rules.add(source.index().orElseThrow() + " not for " + shown(source.excluded())); }
+      if (!source.pinned().isEmpty()) {
+        rules.add(source.index().orElseThrow() + " for " + shown(source.pinned()));
+      }
+      if (!source.excluded().isEmpty()) {
+        rules.add(source.index().orElseThrow() + " not for " + shown(source.excluded()));
+      }
     }
     return rules;
   }
 
   private static String shown(Set<String> packages) {
     String all = String.join(" ", new TreeSet<>(packages));
-    return packages.size() <= 8 ? all : packages.size() + " packages (list " + Digest.ofUtf8(all) + ")";
+    return packages.size() <= 8
+        ? all
+        : packages.size() + " packages (list " + Digest.ofUtf8(all) + ")";
   }
 }

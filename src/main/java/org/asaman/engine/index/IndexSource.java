@@ -1,21 +1,21 @@
 package org.asaman.engine.index;
 
-import java.util.Collection;
 import java.nio.file.FileSystems;
+import java.nio.file.Path;
+import java.nio.file.PathMatcher;
+import java.util.Collection;
 import java.util.HashSet;
 import java.util.Optional;
-import java.nio.file.Path;
-import org.asaman.formats.requirements.ProjectName;
 import java.util.Set;
-
-import java.nio.file.PathMatcher;
+import org.asaman.formats.requirements.ProjectName;
 
 /// An index in the settings of uv, Poetry, PDM or Pipenv, and the packages that it serves.
 ///
 /// @param index empty for the tool's default, which pip's configuration decides
 /// @param pinned names or patterns of the packages that no other index may serve
 /// @param excluded names or patterns of the packages that it does not serve
-public record IndexSource(String name, Optional<Index> index, Role role, Set<String> pinned, Set<String> excluded) {
+public record IndexSource(
+    String name, Optional<Index> index, Role role, Set<String> pinned, Set<String> excluded) {
   static final IndexSource FALLBACK = new IndexSource("pypi", Optional.empty(), Role.MAIN);
 
   public enum Role {
@@ -27,9 +27,13 @@ public record IndexSource(String name, Optional<Index> index, Role role, Set<Str
     EXPLICIT
   }
 
-  IndexSource(String name, Optional<Index> index, Role role) { this(name, index, role, Set.of(), Set.of()); }
+  IndexSource(String name, Optional<Index> index, Role role) {
+    this(name, index, role, Set.of(), Set.of());
+  }
 
-  IndexSource at(Index address) { return new IndexSource(name, Optional.of(address), role, pinned, excluded); }
+  IndexSource at(Index address) {
+    return new IndexSource(name, Optional.of(address), role, pinned, excluded);
+  }
 
   /// The same with more pinned packages.
   public IndexSource pinning(Collection<String> packages) {
@@ -39,17 +43,26 @@ public record IndexSource(String name, Optional<Index> index, Role role, Set<Str
   }
 
   /// Keeps the login, and serves no package.
-  public IndexSource loginOnly() { return new IndexSource(name, index, Role.EXPLICIT); }
-
-  boolean pins(ProjectName project) { return matches(pinned, project); }
-
-  boolean excludes(ProjectName project) { return matches(excluded, project); }
-
-  private static boolean matches(Set<String> patterns, ProjectName project) {
-    return patterns.contains(project.value()) || patterns.stream()
-        .filter(text -> text.contains("*") || text.contains("?") || text.contains("["))
-        .anyMatch(text -> glob(text).matches(Path.of(project.value())));
+  public IndexSource loginOnly() {
+    return new IndexSource(name, index, Role.EXPLICIT);
   }
 
-  static PathMatcher glob(String pattern) { return FileSystems.getDefault().getPathMatcher("glob:" + pattern); }
+  boolean pins(ProjectName project) {
+    return matches(pinned, project);
+  }
+
+  boolean excludes(ProjectName project) {
+    return matches(excluded, project);
+  }
+
+  private static boolean matches(Set<String> patterns, ProjectName project) {
+    return patterns.contains(project.value())
+        || patterns.stream()
+            .filter(text -> text.contains("*") || text.contains("?") || text.contains("["))
+            .anyMatch(text -> glob(text).matches(Path.of(project.value())));
+  }
+
+  static PathMatcher glob(String pattern) {
+    return FileSystems.getDefault().getPathMatcher("glob:" + pattern);
+  }
 }

@@ -1,22 +1,22 @@
 package org.asaman.engine.index;
 
-import java.util.ArrayList;
-import org.asaman.formats.problem.AsamanException;
-import org.asaman.engine.process.ChildProcess;
-import java.util.concurrent.ConcurrentHashMap;
-import java.time.Duration;
-import java.util.HashMap;
 import java.io.IOException;
+import java.net.URI;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.nio.file.Path;
-import org.asaman.formats.problem.Problem;
-import org.asaman.engine.process.SearchPath;
-import org.asaman.formats.problem.SetupException;
-import java.util.stream.Stream;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeoutException;
-import java.net.URI;
+import java.util.stream.Stream;
+import org.asaman.engine.process.ChildProcess;
+import org.asaman.engine.process.SearchPath;
+import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.Problem;
+import org.asaman.formats.problem.SetupException;
 
 /// Gets logins from the `keyring` program, once for each index.
 public final class Keyring {
@@ -26,49 +26,90 @@ public final class Keyring {
   private final IndexRoutes routes;
   private final Map<URI, Optional<String>> logins = new ConcurrentHashMap<>();
 
-  Keyring(Map<String, String> environment, IndexRoutes routes) { this.environment = environment; this.routes = routes; }
+  Keyring(Map<String, String> environment, IndexRoutes routes) {
+    this.environment = environment;
+    this.routes = routes;
+  }
 
   /// The `user:password` that an earlier call found.
-  Optional<String> known(URI index) { return logins.getOrDefault(index, Optional.empty()); }
+  Optional<String> known(URI index) {
+    return logins.getOrDefault(index, Optional.empty());
+  }
 
-  Optional<String> login(URI index) { return logins.computeIfAbsent(index, this::ask); }
+  Optional<String> login(URI index) {
+    return logins.computeIfAbsent(index, this::ask);
+  }
 
   /// Completes an address that has a user but no password, or that has demanded a login.
   URI into(URI index) {
     boolean incomplete = Urls.login(index).filter(login -> login.endsWith(":")).isPresent();
-    return (incomplete ? login(index) : known(index)).map(login -> Urls.withUserInfo(Urls.withoutUserInfo(index), login)).orElse(index);
+    return (incomplete ? login(index) : known(index))
+        .map(login -> Urls.withUserInfo(Urls.withoutUserInfo(index), login))
+        .orElse(index);
   }
 
   private Optional<String> ask(URI index) {
     String user = Urls.login(index).orElse(":").split(":", 2)[0];
-    if (user.startsWith("-")) { return Optional.empty(); // keyring would read it as an option
-}
-String address = Urls.shown(index);
-    List<String> services = new ArrayList<>(List.of(address, Urls.withoutUserInfo(index).getRawAuthority(), address.replaceFirst("/$", "")));
+    if (user.startsWith("-")) {
+      return Optional.empty(); // keyring would read it as an option
+    }
+    String address = Urls.shown(index);
+    List<String> services =
+        new ArrayList<>(
+            List.of(
+                address,
+                Urls.withoutUserInfo(index).getRawAuthority(),
+                address.replaceFirst("/$", "")));
     for (IndexSource source : routes.sources()) {
       if (!source.name().isEmpty() && source.index().map(Index::url).equals(Optional.of(index))) {
         services.addAll(List.of("poetry-repository-" + source.name(), "pdm-pypi-" + source.name()));
       }
     }
-    return program().flatMap(program -> services.stream().flatMap(service -> ask(program, service, user).stream()).findFirst());
+    return program()
+        .flatMap(program ->
+            services.stream().flatMap(service -> ask(program, service, user).stream()).findFirst());
   }
 
   private Optional<String> ask(Path program, String service, String user) {
-    List<String> command = user.isEmpty() ? List.of(program.toString(), "--mode=creds", "get", service) : List.of(program.toString(), "get", service, user);
+    List<String> command =
+        user.isEmpty()
+            ? List.of(program.toString(), "--mode=creds", "get", service)
+            : List.of(program.toString(), "get", service, user);
     Map<String, String> variables = new HashMap<>(environment);
     variables.put("PYTHONIOENCODING", "utf-8");
     try {
-      ChildProcess.Ended ended = new ChildProcess(command, variables, program.resolveSibling(""), "", Duration.ofMinutes(1)).run();
-      List<String> lines = Stream.concat(Stream.of(user).filter(name -> !name.isEmpty()), ended.output().lines()).toList();
-      return ended.exitCode() == 0 && lines.size() == 2 ? Optional.of(String.join(":", lines)) : Optional.empty();
+      ChildProcess.Ended ended =
+          new ChildProcess(
+                  command, variables, program.resolveSibling(""), "", Duration.ofMinutes(1))
+              .run();
+      List<String> lines =
+          Stream.concat(Stream.of(user).filter(name -> !name.isEmpty()), ended.output().lines())
+              .toList();
+      return ended.exitCode() == 0 && lines.size() == 2
+          ? Optional.of(String.join(":", lines))
+          : Optional.empty();
     } catch (IOException | TimeoutException e) {
-      throw new SetupException(new AsamanException(new Problem.BadTool(program.toString(), "gave no answer", "repair it, or set PIP_KEYRING_PROVIDER=disabled"), e));
+      throw new SetupException(
+          new AsamanException(
+              new Problem.BadTool(
+                  program.toString(),
+                  "gave no answer",
+                  "repair it, or set PIP_KEYRING_PROVIDER=disabled"),
+              e));
     }
   }
 
   /// Skips an activated environment, because its code may be what is being verified.
   private Optional<Path> program() {
-    List<Path> activated = Stream.of("VIRTUAL_ENV", "CONDA_PREFIX").map(name -> Path.of(environment.getOrDefault(name, ""))).toList();
-    return SearchPath.of(environment).places("keyring").filter(Path::isAbsolute).filter(path -> activated.stream().noneMatch(path::startsWith)).filter(SearchPath::isProgram).findFirst();
+    List<Path> activated =
+        Stream.of("VIRTUAL_ENV", "CONDA_PREFIX")
+            .map(name -> Path.of(environment.getOrDefault(name, "")))
+            .toList();
+    return SearchPath.of(environment)
+        .places("keyring")
+        .filter(Path::isAbsolute)
+        .filter(path -> activated.stream().noneMatch(path::startsWith))
+        .filter(SearchPath::isProgram)
+        .findFirst();
   }
 }

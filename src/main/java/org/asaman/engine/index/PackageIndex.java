@@ -1,7 +1,5 @@
 package org.asaman.engine.index;
 
-import org.asaman.formats.problem.SetupException;
-
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -22,6 +20,7 @@ import org.asaman.engine.store.Store;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
+import org.asaman.formats.problem.SetupException;
 import org.asaman.formats.requirements.Hash;
 import org.asaman.formats.requirements.ProjectName;
 import tools.jackson.core.JacksonException;
@@ -107,8 +106,11 @@ public final class PackageIndex {
   public Optional<Project> latest(ProjectName name) {
     Lazy<Optional<Project>> latest = new Lazy<>(() -> ask(name));
     if (!noIndex) {
-      try { Optional<Project> _ = latest.get(); } catch (SetupException e) { throw e.fault(); // a server outlives an expired login
-}
+      try {
+        Optional<Project> _ = latest.get();
+      } catch (SetupException e) {
+        throw e.fault(); // a server outlives an expired login
+      }
       indexed.put(name, latest);
       further.remove(name);
     }
@@ -342,7 +344,8 @@ public final class PackageIndex {
   public String places() {
     List<String> places = new ArrayList<>(findLinks.shown());
     if (!noIndex) {
-      configuration.get().indexes().forEach(index -> places.add(index.toString())); places.addAll(configuration.get().routes().shown());
+      configuration.get().indexes().forEach(index -> places.add(index.toString()));
+      places.addAll(configuration.get().routes().shown());
     }
     return offline.orElse(
         places.isEmpty() ? "anywhere, because of --no-index" : "in " + String.join(", ", places));
@@ -375,7 +378,8 @@ public final class PackageIndex {
   private Optional<Project> ask(ProjectName name, List<Index> indexes) {
     for (Index index : indexes) {
       URI page = Urls.withPath(index.url(), index.url().getRawPath() + name.value() + "/");
-      Optional<SimplePage.Listing> found = transport.get().page(page, () -> hidesUnknownProjects(index, name));
+      Optional<SimplePage.Listing> found =
+          transport.get().page(page, () -> hidesUnknownProjects(index, name));
       if (found.isPresent()) {
         return Optional.of(
             new Project(name, "in " + index, found.get().files(), found.get().status()));
@@ -384,10 +388,17 @@ public final class PackageIndex {
     return Optional.empty();
   }
 
-private List<Index> indexes(ProjectName name) { return configuration.get().routes().choose(name, configuration.get().indexes()); }
+  private List<Index> indexes(ProjectName name) {
+    return configuration.get().routes().choose(name, configuration.get().indexes());
+  }
 
-/// Storage buckets answer 403 for what they lack. A refused login must not pass for that.
-private boolean hidesUnknownProjects(Index index, ProjectName name) {
- return (indexes(name).size() > 1 && transport.get().login(index.url()).isEmpty()) || read(index.url(), 0).isPresent();
-}
+  /// Storage buckets answer 403 for what they lack. A refused login must not pass for that.
+  private boolean hidesUnknownProjects(Index index, ProjectName name) {
+    try {
+      return (indexes(name).size() > 1 && transport.get().login(index.url()).isEmpty())
+          || read(index.url(), 0).isPresent();
+    } catch (AsamanException _) {
+      return false; // the refusal is the error to report
+    }
+  }
 }

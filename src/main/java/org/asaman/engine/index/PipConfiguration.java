@@ -1,7 +1,5 @@
 package org.asaman.engine.index;
 
-import java.util.stream.Stream;
-
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -10,6 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.asaman.engine.process.Site;
 import org.asaman.engine.python.Interpreter;
 import org.asaman.engine.store.HostFiles;
@@ -20,12 +19,14 @@ import org.asaman.formats.problem.Problem;
 public final class PipConfiguration {
   private static final double LONGEST_TIMEOUT_SECONDS = 86_400;
 
-  private final PipSettings settings; private final Map<String, String> environment;
+  private final PipSettings settings;
+  private final Map<String, String> environment;
   private final Optional<Path> bundled;
 
   private PipConfiguration(Optional<Interpreter> python, Map<String, String> environment) {
     this.settings = new PipSettings(python.map(Interpreter::prefix), environment);
-    this.environment = environment; this.bundled = python.map(one -> pip(one).resolve("_vendor/certifi/cacert.pem"));
+    this.environment = environment;
+    this.bundled = python.map(one -> pip(one).resolve("_vendor/certifi/cacert.pem"));
   }
 
   /// The configuration of an interpreter. If it has neither pip nor a file for pip, that of the
@@ -72,26 +73,38 @@ public final class PipConfiguration {
   /// @param publicIndex is called only if it is needed
   public IndexConfiguration with(IndexOptions options, Supplier<Index> publicIndex) {
     List<IndexSource> sources = new ArrayList<>();
-if (!options.noIndex()) {
- for (IndexSource source : options.sources().isEmpty() ? List.of(IndexSource.FALLBACK) : options.sources()) {
-  if (source.index().filter(index -> !index.equals(publicIndex.get())).isEmpty()) {
-    fallback(options, publicIndex).forEach(index -> sources.add(source.at(index)));
-  } else if (source.role() == IndexSource.Role.MAIN && options.index().isPresent()) {
-    sources.add(source.loginOnly().pinning(source.pinned()));
-  } else { sources.add(source); }
- }
-}
-IndexRoutes routes = new IndexRoutes(sources);
-IndexConfiguration named = reaching(List.of()).with(options);
-List<Index> general = new ArrayList<>(routes.indexes(source -> source.role() != IndexSource.Role.EXPLICIT));
-general.addAll(named.indexes());
-boolean disabled = settings.text("keyring-provider").equals(Optional.of("disabled"));
-return named.routed(general, routes, disabled ? Keyring.NONE : new Keyring(environment, routes));
-}
+    if (!options.noIndex()) {
+      for (IndexSource source :
+          options.sources().isEmpty() ? List.of(IndexSource.FALLBACK) : options.sources()) {
+        if (source.index().filter(index -> !index.equals(publicIndex.get())).isEmpty()) {
+          fallback(options, publicIndex).forEach(index -> sources.add(source.at(index)));
+        } else if (source.role() == IndexSource.Role.MAIN && options.index().isPresent()) {
+          sources.add(source.loginOnly().pinning(source.pinned()));
+        } else {
+          sources.add(source);
+        }
+      }
+    }
+    IndexRoutes routes = new IndexRoutes(sources);
+    IndexConfiguration named = reaching(List.of()).with(options);
+    List<Index> general =
+        new ArrayList<>(routes.indexes(source -> source.role() != IndexSource.Role.EXPLICIT));
+    general.addAll(named.indexes());
+    boolean disabled = settings.text("keyring-provider").equals(Optional.of("disabled"));
+    return named.routed(
+        general, routes, disabled ? Keyring.NONE : new Keyring(environment, routes));
+  }
 
-/// The indexes that stand in for the public one.
-private List<Index> fallback(IndexOptions options, Supplier<Index> publicIndex) {
- return options.index().map(List::of).orElseGet(() -> Stream.concat(Stream.of(mainIndex(publicIndex)), settings.words("extra-index-url").stream().map(PipConfiguration::index)).toList());
+  /// The indexes that stand in for the public one.
+  private List<Index> fallback(IndexOptions options, Supplier<Index> publicIndex) {
+    return options
+        .index()
+        .map(List::of)
+        .orElseGet(() ->
+            Stream.concat(
+                    Stream.of(mainIndex(publicIndex)),
+                    settings.words("extra-index-url").stream().map(PipConfiguration::index))
+                .toList());
   }
 
   /// An index for `pip install` wins over the public one, even if a file names that.

@@ -1,18 +1,18 @@
 package org.asaman.engine.index;
 
-import org.asaman.formats.problem.AsamanException;
 import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.regex.Matcher;
 import java.util.Objects;
-import org.asaman.engine.process.OperatingSystem;
 import java.util.Optional;
-import java.nio.file.Path;
-import java.util.regex.Pattern;
-import org.asaman.formats.problem.Problem;
 import java.util.function.Supplier;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.asaman.engine.process.OperatingSystem;
+import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.Problem;
 import org.asaman.formats.toml.Table;
 
 /// The files and variables in which a project's installer finds its settings.
@@ -21,9 +21,11 @@ public record ToolSettings(Path folder, Map<String, String> environment) {
   private static final Pattern VARIABLE = Pattern.compile("\\$\\{(\\w+)}|\\$(\\w+)");
 
   /// The indexes of the tool that installs from this file, in the order in which it asks them.
-  public static List<IndexSource> indexes(Path input, Map<String, String> environment, Supplier<Index> publicIndex) {
+  public static List<IndexSource> indexes(
+      Path input, Map<String, String> environment, Supplier<Index> publicIndex) {
     Path file = input.toAbsolutePath().normalize();
-    ToolSettings settings = new ToolSettings(Objects.requireNonNullElse(file.getParent(), file), environment);
+    ToolSettings settings =
+        new ToolSettings(Objects.requireNonNullElse(file.getParent(), file), environment);
     return switch (String.valueOf(file.getFileName())) {
       case "uv.lock" -> new UvIndexes(settings, false).read();
       case "poetry.lock" -> new PoetryIndexes(settings).read();
@@ -34,29 +36,48 @@ public record ToolSettings(Path folder, Map<String, String> environment) {
   }
 
   private List<IndexSource> ofAnyTool(Supplier<Index> publicIndex) {
-    if (tool(folder, "poetry").has("source")) { return new PoetryIndexes(this).read(); }
-    if (tool(folder, "pdm").has("source")) { return new PdmIndexes(this).read(); }
-    return Files.exists(folder.resolve("Pipfile")) ? new PipenvIndexes(this, publicIndex).read() : new UvIndexes(this, true).read();
+    if (tool(folder, "poetry").has("source")) {
+      return new PoetryIndexes(this).read();
+    }
+    if (tool(folder, "pdm").has("source")) {
+      return new PdmIndexes(this).read();
+    }
+    return Files.exists(folder.resolve("Pipfile"))
+        ? new PipenvIndexes(this, publicIndex).read()
+        : new UvIndexes(this, true).read();
   }
 
   static Optional<Table> file(Path path) {
-    return Files.isRegularFile(path) && Files.isReadable(path) ? Optional.of(Table.readSettings(path, MOST_BYTES)) : Optional.empty();
+    return Files.isRegularFile(path) && Files.isReadable(path)
+        ? Optional.of(Table.readSettings(path, MOST_BYTES))
+        : Optional.empty();
   }
 
   static Table tool(Path project, String name) {
-    return file(project.resolve("pyproject.toml")).orElseGet(() -> Table.parse("", "", "")).tableOrEmpty("tool").tableOrEmpty(name);
+    return file(project.resolve("pyproject.toml"))
+        .orElseGet(() -> Table.parse("", "", ""))
+        .tableOrEmpty("tool")
+        .tableOrEmpty(name);
   }
 
   /// The tables under a key that holds one, several, or a plain version.
   static List<Table> alternatives(Table table, String key) {
-    return table.isTable(key) ? List.of(table.table(key)) : table.holdsTables(key) ? table.tables(key) : List.of();
+    return table.isTable(key)
+        ? List.of(table.table(key))
+        : table.holdsTables(key) ? table.tables(key) : List.of();
   }
 
   /// The dependencies whose `key` names the index.
   static List<String> pinned(List<Table> groups, String key, String index) {
-    return groups.stream().flatMap(group -> group.keys().stream()
-        .filter(name -> alternatives(group, name).stream().anyMatch(entry -> entry.textIfAny(key).filter(index::equalsIgnoreCase).isPresent())))
-        .map(name -> name.toLowerCase(Locale.ROOT).replaceAll("[^a-z0-9]+", "-")).toList();
+    return groups.stream()
+        .flatMap(group ->
+            group.keys().stream()
+                .filter(name ->
+                    alternatives(group, name).stream()
+                        .anyMatch(entry ->
+                            entry.textIfAny(key).filter(index::equalsIgnoreCase).isPresent())))
+        .map(name -> name.toLowerCase(Locale.ROOT).replaceAll("[^a-z0-9]+", "-"))
+        .toList();
   }
 
   static Optional<String> first(List<Table> tables, String key) {
@@ -64,24 +85,39 @@ public record ToolSettings(Path folder, Map<String, String> environment) {
   }
 
   Optional<String> variable(String name) {
-    return Optional.ofNullable(environment.get(name.toUpperCase(Locale.ROOT).replaceAll("[^A-Z0-9]", "_"))).filter(value -> !value.isBlank());
+    return Optional.ofNullable(
+            environment.get(name.toUpperCase(Locale.ROOT).replaceAll("[^A-Z0-9]", "_")))
+        .filter(value -> !value.isBlank());
   }
 
   Optional<Path> configHome() {
-    return variable(OperatingSystem.current() == OperatingSystem.WINDOWS ? "APPDATA" : "XDG_CONFIG_HOME").map(Path::of).or(() -> variable("HOME").map(home -> Path.of(home, ".config")));
+    return variable(
+            OperatingSystem.current() == OperatingSystem.WINDOWS ? "APPDATA" : "XDG_CONFIG_HOME")
+        .map(Path::of)
+        .or(() -> variable("HOME").map(home -> Path.of(home, ".config")));
   }
 
   /// Where Poetry and PDM keep the user's settings.
   Optional<Path> userFolder(String tool) {
-    return (OperatingSystem.current() == OperatingSystem.MACOS ? variable("HOME").map(home -> Path.of(home, "Library/Application Support")) : configHome()).map(home -> home.resolve(tool));
+    return (OperatingSystem.current() == OperatingSystem.MACOS
+            ? variable("HOME").map(home -> Path.of(home, "Library/Application Support"))
+            : configHome())
+        .map(home -> home.resolve(tool));
   }
 
   /// Fills in variables. Values in the login are escaped.
   String expand(String url) {
-    return VARIABLE.matcher(url).replaceAll(found -> {
-      String value = environment.getOrDefault(Objects.requireNonNullElse(found.group(1), found.group(2)), found.group());
-      return Matcher.quoteReplacement(found.start() < url.lastIndexOf('@') ? Urls.encode(value).replace("%3A", ":").replaceAll("%25(\\p{XDigit}{2})", "%$1") : value);
-    });
+    return VARIABLE
+        .matcher(url)
+        .replaceAll(found -> {
+          String value =
+              environment.getOrDefault(
+                  Objects.requireNonNullElse(found.group(1), found.group(2)), found.group());
+          return Matcher.quoteReplacement(
+              found.start() < url.lastIndexOf('@')
+                  ? Urls.encode(value).replace("%3A", ":").replaceAll("%25(\\p{XDigit}{2})", "%$1")
+                  : value);
+        });
   }
 
   /// @param where the file or variable that holds the address
@@ -89,9 +125,13 @@ public record ToolSettings(Path folder, Map<String, String> environment) {
     try {
       return Index.of(url.contains(":") ? url : base.resolve(url).toString());
     } catch (IllegalArgumentException e) {
-      throw new AsamanException(new Problem.Usage(where + ": " + e.getMessage(), "correct the address of the index"), e);
+      throw new AsamanException(
+          new Problem.Usage(where + ": " + e.getMessage(), "correct the address of the index"), e);
     }
   }
 
-  @Override public String toString() { return "settings in " + folder; }
+  @Override
+  public String toString() {
+    return "settings in " + folder;
+  }
 }

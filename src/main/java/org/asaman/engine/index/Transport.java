@@ -1,7 +1,5 @@
 package org.asaman.engine.index;
 
-import org.asaman.formats.problem.SetupException;
-
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.URI;
@@ -19,6 +17,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
+import org.asaman.formats.problem.SetupException;
 
 /// Gets what an address holds: with credentials for their own origin only, redirects followed by
 /// hand, and another try after a fault that may pass.
@@ -131,10 +130,12 @@ final class Transport {
 
   /// Gets a page whose links will be believed: its address must be secure, or be trusted all the
   /// same, as pip has it too.
-  Optional<SimplePage.Listing> page(URI url) { return page(url, () -> false); }
+  Optional<SimplePage.Listing> page(URI url) {
+    return page(url, () -> false);
+  }
 
-/// @param forbiddenIsMissing decides whether status 403 means that there is no such page
-Optional<SimplePage.Listing> page(URI url, BooleanSupplier forbiddenIsMissing) {
+  /// @param forbiddenIsMissing decides whether status 403 means that there is no such page
+  Optional<SimplePage.Listing> page(URI url, BooleanSupplier forbiddenIsMissing) {
     boolean secure = Urls.isFile(url) || Urls.isHttps(url) || Urls.isThisMachine(url);
     if (!secure && !isTrusted(url)) {
       throw failed(
@@ -143,13 +144,24 @@ Optional<SimplePage.Listing> page(URI url, BooleanSupplier forbiddenIsMissing) {
           "use https, or --trusted-host " + url.getHost());
     }
     SimplePage page = new SimplePage();
-return get(url, new Exchange<>() {
- @Override public Map<String, String> requestHeaders() { return page.requestHeaders(); }
+    return get(
+        url,
+        new Exchange<>() {
+          @Override
+          public Map<String, String> requestHeaders() {
+            return page.requestHeaders();
+          }
 
- @Override public boolean takes(int status) { return status == 403 && forbiddenIsMissing.getAsBoolean(); }
+          @Override
+          public boolean takes(int status) {
+            return status == 403 && forbiddenIsMissing.getAsBoolean();
+          }
 
- @Override public Optional<SimplePage.Listing> read(Answer answer) throws IOException { return answer.status() == 403 ? Optional.empty() : page.read(answer); }
-});
+          @Override
+          public Optional<SimplePage.Listing> read(Answer answer) throws IOException {
+            return answer.status() == 403 ? Optional.empty() : page.read(answer);
+          }
+        });
   }
 
   private boolean isTrusted(URI url) {
@@ -179,7 +191,8 @@ return get(url, new Exchange<>() {
       throws IOException {
     URI url = first;
     for (int redirects = 0; redirects <= MOST_REDIRECTS; redirects++) {
-      Optional<String> sent = login.apply(url); HttpResponse<InputStream> response = send(url, exchange.requestHeaders(), sent);
+      Optional<String> sent = login.apply(url);
+      HttpResponse<InputStream> response = send(url, exchange.requestHeaders(), sent);
       try (InputStream body = response.body()) {
         int status = response.statusCode();
         Optional<String> location = response.headers().firstValue("Location");
@@ -187,10 +200,17 @@ return get(url, new Exchange<>() {
           url = redirected(url, location.get());
           continue;
         }
-        if (!exchange.takes(status)) { if (status == 401 && (credentials.isConfigured(url) || credentials.isConfigured(first))) {
- if (credentials.askKeyring(url) && !login.apply(url).equals(sent)) { continue; }
- throw new SetupException(failed(url, (sent.isPresent() ? "refuses the login" : "needs a login") + " (status 401)", "check the credentials: in your installer's settings, the netrc file or keyring"));
-}
+        if (!exchange.takes(status)) {
+          if (status == 401 && (credentials.isConfigured(url) || credentials.isConfigured(first))) {
+            if (credentials.askKeyring(url) && !login.apply(url).equals(sent)) {
+              continue;
+            }
+            throw new SetupException(
+                failed(
+                    url,
+                    (sent.isPresent() ? "refuses the login" : "needs a login") + " (status 401)",
+                    "check the credentials: in your installer's settings, the netrc file or keyring"));
+          }
           refuse(url, status, response.headers());
         }
         InputStream limited = new ServerStream(body, url, configuration.timeout(), exchange.pace());

@@ -1,19 +1,18 @@
 package org.asaman.engine.index;
 
-import java.util.ArrayList;
-import org.asaman.formats.problem.AsamanException;
-import java.nio.file.Files;
-import java.util.function.Function;
-import java.util.HashSet;
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
-import java.nio.file.Path;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.stream.Stream;
-import org.asaman.formats.toml.Table;
-
 import org.asaman.engine.index.IndexSource.Role;
+import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.toml.Table;
 
 /// Reads uv's indexes: from variables, then the project's, the user's and the system's settings.
 ///
@@ -26,21 +25,28 @@ record UvIndexes(ToolSettings settings, boolean pip) {
     found.addAll(variable("UV_EXTRA_INDEX_URL", Role.EXTRA));
     found.addAll(variable("UV_INDEX_URL", Role.MAIN));
     for (Table file : files()) {
-      if (pip) { file.tableIfAny("pip").ifPresent(table -> found.addAll(indexes(table))); }
+      if (pip) {
+        file.tableIfAny("pip").ifPresent(table -> found.addAll(indexes(table)));
+      }
       found.addAll(indexes(file));
     }
     List<Table> projects = projects();
     projects.forEach(project -> indexes(project).forEach(source -> found.add(source.loginOnly())));
-    List<Table> pins = projects.stream().flatMap(project -> project.tableIfAny("sources").stream()).toList();
+    List<Table> pins =
+        projects.stream().flatMap(project -> project.tableIfAny("sources").stream()).toList();
     Set<String> names = new HashSet<>();
     List<IndexSource> sources = new ArrayList<>();
     Optional<IndexSource> main = Optional.empty();
     for (IndexSource source : found) {
       if (source.name().isEmpty() || names.add(source.name())) {
         List<String> pinned = ToolSettings.pinned(pins, "index", source.name());
-        if (source.role() != Role.MAIN) { sources.add(source.pinning(pinned)); }
-        else if (main.isEmpty()) { main = Optional.of(source.pinning(pinned)); }
-        else { sources.add(source.loginOnly().pinning(pinned)); }
+        if (source.role() != Role.MAIN) {
+          sources.add(source.pinning(pinned));
+        } else if (main.isEmpty()) {
+          main = Optional.of(source.pinning(pinned));
+        } else {
+          sources.add(source.loginOnly().pinning(pinned));
+        }
       }
     }
     sources.add(main.orElse(IndexSource.FALLBACK));
@@ -48,46 +54,80 @@ record UvIndexes(ToolSettings settings, boolean pip) {
   }
 
   private List<IndexSource> variable(String name, Role role) {
-    return settings.variable(name).stream().flatMap(value -> Stream.of(value.strip().split("\\s+"))).map(word -> {
-      int equals = word.matches("[\\w.-]+=.*") ? word.indexOf('=') : -1;
-      return source(word.substring(0, Math.max(0, equals)), ToolSettings.index(word.substring(equals + 1), Path.of(""), name), role);
-    }).toList();
+    return settings.variable(name).stream()
+        .flatMap(value -> Stream.of(value.strip().split("\\s+")))
+        .map(word -> {
+          int equals = word.matches("[\\w.-]+=.*") ? word.indexOf('=') : -1;
+          return source(
+              word.substring(0, Math.max(0, equals)),
+              ToolSettings.index(word.substring(equals + 1), Path.of(""), name),
+              role);
+        })
+        .toList();
   }
 
   private List<IndexSource> indexes(Table table) {
-    Function<String, Index> address = url -> ToolSettings.index(url, Path.of(table.file()).resolveSibling(""), table.file());
+    Function<String, Index> address =
+        url -> ToolSettings.index(url, Path.of(table.file()).resolveSibling(""), table.file());
     List<IndexSource> sources = new ArrayList<>();
     for (Table entry : table.tables("index")) {
-      Role role = entry.isTrue("default") ? Role.MAIN : entry.isTrue("explicit") ? Role.EXPLICIT : Role.EXTRA;
-      sources.add(source(entry.textIfAny("name").orElse(""), address.apply(entry.text("url")), role));
+      Role role =
+          entry.isTrue("default")
+              ? Role.MAIN
+              : entry.isTrue("explicit") ? Role.EXPLICIT : Role.EXTRA;
+      sources.add(
+          source(entry.textIfAny("name").orElse(""), address.apply(entry.text("url")), role));
     }
-    table.texts("extra-index-url").forEach(url -> sources.add(source("", address.apply(url), Role.EXTRA)));
-    table.textIfAny("index-url").ifPresent(url -> sources.add(source("", address.apply(url), Role.MAIN)));
+    table
+        .texts("extra-index-url")
+        .forEach(url -> sources.add(source("", address.apply(url), Role.EXTRA)));
+    table
+        .textIfAny("index-url")
+        .ifPresent(url -> sources.add(source("", address.apply(url), Role.MAIN)));
     return sources;
   }
 
   private IndexSource source(String name, Index index, Role role) {
-    return new IndexSource(name, Optional.of(index.withLogin(settings.variable("UV_INDEX_" + name + "_USERNAME"), settings.variable("UV_INDEX_" + name + "_PASSWORD"))), role);
+    return new IndexSource(
+        name,
+        Optional.of(
+            index.withLogin(
+                settings.variable("UV_INDEX_" + name + "_USERNAME"),
+                settings.variable("UV_INDEX_" + name + "_PASSWORD"))),
+        role);
   }
 
   private List<Table> files() {
     Optional<Path> named = settings.variable("UV_CONFIG_FILE").map(Path::of);
-    if (named.isPresent() || settings.variable("UV_NO_CONFIG").filter(value -> value.matches("(?i)1|true|yes|on")).isPresent()) {
+    if (named.isPresent()
+        || settings
+            .variable("UV_NO_CONFIG")
+            .filter(value -> value.matches("(?i)1|true|yes|on"))
+            .isPresent()) {
       return named.flatMap(ToolSettings::file).stream().toList();
     }
     Path root = root();
     List<Table> files = new ArrayList<>();
-    files.add(ToolSettings.file(root.resolve("uv.toml")).orElseGet(() -> ToolSettings.tool(root, "uv")));
-    settings.configHome().flatMap(home -> ToolSettings.file(home.resolve("uv/uv.toml"))).ifPresent(files::add);
+    files.add(
+        ToolSettings.file(root.resolve("uv.toml")).orElseGet(() -> ToolSettings.tool(root, "uv")));
+    settings
+        .configHome()
+        .flatMap(home -> ToolSettings.file(home.resolve("uv/uv.toml")))
+        .ifPresent(files::add);
     Stream.of((settings.variable("XDG_CONFIG_DIRS").orElse("/etc/xdg") + ":/etc").split(":"))
-        .flatMap(folder -> ToolSettings.file(Path.of(folder, "uv/uv.toml")).stream()).findFirst().ifPresent(files::add);
+        .flatMap(folder -> ToolSettings.file(Path.of(folder, "uv/uv.toml")).stream())
+        .findFirst()
+        .ifPresent(files::add);
     return files;
   }
 
   /// The nearest folder that has settings.
   private Path root() {
     for (Path folder = settings.folder(); folder != null; folder = folder.getParent()) {
-      if (Files.exists(folder.resolve("uv.toml")) || Files.exists(folder.resolve("pyproject.toml"))) { return folder; }
+      if (Files.exists(folder.resolve("uv.toml"))
+          || Files.exists(folder.resolve("pyproject.toml"))) {
+        return folder;
+      }
     }
     return settings.folder();
   }
@@ -96,22 +136,43 @@ record UvIndexes(ToolSettings settings, boolean pip) {
   private List<Table> projects() {
     Table root = ToolSettings.tool(root(), "uv");
     List<Path> excluded = folders(root, "exclude");
-    return Stream.concat(Stream.of(root), folders(root, "members").stream().filter(folder -> !excluded.contains(folder)).map(folder -> ToolSettings.tool(folder, "uv"))).toList();
+    return Stream.concat(
+            Stream.of(root),
+            folders(root, "members").stream()
+                .filter(folder -> !excluded.contains(folder))
+                .map(folder -> ToolSettings.tool(folder, "uv")))
+        .toList();
   }
 
   private List<Path> folders(Table root, String key) {
-    return root.tableOrEmpty("workspace").parsedAll(key, pattern -> {
-      List<Path> folders = List.of(root());
-      for (Path part : Path.of(pattern).normalize()) {
-        folders = folders.stream().flatMap(folder -> children(folder, part.toString()).stream()).toList();
-      }
-      return folders;
-    }).stream().flatMap(List::stream).toList();
+    return root
+        .tableOrEmpty("workspace")
+        .parsedAll(
+            key,
+            pattern -> {
+              List<Path> folders = List.of(root());
+              for (Path part : Path.of(pattern).normalize()) {
+                folders =
+                    folders.stream()
+                        .flatMap(folder -> children(folder, part.toString()).stream())
+                        .toList();
+              }
+              return folders;
+            })
+        .stream()
+        .flatMap(List::stream)
+        .toList();
   }
 
   private static List<Path> children(Path folder, String pattern) {
     try (Stream<Path> entries = Files.list(folder)) {
-      return entries.filter(Files::isDirectory).filter(entry -> IndexSource.glob(pattern).matches(entry.getFileName())).sorted().toList();
-    } catch (IOException e) { throw AsamanException.unreadable(folder, e); }
+      return entries
+          .filter(Files::isDirectory)
+          .filter(entry -> IndexSource.glob(pattern).matches(entry.getFileName()))
+          .sorted()
+          .toList();
+    } catch (IOException e) {
+      throw AsamanException.unreadable(folder, e);
+    }
   }
 }

@@ -445,7 +445,8 @@ public final class BuildService implements AutoCloseable {
 
     BuildSetup setup(Settings settings, Optional<Cluster> cluster) {
       List<RequirementsFile> files = inputs.stream().map(RequirementsInput::file).toList();
-      IndexOptions sdists = request.index().sdists(files, ProjectIndexes.read(request, inputs, host));
+      IndexOptions sdists =
+          request.index().sdists(files, ProjectIndexes.read(request, inputs, host));
       return new BuildSetup(
           host,
           interpreter,

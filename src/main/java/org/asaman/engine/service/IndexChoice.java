@@ -1,7 +1,5 @@
 package org.asaman.engine.service;
 
-import org.asaman.engine.index.IndexSource;
-
 import java.net.URI;
 import java.util.List;
 import java.util.Optional;
@@ -9,6 +7,7 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 import org.asaman.engine.index.Index;
 import org.asaman.engine.index.IndexOptions;
+import org.asaman.engine.index.IndexSource;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.requirements.RequirementsFile;
@@ -18,7 +17,8 @@ import org.asaman.formats.requirements.RequirementsFile;
 /// @param index where sdists and build requirements are looked for, instead of what files say
 /// @param buildRequirements the index of the build requirements, if it is another one
 public record IndexChoice(
-    Optional<String> index, List<String> extraIndexes,
+    Optional<String> index,
+    List<String> extraIndexes,
     Optional<String> buildRequirements,
     List<String> trustedHosts,
     List<String> findLinks,
@@ -40,7 +40,8 @@ public record IndexChoice(
         noIndex || files.stream().anyMatch(file -> file.options().noIndex()),
         both(findLinks, files, file -> file.options().findLinks()).stream()
             .map(IndexChoice::location)
-            .toList(), index.isPresent() ? logins(configured) : configured);
+            .toList(),
+        index.isPresent() ? logins(configured) : configured);
   }
 
   /// Where build requirements are looked for.
@@ -50,7 +51,8 @@ public record IndexChoice(
         buildRequirements.isPresent() ? List.of() : sdists.extraIndexes(),
         sdists.trustedHosts(),
         sdists.noIndex(),
-        sdists.findLinks(), buildRequirements.isPresent() ? logins(sdists.sources()) : sdists.sources());
+        sdists.findLinks(),
+        buildRequirements.isPresent() ? logins(sdists.sources()) : sdists.sources());
   }
 
   private static List<String> both(
@@ -77,5 +79,7 @@ public record IndexChoice(
     }
   }
 
-private static List<IndexSource> logins(List<IndexSource> sources) { return sources.stream().map(IndexSource::loginOnly).toList(); }
+  private static List<IndexSource> logins(List<IndexSource> sources) {
+    return sources.stream().map(IndexSource::loginOnly).toList();
+  }
 }

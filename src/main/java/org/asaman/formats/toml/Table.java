@@ -254,9 +254,13 @@ public final class Table {
   }
 
   /// Whether a key holds an array that starts with a table.
-public boolean holdsTables(String key) { return table.get(List.of(key)) instanceof TomlArray array && !array.isEmpty() && array.get(0) instanceof TomlTable; }
+  public boolean holdsTables(String key) {
+    return table.get(List.of(key)) instanceof TomlArray array
+        && !array.isEmpty()
+        && array.get(0) instanceof TomlTable;
+  }
 
-public Table table(String key) {
+  public Table table(String key) {
     return required(key, tableIfAny(key));
   }
 

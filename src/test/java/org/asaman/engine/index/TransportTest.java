@@ -1,7 +1,5 @@
 package org.asaman.engine.index;
 
-import org.asaman.formats.problem.SetupException;
-
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -16,6 +14,7 @@ import java.util.Optional;
 import java.util.stream.IntStream;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
+import org.asaman.formats.problem.SetupException;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.testing.FakeIndex;
 import org.asaman.testing.FakeIndex.Fault;
@@ -207,7 +206,9 @@ class TransportTest {
     assertThat(index.project(FOO).orElseThrow().from()).doesNotContain("secret");
     fake.failing("/files/foo-1.tar.gz", status(401));
     assertThatThrownBy(() -> index.download(file, List.of(), folder.resolve("file")))
-        .isInstanceOf(SetupException.class).hasMessageNotContaining("secret").hasMessageContaining("credentials");
+        .isInstanceOf(SetupException.class)
+        .hasMessageNotContaining("secret")
+        .hasMessageContaining("credentials");
   }
 
   @Test
