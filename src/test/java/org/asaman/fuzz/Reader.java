@@ -45,6 +45,8 @@ enum Reader {
   }),
   UV_LOCK(data -> input("uv.lock", data)),
   POETRY_LOCK(data -> input("poetry.lock", data)),
+  PDM_LOCK(data -> input("pdm.lock", data)),
+  PIPFILE_LOCK(data -> input("Pipfile.lock", data)),
   PYLOCK(data -> input("pylock.toml", data)),
   PYPROJECT(data -> {
     Path file = write("pyproject.toml", data);

@@ -74,7 +74,8 @@ public record PythonRequest(
     return version.replaceFirst("^(\\d+\\.\\d+)\\..*", "$1");
   }
 
-  private static Optional<PythonRequest> parse(Path file, String text) {
+  /// Empty if the text from this file is no version.
+  public static Optional<PythonRequest> parse(Path file, String text) {
     return Optional.of(NAME.matcher(text.toLowerCase(Locale.ROOT)))
         .filter(Matcher::matches)
         .map(found ->

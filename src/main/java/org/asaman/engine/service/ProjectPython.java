@@ -100,6 +100,9 @@ record ProjectPython(List<Path> inputs, Map<String, String> environment) {
         .flatMap(folder -> PythonRequest.ofEnvironment(folder.resolve(name)).stream())
         .findFirst()
         .ifPresent(requests::add);
+    InputReader.preferredPython(input)
+        .flatMap(version -> PythonRequest.parse(input, version))
+        .ifPresent(requests::add);
     folders.stream()
         .map(folder -> folder.resolve(".python-version"))
         .filter(Files::isRegularFile)

@@ -12,10 +12,10 @@ import java.util.Optional;
 import java.util.function.Supplier;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
+import org.asaman.formats.requirements.RequirementLine;
 import org.asaman.formats.requirements.RequirementsFile;
 import org.asaman.formats.requirements.RequirementsReader;
 import org.asaman.formats.requirements.SpecifierSet;
-import org.asaman.formats.toml.Table;
 
 /// Reads what is to be built: a requirements file, or by its name the lock file of another program.
 ///
@@ -62,23 +62,19 @@ public record InputReader(
   /// The versions of Python that a lock file was made for; empty for a requirements file, which
   /// does not say.
   public static Optional<SpecifierSet> requiresPython(Path file) {
-    String name = String.valueOf(file.getFileName());
-    if (!isLock(file)) {
-      return Optional.empty();
-    }
-    Table root = Table.read(file, LockedLines.LIMIT, "");
-    return name.equals("poetry.lock")
-        ? root.tableOrEmpty("metadata").textIfAny("python-versions").flatMap(InputReader::versions)
-        : root.parsedIfAny("requires-python", SpecifierSet::parse);
+    return ParsedLock.Format.of(file).flatMap(format -> format.read(file).requiresPython());
   }
 
-  /// Poetry has forms of its own, such as `^3.10`.
-  private static Optional<SpecifierSet> versions(String text) {
-    try {
-      return Optional.of(SpecifierSet.parse(text.replaceAll("\\^(\\d+\\.\\d+)[.\\d]*", "~=$1")));
-    } catch (IllegalArgumentException _) {
-      return Optional.empty();
-    }
+  /// The Python that Pipenv takes for this file, unless the user names another.
+  public static Optional<String> preferredPython(Path file) {
+    return file.endsWith("Pipfile.lock") ? PipfileLock.read(file).python() : Optional.empty();
+  }
+
+  /// Every package of a lock, for all platforms, groups and extras. It needs no interpreter.
+  ///
+  /// @return empty if the file is no lock
+  public static Optional<List<RequirementLine>> allPackages(Path file) {
+    return ParsedLock.Format.of(file).map(format -> ParsedLock.packages(format.read(file).all()));
   }
 
   /// Whether it is what `asaman-generate` writes.

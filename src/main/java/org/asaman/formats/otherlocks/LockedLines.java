@@ -1,28 +1,29 @@
 package org.asaman.formats.otherlocks;
 
-import java.net.URI;
 import java.net.URLDecoder;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Path;
+import java.time.Instant;
+import java.time.format.DateTimeParseException;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.asaman.formats.problem.AsamanException;
-import org.asaman.formats.problem.Problem;
 import org.asaman.formats.requirements.ArchiveName;
 import org.asaman.formats.requirements.Hash;
 import org.asaman.formats.requirements.LockedFile;
+import org.asaman.formats.requirements.LockedIndex;
 import org.asaman.formats.requirements.Marker;
 import org.asaman.formats.requirements.Origin;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Requirement;
 import org.asaman.formats.requirements.RequirementLine;
-import org.asaman.formats.requirements.RequirementsFile;
 import org.asaman.formats.requirements.SpecifierSet;
 import org.asaman.formats.requirements.Target;
 import org.asaman.formats.requirements.Version;
@@ -37,21 +38,126 @@ final class LockedLines {
 
   private LockedLines() {}
 
-  /// The lines of all packages; what is wrong with one is added to `problems`.
-  static RequirementsFile file(
-      Path path,
-      List<Table> packages,
-      Function<Table, Optional<RequirementLine>> reader,
-      List<Problem> problems) {
+  /// The lines of these entries. A fault in one entry affects no other.
+  static List<RequirementLine> each(
+      List<Table> entries, Function<Table, Optional<RequirementLine>> reader) {
     List<RequirementLine> lines = new ArrayList<>();
-    for (Table table : packages) {
+    for (Table entry : entries) {
       try {
-        reader.apply(table).ifPresent(lines::add);
+        reader.apply(entry).ifPresent(lines::add);
       } catch (AsamanException e) {
-        problems.add(e.problem());
+        lines.add(odd(entry, e));
       }
     }
-    return new RequirementsFile(path, List.of(path), lines, List.of(), List.of());
+    return lines;
+  }
+
+  static RequirementLine odd(Table entry, AsamanException fault) {
+    return line(
+        entry,
+        new Target.Odd(nameIfValid(entry), versionIfValid(entry), fault.problem()),
+        List.of());
+  }
+
+  static Optional<ProjectName> nameIfValid(Table entry) {
+    return entry.isText("name") ? nameIfValid(entry.text("name")) : Optional.empty();
+  }
+
+  static Optional<ProjectName> nameIfValid(String text) {
+    try {
+      return Optional.of(ProjectName.of(text));
+    } catch (IllegalArgumentException _) {
+      return Optional.empty();
+    }
+  }
+
+  static Optional<Version> versionIfValid(Table entry) {
+    return entry.isText("version") ? Version.tryParse(entry.text("version")) : Optional.empty();
+  }
+
+  static Map<ProjectName, List<Table>> byName(List<Table> entries) {
+    Map<ProjectName, List<Table>> named = new LinkedHashMap<>();
+    for (Table entry : entries) {
+      nameIfValid(entry)
+          .ifPresent(name -> named.computeIfAbsent(name, _ -> new ArrayList<>()).add(entry));
+    }
+    return named;
+  }
+
+  /// The names that the entries have. A faulty entry is reported when it is selected.
+  static List<String> names(List<Table> entries, Function<Table, List<String>> reader) {
+    return entries.stream()
+        .flatMap(entry -> {
+          try {
+            return reader.apply(entry).stream();
+          } catch (AsamanException _) {
+            return Stream.<String>empty();
+          }
+        })
+        .distinct()
+        .toList();
+  }
+
+  /// Reads a line that keeps its marker. A fault counts only where the marker holds.
+  static Optional<RequirementLine> under(
+      Table entry,
+      Optional<Marker> marker,
+      Supplier<Map<String, String>> markers,
+      Supplier<RequirementLine> reader) {
+    try {
+      return Optional.of(reader.get());
+    } catch (AsamanException e) {
+      if (marker.isEmpty() || holds(entry, marker.get(), markers.get(), Map.of())) {
+        throw e;
+      }
+      return Optional.empty();
+    }
+  }
+
+  /// Whether a path means the lock's own folder, or an editable project below it.
+  static boolean isOwnFolder(String path, boolean editable) {
+    List<String> parts =
+        Stream.of(path.split("[/\\\\]"))
+            .filter(part -> !part.isEmpty() && !part.equals("."))
+            .toList();
+    boolean inside = !path.matches("(?s)[/\\\\~].*|.*[:$].*") && !parts.contains("..");
+    return inside
+        && (parts.isEmpty()
+            || (editable && !ArchiveName.isWheel(path) && !ArchiveName.isSdist(path)));
+  }
+
+  static RequirementLine own(Table entry) {
+    return line(entry, new Target.OwnProject(nameIfValid(entry), Optional.empty()), List.of());
+  }
+
+  /// A release from an index whose `files` each have a `hash`, as Poetry and PDM list them.
+  static RequirementLine release(
+      Table entry, List<Table> files, Optional<Marker> marker, boolean installed) {
+    ProjectName name = entry.parsed("name", ProjectName::of);
+    List<Table> usable =
+        files.stream()
+            .filter(file -> installed || ArchiveName.isSdist(fileNames(file).getFirst()))
+            .toList();
+    if (usable.isEmpty() && !installed) {
+      throw entry.refuse("name", name + " is locked without an sdist", LOCK_AN_SDIST);
+    }
+    return withFiles(
+        entry, name, usable, file -> List.of(file.parsed("hash", Hash::parse)), marker);
+  }
+
+  static RequirementLine from(Optional<LockedIndex> index, RequirementLine line) {
+    return new RequirementLine(
+        line.origin(), line.target(), line.hashes(), Map.of(), line.files(), index);
+  }
+
+  /// uv writes a string and PEP 751 a TOML date. The time is only a hint, so a bad one is ignored.
+  private static Optional<Instant> uploaded(Table file) {
+    String key = file.has("upload_time") ? "upload_time" : "upload-time";
+    try {
+      return file.isText(key) ? Optional.of(Instant.parse(file.text(key))) : file.instantIfAny(key);
+    } catch (DateTimeParseException | AsamanException _) {
+      return Optional.empty();
+    }
   }
 
   /// The version that a package is locked at, of which the sdist has one of the hashes.
@@ -62,8 +168,8 @@ final class LockedLines {
     return line(table, new Target.Named(requirement), hashes);
   }
 
-  /// The same for what is installed, by the files that an installer chooses from.
-  static RequirementLine installed(
+  /// The same with the names and upload times of these files.
+  static RequirementLine withFiles(
       Table table,
       ProjectName name,
       List<Table> files,
@@ -72,7 +178,9 @@ final class LockedLines {
     List<LockedFile> names = new ArrayList<>();
     for (Table file : files) {
       for (String fileName : fileNames(file)) {
-        hashes.apply(file).forEach(hash -> names.add(new LockedFile(fileName, hash)));
+        hashes
+            .apply(file)
+            .forEach(hash -> names.add(new LockedFile(fileName, hash, uploaded(file))));
       }
     }
     RequirementLine line =
@@ -97,16 +205,15 @@ final class LockedLines {
   }
 
   private static String fileName(String place) {
-    String last = place.replaceFirst("[?#].*", "").replaceFirst(".*/", "");
+    String path = place.replaceFirst("[?#].*", "");
+    String last = path.substring(path.lastIndexOf('/') + 1);
     return URLDecoder.decode(
         last.replaceAll("%(?!\\p{XDigit}{2})", "%25").replace("+", "%2B"), StandardCharsets.UTF_8);
   }
 
-  /// A package that comes from no index, by its name alone.
+  /// A package that comes from no index.
   static RequirementLine elsewhere(Table table, ProjectName name, Optional<Marker> marker) {
-    URI nowhere = URI.create("file:///" + name.value());
-    return line(
-        table, new Target.Url(Optional.of(name), new TreeSet<>(), nowhere, marker), List.of());
+    return line(table, new Target.Elsewhere(name, versionIfValid(table), marker), List.of());
   }
 
   static RequirementLine line(Table table, Target target, List<Hash> hashes) {

@@ -12,52 +12,90 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
-import org.asaman.formats.requirements.ProjectName;
+import org.asaman.formats.requirements.Hash;
+import org.asaman.formats.requirements.LockedFile;
+import org.asaman.formats.requirements.LockedIndex;
+import org.asaman.formats.requirements.RequirementLine;
 import org.asaman.formats.requirements.RequirementsFile;
-import org.asaman.formats.requirements.Version;
+import org.asaman.formats.requirements.Target;
 import org.asaman.formats.toml.Table;
 
 /// The lock file of another program, parsed once for any number of selections.
-record ParsedLock(Path file, Format format, Table root, Supplier<Map<String, String>> markers) {
+record ParsedLock(Path file, LockContents contents, Supplier<Map<String, String>> markers) {
   enum Format {
     UV,
     POETRY,
+    PDM,
+    PIPENV,
     PYLOCK;
 
     static Optional<Format> of(Path file) {
       return switch (String.valueOf(file.getFileName())) {
         case "uv.lock" -> Optional.of(UV);
+        case String name when name.endsWith(".py.lock") -> Optional.of(UV);
+        case "pdm.lock" -> Optional.of(PDM);
+        case "Pipfile.lock" -> Optional.of(PIPENV);
         case "poetry.lock" -> Optional.of(POETRY);
         case String name when name.matches("pylock(\\.[^.]+)?\\.toml") -> Optional.of(PYLOCK);
         default -> Optional.empty();
       };
     }
+
+    LockContents read(Path file) {
+      return switch (this) {
+        case UV -> UvLock.of(toml(file));
+        case POETRY -> PoetryLock.of(file, toml(file));
+        case PDM -> PdmLock.of(file, toml(file));
+        case PIPENV -> PipfileLock.read(file);
+        case PYLOCK -> Pylock.of(file, toml(file));
+      };
+    }
+
+    private static Table toml(Path file) {
+      return Table.read(file, LockedLines.LIMIT, "");
+    }
   }
 
   /// Empty if the file does not have the name of a lock.
   static Optional<ParsedLock> of(Path file, Supplier<Map<String, String>> markers) {
-    return Format.of(file)
-        .map(format ->
-            new ParsedLock(file, format, Table.read(file, LockedLines.LIMIT, ""), markers));
+    return Format.of(file).map(format -> new ParsedLock(file, format.read(file), markers));
   }
 
+  /// An odd entry stays a line of a verification. For a build, it is added to `problems`.
   RequirementsFile select(Selection selection, List<Problem> problems) {
-    return switch (format) {
-      case UV -> UvLock.read(file, root, markers.get(), selection, problems);
-      case POETRY -> PoetryLock.read(file, root, markers, selection, problems);
-      case PYLOCK -> Pylock.read(file, root, markers, selection, problems);
-    };
+    List<RequirementLine> lines = new ArrayList<>();
+    for (RequirementLine line : packages(contents.select(selection, markers))) {
+      if (!selection.installed() && line.target() instanceof Target.Odd odd) {
+        problems.add(odd.problem());
+      } else {
+        lines.add(line);
+      }
+    }
+    return new RequirementsFile(file, List.of(file), lines, List.of(), List.of());
+  }
+
+  /// Drops the user's own projects, and entries that repeat another for a group or extra.
+  static List<RequirementLine> packages(List<RequirementLine> lines) {
+    record Key(
+        Target target, List<Hash> hashes, List<LockedFile> files, Optional<LockedIndex> index) {}
+    Set<Key> seen = new HashSet<>();
+    return lines.stream()
+        .filter(line -> !(line.target() instanceof Target.OwnProject))
+        .filter(line -> seen.add(new Key(line.target(), line.hashes(), line.files(), line.index())))
+        .toList();
   }
 
   /// Widens the selection step by step, to see why each other package was left out.
   Omissions omissions(Selection selection, RequirementsFile selected) {
     Set<String> seen = subjects(selected).collect(Collectors.toCollection(HashSet::new));
-    if (unseen(seen).isEmpty()) {
+    List<String> all =
+        packages(contents.all()).stream().map(Omissions::subject).distinct().toList();
+    if (seen.containsAll(all)) {
       return Omissions.NONE;
     }
     List<String> groups =
-        groups().stream()
-            .filter(group -> !selection.allGroups() && !selection.groups().contains(group))
+        contents.optionalGroups().stream()
+            .filter(group -> !selection.hasGroup(group))
             .distinct()
             .sorted()
             .toList();
@@ -69,18 +107,12 @@ record ParsedLock(Path file, Format format, Table root, Supplier<Map<String, Str
         selection.allExtras() ? List.of() : added(selection.withAll(true, true), seen, unreadable);
     return new Omissions(
         skipped,
-        format == Format.UV && !skipped.isEmpty() ? UvLock.defaultGroups(file, skipped) : List.of(),
+        contents instanceof UvLock && !skipped.isEmpty()
+            ? UvLock.defaultGroups(file, skipped)
+            : List.of(),
         byGroup,
         byExtra,
-        unseen(seen));
-  }
-
-  private List<String> groups() {
-    return switch (format) {
-      case UV -> UvLock.groups(root);
-      case POETRY -> PoetryLock.groups(root);
-      case PYLOCK -> Pylock.optionalGroups(root);
-    };
+        all.stream().filter(subject -> !seen.contains(subject)).toList());
   }
 
   /// A fault in a part that is not selected does not stop the run.
@@ -95,25 +127,5 @@ record ParsedLock(Path file, Format format, Table root, Supplier<Map<String, Str
 
   private Stream<String> subjects(RequirementsFile selected) {
     return selected.applying(markers.get()).stream().map(Omissions::subject);
-  }
-
-  private List<String> unseen(Set<String> seen) {
-    List<String> unseen = new ArrayList<>();
-    for (Table entry : root.tables(format == Format.PYLOCK ? "packages" : "package")) {
-      String name = ProjectName.normalise(entry.text("name"));
-      String subject =
-          name
-              + entry
-                  .textIfAny("version")
-                  .flatMap(Version::tryParse)
-                  .map(version -> " " + version)
-                  .orElse("");
-      if (!seen.contains(name)
-          && !seen.contains(subject)
-          && !(format == Format.UV && UvLock.isFolder(entry))) {
-        unseen.add(subject);
-      }
-    }
-    return unseen;
   }
 }

@@ -1,97 +1,143 @@
 package org.asaman.formats.otherlocks;
 
 import java.nio.file.Path;
-import java.util.HashMap;
+import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.asaman.formats.problem.Problem;
-import org.asaman.formats.requirements.ArchiveName;
-import org.asaman.formats.requirements.Hash;
+import org.asaman.formats.requirements.LockedIndex;
 import org.asaman.formats.requirements.Marker;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.RequirementLine;
-import org.asaman.formats.requirements.RequirementsFile;
+import org.asaman.formats.requirements.SpecifierSet;
 import org.asaman.formats.toml.Table;
 
-/// Reads `poetry.lock`: what the group `main` and those that are selected need; of a lock that
-/// names no groups everything.
+/// Reads `poetry.lock`: what the group `main` and the selected groups and extras need.
 ///
-/// @param filesOfAll where format 1.1 has the files, by the names of the packages
+/// @param old whether Poetry 1 wrote it
+/// @param project read only for an old lock
+/// @param fileKeys the keys of `metadata.files`, where formats 1.x list the files, by normalized
+///   name
 record PoetryLock(
-    Table filesOfAll,
-    Set<String> extras,
-    Supplier<Map<String, String>> markers,
-    Selection selection) {
+    Table root,
+    List<Table> entries,
+    Map<ProjectName, List<Table>> packages,
+    boolean old,
+    Supplier<Optional<DeclaredProject>> project,
+    Map<String, String> fileKeys)
+    implements LockContents {
   private static final String MAIN = "main";
   private static final Set<String> NOT_FROM_AN_INDEX = Set.of("git", "url", "file", "directory");
 
-  static RequirementsFile read(
-      Path file,
-      Table root,
-      Supplier<Map<String, String>> markers,
-      Selection selection,
-      List<Problem> problems) {
-
+  static PoetryLock of(Path file, Table root) {
     Table metadata = root.table("metadata");
     String version = metadata.text("lock-version");
-    if (!version.matches("(1\\.1|2\\.[0-9]+)")) {
+    if (!version.matches("1\\.[01]|2\\.[0-9]+")) {
       throw metadata.refuse(
-          "lock-version", "poetry.lock of format " + version + " is not known", "1.1 and 2.x are");
+          "lock-version", "poetry.lock of format " + version + " is not known", "1.x and 2.x are");
     }
-    List<Table> packages = root.tables("package");
-    selection.require(
+    List<Table> entries = root.tables("package");
+    return new PoetryLock(
         root,
-        packages.stream().flatMap(table -> table.texts("groups").stream()).toList(),
-        root.tableOrEmpty("extras").keys());
-    PoetryLock lock =
-        new PoetryLock(
-            metadata.tableOrEmpty("files"),
-            selection.extrasOf(root.tableOrEmpty("extras").keys()),
-            markers,
-            selection);
-    return LockedLines.file(file, packages, lock::line, problems);
+        entries,
+        LockedLines.byName(entries),
+        version.matches("1\\..|2\\.0"),
+        () -> DeclaredProject.beside(file),
+        metadata.tableOrEmpty("files").keys().stream()
+            .collect(Collectors.toMap(ProjectName::normalise, key -> key, (first, _) -> first)));
   }
 
-  /// Whether a package is needed for one of the groups or extras that are selected.
-  private boolean isSelected(Table table) {
-    List<String> groups = table.has("groups") ? table.texts("groups") : List.of(MAIN);
-    return groups.stream()
-        .filter(group ->
-            group.equals(MAIN) || selection.allGroups() || selection.groups().contains(group))
-        .anyMatch(group -> {
-          Optional<Marker> marker = marker(table, group);
-          if (selection.isOpen() && marker.isPresent()) {
-            return new PossibleChoices(table, markers.get(), Map.of("extra", extras), List.of())
-                .satisfy(marker.get());
+  @Override
+  public List<RequirementLine> select(Selection selection, Supplier<Map<String, String>> markers) {
+    List<String> knownExtras = root.tableOrEmpty("extras").keys();
+    selection.require(
+        root.file(),
+        Stream.concat(Stream.of(MAIN), optionalGroups().stream()).toList(),
+        knownExtras);
+    if (old) {
+      return selectOld(selection, markers);
+    }
+    Map<String, Set<String>> extras = Map.of("extra", selection.extrasOf(knownExtras));
+    return LockedLines.each(
+        entries,
+        entry -> {
+          List<Optional<Marker>> conditions =
+              groups(entry).stream()
+                  .filter(group -> group.equals(MAIN) || selection.hasGroup(group))
+                  .map(group -> marker(entry, group))
+                  .toList();
+          if (!conditions.isEmpty()
+              && selection.equals(Selection.TO_BUILD)
+              && !entry.isTrue("optional")) {
+            Optional<Marker> kept = conditions.getFirst(); // asaman-generate copies it
+            return LockedLines.under(entry, kept, markers, () -> line(entry, kept, false));
           }
-          if (selection.allExtras()) {
-            return true;
-          }
-          if (!table.isTrue("optional") || !group.equals(MAIN)) {
-            return selection.isDefault() || marker.isEmpty() || holds(table, marker.get(), "");
-          }
-          if (marker.isPresent()) {
-            return Stream.concat(Stream.of(""), selection.extras().stream())
-                .anyMatch(extra -> holds(table, marker.get(), extra));
-          }
-          if (!table.has("groups") && !selection.extras().isEmpty()) {
-            throw table.refuse(
-                "name",
-                "the lock does not say which extra needs " + table.text("name"),
-                "run poetry lock with Poetry 2.1 or newer");
-          }
-          return table.has("groups"); // since 2.1 only markers keep Poetry from installing it
+          boolean needed =
+              conditions.stream()
+                  .anyMatch(marker ->
+                      marker.isEmpty()
+                          || (selection.isOpen()
+                              ? new PossibleChoices(entry, markers.get(), extras, List.of())
+                                  .satisfy(marker.get())
+                              : LockedLines.holds(entry, marker.get(), markers.get(), extras)));
+          return needed
+              ? Optional.of(line(entry, Optional.empty(), selection.installed()))
+              : Optional.empty();
         });
   }
 
-  private boolean holds(Table table, Marker marker, String extra) {
-    Map<String, String> all = new HashMap<>(markers.get());
-    all.put("extra", extra);
-    return LockedLines.holds(table, marker, all, Map.of());
+  /// Without the project's file, any entry may be a direct dependency.
+  private List<RequirementLine> selectOld(
+      Selection selection, Supplier<Map<String, String>> markers) {
+    OldPoetrySelection selector = new OldPoetrySelection(packages, selection);
+    Reached reached =
+        project
+            .get()
+            .map(found -> selector.walk(found, markers.get()))
+            .orElseGet(() -> new Reached(new HashSet<>(entries), new ArrayList<>()));
+    Set<ProjectName> wanted = selector.ofExtras(root.tableOrEmpty("extras"));
+    List<RequirementLine> lines =
+        LockedLines.each(
+            entries,
+            entry ->
+                reached.entries().contains(entry)
+                        && (!entry.isTrue("optional")
+                            || wanted.contains(entry.parsed("name", ProjectName::of)))
+                    ? Optional.of(line(entry, Optional.empty(), selection.installed()))
+                    : Optional.empty());
+    return Stream.concat(lines.stream(), reached.odd().stream()).toList();
+  }
+
+  @Override
+  public List<RequirementLine> all() {
+    return LockedLines.each(entries, entry -> Optional.of(line(entry, marker(entry, MAIN), true)));
+  }
+
+  @Override
+  public List<String> optionalGroups() {
+    List<String> groups =
+        old
+            ? project.get().map(DeclaredProject::groups).orElse(List.of())
+            : LockedLines.names(entries, PoetryLock::groups);
+    return groups.stream().filter(group -> !group.equals(MAIN)).toList();
+  }
+
+  @Override
+  public Optional<SpecifierSet> requiresPython() {
+    return root.table("metadata")
+        .textIfAny("python-versions")
+        .map(text -> PoetryConstraint.ofPython(text).alternatives())
+        .filter(ranges -> ranges.size() == 1)
+        .map(List::getFirst);
+  }
+
+  private static List<String> groups(Table entry) {
+    return entry.has("groups") ? entry.texts("groups") : List.of(MAIN);
   }
 
   /// One marker for all groups, or one for each.
@@ -101,44 +147,47 @@ record PoetryLock(
         : table.parsedIfAny("markers", Marker::parse);
   }
 
-  private Optional<RequirementLine> line(Table table) {
-    if (!isSelected(table)) {
-      return Optional.empty();
+  private RequirementLine line(Table entry, Optional<Marker> marker, boolean installed) {
+    ProjectName name = entry.parsed("name", ProjectName::of);
+    Table source = entry.tableOrEmpty("source");
+    String type = source.textIfAny("type").orElse("");
+    if (type.equals("directory")
+        && LockedLines.isOwnFolder(source.text("url"), entry.isTrue("develop"))) {
+      return LockedLines.own(entry);
     }
-    ProjectName name = table.parsed("name", ProjectName::of);
-    String source = table.tableOrEmpty("source").textIfAny("type").orElse("");
-    if (NOT_FROM_AN_INDEX.contains(source) && selection.installed()) {
-      return Optional.of(LockedLines.elsewhere(table, name, Optional.empty()));
-    }
-    if (NOT_FROM_AN_INDEX.contains(source)) {
-      throw table.refuse(
+    if (NOT_FROM_AN_INDEX.contains(type)) {
+      if (installed) {
+        return LockedLines.elsewhere(entry, name, marker);
+      }
+      throw entry.refuse(
           "source",
-          name + " is locked from a " + source + " instead of an index",
+          name + " is locked from a " + type + " instead of an index",
           LockedLines.LOCK_AN_SDIST);
     }
-    List<Table> files =
-        table.has("files") ? table.tables("files") : filesOfAll.tables(table.text("name"));
-    List<Hash> hashes =
-        files.stream()
-            .filter(file -> selection.installed() || ArchiveName.isSdist(file.text("file")))
-            .map(file -> file.parsed("hash", Hash::parse))
-            .toList();
-    if (hashes.isEmpty()) {
-      throw table.refuse("name", name + " is locked without an sdist", LockedLines.LOCK_AN_SDIST);
-    }
-    Optional<Marker> marker = selection.isDefault() ? marker(table, MAIN) : Optional.empty();
-    return Optional.of(
-        selection.installed()
-            ? LockedLines.installed(
-                table, name, files, file -> List.of(file.parsed("hash", Hash::parse)), marker)
-            : LockedLines.pinned(table, name, hashes, marker));
+    return LockedLines.from(
+        LockedIndex.of(source.textIfAny("url"), source.textIfAny("reference")),
+        LockedLines.release(entry, files(entry, name), marker, installed));
   }
 
-  /// The groups that count only if they are selected.
-  static List<String> groups(Table root) {
-    return root.tables("package").stream()
-        .flatMap(table -> table.texts("groups").stream())
-        .filter(group -> !group.equals(MAIN))
+  /// Formats 1.x have one list for all locked versions of a package.
+  private List<Table> files(Table entry, ProjectName name) {
+    if (entry.has("files")) {
+      return entry.tables("files");
+    }
+    List<String> others =
+        packages.getOrDefault(name, List.of()).stream()
+            .map(other -> other.text("version"))
+            .filter(version -> !version.equals(entry.text("version")))
+            .flatMap(version -> Stream.of("-", ".tar", ".zip").map(end -> "-" + version + end))
+            .toList();
+    return root
+        .table("metadata")
+        .tableOrEmpty("files")
+        .tables(fileKeys.getOrDefault(name.value(), name.value()))
+        .stream()
+        .filter(file ->
+            file.text("file").contains("-" + entry.text("version") + "-")
+                || others.stream().noneMatch(file.text("file")::contains))
         .toList();
   }
 }

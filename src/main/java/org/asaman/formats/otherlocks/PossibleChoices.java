@@ -7,12 +7,11 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.asaman.formats.requirements.Marker;
-import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.toml.Table;
 
 /// Finds out whether some choice of groups and extras makes a marker true.
 ///
-/// @param available the names that may be chosen, by marker variable
+/// @param available the normalized names that may be chosen, by marker variable
 /// @param conflicts sets of names of which at most one may be chosen
 record PossibleChoices(
     Table table,
@@ -40,9 +39,7 @@ record PossibleChoices(
   private List<Set<Choice>> ofComparison(Marker.Comparison one) {
     String variable = (one.left().isVariable() ? one.left() : one.right()).text();
     String name = (one.left().isVariable() ? one.right() : one.left()).text();
-    if (available.getOrDefault(variable, Set.of()).stream()
-        .map(ProjectName::normalise)
-        .noneMatch(name::equals)) {
+    if (!available.getOrDefault(variable, Set.of()).contains(name)) {
       return LockedLines.holds(table, one, markers, available) ? ALWAYS : List.of();
     }
     return Stream.of(true, false)

@@ -9,95 +9,119 @@ import java.util.TreeSet;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
-import org.asaman.formats.problem.Problem;
 import org.asaman.formats.requirements.Hash;
+import org.asaman.formats.requirements.LockedIndex;
 import org.asaman.formats.requirements.Marker;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.RequirementLine;
-import org.asaman.formats.requirements.RequirementsFile;
+import org.asaman.formats.requirements.SpecifierSet;
 import org.asaman.formats.requirements.Target;
 import org.asaman.formats.toml.Table;
 
 /// Reads `pylock.toml` (PEP 751).
-record Pylock(
-    Path folder,
-    Supplier<Map<String, String>> markers,
-    Set<String> groups,
-    Set<String> extras,
-    Selection selection) {
+record Pylock(Path folder, Table root) implements LockContents {
   private static final Pattern CHOICE = Pattern.compile("\\b(extras?|dependency_groups)\\b");
   private static final String HINT = "lock it again with the tool that wrote it";
 
-  static RequirementsFile read(
-      Path file,
-      Table root,
-      Supplier<Map<String, String>> markers,
-      Selection selection,
-      List<Problem> problems) {
-
+  static Pylock of(Path file, Table root) {
     String version = root.text("lock-version");
     if (!version.matches("1\\.[0-9]+")) {
       throw root.refuse(
           "lock-version", "pylock.toml of format " + version + " is not known", "1.0 is");
     }
-    Path folder = file.toAbsolutePath().resolveSibling("");
-    selection.require(root, root.texts("dependency-groups"), root.texts("extras"));
-    Set<String> groups = new TreeSet<>(root.texts("default-groups"));
-    groups.addAll(selection.groupsOf(root.texts("dependency-groups")));
-    Pylock pylock =
-        new Pylock(folder, markers, groups, selection.extrasOf(root.texts("extras")), selection);
-    return LockedLines.file(file, root.tables("packages"), pylock::line, problems);
+    return new Pylock(file.toAbsolutePath().resolveSibling(""), root);
   }
 
-  private Optional<RequirementLine> line(Table table) {
-    ProjectName name = table.parsed("name", ProjectName::of);
-    Optional<Marker> marker = table.parsedIfAny("marker", Marker::parse);
-    // What asks for extras or groups only the reader of the lock file can decide.
-    if (marker.filter(m -> CHOICE.matcher(m.toString()).find()).isPresent()) {
-      Map<String, Set<String>> sets = Map.of("extras", extras, "dependency_groups", groups);
-      boolean needed =
-          selection.isOpen()
-              ? new PossibleChoices(table, markers.get(), sets, List.of())
-                  .satisfy(marker.orElseThrow())
-              : LockedLines.holds(table, marker.orElseThrow(), markers.get(), sets);
-      if (!needed) {
-        return Optional.empty();
+  @Override
+  public List<RequirementLine> select(Selection selection, Supplier<Map<String, String>> markers) {
+    selection.require(root.file(), root.texts("dependency-groups"), root.texts("extras"));
+    Set<String> groups = new TreeSet<>(root.parsedAll("default-groups", ProjectName::normalise));
+    groups.addAll(selection.groupsOf(root.texts("dependency-groups")));
+    Map<String, Set<String>> sets =
+        Map.of("extras", selection.extrasOf(root.texts("extras")), "dependency_groups", groups);
+    return LockedLines.each(
+        root.tables("packages"),
+        entry -> {
+          Optional<Marker> marker = entry.parsedIfAny("marker", Marker::parse);
+          // asaman-generate copies a marker, unless it asks for extras or groups.
+          if (marker.isEmpty()
+              || (!selection.installed() && !CHOICE.matcher(marker.get().toString()).find())) {
+            return LockedLines.under(
+                entry, marker, markers, () -> line(entry, marker, selection.installed()));
+          }
+          boolean needed =
+              selection.isOpen()
+                  ? new PossibleChoices(entry, markers.get(), sets, List.of()).satisfy(marker.get())
+                  : LockedLines.holds(entry, marker.get(), markers.get(), sets);
+          return needed
+              ? Optional.of(line(entry, Optional.empty(), selection.installed()))
+              : Optional.empty();
+        });
+  }
+
+  @Override
+  public List<RequirementLine> all() {
+    return LockedLines.each(
+        root.tables("packages"),
+        entry -> Optional.of(line(entry, entry.parsedIfAny("marker", Marker::parse), true)));
+  }
+
+  @Override
+  public Optional<SpecifierSet> requiresPython() {
+    return root.parsedIfAny("requires-python", SpecifierSet::parse);
+  }
+
+  private RequirementLine line(Table entry, Optional<Marker> marker, boolean installed) {
+    ProjectName name = entry.parsed("name", ProjectName::of);
+    List<Table> sdist = entry.tableIfAny("sdist").stream().toList();
+    List<Table> files = Stream.concat(sdist.stream(), entry.tables("wheels").stream()).toList();
+    if (Stream.of("vcs", "directory", "archive").filter(entry::has).count()
+        > (files.isEmpty() ? 1 : 0)) {
+      throw entry.refuse("name", name + " is locked from several sources", HINT);
+    }
+    if (entry
+        .tableIfAny("directory")
+        .filter(own -> LockedLines.isOwnFolder(own.text("path"), own.isTrue("editable")))
+        .isPresent()) {
+      return LockedLines.own(entry);
+    }
+    if (installed && files.isEmpty()) {
+      return LockedLines.elsewhere(entry, name, marker);
+    }
+    if (entry.has("archive")) {
+      return archive(entry.table("archive"), name, marker);
+    }
+    if (!installed) {
+      requireSdist(entry, name);
+    }
+    return LockedLines.from(
+        LockedIndex.of(entry.textIfAny("index"), Optional.empty()),
+        LockedLines.withFiles(
+            entry, name, installed ? files : sdist, file -> strongHashes(file, name), marker));
+  }
+
+  private void requireSdist(Table entry, ProjectName name) {
+    if (entry.has("sdist")) {
+      if (hashes(entry.table("sdist")).isEmpty()) {
+        throw entry.refuse("sdist", "the sdist of " + name + " has no hash that is taken", HINT);
       }
-      marker = Optional.empty();
+    } else if (entry.has("wheels") && root.textIfAny("created-by").equals(Optional.of("pip"))) {
+      throw entry.refuse(
+          "name",
+          "pip lock lists only the wheel of " + name + ", even if it has a source distribution",
+          "run pip lock with --no-binary :all:, or use uv pip compile -o pylock.toml");
+    } else {
+      String how = entry.has("wheels") ? " without an sdist" : " as a folder or repository";
+      throw entry.refuse("name", name + " is locked" + how, LockedLines.LOCK_AN_SDIST);
     }
-    if (selection.installed()) {
-      List<Table> files =
-          Stream.concat(table.tableIfAny("sdist").stream(), table.tables("wheels").stream())
-              .toList();
-      return Optional.of(
-          files.isEmpty()
-              ? LockedLines.elsewhere(table, name, marker)
-              : LockedLines.installed(
-                  table,
-                  name,
-                  files,
-                  file -> {
-                    List<Hash> own = hashes(file);
-                    if (own.isEmpty()) {
-                      throw file.refuse(
-                          "hashes", "a file of " + name + " has no strong hash", HINT);
-                    }
-                    return own;
-                  },
-                  marker));
-    }
-    if (table.has("archive")) {
-      return Optional.of(archive(table.table("archive"), name, marker));
-    }
-    if (!table.has("sdist")) {
-      String how = table.has("wheels") ? " without an sdist" : " as a folder or repository";
-      throw table.refuse("name", name + " is locked" + how, LockedLines.LOCK_AN_SDIST);
-    }
-    List<Hash> hashes = hashes(table.table("sdist"));
+  }
+
+  private static List<Hash> strongHashes(Table file, ProjectName name) {
+    List<Hash> hashes = hashes(file);
     if (hashes.isEmpty()) {
-      throw table.refuse("sdist", "the sdist of " + name + " has no hash that is taken", HINT);
+      throw file.refuse("hashes", "a file of " + name + " has no strong hash", HINT);
     }
-    return Optional.of(LockedLines.pinned(table, name, hashes, marker));
+    return hashes;
   }
 
   /// The hashes of a file; weak ones are passed over.
@@ -131,8 +155,8 @@ record Pylock(
     return LockedLines.line(archive, target, hashes);
   }
 
-  /// The groups that count only if they are selected.
-  static List<String> optionalGroups(Table root) {
+  @Override
+  public List<String> optionalGroups() {
     return root.texts("dependency-groups").stream()
         .filter(group -> !root.texts("default-groups").contains(group))
         .toList();

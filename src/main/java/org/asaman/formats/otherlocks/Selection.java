@@ -1,9 +1,12 @@
 package org.asaman.formats.otherlocks;
 
+import java.nio.file.Path;
 import java.util.Collection;
 import java.util.Set;
 import java.util.TreeSet;
-import org.asaman.formats.toml.Table;
+import java.util.stream.Collectors;
+import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.requirements.ProjectName;
 
 /// Which packages of a lock file are meant.
 ///
@@ -42,26 +45,45 @@ public record Selection(
     return !hasNames() && !isOpen();
   }
 
+  boolean hasGroup(String name) {
+    return allGroups || contains(groups, name);
+  }
+
+  boolean hasExtra(String name) {
+    return allExtras || contains(extras, name);
+  }
+
+  private static boolean contains(Collection<String> names, String name) {
+    return names.stream().map(ProjectName::normalise).anyMatch(ProjectName.normalise(name)::equals);
+  }
+
+  /// The selected ones among these groups, with normalized names.
   Set<String> groupsOf(Collection<String> known) {
-    return allGroups ? new TreeSet<>(known) : groups;
+    return known.stream()
+        .filter(this::hasGroup)
+        .map(ProjectName::normalise)
+        .collect(Collectors.toCollection(TreeSet::new));
   }
 
   Set<String> extrasOf(Collection<String> known) {
-    return allExtras ? new TreeSet<>(known) : extras;
+    return known.stream()
+        .filter(this::hasExtra)
+        .map(ProjectName::normalise)
+        .collect(Collectors.toCollection(TreeSet::new));
   }
 
   /// Refuses groups and extras that a lock does not have.
-  void require(Table root, Collection<String> knownGroups, Collection<String> knownExtras) {
-    require(root, "group", groups, knownGroups);
-    require(root, "extra", extras, knownExtras);
+  void require(String file, Collection<String> knownGroups, Collection<String> knownExtras) {
+    require(file, "group", groups, knownGroups);
+    require(file, "extra", extras, knownExtras);
   }
 
   private static void require(
-      Table root, String kind, Set<String> wanted, Collection<String> known) {
+      String file, String kind, Set<String> wanted, Collection<String> known) {
     for (String name : wanted) {
-      if (!known.contains(name)) {
-        throw root.refuse(
-            "",
+      if (!contains(known, name)) {
+        throw AsamanException.badFile(
+            Path.of(file),
             "has no " + kind + " '" + name + "'",
             known.isEmpty() ? "" : "it has " + String.join(", ", new TreeSet<>(known)));
       }

@@ -39,6 +39,8 @@ import org.tomlj.TomlVersion;
 ///
 /// What does not fit is refused with file, line and column. Keys are single names, never paths.
 public final class Table {
+  private static final TomlTable EMPTY = Toml.parse("");
+
   private final String file;
   private final TomlTable table;
   private final TomlPosition position;
@@ -249,6 +251,10 @@ public final class Table {
     return texts(key).stream().map(text -> parse(key, text, parser)).toList();
   }
 
+  public boolean isText(String key) {
+    return table.get(List.of(key)) instanceof String;
+  }
+
   public boolean isTable(String key) {
     return table.get(List.of(key)) instanceof TomlTable;
   }
@@ -271,12 +277,27 @@ public final class Table {
 
   /// A table that is empty where there is no such key.
   public Table tableOrEmpty(String key) {
-    return tableIfAny(key).orElseGet(() -> parse(file, "", ""));
+    return tableIfAny(key).orElseGet(() -> new Table(file, EMPTY, TomlPosition.positionAt(1, 1)));
   }
 
   /// The tables of an array; none where there is no such key.
   public List<Table> tables(String key) {
     return elements(key, TomlTable.class, "tables", (element, at) -> new Table(file, element, at));
+  }
+
+  /// An array that mixes strings and tables.
+  public <T> List<T> textsAndTables(
+      String key, Function<String, T> ofText, Function<Table, T> ofTable) {
+    return elements(
+        key,
+        Object.class,
+        "strings and tables",
+        (element, at) ->
+            switch (element) {
+              case String text -> ofText.apply(text);
+              case TomlTable inner -> ofTable.apply(new Table(file, inner, at));
+              default -> throw wrong(key, "an array of strings and tables");
+            });
   }
 
   /// The tables in an array of arrays.

@@ -343,8 +343,8 @@ final class VerifyCommandTest {
             wheels = [{ url = "https://files.invalid/tool-1.0-py3-none-any.whl" }]
             """);
     Result result = world.verify(lock.toString());
-    assertThat(result.exitCode()).isEqualTo(ExitCode.USAGE);
-    assertThat(result.err()).contains("uv.lock:10", "a file of tool has no hash");
+    assertThat(result.exitCode()).isEqualTo(1);
+    assertThat(result.out()).contains("tool 1.0", "1 unknown", "a file of tool has no hash");
   }
 
   @Test
