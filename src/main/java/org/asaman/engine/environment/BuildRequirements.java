@@ -16,7 +16,7 @@ import org.asaman.formats.requirements.Requirement;
 /// @param asked the requirements, those that do not apply to the interpreter left out
 /// @param pins all that has to be installed, by name
 /// @param asOf the moment that was used; empty when there was nothing to resolve
-/// @param undated projects whose index states no upload times: taken at their newest version
+/// @param undated projects whose index states no upload times: their dates are guesses
 public record BuildRequirements(
     List<Requirement> asked,
     List<BuildPin> pins,
@@ -52,4 +52,12 @@ public record BuildRequirements(
             .filter(pin -> pin.name().equals(requirement.name()))
             .anyMatch(pin -> requirement.specifier().contains(pin.version()));
   }
+
+/// A warning if the date may not hold for some tools.
+public Optional<String> dateWarning() {
+ List<String> guessed = pins.stream().filter(pin -> undated.contains(pin.name())).map(pin -> pin.release().subject()).toList();
+ return asOf.filter(date -> date.reason() != AsOf.Reason.TODAY && !guessed.isEmpty()).map(date ->
+  "the index has no upload time for " + String.join(", ", guessed) + "; asaman guessed from the archives, so its build tools may be newer than "
+  + (date.reason() == AsOf.Reason.ASKED ? "--exclude-newer " : "") + date.instant().toString().substring(0, 10));
+}
 }

@@ -132,7 +132,7 @@ final class SimplePage implements Transport.Exchange<Optional<SimplePage.Listing
                 file.filename(),
                 file.url(),
                 file.hashes(),
-                file.uploadTime(),
+                attribute(link, "data-upload-time").flatMap(SimplePage::instant),
                 file.size(),
                 attribute(link, "data-requires-python").filter(text -> !text.isBlank()),
                 attribute(link, "data-yanked"),

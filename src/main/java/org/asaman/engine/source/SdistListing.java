@@ -1,5 +1,7 @@
 package org.asaman.engine.source;
 
+import java.util.stream.Stream;
+
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -29,7 +31,10 @@ public record SdistListing(SortedMap<String, Member> files) {
     return new SdistListing(members.files);
   }
 
-  private static final class Members implements MemberSink {
+  /// The timestamps of the files, in seconds since 1970.
+public Stream<Long> times() { return files.values().stream().flatMap(file -> file.time().stream()); }
+
+private static final class Members implements MemberSink {
     private final SortedMap<String, Member> files = new TreeMap<>();
     private final SortedMap<String, TarFacts> facts = new TreeMap<>();
 

@@ -1,5 +1,7 @@
 package org.asaman.proof.input;
 
+import org.asaman.engine.environment.ReleaseDates;
+
 import java.net.URI;
 import java.time.Instant;
 import java.util.Comparator;
@@ -62,7 +64,7 @@ public record HostedWheels(Store store, PackageIndex index) {
         .filter(file -> file.uploadTime().filter(moment::isAfter).isPresent())
         .flatMap(file -> file.version(SETUPTOOLS).stream())
         .filter(version -> !version.isPrerelease())
-        .max(Comparator.naturalOrder());
+        .max(Comparator.naturalOrder()).or(() -> new ReleaseDates(store, index).newestAt(SETUPTOOLS, moment));
   }
 
   /// The wheel that is meant, if the index has it, and the sdist of its release.
@@ -126,13 +128,12 @@ public record HostedWheels(Store store, PackageIndex index) {
     return store.named(wheel.sha256()).orElseGet(() -> fetch(wheel.release().name(), file(wheel)));
   }
 
-  /// The SHA-256 of the hosted wheel of a file's name, if the index tells one.
+  /// The SHA-256 of the hosted wheel of a file's name, if there is one.
   public Optional<String> sha256(WheelName name) {
     return index.project(name.name()).stream()
         .flatMap(project -> project.files().stream())
         .filter(file -> file.filename().equals(name.fileName()))
-        .findFirst()
-        .flatMap(DistributionFile::sha256);
+        .findFirst().map(file -> file.sha256().orElseGet(() -> fetch(name.name(), file).hash()));
   }
 
   /// Who published a wheel; empty if the index does not list it.

@@ -1,5 +1,7 @@
 package org.asaman.proof.model;
 
+import java.time.Instant;
+
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Optional;
@@ -19,7 +21,10 @@ public sealed interface Original {
   ///
   /// @param source the SHA-256 of the source distribution that it must come from; empty if there is
   ///   none
-  record Published(String filename, String sha256, Optional<String> source) implements Original {
+  /// @param lockedTime the upload time in the lock, where the index states none
+record Published(String filename, String sha256, Optional<String> source, Optional<Instant> lockedTime) implements Original {
+public Published(String filename, String sha256, Optional<String> source) { this(filename, sha256, source, Optional.empty()); }
+
     public WheelName name() {
       return WheelName.parse(filename);
     }

@@ -29,7 +29,7 @@ import org.asaman.proof.model.Imitation.SourceFiles;
 /// Which recipes are plausible for one hosted wheel: the first from what it tells of its making,
 /// the further ones from what differs when one was tried.
 ///
-/// @param moment when the wheel was uploaded, or what comes nearest to that
+/// @param date when the wheel was uploaded, or what comes nearest to that
 /// @param alsoNative whether the release has wheels with machine code too
 /// @param pythons the minor versions that may have built it, the likeliest first
 /// @param switches variables by which the build script is asked for extension modules
@@ -39,14 +39,13 @@ record Guesses(
     WheelName name,
     WheelFacts wheel,
     SourcePackage source,
-    Instant moment,
+    BuildDate date,
     boolean alsoNative,
     List<String> pythons,
     List<String> switches,
     boolean repairs,
     Function<Instant, Optional<Version>> setuptools) {
-  /// How long before the upload the publisher may have installed the tools.
-  private static final List<Integer> DAYS_BEFORE = List.of(7, 30, 90, 180, 365, 730, 1095);
+
 
   /// Setuptools uses an installed `wheel` before its own copy: releases that wrote METADATA each in
   /// another way.
@@ -86,7 +85,7 @@ record Guesses(
     List<String> pins = wheel.generator().map(g -> g.pins(source.buildSystem())).orElse(List.of());
     return new Guess(
         pythons.getFirst(),
-        new Tools.Resolved(pins, false, moment),
+        new Tools.Resolved(pins, false, date.moment()),
         new Imitation(
             FrontEnd.PEP517,
             List.of(),
@@ -156,14 +155,14 @@ record Guesses(
         });
     if (problem instanceof Problem.Unresolved) {
       next.add(guess.withPins(instead(guess.tools().pins()), true));
-      next.add(guess.withAsOf(moment.plus(Duration.ofDays(30))));
+      next.add(guess.withAsOf(date.moment().plus(Duration.ofDays(30))));
       next.add(guess.withPins(List.of(), false));
     }
     otherPythons(guess).limit(3).forEach(next::add);
     if (usesSetuptools()) {
       next.add(guess.with(guess.imitation().byBdistWheel(List.of())));
     }
-    DAYS_BEFORE.stream().skip(2).map(days -> before(guess, days)).forEach(next::add);
+    date.daysBefore().stream().skip(2).map(days -> before(guess, days)).forEach(next::add);
     return next;
   }
 
@@ -206,7 +205,7 @@ record Guesses(
   }
 
   private Guess before(Guess guess, int days) {
-    return guess.withAsOf(moment.minus(Duration.ofDays(days)));
+    return guess.withAsOf(date.moment().minus(Duration.ofDays(days)));
   }
 
   /// What may be meant if this one came so near.
@@ -253,7 +252,7 @@ record Guesses(
     }
     boolean anySetuptools = pins.isEmpty() || pins.getFirst().startsWith("wheel==");
     if (anySetuptools || judged.members().stream().anyMatch(Finding::isInstalled)) {
-      DAYS_BEFORE.forEach(
+      date.daysBefore().forEach(
           days -> next.add(anySetuptools ? olderSetuptools(guess, days) : before(guess, days)));
     }
     if (imitation.frontEnd() == FrontEnd.PEP517 && usesSetuptools()) {

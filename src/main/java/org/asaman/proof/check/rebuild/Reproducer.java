@@ -109,7 +109,8 @@ public record Reproducer(
     private final long began = System.nanoTime();
     private Optional<HostedWheel> asked = Optional.empty();
     private Optional<Instant> uploaded = Optional.empty();
-    private boolean published = true;
+    private Optional<BuildDate> buildDate = Optional.empty();
+private boolean published = true;
     private int tries;
 
     /// The Python to install, if the tools of the wheel's time failed and only newer ones are here.
@@ -209,10 +210,12 @@ public record Reproducer(
     private Nearest search(Task task) throws InterruptedException {
       HostedWheel wheel = task.judge().hosted();
       DistributionFile sdist = task.files().sdist();
-      Instant moment = uploaded.orElseGet(() -> made(wheel, sdist));
+      Optional<Instant> locked = original instanceof Original.Published listed ? listed.lockedTime() : Optional.empty();
+BuildDate date = BuildDate.of(uploaded.or(() -> locked), wheel.facts(), sdist, task.listing());
+buildDate = Optional.of(date);
       Optional<String> requiresPython = sdist.requiresPython();
       pythons.requireFor(wheel.name());
-      List<String> likeliest = pythons.likeliest(moment, requiresPython, wheel.name());
+      List<String> likeliest = pythons.likeliest(date.moment(), requiresPython, wheel.name());
       if (likeliest.isEmpty()) {
         throw new AsamanException(
             new Problem.Unresolved(
@@ -224,8 +227,7 @@ public record Reproducer(
           new Guesses(
               wheel.name(),
               wheel.facts(),
-              task.source(),
-              moment,
+              task.source(), date,
               task.files().alsoNative(),
               likeliest,
               switches(task.source()),
@@ -303,7 +305,7 @@ public record Reproducer(
             failure = Optional.of(e);
             olderPython =
                 pythons
-                    .missingAt(guesses.moment())
+                    .missingAt(guesses.date().moment())
                     .filter(_ -> guesses.name().tags().stream().allMatch(Tag::isAnyPlatform));
             open.addAll(guesses.after(guess, e.problem()));
           }
@@ -332,18 +334,7 @@ public record Reproducer(
       return file.size() > MOST_SCRIPT ? "" : new String(store.read(file), StandardCharsets.UTF_8);
     }
 
-    /// When a wheel that is not published may have been made: after its source was published, and
-    /// not before the day of its newest file.
-    private static Instant made(HostedWheel wheel, DistributionFile sdist) {
-      Instant now = Instant.now(Clock.systemUTC());
-      return Stream.of(
-              sdist.uploadTime(),
-              wheel.facts().lastTime().map(time -> Instant.ofEpochSecond(time).plus(1, DAYS)))
-          .flatMap(Optional::stream)
-          .max(Comparator.naturalOrder())
-          .filter(now::isAfter)
-          .orElse(now);
-    }
+
 
     private Recipe recipe(Task task, Guess guess, RecipeBuilds.Made made) {
       SourcePackage source = task.source();
@@ -393,7 +384,8 @@ public record Reproducer(
         long others = judged.members().stream().filter(Finding::hosted).count();
         remarks.add(all - others + " of " + all + " files are identical");
       }
-      boolean edited =
+      buildDate.filter(_ -> published).flatMap(BuildDate::remark).ifPresent(remarks::add);
+boolean edited =
           !published && result.judged().grade().compareTo(Grade.IDENTICAL_WITH_CLOCK) <= 0;
       return reproduction(
           judged.grade(),
@@ -418,7 +410,8 @@ public record Reproducer(
           .ifPresent(minor ->
               lines.set(
                   0, lines.getFirst() + "; it is older than your Python, so " + howToGet(minor)));
-      return notCompared(cause, other, lines);
+      buildDate.flatMap(BuildDate::remark).ifPresent(lines::add);
+return notCompared(cause, other, lines);
     }
 
     private static String howToGet(String minor) {
