@@ -234,7 +234,12 @@ final class ServeRun implements Jobs {
 
   private Stream<Coverage.LeftOut> otherWheels(Dependency dependency) {
     try {
-      return selector.select(dependency).leftOut().stream();
+      WheelSelector.Selected selected = selector.select(dependency);
+      selected
+          .missing()
+          .forEach(file ->
+              shown.on(new Event.Warning(dependency.release().subject() + ": " + file.describe())));
+      return selected.leftOut().stream();
     } catch (AsamanException _) {
       return Stream.empty(); // asking the server for it has reported this
     }
@@ -304,6 +309,7 @@ final class ServeRun implements Jobs {
   private static DistributionFile file(BuildService.HostedBuilds builds, Wheel wheel) {
     return builds.index().project(ProjectName.of(wheel.project())).stream()
         .flatMap(project -> project.files().stream())
+        .map(wheel::withHash)
         .filter(file -> file.sha256().equals(Optional.of(wheel.sha256())))
         .findFirst()
         .orElseThrow(

@@ -153,7 +153,16 @@ final class Catalogue {
   private Offer offer(Project listed) {
     Map<String, Wheel> known = new HashMap<>();
     wheels.of(listed.name().value()).forEach(wheel -> known.put(wheel.sha256(), wheel));
-    Project project = withBuilt(listed);
+    Map<String, Wheel> named = new HashMap<>();
+    known.values().forEach(wheel -> named.put(wheel.filename(), wheel));
+    List<DistributionFile> hashed =
+        listed.files().stream()
+            .map(file ->
+                Optional.ofNullable(named.get(file.filename()))
+                    .map(wheel -> wheel.withHash(file))
+                    .orElse(file))
+            .toList();
+    Project project = withBuilt(new Project(listed.name(), listed.from(), hashed, listed.status()));
     return new Offer(project, known, judge.objections(project, known), new ConcurrentHashMap<>());
   }
 

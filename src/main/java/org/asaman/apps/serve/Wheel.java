@@ -4,6 +4,8 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import org.asaman.engine.index.DistributionFile;
+import org.asaman.formats.requirements.Hash;
 import org.asaman.proof.model.Artifact;
 import org.asaman.proof.model.RebuildOutcome;
 import org.asaman.proof.model.Result;
@@ -71,5 +73,12 @@ public record Wheel(
     public String toString() {
       return name().toLowerCase(Locale.ROOT);
     }
+  }
+
+  /// Gives its hash to a file of its name for which the index states none. Downloads must have it.
+  public DistributionFile withHash(DistributionFile file) {
+    return file.sha256().isEmpty() && file.filename().equals(filename)
+        ? file.with(new Hash("sha256", sha256))
+        : file;
   }
 }

@@ -180,6 +180,10 @@ public final class LockRun {
     SourcePackage source = fetched.source();
     Attempts.Attempt attempt = ask(source, parts.resolved(source, newest));
     BuildRequirements resolved = attempt.requirements();
+    resolved
+        .dateWarning()
+        .ifPresent(
+            warning -> parts.listener.on(new Event.Warning(source.subject() + ": " + warning)));
     for (int i = 0; i < resolved.pins().size(); i++) {
       BuildPin pin = resolved.pins().get(i);
       ToolWheel wheel = attempt.wheels().get(i);

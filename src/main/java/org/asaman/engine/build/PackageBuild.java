@@ -95,8 +95,10 @@ final class PackageBuild implements WheelHandler<Outcome> {
                 "its upload date is not known, so it uses the build tools of "
                     + asOf.instant().toString().substring(0, 10)
                     + "; asaman lock pins them"));
-    if (!locked) { made.attempt().requirements().dateWarning().ifPresent(warnings::add); }
-if (made.source().config().network()) {
+    if (!locked) {
+      made.attempt().requirements().dateWarning().ifPresent(warnings::add);
+    }
+    if (made.source().config().network()) {
       warnings.add(
           "was built with network access (allow-network): nobody checked what it downloaded");
     }

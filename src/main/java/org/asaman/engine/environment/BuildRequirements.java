@@ -53,11 +53,19 @@ public record BuildRequirements(
             .anyMatch(pin -> requirement.specifier().contains(pin.version()));
   }
 
-/// A warning if the date may not hold for some tools.
-public Optional<String> dateWarning() {
- List<String> guessed = pins.stream().filter(pin -> undated.contains(pin.name())).map(pin -> pin.release().subject()).toList();
- return asOf.filter(date -> date.reason() != AsOf.Reason.TODAY && !guessed.isEmpty()).map(date ->
-  "the index has no upload time for " + String.join(", ", guessed) + "; asaman guessed from the archives, so its build tools may be newer than "
-  + (date.reason() == AsOf.Reason.ASKED ? "--exclude-newer " : "") + date.instant().toString().substring(0, 10));
-}
+  /// A warning if the date may not hold for some tools.
+  public Optional<String> dateWarning() {
+    List<String> guessed =
+        pins.stream()
+            .filter(pin -> undated.contains(pin.name()))
+            .map(pin -> pin.release().subject())
+            .toList();
+    return asOf.filter(date -> date.reason() != AsOf.Reason.TODAY && !guessed.isEmpty())
+        .map(date ->
+            "the index has no upload time for "
+                + String.join(", ", guessed)
+                + "; asaman guessed from the archives, so its build tools may be newer than "
+                + (date.reason() == AsOf.Reason.ASKED ? "--exclude-newer " : "")
+                + date.instant().toString().substring(0, 10));
+  }
 }

@@ -1,33 +1,34 @@
 package org.asaman.engine.environment;
 
-import java.util.ArrayList;
-import org.asaman.formats.problem.AsamanException;
-import java.util.stream.Collectors;
-import java.util.Comparator;
-import org.asaman.formats.digest.Digest;
-import org.asaman.engine.index.DistributionFile;
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import java.time.Duration;
 import java.time.Instant;
+import java.time.ZoneOffset;
+import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.asaman.engine.index.DistributionFile;
 import org.asaman.engine.index.PackageIndex;
+import org.asaman.engine.index.Project;
+import org.asaman.engine.source.SdistListing;
+import org.asaman.engine.store.Store;
+import org.asaman.formats.archive.Limits;
+import org.asaman.formats.archive.ZipArchive;
+import org.asaman.formats.digest.Digest;
+import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
-import org.asaman.engine.source.SdistListing;
-import java.util.Set;
-import java.util.SortedMap;
-import org.asaman.engine.store.Store;
-import java.util.stream.Stream;
-import java.util.TreeMap;
-import static java.nio.charset.StandardCharsets.UTF_8;
 import org.asaman.formats.requirements.Version;
-import org.asaman.formats.archive.ZipArchive;
-import java.time.ZoneOffset;
 
-import org.asaman.formats.archive.Limits;
-import org.asaman.engine.index.Project;
 /// Tells when releases were made. Where an index states no upload times, it guesses from the
 /// timestamps in their archives.
 public record ReleaseDates(Store store, PackageIndex index) {
@@ -43,8 +44,10 @@ public record ReleaseDates(Store store, PackageIndex index) {
   /// The newest of these times, in seconds since 1970, that can have come from a clock.
   public static Optional<Instant> newest(Stream<Long> times) {
     long tomorrow = Instant.now().plus(Duration.ofDays(1)).getEpochSecond();
-    return times.filter(time -> time > EARLIEST && time < tomorrow && !FIXED.contains(time))
-        .max(Comparator.naturalOrder()).map(Instant::ofEpochSecond);
+    return times
+        .filter(time -> time > EARLIEST && time < tomorrow && !FIXED.contains(time))
+        .max(Comparator.naturalOrder())
+        .map(Instant::ofEpochSecond);
   }
 
   /// Empty if neither the index nor the archives have a date.
@@ -54,10 +57,13 @@ public record ReleaseDates(Store store, PackageIndex index) {
 
   /// The newest final version that had a wheel at a moment. Assumes that higher versions are newer.
   public Optional<Version> newestAt(ProjectName name, Instant moment) {
-    List<Map.Entry<Version, List<DistributionFile>>> open = releases(name).entrySet().stream()
-        .filter(release -> !release.getKey().isPrerelease())
-        .filter(release -> release.getValue().stream().anyMatch(file -> file.isWheel() && file.yanked().isEmpty()))
-        .collect(Collectors.toCollection(ArrayList::new));
+    List<Map.Entry<Version, List<DistributionFile>>> open =
+        releases(name).entrySet().stream()
+            .filter(release -> !release.getKey().isPrerelease())
+            .filter(release ->
+                release.getValue().stream()
+                    .anyMatch(file -> file.isWheel() && file.yanked().isEmpty()))
+            .collect(Collectors.toCollection(ArrayList::new));
     Optional<Version> found = Optional.empty();
     for (int probes = 0; probes < MOST_PROBES && !open.isEmpty(); probes++) {
       int middle = open.size() / 2;
@@ -77,13 +83,17 @@ public record ReleaseDates(Store store, PackageIndex index) {
   private SortedMap<Version, List<DistributionFile>> releases(ProjectName name) {
     SortedMap<Version, List<DistributionFile>> releases = new TreeMap<>();
     for (DistributionFile file : index.project(name).map(Project::files).orElse(List.of())) {
-      file.version(name).ifPresent(version -> releases.computeIfAbsent(version, _ -> new ArrayList<>()).add(file));
+      file.version(name)
+          .ifPresent(
+              version -> releases.computeIfAbsent(version, _ -> new ArrayList<>()).add(file));
     }
     return releases;
   }
 
   private Optional<Instant> date(List<DistributionFile> files) {
-    return files.stream().flatMap(file -> file.uploadTime().stream()).min(Comparator.naturalOrder())
+    return files.stream()
+        .flatMap(file -> file.uploadTime().stream())
+        .min(Comparator.naturalOrder())
         .or(() -> files.stream().filter(DistributionFile::isWheel).findFirst().flatMap(this::guess))
         .or(() -> files.stream().filter(file -> !file.isWheel()).findFirst().flatMap(this::guess));
   }
@@ -111,7 +121,8 @@ public record ReleaseDates(Store store, PackageIndex index) {
       return newest(SdistListing.read(file.filename(), content, store).times());
     }
     try (ZipArchive wheel = ZipArchive.open(store.path(content), Limits.DEFAULT)) {
-      return newest(wheel.members().stream().map(member -> member.modified().toEpochSecond(ZoneOffset.UTC)));
+      return newest(
+          wheel.members().stream().map(member -> member.modified().toEpochSecond(ZoneOffset.UTC)));
     }
   }
 }

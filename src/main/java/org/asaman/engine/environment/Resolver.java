@@ -1,10 +1,5 @@
 package org.asaman.engine.environment;
 
-import java.util.ArrayDeque;
-import java.util.Deque;
-import java.util.HashSet;
-import org.asaman.formats.requirements.Version;
-
 import java.io.IOException;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
@@ -13,7 +8,10 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.time.temporal.ChronoUnit;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Deque;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -35,6 +33,7 @@ import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Requirement;
+import org.asaman.formats.requirements.Version;
 
 /// Turns build requirements into pins with hashes, as of a date.
 ///
@@ -50,10 +49,12 @@ public final class Resolver {
     record Refused(UvRefusal refusal, boolean atAnyTime) implements Resolution {}
 
     record Resolved(List<BuildPin> pins, SortedSet<ProjectName> undated) implements Resolution {
-byte[] toBytes() {
- String names = undated.stream().map(ProjectName::value).collect(Collectors.joining(" "));
- return Stream.concat(Stream.of(names), pins.stream().map(BuildPin::toString)).collect(Collectors.joining("\n")).getBytes(StandardCharsets.UTF_8);
-}
+      byte[] toBytes() {
+        String names = undated.stream().map(ProjectName::value).collect(Collectors.joining(" "));
+        return Stream.concat(Stream.of(names), pins.stream().map(BuildPin::toString))
+            .collect(Collectors.joining("\n"))
+            .getBytes(StandardCharsets.UTF_8);
+      }
 
       /// Reads the undated projects on a line, and a line for each pin; anything else is empty, so
       /// that it is made anew.
@@ -198,11 +199,13 @@ byte[] toBytes() {
     return lines;
   }
 
-  /// An answer in which some projects have no upload times holds for a day: those without
-/// any date are taken as of today.
+  /// An answer in which some projects have no upload times holds for a day: those without any date
+  /// are taken as of today.
   private Digest key(String question, boolean dated) {
     return Digest.ofUtf8(
-        dated ? question : question + "\nguessed on " + clock.instant().truncatedTo(ChronoUnit.DAYS));
+        dated
+            ? question
+            : question + "\nguessed on " + clock.instant().truncatedTo(ChronoUnit.DAYS));
   }
 
   private Optional<Resolution> remembered(String question) {
@@ -212,60 +215,78 @@ byte[] toBytes() {
         .flatMap(Resolution.Resolved::fromBytes);
   }
 
+  private Resolution ask(List<String> texts, Instant asOf, String question) {
+    Resolution first = compile(texts, asOf, Set.of(), List.of());
+    if (!(first instanceof Resolution.Resolved newest)) {
+      return first;
+    }
+    Resolution.Resolved resolved =
+        asOf.isBefore(clock.instant().truncatedTo(ChronoUnit.DAYS))
+            ? backdated(newest, texts, asOf)
+            : newest;
+    store.cache(key(question, resolved.undated().isEmpty()), resolved.toBytes());
+    return resolved;
+  }
 
-private Resolution ask(List<String> texts, Instant asOf, String question) {
-  Resolution first = compile(texts, asOf, Set.of(), List.of());
-  if (!(first instanceof Resolution.Resolved newest)) { return first; }
-  Resolution.Resolved resolved = asOf.isBefore(clock.instant().truncatedTo(ChronoUnit.DAYS)) ? backdated(newest, texts, asOf) : newest;
-  store.cache(key(question, resolved.undated().isEmpty()), resolved.toBytes());
-  return resolved;
-}
+  /// Limits each undated project to the version that its archives date before `asOf`. These dates
+  /// are guesses, so a limit that contradicts the requirements is dropped.
+  private Resolution.Resolved backdated(
+      Resolution.Resolved newest, List<String> texts, Instant asOf) {
+    ReleaseDates dates = new ReleaseDates(store, index);
+    Resolution.Resolved best = newest;
+    List<String> limits = new ArrayList<>();
+    Set<ProjectName> limited = new HashSet<>();
+    Deque<BuildPin> open = new ArrayDeque<>(best.pins());
+    while (!open.isEmpty()) {
+      BuildPin pin = open.remove();
+      if (!best.undated().contains(pin.name())
+          || dates.of(pin.release()).filter(asOf::isBefore).isEmpty()
+          || !limited.add(pin.name())) {
+        continue;
+      }
+      Optional<Version> version = dates.newestAt(pin.name(), asOf);
+      if (version.isEmpty()) {
+        continue;
+      }
+      limits.add(pin.name().value() + "<=" + version.get().toString().replaceFirst("\\+.*", ""));
+      switch (compile(texts, asOf, best.undated(), limits)) {
+        case Resolution.Resolved older -> {
+          best = older;
+          open = new ArrayDeque<>(older.pins());
+        }
+        case Resolution.Refused(UvRefusal refusal, boolean atAnyTime) -> {
+          if (atAnyTime) {
+            throw refusal.about(pin.release().subject());
+          }
+          limits.removeLast();
+        }
+      }
+    }
+    return best;
+  }
 
-/// Limits each undated project to the version that its archives date before `asOf`. These dates
-/// are guesses, so a limit that contradicts the requirements is dropped.
-private Resolution.Resolved backdated(Resolution.Resolved newest, List<String> texts, Instant asOf) {
-  ReleaseDates dates = new ReleaseDates(store, index);
-  Resolution.Resolved best = newest;
-  List<String> limits = new ArrayList<>();
-  Set<ProjectName> limited = new HashSet<>();
-  Deque<BuildPin> open = new ArrayDeque<>(best.pins());
-  while (!open.isEmpty()) {
-    BuildPin pin = open.remove();
-    if (!best.undated().contains(pin.name()) || dates.of(pin.release()).filter(asOf::isBefore).isEmpty() || !limited.add(pin.name())) { continue; }
-    Optional<Version> version = dates.newestAt(pin.name(), asOf);
-    if (version.isEmpty()) { continue; }
-    limits.add(pin.name().value() + "<=" + version.get().toString().replaceFirst("\\+.*", ""));
-    switch (compile(texts, asOf, best.undated(), limits)) {
-      case Resolution.Resolved older -> { best = older; open = new ArrayDeque<>(older.pins()); }
-      case Resolution.Refused(UvRefusal refusal, boolean atAnyTime) -> {
-        if (atAnyTime) { throw refusal.about(pin.release().subject()); }
-        limits.removeLast();
+  private Resolution compile(
+      List<String> texts, Instant asOf, Set<ProjectName> knownUndated, List<String> limits) {
+    SortedSet<ProjectName> undated = new TreeSet<>(knownUndated);
+    while (true) {
+      List<String> options = options(asOf, undated);
+      if (!limits.isEmpty()) {
+        Digest file = store.put(String.join("\n", limits).getBytes(StandardCharsets.UTF_8));
+        // uv splits this argument at spaces, which a URI does not have.
+        options.addAll(List.of("--constraints", store.path(file).toUri().toString()));
+      }
+      ChildProcess.Ended ended = uv.compile(interpreter.hostLibraryPath(), options, texts);
+      if (ended.exitCode() == 0) {
+        Stream<String> pins =
+            ended.output().replace("\\\n", " ").lines().filter(line -> !line.matches("\\s*|#.*"));
+        return new Resolution.Resolved(pins.map(BuildPin::parse).toList(), undated);
+      }
+      UvRefusal refusal = UvRefusal.of(ended);
+      if (refusal.isFailure() || !undated.addAll(refusal.undated(index))) {
+        return new Resolution.Refused(refusal, refusal.isFailure());
       }
     }
   }
-  return best;
-}
-
-private Resolution compile(List<String> texts, Instant asOf, Set<ProjectName> knownUndated, List<String> limits) {
-  SortedSet<ProjectName> undated = new TreeSet<>(knownUndated);
-  while (true) {
-    List<String> options = options(asOf, undated);
-    if (!limits.isEmpty()) {
-      Digest file = store.put(String.join("\n", limits).getBytes(StandardCharsets.UTF_8));
-      // uv splits this argument at spaces, which a URI does not have.
-      options.addAll(List.of("--constraints", store.path(file).toUri().toString()));
-    }
-    ChildProcess.Ended ended = uv.compile(interpreter.hostLibraryPath(), options, texts);
-    if (ended.exitCode() == 0) {
-      Stream<String> pins = ended.output().replace("\\\n", " ").lines().filter(line -> !line.matches("\\s*|#.*"));
-      return new Resolution.Resolved(pins.map(BuildPin::parse).toList(), undated);
-    }
-    UvRefusal refusal = UvRefusal.of(ended);
-    if (refusal.isFailure() || !undated.addAll(refusal.undated(index))) {
-      return new Resolution.Refused(refusal, refusal.isFailure());
-    }
-  }
-}
 
   private List<String> options(Instant asOf, SortedSet<ProjectName> undated) {
     List<String> options =

@@ -330,6 +330,14 @@ public final class PackageIndex {
     return Urls.isFile(url) ? Urls.path(url).toUri() : URI.create(Urls.shown(url));
   }
 
+  /// Whether a configured index has this address, which is without a login.
+  public boolean hasIndexAt(String address) {
+    String folder = address.endsWith("/") ? address : address + "/";
+    return !noIndex
+        && configuration.get().indexes().stream()
+            .anyMatch(index -> index.toString().equals(folder));
+  }
+
   List<DistributionFile> linked(ProjectName name) {
     return findLinks.of(name);
   }

@@ -1,7 +1,5 @@
 package org.asaman.engine.source;
 
-import java.util.stream.Stream;
-
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -9,6 +7,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.asaman.engine.store.Store;
 import org.asaman.formats.archive.MemberSink;
 import org.asaman.formats.archive.TarFacts;
@@ -32,9 +31,11 @@ public record SdistListing(SortedMap<String, Member> files) {
   }
 
   /// The timestamps of the files, in seconds since 1970.
-public Stream<Long> times() { return files.values().stream().flatMap(file -> file.time().stream()); }
+  public Stream<Long> times() {
+    return files.values().stream().flatMap(file -> file.time().stream());
+  }
 
-private static final class Members implements MemberSink {
+  private static final class Members implements MemberSink {
     private final SortedMap<String, Member> files = new TreeMap<>();
     private final SortedMap<String, TarFacts> facts = new TreeMap<>();
 

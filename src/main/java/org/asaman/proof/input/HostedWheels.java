@@ -1,7 +1,5 @@
 package org.asaman.proof.input;
 
-import org.asaman.engine.environment.ReleaseDates;
-
 import java.net.URI;
 import java.time.Instant;
 import java.util.Comparator;
@@ -11,6 +9,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import org.asaman.engine.environment.ReleaseDates;
 import org.asaman.engine.index.DistributionFile;
 import org.asaman.engine.index.PackageIndex;
 import org.asaman.engine.index.Project;
@@ -64,7 +63,8 @@ public record HostedWheels(Store store, PackageIndex index) {
         .filter(file -> file.uploadTime().filter(moment::isAfter).isPresent())
         .flatMap(file -> file.version(SETUPTOOLS).stream())
         .filter(version -> !version.isPrerelease())
-        .max(Comparator.naturalOrder()).or(() -> new ReleaseDates(store, index).newestAt(SETUPTOOLS, moment));
+        .max(Comparator.naturalOrder())
+        .or(() -> new ReleaseDates(store, index).newestAt(SETUPTOOLS, moment));
   }
 
   /// The wheel that is meant, if the index has it, and the sdist of its release.
@@ -133,7 +133,8 @@ public record HostedWheels(Store store, PackageIndex index) {
     return index.project(name.name()).stream()
         .flatMap(project -> project.files().stream())
         .filter(file -> file.filename().equals(name.fileName()))
-        .findFirst().map(file -> file.sha256().orElseGet(() -> fetch(name.name(), file).hash()));
+        .findFirst()
+        .map(file -> file.sha256().orElseGet(() -> fetch(name.name(), file).hash()));
   }
 
   /// Who published a wheel; empty if the index does not list it.

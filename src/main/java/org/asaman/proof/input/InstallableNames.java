@@ -31,7 +31,7 @@ final class InstallableNames {
     if (!file.isWheel()) {
       return file.version(project);
     }
-    List<String> parts = parts(file);
+    List<String> parts = parts(file.filename());
     return parts.size() > 2 && ProjectName.normalise(parts.getFirst()).equals(project.value())
         ? Version.tryParse(parts.get(1))
             .or(() ->
@@ -41,9 +41,17 @@ final class InstallableNames {
 
   /// Whether some installer takes the file as a wheel for this Python and machine.
   boolean isInstallable(DistributionFile file) {
-    List<String> parts = parts(file);
+    return file.isWheel() && fits(parts(file.filename()));
+  }
+
+  /// Whether the name is that of a wheel that no installer takes here.
+  boolean isForOtherPlatform(String filename) {
+    return filename.endsWith(".whl") && !fits(parts(filename));
+  }
+
+  private boolean fits(List<String> parts) {
     int size = parts.size();
-    if (!file.isWheel() || size < 5) {
+    if (size < 5) {
       return false;
     }
     // With too many dashes, installers disagree on where the tags are. Then any part may be one.
@@ -68,8 +76,8 @@ final class InstallableNames {
   }
 
   /// Older pip decodes the percent escapes of a name twice.
-  private static List<String> parts(DistributionFile file) {
-    String escaped = file.filename().replaceAll("%(?!\\p{XDigit}{2})", "%25").replace("+", "%2B");
+  private static List<String> parts(String filename) {
+    String escaped = filename.replaceAll("%(?!\\p{XDigit}{2})", "%25").replace("+", "%2B");
     return List.of(
         URLDecoder.decode(escaped, StandardCharsets.UTF_8)
             .toLowerCase(Locale.ROOT)

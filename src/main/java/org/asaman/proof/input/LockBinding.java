@@ -1,37 +1,84 @@
 package org.asaman.proof.input;
 
+import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
+import java.util.Set;
 import org.asaman.engine.index.DistributionFile;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
+import org.asaman.formats.requirements.Hash;
 import org.asaman.formats.requirements.LockedFile;
+import org.asaman.formats.requirements.LockedIndex;
 import org.asaman.proof.model.Dependency;
 
 /// Checks that each hash of a dependency belongs to a file of its release, under the name that the
-/// lock gives it.
+/// lock gives it. Otherwise an installer could take bytes that were not verified.
 ///
-/// Otherwise an installer could take bytes that were not verified.
-final class LockBinding {
-  private LockBinding() {}
-
-  static void require(Dependency dependency, List<DistributionFile> files) {
-    List<LockedFile> listed =
-        dependency.files().isEmpty()
-            ? dependency.hashes().stream().map(hash -> new LockedFile("", hash)).toList()
-            : dependency.files();
-    for (LockedFile locked : listed) {
+/// A mirror may lack files. That leaves them unverified, but contradicts nothing.
+///
+/// @param otherPlatforms locked wheels that the index lacks and that no installer takes here
+record LockBinding(List<MissingFile> missing, List<String> otherPlatforms) {
+  /// Fails if the index contradicts the input.
+  ///
+  /// @param elsewhere the lock's index if it is not configured; its files may have the same names
+  static LockBinding of(
+      Dependency dependency,
+      List<DistributionFile> files,
+      InstallableNames names,
+      Optional<LockedIndex> elsewhere) {
+    List<MissingFile> missing = new ArrayList<>();
+    List<String> otherPlatforms = new ArrayList<>();
+    for (LockedFile locked : dependency.files()) {
       String name = locked.name();
-      if (files.stream()
-          .filter(file -> name.isEmpty() || file.filename().equals(name))
-          .noneMatch(file -> file.hashes().contains(locked.hash()))) {
-        String what =
-            "is listed with "
-                + locked.hash()
-                + ", which the index has for no "
-                + (name.isEmpty() ? "file of it" : name)
-                + "; do not install it";
-        throw new AsamanException(new Problem.BadWheel(dependency.release().subject(), "", what));
+      List<Hash> hash = List.of(locked.hash());
+      List<DistributionFile> named =
+          files.stream().filter(file -> file.filename().equals(name)).toList();
+      boolean otherPlatform = names.isForOtherPlatform(name);
+      if (name.isEmpty() || named.stream().anyMatch(file -> file.has(hash))) {
+        continue;
+      }
+      boolean renamed = files.stream().anyMatch(file -> file.has(hash));
+      boolean replaced = !named.isEmpty() && named.stream().noneMatch(file -> file.mayHave(hash));
+      if (renamed || (replaced && elsewhere.isEmpty())) {
+        throw contradiction(dependency, locked.hash(), name);
+      }
+      if (otherPlatform) {
+        otherPlatforms.add(name);
+      } else {
+        missing.add(new MissingFile(name, hash, elsewhere));
       }
     }
+    List<Hash> unexplained = unexplained(dependency, files);
+    if (!unexplained.isEmpty()) {
+      if (elsewhere.isEmpty()
+          && (noneListed(files, dependency)
+              || noneListed(files.stream().filter(names::isInstallable).toList(), dependency))) {
+        throw contradiction(dependency, unexplained.getFirst(), "file of it");
+      }
+      missing.add(new MissingFile("", unexplained, elsewhere));
+    }
+    return new LockBinding(missing, otherPlatforms);
+  }
+
+  /// The hashes without a file name that none of the files is known to have.
+  static List<Hash> unexplained(Dependency dependency, List<DistributionFile> files) {
+    Set<Hash> known = new HashSet<>();
+    files.forEach(file -> known.addAll(file.hashes()));
+    dependency.files().stream()
+        .filter(file -> !file.name().isEmpty())
+        .forEach(file -> known.add(file.hash()));
+    return dependency.hashes().stream().filter(hash -> !known.contains(hash)).toList();
+  }
+
+  private static boolean noneListed(List<DistributionFile> files, Dependency dependency) {
+    return !files.isEmpty() && files.stream().noneMatch(file -> file.has(dependency.hashes()));
+  }
+
+  private static AsamanException contradiction(Dependency dependency, Hash hash, String file) {
+    String what =
+        "is listed with " + hash + ", which the index has for no " + file + "; do not install it";
+    return new AsamanException(new Problem.BadWheel(dependency.release().subject(), "", what));
   }
 }

@@ -1,11 +1,14 @@
 package org.asaman.proof.input;
 
 import java.nio.file.Path;
+import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 import org.asaman.engine.index.DistributionFile;
 import org.asaman.engine.index.Hashes;
 import org.asaman.engine.index.PackageIndex;
@@ -17,6 +20,7 @@ import org.asaman.engine.store.Store;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.requirements.Hash;
+import org.asaman.formats.requirements.LockedIndex;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.SpecifierSet;
 import org.asaman.formats.wheel.WheelName;
@@ -42,22 +46,30 @@ public final class WheelSelector {
     this.names = new InstallableNames(python);
   }
 
-  /// The wheels of one dependency. Without any, an installer builds its source distribution.
-  public record Selected(List<Original.Published> wheels, List<Coverage.LeftOut> leftOut) {}
+  /// The wheels of one dependency. If there are none and none is missing, an installer builds its
+  /// source distribution.
+  public record Selected(
+      List<Original.Published> wheels, List<Coverage.LeftOut> leftOut, List<MissingFile> missing) {}
 
-  /// Fails if the index lacks the release or contradicts the input.
+  /// Fails if the index contradicts the input, or lacks a release that no lock describes.
   public Selected select(Dependency dependency) {
     Release release = dependency.release();
+    Optional<LockedIndex> elsewhere = dependency.index().filter(named -> !isConfigured(named));
+    List<DistributionFile> all = index.everywhere(release.name());
+    boolean described = !dependency.files().isEmpty() || elsewhere.isPresent();
     List<DistributionFile> files =
-        ofRelease(release, index.everywhere(release.name())).stream()
-            .map(file ->
-                !file.isWheel() || names.isInstallable(file) ? hashed(file, dependency) : file)
-            .toList();
-    LockBinding.require(dependency, files);
+        all.isEmpty() && described ? List.of() : withHashes(ofRelease(release, all), dependency);
+    LockBinding binding = LockBinding.of(dependency, files, names, elsewhere);
+    boolean complete = binding.missing().isEmpty();
     List<DistributionFile> permitted =
-        permitted(files.stream().filter(DistributionFile::isWheel).toList(), dependency);
+        permitted(
+            files.stream()
+                .filter(DistributionFile::isWheel)
+                .filter(file -> complete || file.has(dependency.hashes()))
+                .toList(),
+            dependency);
     List<DistributionFile> chosen = chosen(permitted);
-    if (chosen.isEmpty() && files.stream().allMatch(DistributionFile::isWheel)) {
+    if (complete && chosen.isEmpty() && files.stream().allMatch(DistributionFile::isWheel)) {
       List<Sdist> _ = new SdistFinder(index).pinned(release.name(), release.version(), List.of());
     }
     return new Selected(
@@ -67,25 +79,66 @@ public final class WheelSelector {
                     wheel.filename(),
                     sha256(wheel),
                     source(name(wheel).release(), files, dependency)
-                        .flatMap(DistributionFile::sha256)))
+                        .flatMap(DistributionFile::sha256),
+                    lockedTime(wheel, dependency)))
             .distinct()
             .toList(),
-        permitted.stream()
-            .filter(wheel -> !chosen.contains(wheel))
-            .map(wheel ->
-                new Coverage.LeftOut(
-                    names.isInstallable(wheel) ? Coverage.Reason.KIND : Coverage.Reason.PLATFORM,
-                    wheel.filename()))
+        Stream.concat(
+                permitted.stream()
+                    .filter(wheel -> !chosen.contains(wheel))
+                    .map(wheel ->
+                        new Coverage.LeftOut(
+                            names.isInstallable(wheel)
+                                ? Coverage.Reason.KIND
+                                : Coverage.Reason.PLATFORM,
+                            wheel.filename())),
+                binding.otherPlatforms().stream()
+                    .map(name -> new Coverage.LeftOut(Coverage.Reason.PLATFORM, name)))
             .distinct()
-            .toList());
+            .toList(),
+        binding.missing());
+  }
+
+  private boolean isConfigured(LockedIndex named) {
+    return named.address().isEmpty() || index.hasIndexAt(named.toString());
+  }
+
+  private static Optional<Instant> lockedTime(DistributionFile wheel, Dependency dependency) {
+    return dependency.files().stream()
+        .filter(locked -> wheel.uploadTime().isEmpty() && locked.name().equals(wheel.filename()))
+        .flatMap(locked -> locked.uploaded().stream())
+        .findFirst();
+  }
+
+  /// Downloads wheels of other platforms only while they may explain a listed hash.
+  private List<DistributionFile> withHashes(List<DistributionFile> listed, Dependency dependency) {
+    List<DistributionFile> files = new ArrayList<>(listed);
+    files.replaceAll(file ->
+        !file.isWheel()
+                || names.isInstallable(file)
+                || (kind == HostedWheels.Kind.PURE && HostedWheels.isPure(file))
+            ? hashed(file, dependency)
+            : file);
+    List<Hash> open = new ArrayList<>(LockBinding.unexplained(dependency, files));
+    for (int i = 0; i < files.size() && !open.isEmpty(); i++) {
+      if (files.get(i).mayHave(open)) {
+        files.set(i, hashed(files.get(i), dependency));
+        open.removeAll(files.get(i).hashes());
+      }
+    }
+    return files;
   }
 
   /// The same wheels by the first index's word alone or, if there are none, the source
-  /// distribution. Downloads nothing.
+  /// distribution. Downloads only for a line of an input, where the stated hashes do not suffice.
   public List<DistributionFile> listed(Dependency dependency) {
     Release release = dependency.release();
     List<DistributionFile> files =
-        ofRelease(release, index.project(release.name()).map(Project::files).orElse(List.of()));
+        ofRelease(release, index.project(release.name()).map(Project::files).orElse(List.of()))
+            .stream()
+            .filter(file -> !file.isWheel() || names.isInstallable(file))
+            .map(file -> dependency.listedAt().isPresent() ? hashed(file, dependency) : file)
+            .toList();
     List<DistributionFile> wheels =
         permitted(files.stream().filter(names::isInstallable).toList(), dependency);
     return wheels.isEmpty() ? source(release, files, dependency).stream().toList() : wheels;

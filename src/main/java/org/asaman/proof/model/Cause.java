@@ -21,6 +21,7 @@ public enum Cause {
   NO_TOOLS("its build tools can no longer be installed together"),
   OLD_PYTHON("its build tools need an older Python than those that were found"),
   BUILD_FAILS("the source distribution does not build here"),
+  NOT_IN_INDEX("no configured index has a file that the input lists"),
   NO_SDIST("there is no source distribution"),
   NO_WHEEL("no such wheel is published: pip builds it from the source distribution"),
   UNREADABLE("the wheel or the source distribution is damaged, or has another hash"),

@@ -1,9 +1,8 @@
 package org.asaman.proof.model;
 
-import java.time.Instant;
-
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.Optional;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
@@ -22,8 +21,12 @@ public sealed interface Original {
   /// @param source the SHA-256 of the source distribution that it must come from; empty if there is
   ///   none
   /// @param lockedTime the upload time in the lock, where the index states none
-record Published(String filename, String sha256, Optional<String> source, Optional<Instant> lockedTime) implements Original {
-public Published(String filename, String sha256, Optional<String> source) { this(filename, sha256, source, Optional.empty()); }
+  record Published(
+      String filename, String sha256, Optional<String> source, Optional<Instant> lockedTime)
+      implements Original {
+    public Published(String filename, String sha256, Optional<String> source) {
+      this(filename, sha256, source, Optional.empty());
+    }
 
     public WheelName name() {
       return WheelName.parse(filename);

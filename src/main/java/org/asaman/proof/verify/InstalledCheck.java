@@ -34,7 +34,8 @@ record InstalledCheck(
             .min(Comparator.comparingLong(wheel -> environment.distance(file(wheel))))
             .stream()
             .toList(),
-        List.of());
+        List.of(),
+        selected.missing());
   }
 
   private Path file(Original.Published wheel) {

@@ -32,9 +32,9 @@ record ReleasePlan(
     try {
       WheelSelector.Selected selected = selector.apply(dependency);
       List<VerificationResult> settled =
-          selected.wheels().isEmpty()
+          selected.wheels().isEmpty() && selected.missing().isEmpty()
               ? List.of(new Failure(Cause.NO_WHEEL, false).resultOf(release, List.of()))
-              : List.of();
+              : selected.missing().stream().map(file -> file.resultOf(release)).toList();
       return new ReleasePlan(
           release,
           List.copyOf(selected.wheels()),

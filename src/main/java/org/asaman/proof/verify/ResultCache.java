@@ -38,7 +38,9 @@ record ResultCache(Store store, String conditions, Supplier<String> toolchain) {
       case Original.Published published ->
           published
               .source()
-              .map(source -> String.join(" ", published.filename(), published.sha256(), source) + published.lockedTime().map(time -> " " + time).orElse(""));
+              .map(source ->
+                  String.join(" ", published.filename(), published.sha256(), source)
+                      + published.lockedTime().map(time -> " " + time).orElse(""));
       case Original.OnDisk file -> Optional.of(file.name() + " " + file.digest());
       case Original.ByRecipe _ -> Optional.empty();
     };

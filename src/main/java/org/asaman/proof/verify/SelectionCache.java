@@ -24,7 +24,7 @@ record SelectionCache(Store store, WheelSelector selector, String conditions) {
         Digest.ofUtf8(
             String.join(
                 "\n",
-                "selection by rules " + Verifier.RULES,
+                "complete selection by rules " + Verifier.RULES,
                 conditions,
                 dependency.release() + " " + dependency.hashes() + dependency.files()));
     long today = LocalDate.now(ZoneOffset.UTC).toEpochDay();
@@ -36,6 +36,7 @@ record SelectionCache(Store store, WheelSelector selector, String conditions) {
     try {
       WheelSelector.Selected selected = selector.select(dependency);
       if (!selected.wheels().isEmpty()
+          && selected.missing().isEmpty()
           && selected.wheels().stream()
               .allMatch(wheel ->
                   wheel.source().isPresent()

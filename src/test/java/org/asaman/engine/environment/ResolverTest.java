@@ -12,6 +12,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -312,5 +313,29 @@ class ResolverTest {
       }
     }
     assertThat(Files.readAllLines(runs())).hasSize(1);
+  }
+
+  @Test
+  void archivesDateToolsWithoutUploadTimes() throws IOException {
+    try (TestingIndex index = new TestingIndex()) {
+      for (int year = 2018; year <= 2022; year++) {
+        Path file = wheel(links, "back", year + ".0");
+        try (var zip = java.nio.file.FileSystems.newFileSystem(file);
+            var members = Files.walk(zip.getPath("/"))) {
+          for (Path member : members.filter(Files::isRegularFile).toList()) {
+            Files.setLastModifiedTime(
+                member, FileTime.from(Instant.parse(year + "-06-01T00:00:00Z")));
+          }
+        }
+        index.add(file, "");
+      }
+      Resolver resolver = resolver(LockFixture.index(index.url("", "undated")));
+      List<AsOf> date = List.of(AsOf.parse("2020-01-01"));
+      assertThat(names(resolver.resolve("foo", requirements("back"), () -> date)))
+          .containsExactly("back 2019.0");
+      var newer = resolver.resolve("foo", requirements("back>2021"), () -> date);
+      assertThat(newer.dateWarning().orElseThrow())
+          .contains("back 2022.0", "--exclude-newer 2020-01-01");
+    }
   }
 }

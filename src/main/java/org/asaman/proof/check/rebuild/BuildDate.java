@@ -1,46 +1,64 @@
 package org.asaman.proof.check.rebuild;
 
-import java.time.temporal.ChronoUnit;
-import java.util.Comparator;
-import org.asaman.engine.index.DistributionFile;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.List;
 import java.time.LocalDate;
-import java.util.Optional;
-import org.asaman.engine.environment.ReleaseDates;
-import org.asaman.engine.source.SdistListing;
-import java.util.stream.Stream;
 import java.time.ZoneOffset;
+import java.time.temporal.ChronoUnit;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.asaman.engine.environment.ReleaseDates;
+import org.asaman.engine.index.DistributionFile;
+import org.asaman.engine.source.SdistListing;
 
 /// When a wheel was built, which decides the versions of its build tools.
 record BuildDate(Instant moment, Basis basis) {
   /// Where the date comes from.
-  enum Basis { STATED, ARCHIVES, NONE }
+  enum Basis {
+    STATED,
+    ARCHIVES,
+    NONE
+  }
 
   /// Without a stated time: after its source was published, and a day after the newest file in
   /// either archive.
-  static BuildDate of(Optional<Instant> stated, WheelFacts wheel, DistributionFile sdist, SdistListing listing) {
-    if (stated.isPresent()) { return new BuildDate(stated.get(), Basis.STATED); }
+  static BuildDate of(
+      Optional<Instant> stated, WheelFacts wheel, DistributionFile sdist, SdistListing listing) {
+    if (stated.isPresent()) {
+      return new BuildDate(stated.get(), Basis.STATED);
+    }
     Instant now = Instant.now();
-    return Stream.of(sdist.uploadTime(),
-        ReleaseDates.newest(Stream.concat(wheel.times().stream(), listing.times())).map(time -> time.plus(Duration.ofDays(1))))
-      .flatMap(Optional::stream).max(Comparator.naturalOrder())
-      .map(time -> new BuildDate(time.isBefore(now) ? time : now, Basis.ARCHIVES))
-      .orElseGet(() -> new BuildDate(now.truncatedTo(ChronoUnit.DAYS), Basis.NONE));
+    return Stream.of(
+            sdist.uploadTime(),
+            ReleaseDates.newest(Stream.concat(wheel.times().stream(), listing.times()))
+                .map(time -> time.plus(Duration.ofDays(1))))
+        .flatMap(Optional::stream)
+        .max(Comparator.naturalOrder())
+        .map(time -> new BuildDate(time.isBefore(now) ? time : now, Basis.ARCHIVES))
+        .orElseGet(() -> new BuildDate(now.truncatedTo(ChronoUnit.DAYS), Basis.NONE));
   }
 
   /// How many days earlier the publisher may have installed the tools.
   List<Integer> daysBefore() {
-    return basis == Basis.NONE ? List.of(150, 300, 450, 600, 750, 900, 1200, 1500, 1800) : List.of(7, 30, 90, 180, 365, 730, 1095);
+    return basis == Basis.NONE
+        ? List.of(150, 300, 450, 600, 750, 900, 1200, 1500, 1800)
+        : List.of(7, 30, 90, 180, 365, 730, 1095);
   }
 
   /// Says so if the date is a guess.
   Optional<String> remark() {
     return switch (basis) {
       case STATED -> Optional.empty();
-      case ARCHIVES -> Optional.of("the index has no upload time; its date " + LocalDate.ofInstant(moment, ZoneOffset.UTC) + " is a guess from the archives");
-      case NONE -> Optional.of("neither the index nor the archives have a date; its build tools are a guess");
+      case ARCHIVES ->
+          Optional.of(
+              "the index has no upload time; its date "
+                  + LocalDate.ofInstant(moment, ZoneOffset.UTC)
+                  + " is a guess from the archives");
+      case NONE ->
+          Optional.of(
+              "neither the index nor the archives have a date; its build tools are a guess");
     };
   }
 }

@@ -46,7 +46,6 @@ record Guesses(
     boolean repairs,
     Function<Instant, Optional<Version>> setuptools) {
 
-
   /// Setuptools uses an installed `wheel` before its own copy: releases that wrote METADATA each in
   /// another way.
   private static final List<String> OLDER_WHEELS =
@@ -252,8 +251,9 @@ record Guesses(
     }
     boolean anySetuptools = pins.isEmpty() || pins.getFirst().startsWith("wheel==");
     if (anySetuptools || judged.members().stream().anyMatch(Finding::isInstalled)) {
-      date.daysBefore().forEach(
-          days -> next.add(anySetuptools ? olderSetuptools(guess, days) : before(guess, days)));
+      date.daysBefore()
+          .forEach(
+              days -> next.add(anySetuptools ? olderSetuptools(guess, days) : before(guess, days)));
     }
     if (imitation.frontEnd() == FrontEnd.PEP517 && usesSetuptools()) {
       next.add(guess.with(imitation.byBdistWheel(List.of())));

@@ -1,11 +1,8 @@
 package org.asaman.proof.check.rebuild;
 
-import static java.time.temporal.ChronoUnit.DAYS;
-
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
-import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayDeque;
@@ -110,7 +107,7 @@ public record Reproducer(
     private Optional<HostedWheel> asked = Optional.empty();
     private Optional<Instant> uploaded = Optional.empty();
     private Optional<BuildDate> buildDate = Optional.empty();
-private boolean published = true;
+    private boolean published = true;
     private int tries;
 
     /// The Python to install, if the tools of the wheel's time failed and only newer ones are here.
@@ -210,9 +207,11 @@ private boolean published = true;
     private Nearest search(Task task) throws InterruptedException {
       HostedWheel wheel = task.judge().hosted();
       DistributionFile sdist = task.files().sdist();
-      Optional<Instant> locked = original instanceof Original.Published listed ? listed.lockedTime() : Optional.empty();
-BuildDate date = BuildDate.of(uploaded.or(() -> locked), wheel.facts(), sdist, task.listing());
-buildDate = Optional.of(date);
+      Optional<Instant> locked =
+          original instanceof Original.Published listed ? listed.lockedTime() : Optional.empty();
+      BuildDate date =
+          BuildDate.of(uploaded.or(() -> locked), wheel.facts(), sdist, task.listing());
+      buildDate = Optional.of(date);
       Optional<String> requiresPython = sdist.requiresPython();
       pythons.requireFor(wheel.name());
       List<String> likeliest = pythons.likeliest(date.moment(), requiresPython, wheel.name());
@@ -227,7 +226,8 @@ buildDate = Optional.of(date);
           new Guesses(
               wheel.name(),
               wheel.facts(),
-              task.source(), date,
+              task.source(),
+              date,
               task.files().alsoNative(),
               likeliest,
               switches(task.source()),
@@ -334,8 +334,6 @@ buildDate = Optional.of(date);
       return file.size() > MOST_SCRIPT ? "" : new String(store.read(file), StandardCharsets.UTF_8);
     }
 
-
-
     private Recipe recipe(Task task, Guess guess, RecipeBuilds.Made made) {
       SourcePackage source = task.source();
       return new Recipe(
@@ -385,7 +383,7 @@ buildDate = Optional.of(date);
         remarks.add(all - others + " of " + all + " files are identical");
       }
       buildDate.filter(_ -> published).flatMap(BuildDate::remark).ifPresent(remarks::add);
-boolean edited =
+      boolean edited =
           !published && result.judged().grade().compareTo(Grade.IDENTICAL_WITH_CLOCK) <= 0;
       return reproduction(
           judged.grade(),
@@ -411,7 +409,7 @@ boolean edited =
               lines.set(
                   0, lines.getFirst() + "; it is older than your Python, so " + howToGet(minor)));
       buildDate.flatMap(BuildDate::remark).ifPresent(lines::add);
-return notCompared(cause, other, lines);
+      return notCompared(cause, other, lines);
     }
 
     private static String howToGet(String minor) {

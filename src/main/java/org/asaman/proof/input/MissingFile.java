@@ -1,0 +1,55 @@
+package org.asaman.proof.input;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.asaman.formats.requirements.Hash;
+import org.asaman.formats.requirements.LockedIndex;
+import org.asaman.formats.requirements.Release;
+import org.asaman.proof.model.Artifact;
+import org.asaman.proof.model.Cause;
+import org.asaman.proof.model.RebuildOutcome;
+import org.asaman.proof.model.Result;
+import org.asaman.proof.model.ResultText;
+import org.asaman.proof.model.VerificationResult;
+
+/// A locked file that no configured index has, and that an installer could take from another.
+///
+/// @param filename empty for all the hashes of a release that come without a name
+/// @param origin the index that the lock names, unless it is a configured one
+public record MissingFile(String filename, List<Hash> hashes, Optional<LockedIndex> origin) {
+  public VerificationResult resultOf(Release release) {
+    Hash hash = hashes.getFirst();
+    Artifact artifact =
+        new Artifact(
+            release.name().toString(),
+            release.version().toString(),
+            filename,
+            hashes.size() == 1 && hash.algorithm().equals("sha256") ? hash.hex() : "");
+    List<String> remarks =
+        Stream.concat(
+                Stream.of(describe()),
+                hashes.stream().skip(1).map(other -> "also missing: " + other))
+            .toList();
+    return VerificationResult.of(
+        artifact,
+        RebuildOutcome.of(
+            release, Result.UNKNOWN, false, List.of(Cause.NOT_IN_INDEX), remarks, List.of()));
+  }
+
+  /// What is missing, and what to do.
+  public String describe() {
+    String what =
+        filename.isEmpty()
+            ? "a file with " + hashes.getFirst() + ResultText.andMore(hashes.size() - 1)
+            : filename;
+    return "no configured index has "
+        + what
+        + origin
+            .map(index ->
+                " as locked; it comes from "
+                    + index
+                    + ": if you trust that index, add it with --extra-index-url")
+            .orElse("; add the index that has it with --extra-index-url");
+  }
+}
