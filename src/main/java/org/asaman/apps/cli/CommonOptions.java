@@ -85,12 +85,11 @@ final class CommonOptions {
   @Option(
       names = "--python",
       paramLabel = "PATH",
-      defaultValue = BuildRequest.DEFAULT_PYTHON,
       order = Help.BUILD,
       description =
-          "Build for this interpreter (default: ${DEFAULT-VALUE}). With asaman build, repeat it for"
+          "Build for this interpreter (default: python3). With asaman build, repeat it for"
               + " several.")
-  List<String> pythons = List.of(BuildRequest.DEFAULT_PYTHON);
+  List<String> pythons = List.of();
 
   @Option(
       names = {"--exclude-newer", "--as-of"},

@@ -5,6 +5,7 @@ import static org.asaman.formats.problem.AsamanException.refuseIf;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
+import org.asaman.formats.project.ProjectFiles;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -38,7 +39,8 @@ final class OneRequirement {
     refuseIf(all().size() > 1, "this takes one requirements file", "name one of them");
     return all().stream()
         .findFirst()
-        .or(SourceOptions::projectFile)
+        .or(() -> ProjectFiles.preferred(Path.of("")))
+        .or(() -> ProjectFiles.otherLock(Path.of("")))
         .orElseThrow(
             () -> CommonOptions.usage("this folder has no requirements or lock file", "name one"));
   }

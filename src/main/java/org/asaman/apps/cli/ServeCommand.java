@@ -19,6 +19,7 @@ import org.asaman.engine.store.Owners;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.evidence.SigningKey;
 import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.requirements.PipedInput;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -141,6 +142,7 @@ final class ServeCommand extends ProgramCommand {
 
   @Override
   public Integer call() throws InterruptedException {
+    requirements = PipedInput.captureAll(requirements, System.in);
     refuseIf(port < 0 || port > 65_535, "--port " + port + " is no port", "use one up to 65535");
     refuseIf(
         certificateKey.isPresent() && certificate.isEmpty(),

@@ -31,6 +31,7 @@ import org.asaman.formats.evidence.SigningKey;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.problem.Wording;
+import org.asaman.formats.project.ProjectFiles;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Requirement;
 import org.asaman.formats.requirements.RequirementLine;
@@ -86,9 +87,12 @@ final class ServeRun implements Jobs {
     this.progress = progress;
     this.shown = progress;
     this.servers = options.remote.choice(options.console.environment());
-    this.policy = Policy.of(Optional.empty(), Owners.settings(options.settings()).verify());
+    this.policy =
+        Policy.of(
+            Optional.empty(),
+            Owners.settings(ProjectFiles.besideSettings(options.settings())).verify());
     this.listed = verifier(ServerChoice.NONE).builds();
-    InputCoverage.requireContent(listed.inputs());
+
     this.selector =
         new WheelSelector(
             service.store(),
@@ -254,6 +258,16 @@ final class ServeRun implements Jobs {
 
   /// Nothing is asked of what no index has.
   private List<String> ask(IndexServer server, RequirementLine line) {
+    if (line.target() instanceof Target.NoArchive other) {
+      shown.on(
+          new Event.Warning(
+              other instanceof Target.Odd odd
+                  ? Wording.oneLine(odd.problem())
+                  : line.origin()
+                      + ": "
+                      + other
+                      + " does not come from an index, and is not served"));
+    }
     if (!(line.target() instanceof Target.Named(Requirement named)) || named.url().isPresent()) {
       return List.of();
     }

@@ -2,8 +2,6 @@ package org.asaman.apps.cli;
 
 import static org.asaman.formats.problem.AsamanException.refuseIf;
 
-import java.io.IOException;
-import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -14,6 +12,8 @@ import java.util.stream.Stream;
 import org.asaman.engine.build.BuildDeps;
 import org.asaman.engine.service.NamedFiles;
 import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.project.ProjectFiles;
+import org.asaman.formats.requirements.PipedInput;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -22,10 +22,6 @@ import picocli.CommandLine.Parameters;
 final class SourceOptions {
   private static final Pattern SDIST =
       Pattern.compile(".*\\.(tar\\.gz|tgz|tar\\.bz2|tar\\.xz|zip)");
-
-  /// The files of a project that say what is installed, the most exact first.
-  private static final List<String> PROJECT_FILES =
-      List.of("uv.lock", "pylock.toml", "poetry.lock", "requirements.txt");
 
   /// The command that needs a lock, whatever the options say.
   Optional<String> lockedBy = Optional.empty();
@@ -111,24 +107,10 @@ final class SourceOptions {
   Path first() {
     return Stream.of(requirements, targets)
         .flatMap(List::stream)
+        .filter(path -> !PipedInput.isPipe(path))
         .findFirst()
         .map(path -> isProject(path) ? path.resolve("pyproject.toml") : path)
         .orElse(Path.of("pyproject.toml"));
-  }
-
-  /// The file in this folder that says what its project installs.
-  static Optional<Path> projectFile() {
-    try (DirectoryStream<Path> others =
-        Files.newDirectoryStream(Path.of(""), "{pylock.*.toml,requirements*.txt}")) {
-      List<Path> found = new ArrayList<>();
-      others.forEach(found::add);
-      return Stream.concat(
-              PROJECT_FILES.stream().map(Path::of).filter(Files::isRegularFile),
-              found.stream().sorted())
-          .findFirst();
-    } catch (IOException e) {
-      throw AsamanException.unreadable(Path.of("."), e);
-    }
   }
 
   private static boolean isProject(Path folder) {
@@ -146,13 +128,15 @@ final class SourceOptions {
     targets.forEach(this::add);
     if (Stream.of(requirements, sources, directories, projects).allMatch(List::isEmpty)) {
       Optional<Path> here = Optional.of(Path.of(".")).filter(SourceOptions::isProject);
-      Optional<Path> file = projectFile();
+      Path folder = Path.of("");
+      Optional<Path> file = ProjectFiles.preferred(folder);
       add(
           (project ? here.or(() -> file) : file.or(() -> here))
-              .orElseThrow(() ->
-                  CommonOptions.usage(
-                      "this folder has neither a requirements or lock file nor a project",
-                      "name a file, a project folder or a source distribution")));
+              .or(() -> ProjectFiles.otherLock(folder))
+              .orElseThrow(() -> nothingToBuild(folder)));
+    }
+    if (lockOption().isEmpty()) {
+      requirements = PipedInput.captureAll(requirements, System.in);
     }
     for (Path source : sources) {
       if (!Files.isRegularFile(source)) {
@@ -177,7 +161,7 @@ final class SourceOptions {
           target + " is already built",
           "to check it, run asaman verify " + target);
       refuseIf(
-          !Files.exists(target),
+          !Files.exists(target) && !PipedInput.isPipe(target),
           "'" + target + "' not found",
           "name a requirements file, a project folder or a source distribution");
       requirements.add(target);
@@ -203,5 +187,15 @@ final class SourceOptions {
         bundle.isPresent() && requirements.size() > 1,
         "a bundle belongs to one requirements file",
         "name only that file");
+  }
+
+  private static AsamanException nothingToBuild(Path folder) {
+    List<String> files =
+        ProjectFiles.inRequirementsFolder(folder).stream().map(Path::toString).toList();
+    return CommonOptions.usage(
+        "this folder has neither a requirements or lock file nor a project",
+        files.isEmpty()
+            ? "name a file, a project folder or a source distribution"
+            : "name one of " + String.join(", ", files));
   }
 }

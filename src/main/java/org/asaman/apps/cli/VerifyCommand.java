@@ -20,6 +20,8 @@ import org.asaman.formats.config.TrustConfig;
 import org.asaman.formats.config.VerifyConfig;
 import org.asaman.formats.evidence.SigningKey;
 import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.project.ProjectFiles;
+import org.asaman.formats.requirements.PipedInput;
 import org.asaman.proof.evidence.EvidenceFolder;
 import org.asaman.proof.input.HostedWheels;
 import org.asaman.proof.input.VerifyTargets;
@@ -58,9 +60,9 @@ class VerifyCommand extends ProgramCommand {
       paramLabel = "TARGET",
       arity = "0..*",
       description =
-          "A lock or requirements file, NAME==VERSION, a wheel, a folder of wheels, a virtual"
-              + " environment, or - to read the output of pip freeze (default: the lock or"
-              + " requirements file in this folder).")
+          "A lock or requirements file, a project folder, NAME or NAME==VERSION, a wheel, a folder of"
+              + " wheels, a virtual environment, or - to read requirements from standard input"
+              + " (default: the lock or requirements file in this folder).")
   List<String> targets = List.of();
 
   @Option(
@@ -168,8 +170,11 @@ class VerifyCommand extends ProgramCommand {
         .flatMap(List::stream)
         .filter(name -> !name.endsWith(".whl") && !name.endsWith(Recipe.SUFFIX))
         .map(Path::of)
-        .filter(Files::isRegularFile)
+        .flatMap(path ->
+            Files.isDirectory(path) ? VerifyTargets.filesOf(path).stream() : Stream.of(path))
+        .filter(path -> Files.isRegularFile(path) && !PipedInput.isPipe(path))
         .findFirst()
+        .map(ProjectFiles::besideSettings)
         .or(() -> Optional.of(Path.of("pyproject.toml")));
   }
 
@@ -181,16 +186,23 @@ class VerifyCommand extends ProgramCommand {
         require.filter(word -> !VerifyConfig.REQUIRED.contains(word)).isPresent(),
         "--require " + require.orElse("") + " is not a result",
         "use " + String.join(", ", VerifyConfig.REQUIRED));
+    for (String file : requirements) {
+      refuseIf(
+          !file.equals("-") && !file.contains("==") && Files.notExists(Path.of(file)),
+          "'" + file + "' not found",
+          "name a lock or requirements file");
+    }
     targets = Stream.of(targets, requirements).flatMap(List::stream).toList();
-    VerifyTargets named =
-        new VerifyTargets(
-            targets.isEmpty() ? List.of(projectFile().toString()) : targets, System.in);
+    VerifyTargets named = new VerifyTargets(targets, System.in);
+    if (targets.isEmpty()) {
+      named.addProject(Path.of(""));
+    }
     refuseIf(
         named.files.isEmpty() && !(groups.isEmpty() && extras.isEmpty()),
         "--group and --extra are for lock files, and none is named",
         "name one");
     Path project = named.files.isEmpty() ? Path.of("pyproject.toml") : named.files.getFirst();
-    Config config = Owners.settings(project);
+    Config config = Owners.settings(ProjectFiles.besideSettings(project));
     refuseIf(rebuild && noRebuild, "--rebuild and --no-rebuild cannot be combined", "use one");
     refuseIf(
         noRebuild && config.trust().isEmpty(),
@@ -199,7 +211,10 @@ class VerifyCommand extends ProgramCommand {
     Optional<SigningKey> key = evidence.key(console);
 
     refuseIf(
-        named.files.stream().map(Owners::settings).anyMatch(other -> !other.judgesLike(config)),
+        named.files.stream()
+            .map(ProjectFiles::besideSettings)
+            .map(Owners::settings)
+            .anyMatch(other -> !other.judgesLike(config)),
         "the files have different settings of what is good enough",
         "verify them one by one");
     // Who signs here counts already.
@@ -221,8 +236,9 @@ class VerifyCommand extends ProgramCommand {
         engine(
             common,
             (service, progress) -> {
-              if (targets.isEmpty()) {
-                progress.on(new Event.Note("verifying " + project));
+              if (targets.isEmpty()
+                  || targets.stream().map(Path::of).anyMatch(Files::isDirectory)) {
+                named.files.forEach(file -> progress.on(new Event.Note("verifying " + file)));
               }
               Verification done = new Verifier(service, options, progress).verify(named);
               finish(
@@ -270,13 +286,5 @@ class VerifyCommand extends ProgramCommand {
 
   private Rebuild when() {
     return rebuild ? Rebuild.ALWAYS : noRebuild ? Rebuild.NEVER : Rebuild.MISSING;
-  }
-
-  private static Path projectFile() {
-    return SourceOptions.projectFile()
-        .orElseThrow(() ->
-            CommonOptions.usage(
-                "this folder has no lock or requirements file",
-                "name one, or a package as NAME==VERSION"));
   }
 }

@@ -23,6 +23,7 @@ import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.RequirementLine;
 import org.asaman.formats.requirements.RequirementsFile;
+import org.asaman.formats.requirements.Target;
 
 /// Makes of a requirements file one that lists the hashes of the wheels built for it.
 ///
@@ -109,6 +110,14 @@ public record Generator(
   }
 
   private Optional<VerifiedFile.Line> verified(RequirementLine written, RequirementsFile file) {
+    if (written.target() instanceof Target.NoArchive other) {
+      if (other instanceof Target.OwnProject
+          || other.name().filter(skipped::contains).isPresent()
+          || (other.marker().isPresent() && !written.appliesTo(markers.get()))) {
+        return Optional.empty();
+      }
+      throw new AsamanException(other.refusal(written.origin()));
+    }
     RequirementLine line = constrained(written, file);
     boolean prereleases = line.target().name().map(file.options()::prereleases).orElse(false);
     Selection selection = Selection.of(line, wheels, prereleases);

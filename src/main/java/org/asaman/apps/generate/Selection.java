@@ -9,6 +9,7 @@ import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.Requirement;
 import org.asaman.formats.requirements.RequirementLine;
+import org.asaman.formats.requirements.SpecifierSet;
 import org.asaman.formats.requirements.Target;
 import org.asaman.formats.requirements.Version;
 
@@ -18,7 +19,8 @@ import org.asaman.formats.requirements.Version;
 /// @param wanted what to call it when it is missing
 record Selection(ProjectName name, Optional<Version> version, String wanted) {
 
-  /// A pinned line means its version and no other; any other line what pip would pick.
+  /// A pinned line means its version, or else a local version of it; any other line what pip would
+  /// pick.
   ///
   /// A URL or archive means the version in its file name; if there is none, the only one in the
   /// folder.
@@ -32,9 +34,8 @@ record Selection(ProjectName name, Optional<Version> version, String wanted) {
     Optional<Version> pin = requirement.specifier().pin();
     return new Selection(
         requirement.name(),
-        pin.isPresent()
-            ? pin.filter(versions::contains)
-            : requirement.specifier().pick(versions, prereleases),
+        pin.filter(versions::contains)
+            .or(() -> requirement.specifier().pick(versions, prereleases)),
         requirement.name().value() + requirement.specifier());
   }
 
@@ -55,7 +56,11 @@ record Selection(ProjectName name, Optional<Version> version, String wanted) {
     if (sdist.isPresent()) {
       Version version = sdist.get().version();
       return new Selection(
-          name, Optional.of(version).filter(versions::contains), name + "==" + version);
+          name,
+          Optional.of(version)
+              .filter(versions::contains)
+              .or(() -> SpecifierSet.pinnedTo(version).pick(versions, true)),
+          name + "==" + version);
     }
     if (versions.size() > 1) {
       String which = wheels.place() + " holds " + versions;

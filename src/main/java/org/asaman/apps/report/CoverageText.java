@@ -45,6 +45,7 @@ record CoverageText(Coverage coverage, Consumer<String> out) {
       case GROUP -> packages + " in groups (" + String.join(", ", coverage.skippedGroups()) + ")";
       case EXTRA -> packages + " in extras";
       case UNLISTED -> packages + " not listed";
+      case OWN_PROJECT -> packages + " of your own";
     };
   }
 }

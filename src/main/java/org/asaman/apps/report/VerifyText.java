@@ -7,6 +7,7 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.asaman.formats.requirements.Release;
 import org.asaman.proof.model.FileRole;
 import org.asaman.proof.model.Finding;
 import org.asaman.proof.model.Result;
@@ -92,7 +93,7 @@ public record VerifyText(
       out.accept(
           "    { package = \"%s\", result = \"%s\", %sreason = \"...\" },"
               .formatted(
-                  wheel.artifact().release().orElseThrow(),
+                  wheel.artifact().release().map(Release::toString).orElse(wheel.artifact().name()),
                   wheel.result(),
                   sha256.isEmpty() ? "" : "sha256 = \"" + sha256 + "\", "));
     }

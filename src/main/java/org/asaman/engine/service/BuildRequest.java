@@ -14,7 +14,8 @@ import org.asaman.engine.exec.SandboxChoice;
 ///
 /// @param projects folders whose build backend makes the source distribution first
 /// @param bundle takes everything from this file, and nothing from the network
-/// @param pythons the interpreters to build for, as names on PATH or as paths
+/// @param pythons the interpreters to build for, as names on PATH or as paths; empty if none is
+///   named
 /// @param root the root file system to build in, if it is not this machine's: a folder or a tar
 ///   with it or with a container image, or an image's `oci://` address
 public record BuildRequest(
@@ -77,7 +78,7 @@ public record BuildRequest(
             BuildDeps.BINARY,
             false,
             Repair.NONE),
-        List.of(DEFAULT_PYTHON),
+        List.of(),
         SandboxChoice.AUTO,
         Optional.empty(),
         new IndexChoice(Optional.empty(), List.of(), Optional.empty(), List.of(), List.of(), false),
@@ -106,5 +107,9 @@ public record BuildRequest(
         root,
         index,
         servers);
+  }
+
+  List<String> pythonsOrDefault() {
+    return pythons.isEmpty() ? List.of(DEFAULT_PYTHON) : pythons;
   }
 }

@@ -315,7 +315,7 @@ public final class BuildService implements AutoCloseable {
   private List<Interpreter> interpreters(BuildRequest request, Optional<RootSystem> root) {
     Site site = root.<Site>map(system -> system).orElse(Site.HOST);
     Map<Path, Interpreter> byPath = new LinkedHashMap<>();
-    for (String python : request.pythons()) {
+    for (String python : request.pythonsOrDefault()) {
       Interpreter interpreter = interpreter(python, site, root);
       byPath.putIfAbsent(interpreter.executable(), interpreter);
     }

@@ -92,7 +92,10 @@ public record RequirementsInput(
       try {
         InputReader.Input input = reader.readWithOmissions(path, problems);
         RequirementsFile file = input.file();
-        List<RequirementLine> lines = file.applying(interpreter.markers());
+        List<RequirementLine> lines =
+            file.applying(interpreter.markers()).stream()
+                .filter(line -> !(line.target() instanceof Target.OwnProject))
+                .toList();
         if (!selection.installed()) {
           boolean hashesRequired = !noHash || file.options().requireHashes();
           long bare = lines.stream().filter(line -> line.hashes().isEmpty()).count();

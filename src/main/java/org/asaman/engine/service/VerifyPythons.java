@@ -30,7 +30,7 @@ record VerifyPythons(
     Map<String, String> trusted = project.trustedEnvironment();
     List<Interpreter> all =
         new ArrayList<>(
-            request.pythons().equals(List.of(BuildRequest.DEFAULT_PYTHON))
+            request.pythonsOrDefault().equals(List.of(BuildRequest.DEFAULT_PYTHON))
                 ? discovered(project, trusted, listener)
                 : request.pythons().stream().map(name -> probe(name, trusted)).distinct().toList());
     Interpreter chosen = fitting(request.requirements(), all);
@@ -56,8 +56,11 @@ record VerifyPythons(
             root.isPresent() ? BuildRequest.DEFAULT_PYTHON : project.defaultProgram(),
             trusted,
             others);
+    // With an explicit python3, the files of the project have no say.
+    ProjectPython deciding =
+        request.pythons().isEmpty() ? project : new ProjectPython(List.of(), environment);
     Interpreter first =
-        project
+        deciding
             .choose(
                 Stream.concat(Stream.of(usual), others.stream()).toList(), root.isEmpty(), listener)
             .orElse(usual);

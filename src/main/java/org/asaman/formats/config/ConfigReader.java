@@ -160,9 +160,14 @@ public record ConfigReader(Path folder) {
     List<VerifyConfig.Allowed> allowed = new ArrayList<>();
     for (Table one : table.tables("allow")) {
       one.allowOnly("package result sha256 reason", "");
+      Optional<Release> release =
+          one.text("package").contains("=") || !one.text("result").equals("unknown")
+              ? Optional.of(one.parsed("package", Release::parse))
+              : Optional.empty();
       allowed.add(
           new VerifyConfig.Allowed(
-              one.parsed("package", Release::parse),
+              release.map(Release::name).orElseGet(() -> one.parsed("package", ProjectName::of)),
+              release.map(Release::version),
               one.parsed("result", text -> oneOf(text, VerifyConfig.RESULTS)),
               one.textIfAny("sha256"),
               one.parsed("reason", ConfigReader::reason)));

@@ -2,7 +2,9 @@ package org.asaman.formats.config;
 
 import java.util.List;
 import java.util.Optional;
+import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
+import org.asaman.formats.requirements.Version;
 
 /// What a project asks of the wheels that it installs.
 ///
@@ -18,13 +20,20 @@ public record VerifyConfig(
   public static final List<String> RESULTS =
       List.of("match", "repacked", "compiled", "differs", "unknown");
 
-  /// A result that is known and accepted, of one version alone.
+  /// A result that is known and accepted.
   ///
+  /// @param version if empty, the exception covers only a dependency that is not from an index
   /// @param sha256 of the one wheel that it is accepted of, if it is said
-  public record Allowed(Release release, String result, Optional<String> sha256, String reason) {
-
-    private boolean covers(Release other, String result, String sha256) {
-      return release.equals(other)
+  public record Allowed(
+      ProjectName name,
+      Optional<Version> version,
+      String result,
+      Optional<String> sha256,
+      String reason) {
+    private boolean covers(
+        ProjectName name, Optional<Version> version, String result, String sha256) {
+      return this.name.equals(name)
+          && this.version.equals(version)
           && this.result.equals(result)
           && this.sha256.filter(hash -> !hash.equals(sha256)).isEmpty();
     }
@@ -32,6 +41,15 @@ public record VerifyConfig(
 
   /// The exception that accepts the result of a wheel.
   public Optional<Allowed> exception(Release release, String result, String sha256) {
-    return allow.stream().filter(one -> one.covers(release, result, sha256)).findFirst();
+    return allow.stream()
+        .filter(one -> one.covers(release.name(), Optional.of(release.version()), result, sha256))
+        .findFirst();
+  }
+
+  /// The exception that accepts any version of a dependency from a repository, a URL or a path.
+  public Optional<Allowed> exceptionWithoutVersion(ProjectName name) {
+    return allow.stream()
+        .filter(one -> one.covers(name, Optional.empty(), "unknown", ""))
+        .findFirst();
   }
 }

@@ -6,6 +6,7 @@ import static org.asaman.formats.evidence.Statement.text;
 import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Set;
 import tools.jackson.databind.JsonNode;
 
 /// What OSS Rebuild says of a published wheel: it built the wheel from the project's repository.
@@ -14,6 +15,9 @@ import tools.jackson.databind.JsonNode;
 ///   like
 /// @param time when the build ended
 public record OssRebuild(String file, String sha256, boolean identical, String time) {
+  /// Bundles from before September 2025 have the second.
+  private static final Set<String> PAYLOAD_TYPES = Set.of(Statement.PAYLOAD_TYPE, Statement.TYPE);
+
   /// Its two statements on a wheel, each in an envelope of its own.
   public static final String FILE = "rebuild.intoto.jsonl";
 
@@ -27,7 +31,8 @@ public record OssRebuild(String file, String sha256, boolean identical, String t
     Map<String, JsonNode> statements = new HashMap<>();
     for (String line : new String(content, StandardCharsets.UTF_8).lines().toList()) {
       JsonNode statement =
-          Statement.payload(Statement.json(line.getBytes(StandardCharsets.UTF_8)), key);
+          Statement.payload(
+              Statement.json(line.getBytes(StandardCharsets.UTF_8)), key, PAYLOAD_TYPES);
       unless(text(statement, "/_type").equals(Statement.TYPE), Refusal.STATEMENT);
       unless(
           text(statement, "/predicate/runDetails/builder/id").equals(SITE + "hosts/Google"),

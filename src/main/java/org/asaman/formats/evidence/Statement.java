@@ -28,7 +28,7 @@ public record Statement(String file, String sha256, String predicateType, JsonNo
   public static final int LIMIT = 16 << 20;
 
   private static final String MEDIA_TYPE = "application/vnd.dev.sigstore.bundle.v0.3+json";
-  private static final String PAYLOAD_TYPE = "application/vnd.in-toto+json";
+  static final String PAYLOAD_TYPE = "application/vnd.in-toto+json";
   static final String TYPE = "https://in-toto.io/Statement/v1";
 
   private static final JsonMapper JSON =
@@ -55,7 +55,10 @@ public record Statement(String file, String sha256, String predicateType, JsonNo
     material.putObject("publicKey").put("hint", key.verifying().id());
     ObjectNode envelope = bundle.putObject("dsseEnvelope");
     envelope.put("payload", base64(payload)).put("payloadType", PAYLOAD_TYPE);
-    envelope.putArray("signatures").addObject().put("sig", base64(key.sign(signedBytes(payload))));
+    envelope
+        .putArray("signatures")
+        .addObject()
+        .put("sig", base64(key.sign(signedBytes(PAYLOAD_TYPE, payload))));
     return JSON.writeValueAsString(bundle) + "\n";
   }
 
@@ -64,10 +67,10 @@ public record Statement(String file, String sha256, String predicateType, JsonNo
   }
 
   /// What a DSSE signature is made over.
-  private static byte[] signedBytes(byte[] payload) {
+  private static byte[] signedBytes(String type, byte[] payload) {
     byte[] head =
         "DSSEv1 %d %s %d "
-            .formatted(PAYLOAD_TYPE.length(), PAYLOAD_TYPE, payload.length)
+            .formatted(type.length(), type, payload.length)
             .getBytes(StandardCharsets.US_ASCII);
     return ByteBuffer.allocate(head.length + payload.length).put(head).put(payload).array();
   }
@@ -82,19 +85,21 @@ public record Statement(String file, String sha256, String predicateType, JsonNo
     String hint = text(bundle, "/verificationMaterial/publicKey/hint");
     unless(hint.equals(key.id()), Refusal.WRONG_KEY);
     allowOnly(bundle.at("/dsseEnvelope/signatures/0"), "sig");
-    return statement(payload(bundle.path("dsseEnvelope"), key));
+    return statement(payload(bundle.path("dsseEnvelope"), key, Set.of(PAYLOAD_TYPE)));
   }
 
   /// What a DSSE envelope holds, if this key has signed it.
-  static JsonNode payload(JsonNode envelope, VerifyingKey key) throws RefusedException {
+  static JsonNode payload(JsonNode envelope, VerifyingKey key, Set<String> types)
+      throws RefusedException {
     allowOnly(envelope, "payload", "payloadType", "signatures");
-    unless(text(envelope, "/payloadType").equals(PAYLOAD_TYPE), Refusal.PAYLOAD_TYPE);
+    String type = text(envelope, "/payloadType");
+    unless(types.contains(type), Refusal.PAYLOAD_TYPE);
     JsonNode signatures = envelope.path("signatures");
     unless(signatures.isArray() && signatures.size() == 1, Refusal.SIGNATURES);
     allowOnly(signatures.path(0), "sig", "keyid");
     byte[] payload = bytes(envelope, "/payload");
     byte[] signature = bytes(envelope, "/signatures/0/sig");
-    unless(key.verifies(signedBytes(payload), signature), Refusal.BAD_SIGNATURE);
+    unless(key.verifies(signedBytes(type, payload), signature), Refusal.BAD_SIGNATURE);
     return json(payload);
   }
 

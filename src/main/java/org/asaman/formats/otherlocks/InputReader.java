@@ -12,6 +12,7 @@ import java.util.Optional;
 import java.util.function.Supplier;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
+import org.asaman.formats.project.LocalProjects;
 import org.asaman.formats.requirements.RequirementLine;
 import org.asaman.formats.requirements.RequirementsFile;
 import org.asaman.formats.requirements.RequirementsReader;
@@ -100,7 +101,11 @@ public record InputReader(
           "lists the wheels that you built, not their sources",
           "name the file that it was made from");
     }
-    return new RequirementsReader(environment, Path.of(""), selection.installed())
-        .read(file, problems);
+    Path here = Path.of("");
+    RequirementsFile read =
+        new RequirementsReader(
+                environment, here, selection.installed(), new LocalProjects(here, file)::identify)
+            .read(file, problems);
+    return selection.installed() ? read.withOddEntries(markers.get()) : read;
   }
 }

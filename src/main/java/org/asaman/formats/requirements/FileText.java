@@ -42,7 +42,14 @@ final class FileText {
         return decode(ByteBuffer.wrap(content, length, content.length - length), mark.getValue());
       }
     }
-    return decode(ByteBuffer.wrap(content), declared(bytes));
+    Charset charset = declared(bytes);
+    String lenient = new String(content, charset);
+    // Windows saves accents in its own code page. In a comment they change nothing.
+    boolean onlyInComments =
+        lenient.contains("\ufffd")
+            && LogicalLine.of(lenient, Map.of()).stream()
+                .noneMatch(line -> line.text().contains("\ufffd"));
+    return onlyInComments ? lenient : decode(ByteBuffer.wrap(content), charset);
   }
 
   private static Charset declared(String bytes) {

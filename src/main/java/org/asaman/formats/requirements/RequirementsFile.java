@@ -4,6 +4,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
 
@@ -54,5 +55,30 @@ public record RequirementsFile(
       }
     }
     return constrained;
+  }
+
+  /// The same file, with an odd entry for each line whose marker or constraints cannot be applied.
+  public RequirementsFile withOddEntries(Map<String, String> markerEnvironment) {
+    return new RequirementsFile(
+        path,
+        files,
+        lines.stream().map(line -> orOdd(line, markerEnvironment)).toList(),
+        constraints,
+        optionLines);
+  }
+
+  private RequirementLine orOdd(RequirementLine line, Map<String, String> markerEnvironment) {
+    try {
+      if (line.appliesTo(markerEnvironment)) {
+        RequirementLine _ = constrained(line, markerEnvironment);
+      }
+      return line;
+    } catch (AsamanException e) {
+      return new RequirementLine(
+          line.origin(),
+          new Target.Odd(line.target().name(), Optional.empty(), e.problem()),
+          List.of(),
+          Map.of());
+    }
   }
 }

@@ -1,7 +1,6 @@
 package org.asaman.formats.requirements;
 
 import java.net.URI;
-import java.net.URISyntaxException;
 import java.nio.file.Path;
 import java.util.Optional;
 import java.util.SortedSet;
@@ -58,17 +57,6 @@ public sealed interface Target {
   /// An archive at a URL, which is kept without its fragment.
   record Url(Optional<ProjectName> name, SortedSet<String> extras, URI uri, Optional<Marker> marker)
       implements Target {
-    /// Something that comes from no index, such as a folder or a checkout.
-    static Url elsewhere(String text) {
-      String place = text.replaceFirst("[#;].*", "").replaceFirst("[/\\s]+$", "");
-      String last = place.substring(place.lastIndexOf('/') + 1);
-      try {
-        URI uri = new URI("file", "", "/" + last, null);
-        return new Url(Optional.empty(), new TreeSet<>(), uri, Optional.empty());
-      } catch (URISyntaxException e) {
-        throw new IllegalArgumentException("'" + last + "' is not a path", e);
-      }
-    }
 
     @Override
     public Optional<String> fileName() {

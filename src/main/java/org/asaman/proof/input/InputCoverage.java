@@ -17,6 +17,8 @@ import org.asaman.formats.otherlocks.Omissions;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.RequirementLine;
+import org.asaman.formats.requirements.RequirementsReader;
+import org.asaman.formats.requirements.Target;
 import org.asaman.proof.model.Artifact;
 import org.asaman.proof.model.Coverage;
 import org.asaman.proof.model.VerificationResult;
@@ -24,18 +26,35 @@ import org.asaman.proof.model.VerificationResult;
 /// Collects what an installer may take from the input files and a run does not verify.
 public record InputCoverage(
     List<RequirementsInput> inputs, Interpreter python, HostedWheels hosted, Listener listener) {
-  /// Refuses files that list nothing, as a failed export leaves them. A lock file can state that a
-  /// project has no dependencies.
-  public static void requireContent(List<RequirementsInput> inputs) {
-    if (!inputs.isEmpty()
-        && inputs.stream()
-            .allMatch(
-                input -> !InputReader.isLock(input.path()) && input.file().lines().isEmpty())) {
+  /// Refuses files that list nothing, as a failed export leaves them.
+  static void requireContent(List<RequirementsInput> inputs) {
+    if (lackContent(inputs)) {
       throw AsamanException.badFile(
           inputs.getFirst().path(),
           "lists no package, so there is nothing to verify",
           "check the command that wrote it, or name a lock file");
     }
+  }
+
+  /// A lock file, or a file with a resolver's header, can state that a project has no dependencies.
+  private static boolean lackContent(List<RequirementsInput> inputs) {
+    return !inputs.isEmpty()
+        && inputs.stream()
+            .allMatch(input ->
+                !InputReader.isLock(input.path())
+                    && input.file().lines().isEmpty()
+                    && input.file().files().stream().noneMatch(RequirementsReader::isExport));
+  }
+
+  /// Unlike a lock, a requirements file need not list what these projects depend on.
+  private List<String> ownProjects() {
+    return inputs.stream()
+        .filter(input -> !InputReader.isLock(input.path()))
+        .flatMap(input -> input.file().lines().stream())
+        .map(RequirementLine::target)
+        .filter(Target.OwnProject.class::isInstance)
+        .map(Target::toString)
+        .toList();
   }
 
   /// Also warns of skipped groups and of dependencies that are not listed.
@@ -58,13 +77,28 @@ public record InputCoverage(
     leftOut.addAll(entries(Coverage.Reason.UNLISTED, unlisted(artifacts)));
     Set<String> verified = artifacts.stream().map(Artifact::subject).collect(Collectors.toSet());
     leftOut.removeIf(one -> verified.contains(one.name()));
+    List<String> own = ownProjects();
+    boolean nothingElse =
+        results.isEmpty()
+            && leftOut.isEmpty()
+            && inputs.stream().allMatch(input -> input.lines().isEmpty());
+    boolean resolved =
+        own.isEmpty()
+            || inputs.stream()
+                .filter(input -> !InputReader.isLock(input.path()))
+                .flatMap(input -> input.file().files().stream())
+                .anyMatch(RequirementsReader::isExport);
+    if (nothingElse && !resolved) {
+      listener.on(
+          new Event.Warning(
+              "only your own project is listed, so its dependencies are not verified; list them with uv export or pip-compile"));
+    }
+    leftOut.addAll(entries(Coverage.Reason.OWN_PROJECT, own));
     return new Coverage(
         Optional.of(python.version()),
         List.copyOf(leftOut),
         List.copyOf(groups),
-        results.isEmpty()
-            && leftOut.isEmpty()
-            && inputs.stream().allMatch(input -> input.lines().isEmpty()));
+        nothingElse && resolved && !lackContent(inputs));
   }
 
   private static List<Coverage.LeftOut> entries(Coverage.Reason reason, List<String> names) {
@@ -90,6 +124,8 @@ public record InputCoverage(
             .toList();
     SortedMap<ProjectName, ProjectName> unlisted =
         new UnlistedDependencies(hosted, python.markers(), listener).find(lines, artifacts);
+    List<String> own = ownProjects();
+    unlisted.keySet().removeIf(name -> own.contains(name.value()));
     if (!unlisted.isEmpty()) {
       String names =
           unlisted.entrySet().stream()

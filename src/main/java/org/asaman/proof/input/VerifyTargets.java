@@ -1,29 +1,38 @@
 package org.asaman.proof.input;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.asaman.formats.problem.AsamanException.refuseIf;
 
-import java.io.BufferedReader;
 import java.io.InputStream;
-import java.io.InputStreamReader;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.asaman.engine.build.RecordedWheel;
+import org.asaman.engine.event.Event;
+import org.asaman.engine.event.Listener;
+import org.asaman.engine.service.BuildService;
 import org.asaman.engine.service.NamedFiles;
 import org.asaman.engine.service.RequirementsInput;
 import org.asaman.formats.buildrecord.BuildRecord;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
+import org.asaman.formats.problem.Wording;
+import org.asaman.formats.project.ProjectFiles;
+import org.asaman.formats.requirements.PipedInput;
+import org.asaman.formats.requirements.ProjectName;
+import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.Requirement;
 import org.asaman.formats.requirements.RequirementLine;
 import org.asaman.formats.requirements.Target;
 import org.asaman.proof.check.installed.InstalledFiles;
 import org.asaman.proof.model.Artifact;
+import org.asaman.proof.model.Coverage;
 import org.asaman.proof.model.Dependency;
 import org.asaman.proof.model.Original;
 import org.asaman.proof.model.Recipe;
@@ -31,7 +40,11 @@ import org.asaman.proof.model.VerificationResult;
 
 /// What the user asks to verify.
 public final class VerifyTargets {
-  private static final String ELSEWHERE = "does not come from an index";
+  /// Valid project names that more likely mean a missing file or folder.
+  private static final Pattern LIKE_A_PATH =
+      Pattern.compile(
+          "(?i).*\\.(txt|in|lock|toml|json|gz|zip)|v?env|dist|wheels|wheelhouse|downloads|requirements");
+
   private static final Pattern WHEEL = Pattern.compile(".*\\.whl");
 
   /// Locks and requirements files.
@@ -51,54 +64,113 @@ public final class VerifyTargets {
   /// Results for what no index publishes.
   public final List<VerificationResult> unknown = new ArrayList<>();
 
+  /// The user's own projects in virtual environments.
+  public final List<Coverage.LeftOut> leftOut = new ArrayList<>();
+
+  private final List<ProjectName> newest = new ArrayList<>();
+  private final List<Path> pipes = new ArrayList<>();
+  private final List<Path> folders = new ArrayList<>();
+
   /// @param words the targets of a command line
   /// @param input is read for the target `-`
   public VerifyTargets(List<String> words, InputStream input) {
-    words.forEach(word -> add(word, input));
+    words.stream().distinct().forEach(word -> add(word, input));
   }
 
   /// Whether any of it must be looked up in an index.
   public boolean hasPublished() {
-    return !Stream.of(files, dependencies, originals, environments).allMatch(List::isEmpty);
+    return !Stream.of(files, newest, dependencies, originals, environments).allMatch(List::isEmpty);
   }
 
   private void add(String word, InputStream input) {
     Path path = Path.of(word);
-    if (word.equals("-")) {
-      int before = dependencies.size() + unknown.size();
-      frozen(input);
-      refuseIf(
-          dependencies.size() + unknown.size() == before,
-          "standard input lists no package, so there is nothing to verify",
-          "check the command before the pipe");
-    } else if (word.endsWith(Recipe.SUFFIX)) {
+    if (word.endsWith(Recipe.SUFFIX)) {
       originals.add(new Original.ByRecipe(path, Recipe.read(path)));
     } else if (InstalledFiles.isEnvironment(path)) {
-      InstalledFiles environment = InstalledFiles.of(path);
-      environments.add(environment);
-      environment
-          .releases(true)
-          .forEach(
-              release -> unknown.add(VerificationResult.unknown(Artifact.of(release), ELSEWHERE)));
+      environment(InstalledFiles.of(path));
     } else if (Files.isDirectory(path)) {
-      NamedFiles.inside(path, WHEEL, "holds no wheel").forEach(this::wheel);
+      folder(path);
     } else if (word.endsWith(".whl")) {
       wheel(path);
+    } else if (PipedInput.isPipe(path)) {
+      pipes.add(PipedInput.capture(path, input));
+      files.add(pipes.getLast());
     } else if (Files.isRegularFile(path)) {
       files.add(path);
     } else {
-      try {
+      release(word);
+    }
+  }
+
+  private void environment(InstalledFiles environment) {
+    environments.add(environment);
+    List<Release> others = new ArrayList<>(environment.releases(true));
+    for (Release own : environment.ownProjects()) {
+      others.remove(own);
+      leftOut.add(new Coverage.LeftOut(Coverage.Reason.OWN_PROJECT, own.subject()));
+    }
+    others.forEach(release ->
+        unknown.add(
+            VerificationResult.notFromIndex(release.name(), Optional.of(release.version()))));
+  }
+
+  /// The lock or requirements files that a folder stands for; none if it is an environment or holds
+  /// wheels.
+  public static List<Path> filesOf(Path folder) {
+    return InstalledFiles.isEnvironment(folder) || !ProjectFiles.matching(folder, "*.whl").isEmpty()
+        ? List.of()
+        : ProjectFiles.of(folder);
+  }
+
+  /// Adds the lock or requirements files of a project.
+  public void addProject(Path folder) {
+    List<Path> found = ProjectFiles.of(folder);
+    refuseIf(
+        found.isEmpty(),
+        "this folder has no lock or requirements file",
+        "name one, or a package as NAME==VERSION");
+    folders.add(folder);
+    files.addAll(found);
+  }
+
+  private void folder(Path folder) {
+    if (!filesOf(folder).isEmpty()) {
+      addProject(folder.toString().equals(".") ? Path.of("") : folder);
+      return;
+    }
+    folders.add(folder);
+    for (Path file :
+        NamedFiles.inside(folder, WHEEL, "holds no wheel, lock or requirements file")) {
+      String name = String.valueOf(file.getFileName());
+      if (new Artifact(name, "", name, "").wheel().isPresent()) {
+        wheel(file);
+      } else {
+        unknown.add(
+            VerificationResult.unknown(
+                Artifact.named(name), "is not named like a wheel; rename or remove it"));
+      }
+    }
+  }
+
+  private void release(String word) {
+    try {
+      Requirement wanted = Requirement.parse(word);
+      if (wanted.specifier().clauses().isEmpty()
+          && wanted.url().isEmpty()
+          && !LIKE_A_PATH.matcher(word).matches()) {
+        newest.add(wanted.name());
+      } else {
         dependencies.add(
             Dependency.of(
-                Dependency.pinned(Requirement.parse(word))
+                Dependency.pinned(wanted)
                     .orElseThrow(() -> new IllegalArgumentException("it is not pinned"))));
-      } catch (IllegalArgumentException e) {
-        throw new AsamanException(
-            new Problem.Usage(
-                "'" + word + "' is neither a file nor a release (" + e.getMessage() + ")",
-                "write NAME==VERSION, or the path of a file or folder"),
-            e);
       }
+    } catch (IllegalArgumentException e) {
+      throw new AsamanException(
+          new Problem.Usage(
+              "'" + word + "' is neither a file nor a release (" + e.getMessage() + ")",
+              "write NAME==VERSION, or the path of a file or folder"),
+          e);
     }
   }
 
@@ -114,29 +186,20 @@ public final class VerifyTargets {
     recorded.add(wheel);
   }
 
-  /// Reads what `pip freeze` prints.
-  private void frozen(InputStream input) {
-    for (String line :
-        new BufferedReader(new InputStreamReader(input, UTF_8))
-            .lines()
-            .map(String::strip)
-            .toList()) {
-      if (!line.isEmpty() && !line.startsWith("#")) {
-        try {
-          Requirement named = Requirement.parse(line);
-          Dependency.pinned(named)
-              .map(Dependency::of)
-              .ifPresentOrElse(
-                  dependencies::add, () -> unknown.add(unpinned(new Target.Named(named))));
-        } catch (IllegalArgumentException _) {
-          unknown.add(VerificationResult.unknown(Artifact.named(line), ELSEWHERE));
-        }
-      }
+  /// Adds what the files list, and the newest release of each project that was named alone.
+  public void resolve(BuildService.HostedBuilds builds, Listener listener) {
+    for (ProjectName name : newest) {
+      Release release =
+          NewestRelease.of(name, builds.index(), builds.builds().getFirst().interpreter());
+      listener.on(
+          new Event.Note(
+              "verifying " + release.subject() + ", the newest release for this Python"));
+      dependencies.add(Dependency.of(release));
     }
-  }
-
-  /// Adds what the lines of the files name.
-  public void addLines(List<RequirementsInput> inputs) {
+    List<RequirementsInput> inputs = builds.inputs();
+    inputs.stream()
+        .filter(input -> pipes.contains(input.path()))
+        .forEach(input -> InputCoverage.requireContent(List.of(input)));
     if (Stream.of(dependencies, originals, recorded, environments).allMatch(List::isEmpty)) {
       InputCoverage.requireContent(inputs);
     }
@@ -145,16 +208,60 @@ public final class VerifyTargets {
         Dependency.of(line)
             .ifPresentOrElse(
                 dependencies::add,
-                () -> unknown.add(unpinned(line.target()).at(Optional.of(line.origin()))));
+                () -> unknown.add(withoutRelease(line.target()).at(Optional.of(line.origin()))));
       }
+    }
+    Set<List<?>> seen = new HashSet<>();
+    dependencies.removeIf(one ->
+        !seen.add(List.of(one.release(), Set.copyOf(one.hashes()), one.files(), one.index())));
+    warnOfUnreadFiles(inputs, listener);
+  }
+
+  private void warnOfUnreadFiles(List<RequirementsInput> inputs, Listener listener) {
+    Set<Path> read =
+        inputs.stream()
+            .flatMap(input -> input.file().files().stream())
+            .map(Path::normalize)
+            .collect(Collectors.toSet());
+    String unread =
+        folders.stream()
+            .flatMap(folder ->
+                Stream.of(
+                    ProjectFiles.of(folder),
+                    ProjectFiles.otherLock(folder).stream().toList(),
+                    ProjectFiles.inRequirementsFolder(folder)))
+            .flatMap(List::stream)
+            .map(Path::normalize)
+            .filter(file -> !read.contains(file))
+            .distinct()
+            .map(Path::toString)
+            .collect(Collectors.joining(", "));
+    if (!unread.isEmpty()) {
+      listener.on(
+          new Event.Warning(
+              "files not verified: " + unread + "; name those that you install from"));
     }
   }
 
-  private static VerificationResult unpinned(Target target) {
-    return VerificationResult.unknown(
-        Artifact.named(target.toString()),
-        target instanceof Target.Named(Requirement named) && named.url().isEmpty()
-            ? "is not pinned; write " + named.name() + "==VERSION"
-            : ELSEWHERE);
+  /// The result of an entry that is not one release of an index.
+  private static VerificationResult withoutRelease(Target target) {
+    Artifact shown = Artifact.named(target.toString());
+    return switch (target) {
+      case Target.Named named ->
+          VerificationResult.unknown(
+              shown, "is not pinned; write " + named.requirement().name() + "==VERSION");
+      case Target.Odd odd ->
+          VerificationResult.unknown(
+              odd.name().map(name -> Artifact.of(name, odd.version())).orElse(shown),
+              Wording.oneLine(odd.problem()));
+      case Target.Elsewhere other ->
+          VerificationResult.notFromIndex(other.project(), other.version());
+      case Target.Url _, Target.ArchivePath _, Target.OwnProject _ ->
+          target
+              .name()
+              .map(name -> VerificationResult.notFromIndex(name, Optional.empty()))
+              .orElseGet(
+                  () -> VerificationResult.unknown(shown, "names no project; write NAME @ URL"));
+    };
   }
 }

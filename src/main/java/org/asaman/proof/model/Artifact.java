@@ -1,7 +1,9 @@
 package org.asaman.proof.model;
 
 import java.util.Optional;
+import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
+import org.asaman.formats.requirements.Version;
 import org.asaman.formats.wheel.WheelName;
 
 /// What a result is about: a wheel, or something in its place. Unknown parts are empty.
@@ -13,6 +15,10 @@ public record Artifact(String name, String version, String filename, String sha2
 
   public static Artifact of(Release release) {
     return new Artifact(release.name().toString(), release.version().toString(), "", "");
+  }
+
+  public static Artifact of(ProjectName name, Optional<Version> version) {
+    return new Artifact(name.value(), version.map(Version::toString).orElse(""), "", "");
   }
 
   /// Something that is no release, such as a folder.

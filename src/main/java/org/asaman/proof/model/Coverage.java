@@ -35,7 +35,9 @@ public record Coverage(
     /// A package that only an extra needs that is not selected.
     EXTRA,
     /// A package that a wheel needs and the requirements files do not list.
-    UNLISTED;
+    UNLISTED,
+    /// The user's own project, in a requirements file or a virtual environment.
+    OWN_PROJECT;
 
     @Override
     public String toString() {

@@ -1,7 +1,10 @@
 package org.asaman.proof.model;
 
+import java.util.List;
 import java.util.Optional;
 import org.asaman.formats.requirements.Origin;
+import org.asaman.formats.requirements.ProjectName;
+import org.asaman.formats.requirements.Version;
 
 /// All that the checks found out about one wheel. Whether that is good enough is for the policy to
 /// say.
@@ -65,5 +68,18 @@ public record VerificationResult(
 
   public VerificationResult at(Optional<Origin> other) {
     return new VerificationResult(artifact, rebuild, attempt, publication, votes, other);
+  }
+
+  /// The result of a dependency from a repository, a URL or a path.
+  public static VerificationResult notFromIndex(ProjectName name, Optional<Version> version) {
+    return of(
+        Artifact.of(name, version),
+        new RebuildOutcome(
+            Result.UNKNOWN,
+            "does not come from an index",
+            false,
+            List.of(Cause.NOT_FROM_INDEX),
+            List.of(),
+            List.of()));
   }
 }

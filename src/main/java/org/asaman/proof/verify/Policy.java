@@ -3,6 +3,7 @@ package org.asaman.proof.verify;
 import java.util.List;
 import java.util.Optional;
 import org.asaman.formats.config.VerifyConfig;
+import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
 import org.asaman.proof.model.Cause;
 import org.asaman.proof.model.Coverage;
@@ -46,10 +47,17 @@ public record Policy(Result require, VerifyConfig config) {
             && wheel.votes().filter(votes -> !votes.objections().isEmpty()).isPresent();
     Optional<Release> allowable =
         wheel.artifact().release().filter(_ -> !wheel.isAltered() && !disputed);
+    Optional<ProjectName> direct =
+        wheel.rebuild().causes().contains(Cause.NOT_FROM_INDEX)
+            ? Optional.of(ProjectName.of(wheel.artifact().name()))
+            : Optional.empty();
     return allowable
         .flatMap(release -> config.exception(release, result.toString(), wheel.artifact().sha256()))
+        .or(() -> direct.flatMap(config::exceptionWithoutVersion))
         .<Decision>map(Decision.Allowed::new)
         .orElse(
-            unconfirmed ? new Decision.Unconfirmed() : new Decision.Fails(allowable.isPresent()));
+            unconfirmed
+                ? new Decision.Unconfirmed()
+                : new Decision.Fails(allowable.isPresent() || direct.isPresent()));
   }
 }

@@ -75,6 +75,7 @@ final class PublishedRun {
                 targets.dependencies,
                 dependency -> ReleasePlan.of(dependency, selections::select)));
     targets.originals.forEach(wheel -> plans.add(ReleasePlan.of(wheel)));
+    leftOut.addAll(targets.leftOut);
     plans.forEach(plan -> leftOut.addAll(plan.leftOut()));
     List<VerificationResult> results = new ArrayList<>(check(plans, listener));
     for (InstalledFiles environment : targets.environments) {

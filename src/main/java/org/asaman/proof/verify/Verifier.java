@@ -1,7 +1,9 @@
 package org.asaman.proof.verify;
 
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import org.asaman.engine.event.Listener;
 import org.asaman.engine.index.PackageIndex;
@@ -18,8 +20,10 @@ import org.asaman.proof.input.HostedWheels;
 import org.asaman.proof.input.VerifyTargets;
 import org.asaman.proof.model.Artifact;
 import org.asaman.proof.model.Coverage;
+import org.asaman.proof.model.Finding;
 import org.asaman.proof.model.Original;
 import org.asaman.proof.model.VerificationResult;
+import org.asaman.proof.model.Votes;
 
 /// The one way to verify wheels, for `asaman verify`, `evidence` and `serve`.
 public record Verifier(BuildService service, VerifyOptions options, Listener listener) {
@@ -37,7 +41,7 @@ public record Verifier(BuildService service, VerifyOptions options, Listener lis
         service.requireSandbox(request);
       }
       try (BuildService.HostedBuilds builds = builds()) {
-        targets.addLines(builds.inputs());
+        targets.resolve(builds, listener);
         PublishedRun run = new PublishedRun(targets, builds, rebuilds(builds), options, listener);
         results.addAll(run.run());
         coverage = run.coverage(builds.inputs(), results);
@@ -52,7 +56,25 @@ public record Verifier(BuildService service, VerifyOptions options, Listener lis
           new RecordedRun(service, bare, index, witnesses(index), options.rebuild(), listener)
               .run(targets.recorded));
     }
-    return options.policy().decide(results, coverage);
+    return options.policy().decide(onceEach(results), coverage);
+  }
+
+  /// A wheel that several targets lead to counts once, unless they give different results.
+  private static List<VerificationResult> onceEach(List<VerificationResult> results) {
+    Map<List<?>, VerificationResult> first = new LinkedHashMap<>();
+    for (VerificationResult wheel : results) {
+      List<String> members = wheel.rebuild().findings().stream().map(Finding::member).toList();
+      first.putIfAbsent(
+          List.of(
+              wheel.artifact(),
+              wheel.result(),
+              wheel.summary(),
+              wheel.isAltered(),
+              wheel.votes().map(Votes::suffice),
+              members),
+          wheel);
+    }
+    return List.copyOf(first.values());
   }
 
   /// Checks one wheel of the index, whatever Python it is for.

@@ -323,7 +323,7 @@ final class AsamanCommandTest {
   @Test
   void allBadLinesAreReportedAtOnce() throws IOException {
     Path file = folder.resolve("requirements.txt");
-    Files.writeString(file, "-e .\nsix\nsix==1.0\ngit+https://example.invalid/x.git\n");
+    Files.writeString(file, "-e ../other\nsix\nsix==1.0\ngit+https://example.invalid/x.git\n");
     Result result = run("-r", file.toString());
     assertThat(result.exitCode()).isEqualTo(2);
     assertThat(

@@ -417,8 +417,8 @@ final class VerifyCommandTest {
     Result result = world.verify(file.toString());
     assertThat(result.exitCode()).isEqualTo(ExitCode.FAILED);
     assertThat(result.out())
-        .startsWith("1 of 4 wheels match their source distribution; 3 unknown\n")
-        .contains("a.git@v1  does not come from an index")
+        .startsWith("1 of 3 wheels match their source distribution; 2 unknown\n")
+        .contains("a      does not come from an index")
         .contains("is not pinned; write other==VERSION");
   }
 }

@@ -333,4 +333,12 @@ class GeneratorTest {
         .map(line -> line.replace(folder + "/", ""))
         .toList();
   }
+
+  @Test
+  void takesALocalVersionOfThePinnedOne() throws IOException {
+    wheels.add("foo", "1.0+local");
+    wheels.add("foo", "1.0.1");
+    requirements("foo==1.0\n");
+    assertThat(pins()).containsExactly("foo==1.0+local");
+  }
 }

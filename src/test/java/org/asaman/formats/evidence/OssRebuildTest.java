@@ -1,5 +1,6 @@
 package org.asaman.formats.evidence;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
@@ -60,8 +61,12 @@ final class OssRebuildTest {
   }
 
   private static String envelope(String statement) {
+    return envelope(statement, "application/vnd.in-toto+json");
+  }
+
+  private static String envelope(String statement, String type) {
     byte[] payload = statement.getBytes(StandardCharsets.UTF_8);
-    String type = "application/vnd.in-toto+json";
+
     String signed = "DSSEv1 " + type.length() + " " + type + " " + payload.length + " " + statement;
     return "{\"payloadType\":\"%s\",\"payload\":\"%s\",\"signatures\":[{\"keyid\":\"k\",\"sig\":\"%s\"}]}\n"
         .formatted(
@@ -126,6 +131,19 @@ final class OssRebuildTest {
         .isThrownBy(() ->
             OssRebuild.read(
                 signed.getBytes(StandardCharsets.UTF_8), SigningKey.generate().verifying()))
+        .satisfies(refused -> assertThat(refused.why()).isEqualTo(Refusal.BAD_SIGNATURE));
+  }
+
+  @Test
+  void theOldPayloadTypeCountsOnlyIfItWasSigned() throws RefusedException {
+    String old = "https://in-toto.io/Statement/v1";
+    String bundle =
+        envelope(text(EQUIVALENCE, PUBLISHED, "{}"), old)
+            + envelope(text(BUILD, PUBLISHED, "{}"), old);
+    assertThat(OssRebuild.read(bundle.getBytes(UTF_8), KEY.verifying()).identical()).isTrue();
+    byte[] relabelled = bundle.replace(old, "application/vnd.in-toto+json").getBytes(UTF_8);
+    assertThatExceptionOfType(RefusedException.class)
+        .isThrownBy(() -> OssRebuild.read(relabelled, KEY.verifying()))
         .satisfies(refused -> assertThat(refused.why()).isEqualTo(Refusal.BAD_SIGNATURE));
   }
 }

@@ -1,5 +1,6 @@
 package org.asaman.formats.requirements;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
@@ -233,5 +234,26 @@ class RequirementsReaderTest {
     Path file = folder.resolve(name);
     Files.createDirectories(file.getParent());
     Files.writeString(file, content);
+  }
+
+  @Test
+  void aFileOfAnotherKindGetsOneLine() throws IOException {
+    for (String text :
+        List.of(
+            "[project]\nname = 'a'\nversion = '1'\n",
+            "{\"a\": 1}",
+            "name: a\ndependencies:\n  - six\n  - idna\n")) {
+      write("r.txt", text);
+      assertThat(problems())
+          .singleElement()
+          .asString()
+          .startsWith("r.txt: is not a requirements file");
+    }
+  }
+
+  @Test
+  void anAccentOutsideACommentMustBeUtf8() throws IOException {
+    Files.writeString(folder.resolve("r.txt"), "-f caf\u00e9\n", ISO_8859_1);
+    assertThat(problems()).containsExactly("r.txt: not UTF-8 text; save it as UTF-8");
   }
 }

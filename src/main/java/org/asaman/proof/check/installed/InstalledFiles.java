@@ -29,8 +29,11 @@ import org.asaman.formats.archive.ZipArchive;
 import org.asaman.formats.archive.ZipMember;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.project.DirectUrl;
+import org.asaman.formats.project.LocalProjects;
 import org.asaman.formats.requirements.PortablePath;
 import org.asaman.formats.requirements.Release;
+import org.asaman.formats.requirements.Target;
 import org.asaman.proof.check.content.Content;
 import org.asaman.proof.model.FileRole;
 import org.asaman.proof.model.Finding;
@@ -124,20 +127,34 @@ public record InstalledFiles(Path root, Path packages, String python) {
   private Map<Path, Release> infos() {
     Map<Path, Release> infos = new TreeMap<>();
     try (DirectoryStream<Path> all = Files.newDirectoryStream(packages, "*-*.dist-info")) {
-      all.forEach(info -> infos.put(info, release(info)));
+      all.forEach(info -> release(info).ifPresent(release -> infos.put(info, release)));
     } catch (IOException e) {
       throw AsamanException.unreadable(packages, e);
     }
     return infos;
   }
 
-  private static Release release(Path info) {
+  /// Empty for a folder such as `~ip-24.0.dist-info`: its files then belong to no package.
+  private static Optional<Release> release(Path info) {
     String name = String.valueOf(info.getFileName()).replaceFirst("\\.dist-info$", "");
     try {
-      return Release.parse(name.replaceFirst("-", "=="));
+      return Optional.of(Release.parse(name.replaceFirst("-", "==")));
     } catch (IllegalArgumentException _) {
-      throw AsamanException.badFile(info, "does not say which release it is of", "");
+      return Optional.empty();
     }
+  }
+
+  /// The releases that were installed from the user's own project folders.
+  public List<Release> ownProjects() {
+    LocalProjects local = new LocalProjects(Path.of(""), root);
+    return infos().entrySet().stream()
+        .filter(info ->
+            DirectUrl.folder(info.getKey(), info.getValue().name())
+                .flatMap(local::identify)
+                .filter(Target.OwnProject.class::isInstance)
+                .isPresent())
+        .map(Map.Entry::getValue)
+        .toList();
   }
 
   /// Compares everything that is there with the wheels that it came from.

@@ -1,0 +1,130 @@
+package org.asaman.formats.project;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.stream.Stream;
+import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.requirements.DirectReference;
+import org.asaman.formats.requirements.ProjectName;
+import org.asaman.formats.requirements.Target;
+import org.asaman.formats.requirements.Version;
+import org.asaman.formats.toml.Table;
+
+/// Recognises the user's own projects among dependencies from folders and repositories.
+public final class LocalProjects {
+  private static final long LIMIT = 4L << 20;
+  private final Path workingFolder;
+  private final List<Path> roots;
+
+  /// @param input a requirements file or virtual environment; the project that holds it is the
+  ///   user's, and so is the one in the working folder
+  public LocalProjects(Path workingFolder, Path input) {
+    this.workingFolder = workingFolder;
+    this.roots =
+        Stream.of(workingFolder, ProjectFiles.folderOf(input))
+            .map(LocalProjects::real)
+            .distinct()
+            .toList();
+  }
+
+  /// An own project, or another folder whose `pyproject.toml` names it. Empty for all else.
+  public Optional<Target> identify(DirectReference reference) {
+    Optional<Path> folder = reference.folder(workingFolder).map(LocalProjects::real);
+    if (folder.isEmpty()) {
+      return isThisCheckout(reference)
+          ? Optional.of(new Target.OwnProject(reference.name(), reference.marker()))
+          : Optional.empty();
+    }
+    Optional<ProjectName> declared = declared(folder.get(), "name", ProjectName::of);
+    Optional<ProjectName> name = reference.name().or(() -> declared);
+    if ((declared.isEmpty() || declared.equals(name))
+        && roots.stream().anyMatch(root -> owns(root, folder.get(), reference.editable()))) {
+      return Optional.of(new Target.OwnProject(name, reference.marker()));
+    }
+    return name.map(known ->
+        new Target.Elsewhere(
+            known, declared(folder.get(), "version", Version::parse), reference.marker()));
+  }
+
+  /// `pip freeze` prints an editable project as its remote and its current commit. The name alone
+  /// would prove nothing.
+  private boolean isThisCheckout(DirectReference reference) {
+    return reference.editable()
+        && reference.place().matches("git\\+[^?]*")
+        && roots.stream()
+            .flatMap(root -> GitHead.of(root).stream())
+            .anyMatch(commit -> reference.place().endsWith("@" + commit));
+  }
+
+  private static boolean owns(Path root, Path folder, boolean editable) {
+    return folder.equals(root) || isMember(root, folder) || (editable && isPartOf(root, folder));
+  }
+
+  /// pip clones editable dependencies into `src` of the environment or of the working folder.
+  private static boolean isPartOf(Path root, Path folder) {
+    return folder.startsWith(root)
+        && has(root, "pyproject.toml", "setup.py", ".git")
+        && Stream.iterate(folder, each -> !each.equals(root), each -> each.resolveSibling(""))
+            .noneMatch(each -> has(each, "pyvenv.cfg", ".git", ".hg"));
+  }
+
+  private static boolean has(Path folder, String... anyOf) {
+    return Stream.of(anyOf).map(folder::resolve).anyMatch(Files::exists);
+  }
+
+  private static boolean isMember(Path root, Path folder) {
+    return fromPyproject(
+            root,
+            file ->
+                file.tableOrEmpty("tool")
+                    .tableOrEmpty("uv")
+                    .tableIfAny("workspace")
+                    .filter(workspace ->
+                        matches(workspace.texts("members"), root.relativize(folder))
+                            && !matches(workspace.texts("exclude"), root.relativize(folder))))
+        .isPresent();
+  }
+
+  private static boolean matches(List<String> globs, Path path) {
+    return globs.stream()
+        .filter(glob -> glob.startsWith("..") == path.startsWith(".."))
+        .anyMatch(glob ->
+            path.getFileSystem()
+                .getPathMatcher("glob:" + glob.replaceAll("^\\./|/$", ""))
+                .matches(path));
+  }
+
+  private static <T> Optional<T> declared(Path folder, String key, Function<String, T> parser) {
+    return fromPyproject(
+        folder,
+        file ->
+            file.tableOrEmpty("project")
+                .parsedIfAny(key, parser)
+                .or(() ->
+                    file.tableOrEmpty("tool").tableOrEmpty("poetry").parsedIfAny(key, parser)));
+  }
+
+  /// A file that is missing or invalid declares nothing.
+  private static <T> Optional<T> fromPyproject(Path folder, Function<Table, Optional<T>> reader) {
+    Path file = folder.resolve("pyproject.toml");
+    try {
+      return Files.isRegularFile(file)
+          ? reader.apply(Table.readSettings(file, LIMIT))
+          : Optional.empty();
+    } catch (AsamanException | IllegalArgumentException _) {
+      return Optional.empty();
+    }
+  }
+
+  private static Path real(Path path) {
+    try {
+      return path.toRealPath();
+    } catch (IOException _) {
+      return path.toAbsolutePath().normalize();
+    }
+  }
+}

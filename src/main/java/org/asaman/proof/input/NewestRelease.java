@@ -1,0 +1,41 @@
+package org.asaman.proof.input;
+
+import java.util.List;
+import org.asaman.engine.index.PackageIndex;
+import org.asaman.engine.python.Interpreter;
+import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.Problem;
+import org.asaman.formats.requirements.ProjectName;
+import org.asaman.formats.requirements.Release;
+import org.asaman.formats.requirements.SpecifierSet;
+import org.asaman.formats.requirements.Version;
+
+/// Finds the release that a project's name alone stands for.
+final class NewestRelease {
+  private NewestRelease() {}
+
+  /// Skips what is yanked or not for this Python, and takes a pre-release only if there is nothing
+  /// else.
+  static Release of(ProjectName name, PackageIndex index, Interpreter python) {
+    InstallableNames names = new InstallableNames(python);
+    Version running = Version.parse(python.version());
+    List<Version> versions =
+        index.everywhere(name).stream()
+            .filter(file -> file.yanked().isEmpty() && file.isFor(running))
+            .filter(file -> !file.isWheel() || names.isInstallable(file))
+            .flatMap(file -> file.version(name).stream())
+            .toList();
+    return new Release(
+        name,
+        SpecifierSet.ANY
+            .pick(versions, false)
+            .orElseThrow(() ->
+                new AsamanException(
+                    new Problem.Usage(
+                        "'"
+                            + name
+                            + "' is neither a file nor a project with a release for Python "
+                            + python.minorVersion(),
+                        "check its name and which index is configured"))));
+  }
+}

@@ -1,0 +1,63 @@
+package org.asaman.formats.project;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Map;
+import org.asaman.formats.requirements.RequirementsReader;
+import org.asaman.formats.requirements.Target;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+final class LocalProjectsTest {
+  private static final String HEAD = "a".repeat(40);
+  @TempDir Path folder;
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          -e . | OwnProject app
+          .[fast] | OwnProject app
+          app @ ROOT | OwnProject app
+          -e file:. | OwnProject app
+          ./packages/one | OwnProject one
+          -e ./vendor/x ; os_name == "posix" | OwnProject lib
+          -e git+https://h.invalid/x@HEAD#egg=app | OwnProject app
+          -e git+https://h.invalid/x@main#egg=app | Elsewhere app
+          ./vendor/x | Elsewhere lib 2
+          -e src/clone | Elsewhere clone
+          git+ssh://git@h.invalid/me/helper.git@fix/one | Elsewhere helper
+          https://me:secret@h.invalid/a_b-1.0%2Bcpu-py3-none-any.whl | Elsewhere a-b 1.0+cpu
+          b[x] @ https://h.invalid/main.zip#subdirectory=b | Elsewhere b
+          ./missing-1.2.tar.gz | Elsewhere missing 1.2
+          https://me:secret@h.invalid | Odd unnamed entry
+          six==1.0 -e . | Odd six
+          """)
+  void tellsOwnProjectsFromDependencies(String line, String expected) throws IOException {
+    write(
+        "pyproject.toml",
+        "[project]\nname = 'app'\n[tool.uv.workspace]\nmembers = ['packages/*']\n");
+    write("packages/one/pyproject.toml", "[project]\nname = 'one'\n");
+    write("vendor/x/pyproject.toml", "[tool.poetry]\nname = 'lib'\nversion = '2'\n");
+    write("src/clone/.git/HEAD", "");
+    write(".git/HEAD", "ref: refs/heads/main\n");
+    write(".git/packed-refs", HEAD + " refs/heads/main\n");
+    Path file = folder.resolve("r.txt");
+    Target target =
+        new RequirementsReader(Map.of(), folder, true, new LocalProjects(folder, file)::identify)
+            .lines(file, line.replace("HEAD", HEAD).replace("ROOT", folder.toUri().toString()))
+            .getFirst()
+            .target();
+    assertThat(target.getClass().getSimpleName() + " " + target).isEqualTo(expected);
+  }
+
+  private void write(String name, String text) throws IOException {
+    Files.createDirectories(folder.resolve(name).getParent());
+    Files.writeString(folder.resolve(name), text);
+  }
+}
