@@ -330,12 +330,10 @@ public final class PackageIndex {
     return Urls.isFile(url) ? Urls.path(url).toUri() : URI.create(Urls.shown(url));
   }
 
-  /// Whether a configured index has this address, which is without a login.
-  public boolean hasIndexAt(String address) {
+  /// Whether an index configured for the project has this address, which is without a login.
+  public boolean hasIndexAt(ProjectName name, String address) {
     String folder = address.endsWith("/") ? address : address + "/";
-    return !noIndex
-        && configuration.get().indexes().stream()
-            .anyMatch(index -> index.toString().equals(folder));
+    return !noIndex && indexes(name).stream().anyMatch(index -> index.toString().equals(folder));
   }
 
   List<DistributionFile> linked(ProjectName name) {

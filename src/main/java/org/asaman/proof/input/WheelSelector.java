@@ -21,6 +21,7 @@ import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.requirements.Hash;
 import org.asaman.formats.requirements.LockedIndex;
+import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.SpecifierSet;
 import org.asaman.formats.wheel.WheelName;
@@ -54,7 +55,8 @@ public final class WheelSelector {
   /// Fails if the index contradicts the input, or lacks a release that no lock describes.
   public Selected select(Dependency dependency) {
     Release release = dependency.release();
-    Optional<LockedIndex> elsewhere = dependency.index().filter(named -> !isConfigured(named));
+    Optional<LockedIndex> elsewhere =
+        dependency.index().filter(named -> !isConfigured(release.name(), named));
     List<DistributionFile> all = index.everywhere(release.name());
     boolean described = !dependency.files().isEmpty() || elsewhere.isPresent();
     List<DistributionFile> files =
@@ -99,8 +101,8 @@ public final class WheelSelector {
         binding.missing());
   }
 
-  private boolean isConfigured(LockedIndex named) {
-    return named.address().isEmpty() || index.hasIndexAt(named.toString());
+  private boolean isConfigured(ProjectName project, LockedIndex named) {
+    return named.address().isEmpty() || index.hasIndexAt(project, named.toString());
   }
 
   private static Optional<Instant> lockedTime(DistributionFile wheel, Dependency dependency) {

@@ -46,7 +46,14 @@ class VerifyMirrorTest {
   void aMirrorMayLackTheLockedWheelsOfOtherPlatforms() throws IOException {
     assertThat(verifyLock(entry(HostedWorld.WHEEL, world.honest()) + "," + entry(WINDOWS, OTHER)))
         .containsExactly("match");
-    assertThat(folder.resolve("result.json")).content().contains(WINDOWS);
+    assertThat(folder.resolve("result.json")).content().contains(WINDOWS).doesNotContain("a guess");
+  }
+
+  @Test
+  void aFileOfAnotherIndexIsUnknown() throws IOException {
+    assertThat(verifyLock(entry(HostedWorld.WHEEL, OTHER))).containsExactly("unknown");
+    assertThat(world.result().path("summary").asString())
+        .contains(HostedWorld.WHEEL, "https://team.invalid/simple", "--extra-index-url");
   }
 
   @Test
