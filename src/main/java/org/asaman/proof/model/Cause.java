@@ -18,6 +18,7 @@ public enum Cause {
   GRAFTED("shared libraries of another system were added after the build"),
   EDITED("the wheel was changed after it was built"),
   NOT_REBUILT("it was not rebuilt here, and no builder can have signed this file"),
+  NOT_RUN("it was not rebuilt, because of --quick"),
   NO_TOOLS("its build tools can no longer be installed together"),
   OLD_PYTHON("its build tools need an older Python than those that were found"),
   BUILD_FAILS("the source distribution does not build here"),

@@ -16,6 +16,9 @@ public record RebuildOutcome(
     List<Cause> causes,
     List<String> remarks,
     List<Finding> findings) {
+  public static final RebuildOutcome NOT_RUN =
+      new RebuildOutcome(Result.UNKNOWN, "", false, List.of(Cause.NOT_RUN), List.of(), List.of());
+
   public static RebuildOutcome of(
       Release release,
       Result result,

@@ -16,13 +16,15 @@ public record VerificationResult(
     RebuildAttempt attempt,
     Publication publication,
     Optional<Votes> votes,
-    Optional<Origin> listedAt) {
+    Optional<Origin> listedAt,
+    Optional<ContentOutcome> contents) {
   public static VerificationResult of(Artifact artifact, RebuildOutcome rebuild) {
     return new VerificationResult(
         artifact,
         rebuild,
         RebuildAttempt.NONE,
         Publication.NOT_ASKED,
+        Optional.empty(),
         Optional.empty(),
         Optional.empty());
   }
@@ -35,8 +37,26 @@ public record VerificationResult(
     return rebuild.result();
   }
 
+  /// The comparison without a build, if the result rests on it alone.
+  public Optional<ContentOutcome> quick() {
+    return contents.filter(_ -> rebuild.equals(RebuildOutcome.NOT_RUN));
+  }
+
+  /// The result as it is shown: that of the rebuild, or of the quick check.
+  public String word() {
+    return quick().map(ContentOutcome::word).orElse(result().toString());
+  }
+
   public String summary() {
-    return rebuild.summary();
+    return quick().map(ContentOutcome::summary).orElse(rebuild.summary());
+  }
+
+  /// The findings of the rebuild or, where none could be compared, of the quick check.
+  public List<Finding> findings() {
+    return contents
+        .filter(_ -> result() == Result.UNKNOWN)
+        .map(ContentOutcome::findings)
+        .orElse(rebuild.findings());
   }
 
   /// Whether it is not the published file, or was changed after installation.
@@ -50,24 +70,24 @@ public record VerificationResult(
   }
 
   public VerificationResult with(RebuildOutcome other) {
-    return new VerificationResult(artifact, other, attempt, publication, votes, listedAt);
+    return new VerificationResult(artifact, other, attempt, publication, votes, listedAt, contents);
   }
 
   public VerificationResult with(RebuildAttempt other) {
-    return new VerificationResult(artifact, rebuild, other, publication, votes, listedAt);
+    return new VerificationResult(artifact, rebuild, other, publication, votes, listedAt, contents);
   }
 
   public VerificationResult with(Publication other) {
-    return new VerificationResult(artifact, rebuild, attempt, other, votes, listedAt);
+    return new VerificationResult(artifact, rebuild, attempt, other, votes, listedAt, contents);
   }
 
   public VerificationResult with(Votes other) {
     return new VerificationResult(
-        artifact, rebuild, attempt, publication, Optional.of(other), listedAt);
+        artifact, rebuild, attempt, publication, Optional.of(other), listedAt, contents);
   }
 
   public VerificationResult at(Optional<Origin> other) {
-    return new VerificationResult(artifact, rebuild, attempt, publication, votes, other);
+    return new VerificationResult(artifact, rebuild, attempt, publication, votes, other, contents);
   }
 
   /// The result of a dependency from a repository, a URL or a path.
@@ -81,5 +101,10 @@ public record VerificationResult(
             List.of(Cause.NOT_FROM_INDEX),
             List.of(),
             List.of()));
+  }
+
+  public VerificationResult with(ContentOutcome other) {
+    return new VerificationResult(
+        artifact, rebuild, attempt, publication, votes, listedAt, Optional.of(other));
   }
 }

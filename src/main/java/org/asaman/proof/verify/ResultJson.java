@@ -11,6 +11,8 @@ import org.asaman.proof.compare.Difference;
 import org.asaman.proof.model.Artifact;
 import org.asaman.proof.model.Cause;
 import org.asaman.proof.model.Concern;
+import org.asaman.proof.model.ContentOutcome;
+import org.asaman.proof.model.FileOrigin;
 import org.asaman.proof.model.Finding;
 import org.asaman.proof.model.Publication;
 import org.asaman.proof.model.Publisher;
@@ -53,7 +55,8 @@ public record ResultJson(
     @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Instant> uploaded,
     @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Votes> votes,
     @JsonInclude(JsonInclude.Include.NON_ABSENT) @JsonProperty("listed-at")
-        Optional<Origin> listedAt) {
+        Optional<Origin> listedAt,
+    @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Contents> contents) {
   private static final JsonMapper JSON =
       JsonMapper.builder()
           .disable(MapperFeature.SORT_PROPERTIES_ALPHABETICALLY)
@@ -102,6 +105,22 @@ public record ResultJson(
     }
   }
 
+  /// A [ContentOutcome].
+  public record Contents(
+      String result, String summary, List<Member> members, List<FileOrigin> origins) {
+    static Contents of(ContentOutcome outcome) {
+      return new Contents(
+          outcome.word(),
+          outcome.summary(),
+          outcome.findings().stream().map(Member::of).toList(),
+          outcome.origins());
+    }
+
+    ContentOutcome outcome() {
+      return new ContentOutcome(members.stream().map(Member::finding).toList(), origins);
+    }
+  }
+
   /// A [Difference].
   public record Place(
       Difference.Kind kind, String place, String hosted, String made, List<String> lines) {}
@@ -132,7 +151,8 @@ public record ResultJson(
         attempt.rebuilt(),
         publication.uploaded(),
         wheel.votes(),
-        wheel.listedAt());
+        wheel.listedAt(),
+        wheel.contents().map(Contents::of));
   }
 
   public static String write(VerificationResult wheel) {
@@ -166,6 +186,7 @@ public record ResultJson(
             publisher,
             uploaded),
         votes,
-        listedAt);
+        listedAt,
+        contents.map(Contents::outcome));
   }
 }
