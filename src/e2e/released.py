@@ -313,6 +313,12 @@ def key_and_evidence_are_read(_):
 def database_and_routes_are_served(_):
     with server() as ask:
         assert ask("/api/wheels/SHA")["json"]["result"] == "match"
+        # The old result moves to the history, and today's rules check the wheel again.
+        assert [old["result"] for old in ask("/api/wheels/SHA/history")["json"]] == ["match"]
+        for _ in range(1000):
+            if not ask("/api/state")["json"]["waiting"]:
+                break
+            time.sleep(0.2)
         for route, old in read("routes.json").items():
             new = ask(route)
             assert new["answer"] == old["answer"], f"{route}: {new}"

@@ -44,7 +44,10 @@ class ServersTest {
       String path = System.getenv("PATH");
       String certificate = tls.certificate().toString();
 
-      assertThat(connects(server, Map.of("SSL_CERT_FILE", certificate))).isTrue();
+      assertThat(
+              connects(
+                  server, Map.of("SSL_CERT_FILE", certificate, "PIP_CONFIG_FILE", "/dev/null")))
+          .isTrue();
       assertThat(connects(server, Map.of("PATH", path, "PIP_CERT", certificate))).isTrue();
       assertThat(connects(server, Map.of())).isFalse();
       assertThat(events).last().asString().contains("no trusted connection", "--remote-ca");
