@@ -47,4 +47,10 @@ public record Suspect(String name, String code) {
     }
     return sdist.file("backend/own.py", BACKEND.formatted(name, code.indent(4))).write(folder);
   }
+
+  /// Writes the sdist with a backend that asks for a build tool.
+  public Path requiring(String tool, Path folder) {
+    String backend = BACKEND.formatted(name, code.indent(4)).replaceFirst("Other_Name[^\"]*", tool);
+    return new SdistBuilder(name, "1.0").file("backend/own.py", backend).write(folder);
+  }
 }

@@ -275,7 +275,7 @@ public final class Resolver {
         // uv splits this argument at spaces, which a URI does not have.
         options.addAll(List.of("--constraints", store.path(file).toUri().toString()));
       }
-      ChildProcess.Ended ended = uv.compile(interpreter.hostLibraryPath(), options, texts);
+      ChildProcess.Ended ended = uv.compile(index, interpreter.hostLibraryPath(), options, texts);
       if (ended.exitCode() == 0) {
         Stream<String> pins =
             ended.output().replace("\\\n", " ").lines().filter(line -> !line.matches("\\s*|#.*"));

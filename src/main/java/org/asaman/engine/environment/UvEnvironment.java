@@ -47,6 +47,18 @@ record UvEnvironment(IndexConfiguration configuration, Map<String, String> calle
     return variables;
   }
 
+  /// With a relay as the only index. Its address changes, so uv's cache is not kept. The relay does
+  /// the waiting and retrying.
+  SortedMap<String, String> through(Index relay, Path home) {
+    SortedMap<String, String> variables = variables(home, home.resolve("cache"));
+    variables.remove("UV_INDEX");
+    variables.put("UV_DEFAULT_INDEX", relay.url().toString());
+    variables.put("UV_HTTP_TIMEOUT", "900");
+    String direct = variables.getOrDefault("NO_PROXY", variables.getOrDefault("no_proxy", ""));
+    variables.put("NO_PROXY", relay.url().getHost() + "," + direct);
+    return variables;
+  }
+
   /// uv asks its "default index" last of all, so that is the last of ours.
   private void indexes(SortedMap<String, String> variables) {
     if (UvTool.isWithoutIndex(configuration)) {

@@ -12,7 +12,10 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import org.asaman.engine.index.Index;
 import org.asaman.engine.index.IndexConfiguration;
+import org.asaman.engine.index.IndexRelay;
+import org.asaman.engine.index.PackageIndex;
 import org.asaman.engine.process.ChildProcess;
 import org.asaman.engine.process.Site;
 import org.asaman.engine.process.Site.Shown;
@@ -21,7 +24,6 @@ import org.asaman.engine.store.HostFiles;
 import org.asaman.engine.store.Store;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
-import org.asaman.formats.requirements.ProjectName;
 
 /// uv, the resolver and installer of build requirements: a program of its own, run without any
 /// configuration but ours.
@@ -36,7 +38,8 @@ public record UvTool(
     Store store,
     Supplier<IndexConfiguration> indexes,
     Map<String, String> environment) {
-  private static final Pattern NAME = Pattern.compile("^\\p{Alnum}([\\w.-]*\\p{Alnum})?");
+  private static final Pattern DENIED =
+      Pattern.compile("401 Unauthorized|403 Forbidden|Missing credentials");
   private static final Duration LIMIT = Duration.ofMinutes(15);
 
   /// The uv at a path, which is asked for its version.
@@ -71,10 +74,38 @@ public record UvTool(
   ///
   /// Addresses of indexes and find-links may hold credentials, so they are in the environment and
   /// the input, never among the arguments, which every user of the machine can see.
+  ///
+  /// uv cannot pin indirect requirements, and treats status 401 and 403 in its own way. In those
+  /// cases it gets its packages through `index`.
   ChildProcess.Ended compile(
-      LibraryPath libraryPath, List<String> options, List<String> requirements) {
-    IndexConfiguration configuration =
-        indexes.get().preferring(names(requirements)).withLogins(environment);
+      PackageIndex index,
+      LibraryPath libraryPath,
+      List<String> options,
+      List<String> requirements) {
+    if (!indexes.get().needsRouting()) {
+      ChildProcess.Ended ended = compile(Optional.empty(), libraryPath, options, requirements);
+      if (ended.exitCode() == 0
+          || isWithoutIndex(indexes.get())
+          || !DENIED.matcher(ended.errors().replaceAll("\\s+", " ")).find()) {
+        return ended;
+      }
+    }
+    try (IndexRelay relay = new IndexRelay(index, store)) {
+      ChildProcess.Ended ended =
+          compile(Optional.of(relay.address()), libraryPath, options, requirements);
+      if (relay.fault().isPresent()) {
+        throw relay.fault().get();
+      }
+      return ended;
+    }
+  }
+
+  private ChildProcess.Ended compile(
+      Optional<Index> relay,
+      LibraryPath libraryPath,
+      List<String> options,
+      List<String> requirements) {
+    IndexConfiguration configuration = indexes.get().withLogins(environment);
     List<String> arguments = new ArrayList<>(List.of(binary.toString(), "pip", "compile"));
     arguments.addAll(List.of("--only-binary", ":all:"));
     arguments.addAll(
@@ -91,7 +122,10 @@ public record UvTool(
     ChildProcess process =
         new ChildProcess(
             arguments,
-            libraryPath.addTo(clean.variables(home, store.root().resolve("uv"))),
+            libraryPath.addTo(
+                relay
+                    .map(address -> clean.through(address, home))
+                    .orElseGet(() -> clean.variables(home, store.root().resolve("uv")))),
             home,
             input(configuration, requirements),
             LIMIT);
@@ -167,12 +201,5 @@ public record UvTool(
             .map(link -> "--find-links " + link + "\n")
             .collect(Collectors.joining());
     return findLinks + requirements.stream().map(r -> r + "\n").collect(Collectors.joining());
-  }
-
-  private static List<ProjectName> names(List<String> requirements) {
-    return requirements.stream()
-        .flatMap(line -> NAME.matcher(line).results())
-        .map(name -> ProjectName.of(name.group()))
-        .toList();
   }
 }

@@ -4,13 +4,18 @@ import java.net.URI;
 import java.util.Optional;
 
 /// A package index: the address of its simple repository, which may hold credentials.
-public record Index(URI url) {
+///
+/// @param flat whether it is one folder or page with the files of all projects
+public record Index(URI url, boolean flat) {
+  public Index(URI url) {
+    this(url, false);
+  }
 
   public Index {
     if (url.isOpaque()) {
       throw new IllegalArgumentException("an index needs a path: " + url.getScheme());
     }
-    if (!url.getRawPath().endsWith("/")) {
+    if (!flat && !url.getRawPath().endsWith("/")) {
       url = Urls.withPath(url, url.getRawPath() + "/");
     }
   }
@@ -42,6 +47,7 @@ public record Index(URI url) {
     return new Index(
         Urls.withUserInfo(
             Urls.withoutUserInfo(url),
-            user.map(name -> name + ":").orElse(own) + password.orElse("")));
+            user.map(name -> name + ":").orElse(own) + password.orElse("")),
+        flat);
   }
 }

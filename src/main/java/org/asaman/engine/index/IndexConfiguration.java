@@ -8,7 +8,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
-import org.asaman.formats.requirements.ProjectName;
 
 /// Where packages come from and how they are reached: pip's configuration and what the user said
 /// over it.
@@ -125,14 +124,9 @@ public record IndexConfiguration(
         .formatted(indexes, proxy.map(Urls::shown), findLinks.stream().map(Urls::shown).toList());
   }
 
-  /// Puts the indexes that these packages are pinned to first, for a resolver that knows no pins.
-  public IndexConfiguration preferring(List<ProjectName> packages) {
-    return routed(
-        Stream.concat(
-                packages.stream().flatMap(name -> routes.pinned(name).stream()), indexes.stream())
-            .toList(),
-        routes,
-        keyring);
+  /// Whether a list of simple indexes cannot express where packages come from.
+  public boolean needsRouting() {
+    return !noIndex && (!routes.shown().isEmpty() || indexes.stream().anyMatch(Index::flat));
   }
 
   IndexConfiguration routed(List<Index> general, IndexRoutes rules, Keyring logins) {

@@ -38,6 +38,7 @@ public final class PackageIndex {
   private final Lazy<Transport> transport;
   private final LinkedFiles findLinks;
   private final boolean noIndex;
+  private final ConcurrentMap<Index, LinkedFiles> flat = new ConcurrentHashMap<>();
   private final Optional<String> offline;
   private final ConcurrentMap<ProjectName, Lazy<Optional<Project>>> indexed =
       new ConcurrentHashMap<>();
@@ -104,6 +105,7 @@ public final class PackageIndex {
 
   /// The same, as it is now: for those that run for long. What was known stays if nobody answers.
   public Optional<Project> latest(ProjectName name) {
+    flat.clear();
     Lazy<Optional<Project>> latest = new Lazy<>(() -> ask(name));
     if (!noIndex) {
       try {
@@ -120,6 +122,7 @@ public final class PackageIndex {
   /// Forgets every page.
   public void forget() {
     indexed.clear();
+    flat.clear();
     further.clear();
   }
 
@@ -383,6 +386,15 @@ public final class PackageIndex {
 
   private Optional<Project> ask(ProjectName name, List<Index> indexes) {
     for (Index index : indexes) {
+      if (index.flat()) {
+        List<DistributionFile> files =
+            flat.computeIfAbsent(index, _ -> new LinkedFiles(List.of(index.url()), transport))
+                .of(name);
+        if (files.isEmpty()) {
+          continue;
+        }
+        return Optional.of(new Project(name, "in " + index, files, Optional.empty()));
+      }
       URI page = Urls.withPath(index.url(), index.url().getRawPath() + name.value() + "/");
       Optional<SimplePage.Listing> found =
           transport.get().page(page, () -> hidesUnknownProjects(index, name));

@@ -73,7 +73,11 @@ record PdmIndexes(ToolSettings settings) {
             .map(url ->
                 settings.expand(url.replace("/${PROJECT_ROOT}", settings.folder().toString())))
             .map(url ->
-                ToolSettings.index(url, settings.folder(), "PDM's source " + name)
+                ToolSettings.index(
+                        url,
+                        settings.folder(),
+                        "PDM's source " + name,
+                        value.apply("type").equals(Optional.of("find_links")))
                     .withLogin(value.apply("username"), value.apply("password")));
     return new IndexSource(
         name,

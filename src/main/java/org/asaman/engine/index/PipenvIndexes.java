@@ -27,7 +27,7 @@ record PipenvIndexes(ToolSettings settings, Supplier<Index> publicIndex) {
                         own -> own.isSamePlace(publicIndex.get()) ? mirror() : Optional.of(own));
             sources.add(
                 new IndexSource(name, index, sources.isEmpty() ? Role.MAIN : further)
-                    .pinning(ToolSettings.pinned(groups, "index", name)));
+                    .pinning(settings.pinned(groups, "index", name)));
           }
         });
     return sources.isEmpty() ? List.of(new IndexSource("pypi", mirror(), Role.MAIN)) : sources;

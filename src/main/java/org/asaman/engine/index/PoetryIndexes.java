@@ -46,7 +46,7 @@ record PoetryIndexes(ToolSettings settings) {
       sources.addFirst(IndexSource.FALLBACK);
     }
     return sources.stream()
-        .map(source -> source.pinning(ToolSettings.pinned(groups, "source", source.name())))
+        .map(source -> source.pinning(settings.pinned(groups, "source", source.name())))
         .toList();
   }
 

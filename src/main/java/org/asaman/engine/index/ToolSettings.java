@@ -7,25 +7,34 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.asaman.engine.process.OperatingSystem;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
+import org.asaman.formats.requirements.Marker;
 import org.asaman.formats.toml.Table;
 
 /// The files and variables in which a project's installer finds its settings.
-public record ToolSettings(Path folder, Map<String, String> environment) {
+///
+/// @param markers the values that decide whether a pin applies
+public record ToolSettings(
+    Path folder, Map<String, String> environment, Map<String, String> markers) {
   private static final long MOST_BYTES = 8 << 20;
   private static final Pattern VARIABLE = Pattern.compile("\\$\\{(\\w+)}|\\$(\\w+)");
 
   /// The indexes of the tool that installs from this file, in the order in which it asks them.
   public static List<IndexSource> indexes(
-      Path input, Map<String, String> environment, Supplier<Index> publicIndex) {
+      Path input,
+      Map<String, String> environment,
+      Map<String, String> markers,
+      Supplier<Index> publicIndex) {
     Path file = input.toAbsolutePath().normalize();
     ToolSettings settings =
-        new ToolSettings(Objects.requireNonNullElse(file.getParent(), file), environment);
+        new ToolSettings(Objects.requireNonNullElse(file.getParent(), file), environment, markers);
     return switch (String.valueOf(file.getFileName())) {
       case "uv.lock" -> new UvIndexes(settings, false).read();
       case "poetry.lock" -> new PoetryIndexes(settings).read();
@@ -68,16 +77,35 @@ public record ToolSettings(Path folder, Map<String, String> environment) {
   }
 
   /// The dependencies whose `key` names the index.
-  static List<String> pinned(List<Table> groups, String key, String index) {
+  List<String> pinned(List<Table> groups, String key, String index) {
+    return pinned(groups, key, index, _ -> true);
+  }
+
+  List<String> pinned(List<Table> groups, String key, String index, Predicate<Table> wanted) {
     return groups.stream()
         .flatMap(group ->
             group.keys().stream()
                 .filter(name ->
                     alternatives(group, name).stream()
+                        .filter(wanted)
                         .anyMatch(entry ->
-                            entry.textIfAny(key).filter(index::equalsIgnoreCase).isPresent())))
+                            entry.textIfAny(key).filter(index::equalsIgnoreCase).isPresent()
+                                && applies(entry))))
         .map(name -> name.toLowerCase(Locale.ROOT).replaceAll("[^a-z0-9]+", "-"))
         .toList();
+  }
+
+  /// A marker about extras cannot be decided here, so its pin stays.
+  private boolean applies(Table pin) {
+    return Stream.of("marker", "markers")
+        .allMatch(key ->
+            pin.parsedIfAny(
+                    key,
+                    text ->
+                        text.isBlank()
+                            || text.contains("extra")
+                            || Marker.parse(text).evaluate(markers))
+                .orElse(true));
   }
 
   static Optional<String> first(List<Table> tables, String key) {
@@ -122,8 +150,12 @@ public record ToolSettings(Path folder, Map<String, String> environment) {
 
   /// @param where the file or variable that holds the address
   static Index index(String url, Path base, String where) {
+    return index(url, base, where, false);
+  }
+
+  static Index index(String url, Path base, String where, boolean flat) {
     try {
-      return Index.of(url.contains(":") ? url : base.resolve(url).toString());
+      return new Index(Urls.location(url.contains(":") ? url : base.resolve(url).toString()), flat);
     } catch (IllegalArgumentException e) {
       throw new AsamanException(
           new Problem.Usage(where + ": " + e.getMessage(), "correct the address of the index"), e);

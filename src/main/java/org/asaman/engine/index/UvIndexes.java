@@ -39,7 +39,13 @@ record UvIndexes(ToolSettings settings, boolean pip) {
     Optional<IndexSource> main = Optional.empty();
     for (IndexSource source : found) {
       if (source.name().isEmpty() || names.add(source.name())) {
-        List<String> pinned = ToolSettings.pinned(pins, "index", source.name());
+        // Only uv.lock tells whether the pin of an extra or a group applies.
+        List<String> pinned =
+            settings.pinned(
+                pins,
+                "index",
+                source.name(),
+                pin -> pip || !(pin.has("extra") || pin.has("group")));
         if (source.role() != Role.MAIN) {
           sources.add(source.pinning(pinned));
         } else if (main.isEmpty()) {
@@ -75,8 +81,11 @@ record UvIndexes(ToolSettings settings, boolean pip) {
           entry.isTrue("default")
               ? Role.MAIN
               : entry.isTrue("explicit") ? Role.EXPLICIT : Role.EXTRA;
-      sources.add(
-          source(entry.textIfAny("name").orElse(""), address.apply(entry.text("url")), role));
+      boolean flat = entry.textIfAny("format").equals(Optional.of("flat"));
+      Index index =
+          ToolSettings.index(
+              entry.text("url"), Path.of(table.file()).resolveSibling(""), table.file(), flat);
+      sources.add(source(entry.textIfAny("name").orElse(""), index, role));
     }
     table
         .texts("extra-index-url")
@@ -121,8 +130,19 @@ record UvIndexes(ToolSettings settings, boolean pip) {
     return files;
   }
 
-  /// The nearest folder that has settings.
+  /// The root of the workspace that the project belongs to, or else the project.
   private Path root() {
+    Path project = nearest();
+    for (Path above = project.getParent(); above != null; above = above.getParent()) {
+      if (Files.exists(above.resolve("pyproject.toml"))) {
+        return members(above).contains(project) ? above : project;
+      }
+    }
+    return project;
+  }
+
+  /// The nearest folder that has settings.
+  private Path nearest() {
     for (Path folder = settings.folder(); folder != null; folder = folder.getParent()) {
       if (Files.exists(folder.resolve("uv.toml"))
           || Files.exists(folder.resolve("pyproject.toml"))) {
@@ -134,23 +154,24 @@ record UvIndexes(ToolSettings settings, boolean pip) {
 
   /// The settings of the project and of the members of its workspace.
   private List<Table> projects() {
-    Table root = ToolSettings.tool(root(), "uv");
-    List<Path> excluded = folders(root, "exclude");
-    return Stream.concat(
-            Stream.of(root),
-            folders(root, "members").stream()
-                .filter(folder -> !excluded.contains(folder))
-                .map(folder -> ToolSettings.tool(folder, "uv")))
+    Path root = root();
+    return Stream.concat(Stream.of(root), members(root).stream())
+        .map(folder -> ToolSettings.tool(folder, "uv"))
         .toList();
   }
 
-  private List<Path> folders(Table root, String key) {
-    return root
+  private static List<Path> members(Path root) {
+    List<Path> excluded = folders(root, "exclude");
+    return folders(root, "members").stream().filter(folder -> !excluded.contains(folder)).toList();
+  }
+
+  private static List<Path> folders(Path root, String key) {
+    return ToolSettings.tool(root, "uv")
         .tableOrEmpty("workspace")
         .parsedAll(
             key,
             pattern -> {
-              List<Path> folders = List.of(root());
+              List<Path> folders = List.of(root);
               for (Path part : Path.of(pattern).normalize()) {
                 folders =
                     folders.stream()
@@ -165,6 +186,9 @@ record UvIndexes(ToolSettings settings, boolean pip) {
   }
 
   private static List<Path> children(Path folder, String pattern) {
+    if (pattern.equals("..")) {
+      return List.of(folder.resolve(pattern).normalize());
+    }
     try (Stream<Path> entries = Files.list(folder)) {
       return entries
           .filter(Files::isDirectory)

@@ -446,7 +446,9 @@ public final class BuildService implements AutoCloseable {
     BuildSetup setup(Settings settings, Optional<Cluster> cluster) {
       List<RequirementsFile> files = inputs.stream().map(RequirementsInput::file).toList();
       IndexOptions sdists =
-          request.index().sdists(files, ProjectIndexes.read(request, inputs, host));
+          request
+              .index()
+              .sdists(files, ProjectIndexes.read(request, inputs, host, interpreter.markers()));
       return new BuildSetup(
           host,
           interpreter,

@@ -3,6 +3,7 @@ package org.asaman.engine.service;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import org.asaman.engine.build.BuildHost;
 import org.asaman.engine.environment.PublicIndex;
 import org.asaman.engine.index.IndexSource;
@@ -15,7 +16,10 @@ final class ProjectIndexes {
   private ProjectIndexes() {}
 
   static List<IndexSource> read(
-      BuildRequest request, List<RequirementsInput> inputs, BuildHost host) {
+      BuildRequest request,
+      List<RequirementsInput> inputs,
+      BuildHost host,
+      Map<String, String> markers) {
     if (request.index().noIndex() || request.bundle().isPresent()) {
       return List.of();
     }
@@ -31,7 +35,8 @@ final class ProjectIndexes {
     }
     return LockedPins.apply(
         files.stream()
-            .flatMap(file -> ToolSettings.indexes(file, host.environment(), publicIndex).stream())
+            .flatMap(file ->
+                ToolSettings.indexes(file, host.environment(), markers, publicIndex).stream())
             .distinct()
             .toList(),
         inputs.stream().flatMap(input -> input.lines().stream()).toList());

@@ -51,7 +51,7 @@ class ToolSettingsTest {
             List.of(),
             false,
             List.of(),
-            ToolSettings.indexes(folder.resolve(lock), environment, open::index));
+            ToolSettings.indexes(folder.resolve(lock), environment, Map.of(), open::index));
     return new PackageIndex(
         options,
         () ->
