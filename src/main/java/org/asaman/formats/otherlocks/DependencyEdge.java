@@ -24,7 +24,6 @@ record DependencyEdge(
     Predicate<Version> allows,
     Predicate<Map<String, String>> applies,
     boolean optional) {
-  private static final Marker ALWAYS = Marker.parse("'' in os_name");
 
   /// Reads a PEP 508 requirement, or PDM's `-e URL#egg=NAME`.
   static DependencyEdge parse(Table place, String text) {
@@ -109,22 +108,9 @@ record DependencyEdge(
             .replace(",", " and "));
   }
 
+  /// These locks list the dependencies of each extra, and the lists decide.
   private static boolean holds(Table place, Optional<Marker> marker, Map<String, String> markers) {
     return marker.isEmpty()
-        || LockedLines.holds(place, withoutExtras(marker.get()), markers, Map.of());
-  }
-
-  /// These locks list the dependencies of each extra, and the lists decide.
-  private static Marker withoutExtras(Marker marker) {
-    return switch (marker) {
-      case Marker.Comparison one ->
-          List.of(one.left(), one.right()).contains(new Marker.Operand(true, "extra"))
-              ? ALWAYS
-              : one;
-      case Marker.Sequence several ->
-          new Marker.Sequence(
-              several.parts().stream().map(DependencyEdge::withoutExtras).toList(),
-              several.words());
-    };
+        || LockedLines.holds(place, LockedLines.assuming("extra", marker.get()), markers, Map.of());
   }
 }

@@ -31,6 +31,8 @@ import org.asaman.formats.toml.Table;
 
 /// What a lock file pins, as lines of a requirements file.
 final class LockedLines {
+  private static final Marker ALWAYS = Marker.parse("'' in os_name");
+
   static final long LIMIT = 64L << 20;
 
   static final String LOCK_AN_SDIST =
@@ -227,5 +229,19 @@ final class LockedLines {
     } catch (IllegalArgumentException e) {
       throw table.refuse("marker", "'marker': " + e.getMessage(), "");
     }
+  }
+
+  /// The marker with every condition on this variable taken as true.
+  static Marker assuming(String variable, Marker marker) {
+    return switch (marker) {
+      case Marker.Comparison one ->
+          List.of(one.left(), one.right()).contains(new Marker.Operand(true, variable))
+              ? ALWAYS
+              : one;
+      case Marker.Sequence several ->
+          new Marker.Sequence(
+              several.parts().stream().map(part -> assuming(variable, part)).toList(),
+              several.words());
+    };
   }
 }

@@ -51,8 +51,11 @@ final class PipfileLock implements LockContents {
       return fields.path(key).stringValueOpt();
     }
 
+    /// Pipenv ignores conditions on groups: the category decides.
     Optional<Marker> marker() {
-      return text("markers").filter(text -> !text.isBlank()).map(Marker::parse);
+      return text("markers")
+          .filter(text -> !text.isBlank())
+          .map(text -> LockedLines.assuming("dependency_groups", Marker.parse(text)));
     }
 
     Optional<Version> version() {

@@ -120,11 +120,25 @@ final class UvWalk {
 
   private void follow(Table dependency) {
     Optional<Marker> marker = dependency.parsedIfAny("marker", Marker::parse);
-    if (marker.isEmpty() || holds(dependency, marker.get())) {
+    if (marker.isEmpty() || holdsWithItsExtras(dependency, marker.get())) {
       for (Table entry : entries(dependency)) {
         visit(entry, dependency.textOrTexts("extra"));
         visit(entry, dependency.texts("extras"));
       }
+    }
+  }
+
+  /// The marker of a dependency may ask for the extras that this dependency turns on.
+  private boolean holdsWithItsExtras(Table dependency, Marker marker) {
+    List<String> added =
+        dependency.textOrTexts("extra").stream()
+            .map(extra -> choice("extra", name(dependency), extra))
+            .filter(chosen::add)
+            .toList();
+    try {
+      return holds(dependency, marker);
+    } finally {
+      added.forEach(chosen::remove);
     }
   }
 

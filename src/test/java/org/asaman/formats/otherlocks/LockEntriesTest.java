@@ -82,7 +82,7 @@ final class LockEntriesTest {
               {"_meta": {"pipfile-spec": 6, "sources": [{"url": "https://me:secret@i.example"}], "requires": {"python_version": "3.9"}},
                "default": {
                 "app": {"path": ".", "editable": true},
-                "good": {"version": "==1", "hashes": ["sha256:HASH"]},
+                "good": {"version": "==1", "hashes": ["sha256:HASH"], "markers": "'dev' in dependency_groups"},
                 "odd": null,
                 "repo": {"version": "==2", "git": "x"},
                 "win": {"version": "==3", "markers": "os_name == 'nt'"}}}
