@@ -46,6 +46,7 @@ record CoverageText(Coverage coverage, Consumer<String> out) {
       case EXTRA -> packages + " in extras";
       case UNLISTED -> packages + " not listed";
       case OWN_PROJECT -> packages + " of your own";
+      case HASH -> count + (count == 1 ? " hash" : " hashes") + " not in the index";
     };
   }
 }

@@ -180,9 +180,9 @@ public final class LockRun {
     SourcePackage source = fetched.source();
     Attempts.Attempt attempt = ask(source, parts.resolved(source, newest));
     BuildRequirements resolved = attempt.requirements();
-    resolved
-        .dateWarning()
-        .ifPresent(
+    parts
+        .dateWarnings(resolved)
+        .forEach(
             warning -> parts.listener.on(new Event.Warning(source.subject() + ": " + warning)));
     for (int i = 0; i < resolved.pins().size(); i++) {
       BuildPin pin = resolved.pins().get(i);

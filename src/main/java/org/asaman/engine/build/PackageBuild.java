@@ -96,7 +96,7 @@ final class PackageBuild implements WheelHandler<Outcome> {
                     + asOf.instant().toString().substring(0, 10)
                     + "; asaman lock pins them"));
     if (!locked) {
-      made.attempt().requirements().dateWarning().ifPresent(warnings::add);
+      warnings.addAll(parts.dateWarnings(made.attempt().requirements()));
     }
     if (made.source().config().network()) {
       warnings.add(

@@ -134,6 +134,7 @@ public final class RecipeBuilds {
         source.requiresPython(),
         source.buildSystem(),
         source.cargo(),
-        config);
+        config,
+        source.lockedTime());
   }
 }

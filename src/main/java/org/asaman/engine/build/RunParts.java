@@ -9,8 +9,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.asaman.engine.crates.Crates;
 import org.asaman.engine.environment.AsOf;
+import org.asaman.engine.environment.BuildRequirements;
 import org.asaman.engine.environment.Environments;
 import org.asaman.engine.environment.IndexWheels;
 import org.asaman.engine.environment.PublicIndex;
@@ -175,12 +177,24 @@ final class RunParts {
   ///
   /// @param newest the newest upload time of all sdists of the run
   RequirementSource resolved(SourcePackage source, Optional<Instant> newest) {
-    return new RequirementSource.Resolved(() ->
-        settings
-            .asOf()
-            .map(List::of)
-            .orElseGet(() ->
-                AsOf.choices(sources.uploadTime(source), newest, interpreter, Instant.now())));
+    return new RequirementSource.Resolved(
+        () -> settings.asOf().map(List::of).orElseGet(() -> dates(source, newest)));
+  }
+
+  /// The lock's date stands in for the index's. A mirror may lack the tools of that day, so today
+  /// remains the last choice.
+  private List<AsOf> dates(SourcePackage source, Optional<Instant> newest) {
+    Optional<Instant> uploaded = sources.uploadTime(source);
+    return Stream.of(uploaded.or(source::lockedTime), uploaded)
+        .distinct()
+        .flatMap(time -> AsOf.choices(time, newest, interpreter, Instant.now()).stream())
+        .toList();
+  }
+
+  /// Names the build tools that the date may not hold for.
+  List<String> dateWarnings(BuildRequirements tools) {
+    return Stream.concat(tools.dateWarning().stream(), tools.linkWarning(sources.index()).stream())
+        .toList();
   }
 
   BuildRecord record(BuiltWheel wheel, Supplier<Toolchains> toolchains) {

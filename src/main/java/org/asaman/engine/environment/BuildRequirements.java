@@ -8,7 +8,9 @@ import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
+import org.asaman.engine.index.PackageIndex;
 import org.asaman.formats.requirements.ProjectName;
+import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.Requirement;
 
 /// What a package needs to be built, resolved.
@@ -67,5 +69,20 @@ public record BuildRequirements(
                 + "; asaman guessed from the archives, so its build tools may be newer than "
                 + (date.reason() == AsOf.Reason.ASKED ? "--exclude-newer " : "")
                 + date.instant().toString().substring(0, 10));
+  }
+
+  /// A warning if the user set a date, which uv does not apply to files from `--find-links`.
+  public Optional<String> linkWarning(PackageIndex index) {
+    return asOf.filter(date -> date.reason() == AsOf.Reason.ASKED)
+        .map(_ ->
+            pins.stream()
+                .map(BuildPin::release)
+                .filter(index::isLinked)
+                .map(Release::subject)
+                .toList())
+        .filter(linked -> !linked.isEmpty())
+        .map(linked ->
+            "--exclude-newer does not apply to build tools from --find-links: "
+                + String.join(", ", linked));
   }
 }

@@ -11,6 +11,8 @@ import org.asaman.engine.source.BuildSystem;
 import org.asaman.engine.source.CargoFiles;
 import org.asaman.formats.config.PackageConfig;
 import org.asaman.formats.digest.Digest;
+import org.asaman.formats.requirements.Hash;
+import org.asaman.formats.requirements.LockedFile;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.Version;
@@ -21,6 +23,7 @@ import org.asaman.formats.requirements.Version;
 ///   it
 /// @param requiresPython the interpreters that it is for, if it says so
 /// @param config what the user's settings and the requirements line change
+/// @param lockedTime the sdist's upload time in the lock file of another program
 public record SourcePackage(
     ProjectName name,
     Version version,
@@ -29,7 +32,25 @@ public record SourcePackage(
     Optional<String> requiresPython,
     BuildSystem buildSystem,
     CargoFiles cargo,
-    PackageConfig config) {
+    PackageConfig config,
+    Optional<Instant> lockedTime) {
+  /// Takes the time from the entry with this sdist's hash.
+  SourcePackage datedBy(List<LockedFile> files) {
+    Hash hash = new Hash("sha256", sdist.digest().hash());
+    return new SourcePackage(
+        name,
+        version,
+        sdist,
+        tree,
+        requiresPython,
+        buildSystem,
+        cargo,
+        config,
+        files.stream()
+            .filter(file -> file.hash().equals(hash))
+            .flatMap(file -> file.uploaded().stream())
+            .findFirst());
+  }
 
   /// An sdist in the store, and where it came from.
   ///

@@ -56,7 +56,8 @@ public record Sources(
                 ? requirement.specifier().pin()
                 : Optional.empty();
         SdistFile file = known.isPresent() ? known(line, known.get()) : get(line);
-        yield read(file, line.target().name(), pin, config, line.configSettings());
+        yield read(file, line.target().name(), pin, config, line.configSettings())
+            .datedBy(line.files());
       }
       case SdistRequest.ForBuild(
               Release release,
@@ -235,7 +236,8 @@ public record Sources(
         built.requiresPython(),
         built.buildSystem(),
         built.cargo(),
-        own);
+        own,
+        Optional.empty());
   }
 
   /// The name and version of an sdist; all that states them must agree.

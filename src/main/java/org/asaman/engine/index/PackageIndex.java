@@ -23,6 +23,7 @@ import org.asaman.formats.problem.Problem;
 import org.asaman.formats.problem.SetupException;
 import org.asaman.formats.requirements.Hash;
 import org.asaman.formats.requirements.ProjectName;
+import org.asaman.formats.requirements.Release;
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.json.JsonMapper;
 
@@ -337,6 +338,13 @@ public final class PackageIndex {
   public boolean hasIndexAt(ProjectName name, String address) {
     String folder = address.endsWith("/") ? address : address + "/";
     return !noIndex && indexes(name).stream().anyMatch(index -> index.toString().equals(folder));
+  }
+
+  /// Whether `--find-links` offers a file of this release.
+  public boolean isLinked(Release release) {
+    return linked(release.name()).stream()
+        .flatMap(file -> file.version(release.name()).stream())
+        .anyMatch(release.version()::equals);
   }
 
   List<DistributionFile> linked(ProjectName name) {

@@ -10,6 +10,7 @@ import org.asaman.engine.index.IndexSource;
 import org.asaman.engine.index.LockedPins;
 import org.asaman.engine.index.ToolSettings;
 import org.asaman.engine.store.HostFiles;
+import org.asaman.formats.otherlocks.InputReader;
 
 /// Collects the indexes that the projects of a run have configured.
 final class ProjectIndexes {
@@ -27,7 +28,7 @@ final class ProjectIndexes {
     List<Path> files = new ArrayList<>();
     inputs.stream()
         .map(RequirementsInput::path)
-        .filter(path -> !path.startsWith("/dev"))
+        .map(InputReader::withUsualName)
         .forEach(files::add);
     request.projects().forEach(folder -> files.add(folder.resolve("pyproject.toml")));
     if (files.isEmpty()) {

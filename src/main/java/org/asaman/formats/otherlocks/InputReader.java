@@ -13,6 +13,7 @@ import java.util.function.Supplier;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.project.LocalProjects;
+import org.asaman.formats.requirements.PipedInput;
 import org.asaman.formats.requirements.RequirementLine;
 import org.asaman.formats.requirements.RequirementsFile;
 import org.asaman.formats.requirements.RequirementsReader;
@@ -56,6 +57,22 @@ public record InputReader(
                         .toList())));
   }
 
+  /// A piped lock under its usual name, which tells whose settings apply. Other paths stay.
+  public static Path withUsualName(Path file) {
+    return PipedInput.text(file)
+        .flatMap(_ -> ParsedLock.Format.of(file))
+        .map(format ->
+            file.resolveSibling(
+                switch (format) {
+                  case UV -> "uv.lock";
+                  case POETRY -> "poetry.lock";
+                  case PDM -> "pdm.lock";
+                  case PIPENV -> "Pipfile.lock";
+                  case PYLOCK -> "pylock.toml";
+                }))
+        .orElse(file);
+  }
+
   public static boolean isLock(Path file) {
     return ParsedLock.Format.of(file).isPresent();
   }
@@ -68,7 +85,9 @@ public record InputReader(
 
   /// The Python that Pipenv takes for this file, unless the user names another.
   public static Optional<String> preferredPython(Path file) {
-    return file.endsWith("Pipfile.lock") ? PipfileLock.read(file).python() : Optional.empty();
+    return ParsedLock.Format.of(file)
+        .filter(ParsedLock.Format.PIPENV::equals)
+        .flatMap(_ -> PipfileLock.read(file).python());
   }
 
   /// Every package of a lock, for all platforms, groups and extras. It needs no interpreter.
@@ -79,7 +98,7 @@ public record InputReader(
   }
 
   /// Whether it is what `asaman-generate` writes.
-  private static boolean isGenerated(Path file) {
+  public static boolean isGenerated(Path file) {
     if (!Files.isRegularFile(file)) {
       return false;
     }

@@ -8,6 +8,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.asaman.formats.problem.AsamanException;
@@ -15,6 +16,7 @@ import org.asaman.formats.problem.Problem;
 import org.asaman.formats.requirements.Hash;
 import org.asaman.formats.requirements.LockedFile;
 import org.asaman.formats.requirements.LockedIndex;
+import org.asaman.formats.requirements.PipedInput;
 import org.asaman.formats.requirements.RequirementLine;
 import org.asaman.formats.requirements.RequirementsFile;
 import org.asaman.formats.requirements.Target;
@@ -23,11 +25,18 @@ import org.asaman.formats.toml.Table;
 /// The lock file of another program, parsed once for any number of selections.
 record ParsedLock(Path file, LockContents contents, Supplier<Map<String, String>> markers) {
   enum Format {
-    UV,
-    POETRY,
-    PDM,
-    PIPENV,
-    PYLOCK;
+    UV("^version *= *\\d+$"),
+    POETRY("^content-hash *= *[\"']"),
+    PDM("^lock_version *= *[\"']"),
+    PIPENV("\"pipfile-spec\" *:"),
+    PYLOCK("^lock-version *= *[\"']");
+
+    /// Identifies a lock that has no name. The order counts: Poetry also writes `lock-version`.
+    private final Pattern sign;
+
+    Format(String sign) {
+      this.sign = Pattern.compile(sign, Pattern.MULTILINE);
+    }
 
     static Optional<Format> of(Path file) {
       return switch (String.valueOf(file.getFileName())) {
@@ -37,7 +46,12 @@ record ParsedLock(Path file, LockContents contents, Supplier<Map<String, String>
         case "Pipfile.lock" -> Optional.of(PIPENV);
         case "poetry.lock" -> Optional.of(POETRY);
         case String name when name.matches("pylock(\\.[^.]+)?\\.toml") -> Optional.of(PYLOCK);
-        default -> Optional.empty();
+        default ->
+            PipedInput.text(file)
+                .flatMap(text ->
+                    Stream.of(values())
+                        .filter(format -> format.sign.matcher(text).find())
+                        .findFirst());
       };
     }
 
@@ -52,11 +66,13 @@ record ParsedLock(Path file, LockContents contents, Supplier<Map<String, String>
     }
 
     private static Table toml(Path file) {
-      return Table.read(file, LockedLines.LIMIT, "");
+      return PipedInput.text(file)
+          .map(text -> Table.parse(file.toString(), text, ""))
+          .orElseGet(() -> Table.read(file, LockedLines.LIMIT, ""));
     }
   }
 
-  /// Empty if the file does not have the name of a lock.
+  /// Empty if the file is not a lock.
   static Optional<ParsedLock> of(Path file, Supplier<Map<String, String>> markers) {
     return Format.of(file).map(format -> new ParsedLock(file, format.read(file), markers));
   }

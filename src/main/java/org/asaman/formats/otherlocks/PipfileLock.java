@@ -18,6 +18,7 @@ import org.asaman.formats.requirements.Hash;
 import org.asaman.formats.requirements.LockedIndex;
 import org.asaman.formats.requirements.Marker;
 import org.asaman.formats.requirements.Origin;
+import org.asaman.formats.requirements.PipedInput;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Requirement;
 import org.asaman.formats.requirements.RequirementLine;
@@ -94,12 +95,14 @@ final class PipfileLock implements LockContents {
   }
 
   static PipfileLock read(Path file) {
-    if (!Files.isRegularFile(file)) {
+    Optional<String> piped = PipedInput.text(file);
+    if (piped.isEmpty() && !Files.isRegularFile(file)) {
       throw AsamanException.badFile(file, Files.exists(file) ? "is not a file" : "not found", "");
     }
     PipfileLock lock = new PipfileLock(file);
-    try (JsonParser parser = JSON.createParser(file)) {
-      if (Files.size(file) > LockedLines.LIMIT) {
+    try (JsonParser parser =
+        piped.isPresent() ? JSON.createParser(piped.get()) : JSON.createParser(file)) {
+      if (piped.isEmpty() && Files.size(file) > LockedLines.LIMIT) {
         throw AsamanException.badFile(
             file, "is larger than " + (LockedLines.LIMIT >> 20) + " MiB", "");
       }

@@ -2,14 +2,16 @@ package org.asaman.formats.requirements;
 
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import org.asaman.formats.problem.AsamanException;
 
-/// Lets standard input and pipes stand in for requirements files.
+/// Lets standard input and pipes stand in for requirements and lock files.
 ///
 /// A process can read each of them only once, but a run reads its input for each interpreter, and a
 /// server for each wheel. So their content is kept until the process ends.
@@ -57,6 +59,16 @@ public final class PipedInput {
   private static Path keep(Path name, InputStream in) throws IOException {
     CONTENT.put(name, in.readNBytes(LARGEST + 1));
     return name;
+  }
+
+  /// The text of a captured pipe; empty for any other path.
+  public static Optional<String> text(Path path) {
+    byte[] kept = CONTENT.get(path);
+    if (kept != null && kept.length > LARGEST) {
+      throw AsamanException.badFile(
+          path, "is larger than " + (LARGEST >> 20) + " MiB", "save it, and name the file");
+    }
+    return Optional.ofNullable(kept).map(bytes -> new String(bytes, StandardCharsets.UTF_8));
   }
 
   /// The content of a captured pipe or a file, up to one byte over the limit.

@@ -21,6 +21,7 @@ import org.asaman.formats.requirements.RequirementsReader;
 import org.asaman.formats.requirements.Target;
 import org.asaman.proof.model.Artifact;
 import org.asaman.proof.model.Coverage;
+import org.asaman.proof.model.ResultText;
 import org.asaman.proof.model.VerificationResult;
 
 /// Collects what an installer may take from the input files and a run does not verify.
@@ -63,6 +64,7 @@ public record InputCoverage(
   public Coverage report(List<VerificationResult> results, List<Coverage.LeftOut> wheels) {
     List<Artifact> artifacts = results.stream().map(VerificationResult::artifact).toList();
     Set<Coverage.LeftOut> leftOut = new LinkedHashSet<>(wheels);
+    warnOfHashes(leftOut);
     Set<String> groups = new TreeSet<>();
     for (RequirementsInput input : inputs) {
       Omissions omitted = input.omissions();
@@ -103,6 +105,19 @@ public record InputCoverage(
 
   private static List<Coverage.LeftOut> entries(Coverage.Reason reason, List<String> names) {
     return names.stream().map(name -> new Coverage.LeftOut(reason, name)).toList();
+  }
+
+  private void warnOfHashes(Set<Coverage.LeftOut> leftOut) {
+    List<Coverage.LeftOut> hashes =
+        leftOut.stream().filter(one -> one.reason() == Coverage.Reason.HASH).toList();
+    if (!hashes.isEmpty()) {
+      listener.on(
+          new Event.Warning(
+              "hashes not in any configured index, and so not verified: "
+                  + hashes.getFirst().name()
+                  + ResultText.andMore(hashes.size() - 1)
+                  + "; if you also install from another index, add it with --extra-index-url"));
+    }
   }
 
   private void warnOfGroups(Path file, Omissions omitted) {

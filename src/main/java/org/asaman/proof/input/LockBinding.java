@@ -5,12 +5,15 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.asaman.engine.index.DistributionFile;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.requirements.Hash;
 import org.asaman.formats.requirements.LockedFile;
 import org.asaman.formats.requirements.LockedIndex;
+import org.asaman.formats.requirements.Release;
+import org.asaman.proof.model.Coverage;
 import org.asaman.proof.model.Dependency;
 
 /// Checks that each hash of a dependency belongs to a file of its release, under the name that the
@@ -19,7 +22,8 @@ import org.asaman.proof.model.Dependency;
 /// A mirror may lack files. That leaves them unverified, but contradicts nothing.
 ///
 /// @param otherPlatforms locked wheels that the index lacks and that no installer takes here
-record LockBinding(List<MissingFile> missing, List<String> otherPlatforms) {
+/// @param spare nameless hashes that fit no file, while all that the index offers here is listed
+record LockBinding(List<MissingFile> missing, List<String> otherPlatforms, List<Hash> spare) {
   /// Fails if the index contradicts the input.
   ///
   /// @param elsewhere the lock's index if it is not configured; its files may have the same names
@@ -57,9 +61,29 @@ record LockBinding(List<MissingFile> missing, List<String> otherPlatforms) {
               || noneListed(files.stream().filter(names::isInstallable).toList(), dependency))) {
         throw contradiction(dependency, unexplained.getFirst(), "file of it");
       }
+      if (elsewhere.isEmpty() && listsAllOffered(dependency, files, names)) {
+        return new LockBinding(missing, otherPlatforms, unexplained);
+      }
       missing.add(new MissingFile("", unexplained, elsewhere));
     }
-    return new LockBinding(missing, otherPlatforms);
+    return new LockBinding(missing, otherPlatforms, List.of());
+  }
+
+  /// An offered file that is not listed may have replaced the one with the unexplained hash.
+  private static boolean listsAllOffered(
+      Dependency dependency, List<DistributionFile> files, InstallableNames names) {
+    List<DistributionFile> wheels = files.stream().filter(names::isInstallable).toList();
+    return !wheels.isEmpty()
+        && wheels.stream().allMatch(wheel -> wheel.has(dependency.hashes()))
+        && !noneListed(files.stream().filter(file -> !file.isWheel()).toList(), dependency);
+  }
+
+  Stream<Coverage.LeftOut> leftOut(Release release) {
+    return Stream.concat(
+        otherPlatforms.stream().map(name -> new Coverage.LeftOut(Coverage.Reason.PLATFORM, name)),
+        spare.stream()
+            .map(hash ->
+                new Coverage.LeftOut(Coverage.Reason.HASH, release.subject() + " " + hash)));
   }
 
   /// The hashes without a file name that none of the files is known to have.

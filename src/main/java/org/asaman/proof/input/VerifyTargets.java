@@ -20,6 +20,7 @@ import org.asaman.engine.service.BuildService;
 import org.asaman.engine.service.NamedFiles;
 import org.asaman.engine.service.RequirementsInput;
 import org.asaman.formats.buildrecord.BuildRecord;
+import org.asaman.formats.otherlocks.InputReader;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.problem.Wording;
@@ -111,15 +112,28 @@ public final class VerifyTargets {
     }
     others.forEach(release ->
         unknown.add(
-            VerificationResult.notFromIndex(release.name(), Optional.of(release.version()))));
+            VerificationResult.directReference(release.name(), Optional.of(release.version()))));
   }
 
-  /// The lock or requirements files that a folder stands for; none if it is an environment or holds
-  /// wheels.
+  /// The lock or requirements files that a folder stands for. A folder of downloaded wheels often
+  /// has a requirements file too, which does not make it a project.
   public static List<Path> filesOf(Path folder) {
-    return InstalledFiles.isEnvironment(folder) || !ProjectFiles.matching(folder, "*.whl").isEmpty()
-        ? List.of()
-        : ProjectFiles.of(folder);
+    if (InstalledFiles.isEnvironment(folder)) {
+      return List.of();
+    }
+    List<Path> found = ProjectFiles.of(folder);
+    if (!hasWheels(folder)) {
+      return found;
+    }
+    boolean project =
+        folder.toAbsolutePath().normalize().equals(Path.of("").toAbsolutePath())
+            || Files.exists(folder.resolve("pyproject.toml"))
+            || found.stream().anyMatch(InputReader::isLock);
+    return project && found.stream().noneMatch(InputReader::isGenerated) ? found : List.of();
+  }
+
+  private static boolean hasWheels(Path folder) {
+    return !ProjectFiles.matching(folder, "*.whl").isEmpty();
   }
 
   /// Adds the lock or requirements files of a project.
@@ -136,7 +150,9 @@ public final class VerifyTargets {
   private void folder(Path folder) {
     if (!filesOf(folder).isEmpty()) {
       addProject(folder.toString().equals(".") ? Path.of("") : folder);
-      return;
+      if (!hasWheels(folder)) {
+        return;
+      }
     }
     folders.add(folder);
     for (Path file :
@@ -255,11 +271,11 @@ public final class VerifyTargets {
               odd.name().map(name -> Artifact.of(name, odd.version())).orElse(shown),
               Wording.oneLine(odd.problem()));
       case Target.Elsewhere other ->
-          VerificationResult.notFromIndex(other.project(), other.version());
+          VerificationResult.directReference(other.project(), other.version());
       case Target.Url _, Target.ArchivePath _, Target.OwnProject _ ->
           target
               .name()
-              .map(name -> VerificationResult.notFromIndex(name, Optional.empty()))
+              .map(name -> VerificationResult.directReference(name, Optional.empty()))
               .orElseGet(
                   () -> VerificationResult.unknown(shown, "names no project; write NAME @ URL"));
     };

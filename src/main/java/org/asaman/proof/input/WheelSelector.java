@@ -94,8 +94,7 @@ public final class WheelSelector {
                                 ? Coverage.Reason.KIND
                                 : Coverage.Reason.PLATFORM,
                             wheel.filename())),
-                binding.otherPlatforms().stream()
-                    .map(name -> new Coverage.LeftOut(Coverage.Reason.PLATFORM, name)))
+                binding.leftOut(release))
             .distinct()
             .toList(),
         binding.missing());

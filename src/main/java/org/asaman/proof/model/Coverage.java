@@ -37,7 +37,9 @@ public record Coverage(
     /// A package that a wheel needs and the requirements files do not list.
     UNLISTED,
     /// The user's own project, in a requirements file or a virtual environment.
-    OWN_PROJECT;
+    OWN_PROJECT,
+    /// A hash without a file name that no configured index has a file for.
+    HASH;
 
     @Override
     public String toString() {

@@ -91,14 +91,14 @@ public record VerificationResult(
   }
 
   /// The result of a dependency from a repository, a URL or a path.
-  public static VerificationResult notFromIndex(ProjectName name, Optional<Version> version) {
+  public static VerificationResult directReference(ProjectName name, Optional<Version> version) {
     return of(
         Artifact.of(name, version),
         new RebuildOutcome(
             Result.UNKNOWN,
             "does not come from an index",
             false,
-            List.of(Cause.NOT_FROM_INDEX),
+            List.of(Cause.DIRECT_REFERENCE),
             List.of(),
             List.of()));
   }

@@ -48,7 +48,7 @@ public record Policy(Result require, VerifyConfig config) {
     Optional<Release> allowable =
         wheel.artifact().release().filter(_ -> !wheel.isAltered() && !disputed);
     Optional<ProjectName> direct =
-        wheel.rebuild().causes().contains(Cause.NOT_FROM_INDEX)
+        wheel.rebuild().causes().contains(Cause.DIRECT_REFERENCE)
             ? Optional.of(ProjectName.of(wheel.artifact().name()))
             : Optional.empty();
     return allowable

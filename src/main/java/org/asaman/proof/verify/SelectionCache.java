@@ -8,6 +8,7 @@ import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.requirements.Hash;
 import org.asaman.proof.input.WheelSelector;
+import org.asaman.proof.model.Coverage;
 import org.asaman.proof.model.Dependency;
 import tools.jackson.databind.json.JsonMapper;
 
@@ -37,6 +38,7 @@ record SelectionCache(Store store, WheelSelector selector, String conditions) {
       WheelSelector.Selected selected = selector.select(dependency);
       if (!selected.wheels().isEmpty()
           && selected.missing().isEmpty()
+          && selected.leftOut().stream().noneMatch(one -> one.reason() == Coverage.Reason.HASH)
           && selected.wheels().stream()
               .allMatch(wheel ->
                   wheel.source().isPresent()

@@ -221,7 +221,7 @@ final class VerifyCommandTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"tool", "tool>=1", "tool==1.*", "no such thing", "absent.whl"})
+  @ValueSource(strings = {"absent.txt", "tool>=1", "tool==1.*", "no such thing", "absent.whl"})
   void whatNamesNoReleaseIsWrongUsage(String word) {
     Result result = world.verify(word);
     assertThat(result.exitCode()).isEqualTo(ExitCode.USAGE);

@@ -31,7 +31,8 @@ final class EarlierWheelsTest {
         Optional.empty(),
         new BuildSystem(List.of(), "own", List.of()),
         new CargoFiles(List.of(), List.of(), List.of()),
-        PackageConfig.NONE);
+        PackageConfig.NONE,
+        Optional.empty());
   }
 
   private static Outcome.Wheel wheel(String tags) {
