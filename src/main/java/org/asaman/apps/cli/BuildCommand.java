@@ -50,7 +50,10 @@ final class BuildCommand extends ProgramCommand {
       description = "Then rebuild each wheel under different conditions, as asaman stress does.")
   boolean check;
 
-  @Option(names = "--json", paramLabel = "FILE", description = "Write the result as JSON.")
+  @Option(
+      names = "--json",
+      paramLabel = "FILE",
+      description = "Write the result as JSON (- for standard output).")
   Optional<Path> json = Optional.empty();
 
   @Option(
@@ -80,6 +83,9 @@ final class BuildCommand extends ProgramCommand {
 
   @Override
   public Integer call() throws InterruptedException {
+    ResultFiles files = new ResultFiles();
+    files.json = json;
+    files.prepare(console);
     what.resolve(false);
     repair.checkUsage(raw);
     BuildRequest request = request();
@@ -92,8 +98,7 @@ final class BuildCommand extends ProgramCommand {
       Stress twice = new Stress(Variation.DECIDING, false, false, List.of());
       List<Verdict> verdicts =
           engine(common, (service, progress) -> twice.run(service, request, true, progress));
-      ResultFiles files = new ResultFiles();
-      files.json = json;
+
       return new VerdictReport(console, common.quiet, files, List.of()).of(verdicts);
     }
     BuildResult result = engine(common, (service, progress) -> service.run(request, progress));

@@ -1,10 +1,13 @@
 package org.asaman.apps.cli;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import java.io.PrintStream;
 import java.io.PrintWriter;
 import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import org.asaman.formats.problem.Printable;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.problem.Wording;
@@ -24,9 +27,12 @@ final class Console {
   /// one.
   private static final Pattern COMMAND = Pattern.compile("^( *+):(?=:)|#(?=#[A-Za-z]*+\\[)");
 
+  private static final Pattern NOT_ASCII = Pattern.compile("[^\\x00-\\x7e]");
+
   private final Map<String, String> environment;
   private final PrintStream out;
   private final PrintStream err;
+  private boolean reserved;
 
   Console(Map<String, String> environment, PrintStream out, PrintStream err) {
     this.environment = Map.copyOf(environment);
@@ -54,9 +60,32 @@ final class Console {
         .replaceAll(found -> found.group(1) == null ? "\\\\u0023" : found.group(1) + "\\\\u003a");
   }
 
+  /// Keeps standard output for a document. Lines and tables then go to standard error.
+  void reserveOutput() {
+    reserved = true;
+  }
+
+  /// Prints a document in UTF-8, whatever the locale is.
+  void document(String text) {
+    text.lines().forEach(line -> out.writeBytes((printable(line) + "\n").getBytes(UTF_8)));
+  }
+
+  /// Prints JSON in ASCII. Its escapes keep every value intact.
+  void json(String text) {
+    document(
+        NOT_ASCII
+            .matcher(text)
+            .replaceAll(found ->
+                found
+                    .group()
+                    .chars()
+                    .mapToObj("\\\\u%04x"::formatted)
+                    .collect(Collectors.joining())));
+  }
+
   /// Prints a line of the result.
   void line(String text) {
-    out.println(printable(text));
+    (reserved ? err : out).println(printable(text));
   }
 
   /// The same, with its end in a style such as `bold,red` where colours are seen; an empty one is
@@ -66,7 +95,8 @@ final class Console {
         style.isEmpty()
             || !allowsColours()
             || !new FfmTerminalProvider().isSystemStream(SystemStream.Output);
-    out.println(plain ? printable(text + end) : styled(text, end, style));
+    (reserved ? err : out)
+        .println(plain || reserved ? printable(text + end) : styled(text, end, style));
   }
 
   static String styled(String text, String end, String style) {

@@ -40,10 +40,11 @@ final class DiffCommand extends ProgramCommand {
 
   @Override
   public Integer call() {
+    files.prepare(console);
     Comparison comparison = new Comparer().compare(left, right);
     List<InputDifference> inputs = inputs();
     print(comparison, inputs);
-    files.write(ReportJson.comparison(Version.text(), comparison, inputs));
+    files.write(console, ReportJson.comparison(Version.text(), comparison, inputs));
     return comparison.grade() == Likeness.IDENTICAL ? ExitCode.OK : ExitCode.FAILED;
   }
 

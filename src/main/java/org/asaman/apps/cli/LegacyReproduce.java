@@ -34,6 +34,7 @@ final class LegacyReproduce extends LegacyVerification {
 
   @Override
   public Integer call() {
+    files.prepare(console);
     if (targets.isEmpty() && requirements.isEmpty()) {
       throw CommonOptions.usage(
           "nothing to reproduce", "name NAME==VERSION, a wheel, a recipe or -r FILE");
@@ -42,7 +43,7 @@ final class LegacyReproduce extends LegacyVerification {
     verified
         .report()
         .ifPresent(report ->
-            files.json.ifPresent(file -> ResultFiles.write(file, graded(report), "--json")));
+            files.json.ifPresent(file -> ResultFiles.writeJson(console, file, graded(report))));
     return verified.exitCode();
   }
 }

@@ -77,7 +77,7 @@ record Report(Console console, boolean quiet, Optional<Path> json) {
     };
   }
 
-  private static void write(BuildResult result, Path file) {
+  private void write(BuildResult result, Path file) {
     List<Map<String, Object>> wheels =
         result.pythons().stream()
             .flatMap(run -> run.outcomes().stream().map(outcome -> entry(run, outcome)))
@@ -85,7 +85,7 @@ record Report(Console console, boolean quiet, Optional<Path> json) {
     Map<String, Object> document = new LinkedHashMap<>();
     document.put("schema", "asaman/build/1");
     document.put("wheels", wheels);
-    ResultFiles.write(file, JSON.writeValueAsString(document) + "\n", "--json");
+    ResultFiles.writeJson(console, file, JSON.writeValueAsString(document) + "\n");
   }
 
   private static Map<String, Object> entry(BuildResult.Python run, Outcome outcome) {

@@ -1,5 +1,7 @@
 package org.asaman.apps.cli;
 
+import static org.asaman.formats.problem.AsamanException.refuseIf;
+
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -11,15 +13,20 @@ import picocli.CommandLine.Option;
 
 /// The files that a command leaves its result in, beside what it prints.
 final class ResultFiles {
-  @Option(names = "--json", paramLabel = "FILE", description = "Write the result as JSON.")
+  private static final Path STANDARD_OUTPUT = Path.of("-");
+
+  @Option(
+      names = "--json",
+      paramLabel = "FILE",
+      description = "Write the result as JSON (- for standard output).")
   Optional<Path> json = Optional.empty();
 
   @Option(names = "--html", paramLabel = "FILE", description = "Write the result as a web page.")
   Optional<Path> html = Optional.empty();
 
   /// @param result as [org.asaman.apps.report.ReportJson] has it
-  void write(String result) {
-    json.ifPresent(file -> write(file, result, "--json"));
+  void write(Console console, String result) {
+    json.ifPresent(file -> writeJson(console, file, result));
     html.ifPresent(file -> write(file, Page.of(result), "--html"));
   }
 
@@ -29,6 +36,29 @@ final class ResultFiles {
       WholeFile.write(file, out -> out.write(text.getBytes(StandardCharsets.UTF_8)));
     } catch (IOException e) {
       throw AsamanException.badFile(file, "cannot be written", e, "name another " + option);
+    }
+  }
+
+  boolean printsJson() {
+    return json.filter(STANDARD_OUTPUT::equals).isPresent();
+  }
+
+  /// Call this before the command prints anything.
+  void prepare(Console console) {
+    refuseIf(
+        html.filter(STANDARD_OUTPUT::equals).isPresent(),
+        "--html cannot write to standard output",
+        "name a file");
+    if (printsJson()) {
+      console.reserveOutput();
+    }
+  }
+
+  static void writeJson(Console console, Path file, String text) {
+    if (file.equals(STANDARD_OUTPUT)) {
+      console.json(text);
+    } else {
+      write(file, text, "--json");
     }
   }
 }

@@ -78,6 +78,7 @@ final class StressCommand extends ProgramCommand {
 
   @Override
   public Integer call() throws InterruptedException {
+    files.prepare(console);
     what.resolve(true);
     boolean here = common.sandbox != SandboxChoice.NONE && remote.addresses.isEmpty();
     naked |=

@@ -33,7 +33,7 @@ record VerdictReport(Console console, boolean quiet, ResultFiles files, List<Pat
       verdicts.forEach(this::naked);
       sum(verdicts);
     }
-    files.write(ReportJson.verdicts(Version.text(), verdicts));
+    files.write(console, ReportJson.verdicts(Version.text(), verdicts));
     return verdicts.stream().allMatch(Verdict::isReproducible) ? ExitCode.OK : ExitCode.FAILED;
   }
 

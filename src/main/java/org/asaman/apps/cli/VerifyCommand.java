@@ -8,8 +8,6 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
-import org.asaman.apps.report.VerifyJson;
-import org.asaman.apps.report.VerifyText;
 import org.asaman.engine.build.Repair;
 import org.asaman.engine.event.Event;
 import org.asaman.engine.service.BuildService;
@@ -91,6 +89,7 @@ class VerifyCommand extends ProgramCommand {
 
   @Mixin LockScopeOptions scope = new LockScopeOptions();
 
+  @Mixin VerifyOutput report = new VerifyOutput();
   @Mixin ResultFiles files = new ResultFiles();
 
   @Mixin EvidenceOptions evidence = new EvidenceOptions();
@@ -181,6 +180,8 @@ class VerifyCommand extends ProgramCommand {
   @Override
   public Integer call() throws InterruptedException {
     common.checkUsage();
+    report.checkUsage(files);
+    files.prepare(console);
     refuseIf(tries < 1, "--tries " + tries + " is too few", "use 1 or more");
     refuseIf(
         require.filter(word -> !VerifyConfig.REQUIRED.contains(word)).isPresent(),
@@ -253,9 +254,12 @@ class VerifyCommand extends ProgramCommand {
         verification
             .results()
             .forEach(wheel -> wheel.attempt().recipe().ifPresent(recipe -> write(recipe, folder))));
-    new VerifyText(console::line, common.quiet, common.verbose, !config.verify().allow().isEmpty())
-        .print(verification);
-    files.write(VerifyJson.of(Version.text(), verification));
+    report.print(
+        verification.reviewing(config.verify(), named.files),
+        !config.verify().allow().isEmpty(),
+        console,
+        common,
+        files);
     return verification.passes() ? ExitCode.OK : ExitCode.FAILED;
   }
 

@@ -1,7 +1,12 @@
 package org.asaman.apps.report;
 
+import com.fasterxml.jackson.annotation.JsonProperty;
+import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
+import org.asaman.formats.config.VerifyConfig;
+import org.asaman.proof.verify.Decision;
 import org.asaman.proof.verify.ResultJson;
 import org.asaman.proof.verify.Verification;
 
@@ -11,6 +16,7 @@ public final class VerifyJson {
 
   public static String of(String program, Verification verification) {
     Map<String, Object> document = ReportJson.document("asaman/verify/1", program);
+    document.put("verdict", verification.passes() ? "pass" : "fail");
     Map<String, String> meanings = new TreeMap<>();
     verification
         .results()
@@ -20,10 +26,44 @@ public final class VerifyJson {
                 .causes()
                 .forEach(cause -> meanings.put(cause.toString(), cause.sentence())));
     document.put("causes", meanings);
-    document.put("wheels", verification.results().stream().map(ResultJson::of).toList());
+    document.put(
+        "wheels",
+        verification.entries().stream()
+            .map(entry -> new Decided(ResultJson.of(entry.wheel()), word(entry.decision())))
+            .toList());
+    document.put("exceptions", verification.exceptions().stream().map(ExceptionJson::of).toList());
+    document.put(
+        "stale-exceptions",
+        verification.stale().stream().map(stale -> ExceptionJson.of(stale.exception())).toList());
     document.put("python", verification.coverage().python());
     document.put("left-out", verification.coverage().leftOut());
     document.put("skipped-groups", verification.coverage().skippedGroups());
     return ReportJson.text(document);
+  }
+
+  record Decided(@JsonUnwrapped ResultJson wheel, String decision) {}
+
+  record ExceptionJson(
+      @JsonProperty("package") String subject,
+      String result,
+      Optional<String> sha256,
+      String reason) {
+    static ExceptionJson of(VerifyConfig.Allowed exception) {
+      return new ExceptionJson(
+          AdviceText.subject(exception),
+          exception.result(),
+          exception.sha256(),
+          exception.reason());
+    }
+  }
+
+  private static String word(Decision decision) {
+    return switch (decision) {
+      case Decision.Passes _ -> "passes";
+      case Decision.Allowed _ -> "allowed";
+      case Decision.Fails _ -> "fails";
+      case Decision.Unconfirmed _ -> "unconfirmed";
+      case Decision.NotCounted _ -> "not-counted";
+    };
   }
 }

@@ -12,6 +12,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.asaman.formats.config.VerifyConfig;
 import org.asaman.proof.evidence.Witnesses;
+import org.asaman.proof.model.ContentOutcome;
 import org.asaman.proof.model.Publisher;
 import org.asaman.proof.model.Result;
 import org.asaman.proof.model.VerificationResult;
@@ -28,6 +29,7 @@ record VerifySummary(Verification verification, Consumer<String> out) {
             .map(Verification.Entry::wheel)
             .toList();
     out.accept(wheels.isEmpty() ? nothing() : total(wheels));
+    machineCode(wheels);
     builders();
     new CoverageText(verification.coverage(), out).summarize();
     name(
@@ -54,16 +56,18 @@ record VerifySummary(Verification verification, Consumer<String> out) {
     wheels.stream()
         .filter(VerificationResult::isAltered)
         .forEach(wheel -> out.accept("not the published file: " + wheel.artifact().subject()));
-    for (Verification.Entry entry : verification.entries()) {
-      if (entry.decision() instanceof Decision.Allowed(VerifyConfig.Allowed exception)) {
-        out.accept(
-            "allowed: %s: %s (%s)"
-                .formatted(
-                    entry.wheel().artifact().subject(),
-                    entry.wheel().result(),
-                    exception.reason()));
-      }
-    }
+    verification.entries().stream()
+        .flatMap(entry ->
+            entry.decision() instanceof Decision.Allowed(VerifyConfig.Allowed exception)
+                ? Stream.of(
+                    "allowed: %s: %s (%s)"
+                        .formatted(
+                            entry.wheel().artifact().subject(),
+                            entry.wheel().word(),
+                            exception.reason()))
+                : Stream.empty())
+        .distinct()
+        .forEach(out);
   }
 
   private String nothing() {
@@ -127,33 +131,60 @@ record VerifySummary(Verification verification, Consumer<String> out) {
     return wheel.result() == Result.DIFFERS && wheel.artifact().version().isEmpty();
   }
 
+  private void machineCode(List<VerificationResult> wheels) {
+    long count =
+        wheels.stream()
+            .filter(wheel -> wheel.quick().filter(ContentOutcome::hasMachineCode).isPresent())
+            .count();
+    if (count > 0) {
+      out.accept(
+          count
+              + (count == 1 ? " wheel holds" : " wheels hold")
+              + " machine code, which was not checked");
+    }
+  }
+
   private static String total(List<VerificationResult> all) {
     List<VerificationResult> wheels = all.stream().filter(wheel -> !isStray(wheel)).toList();
-    long matching = wheels.stream().filter(wheel -> wheel.result() == Result.MATCH).count();
+    Map<String, Long> counts =
+        wheels.stream()
+            .collect(Collectors.groupingBy(VerificationResult::word, Collectors.counting()));
+    boolean quick = wheels.stream().anyMatch(wheel -> wheel.quick().isPresent());
+    String best = quick ? "traced" : "match";
+    long good = counts.getOrDefault(best, 0L);
     long copied = wheels.stream().filter(wheel -> wheel.rebuild().timesCopied()).count();
     String text =
-        matching
-            + " of "
-            + wheels.size()
-            + (wheels.size() == 1 ? " wheel matches its" : " wheels match their")
-            + " source distribution"
-            + (copied == 0
-                ? ""
-                : copied == matching
-                    ? ", except for timestamps"
-                    : " (" + copied + " except for timestamps)");
+        quick
+            ? (wheels.size() == 1 ? " wheel traced to its" : " wheels traced to their")
+                + " source distribution, without a build"
+            : (wheels.size() == 1 ? " wheel matches its" : " wheels match their")
+                + " source distribution"
+                + (copied == 0
+                    ? ""
+                    : copied == good
+                        ? ", except for timestamps"
+                        : " (" + copied + " except for timestamps)");
     String others =
-        Arrays.stream(Result.values())
-            .skip(1)
-            .map(result -> {
-              long count = wheels.stream().filter(wheel -> wheel.result() == result).count();
-              String word = count > 1 && result == Result.DIFFERS ? "differ" : result.toString();
-              return count == 0 ? "" : count + " " + word;
-            })
-            .filter(part -> !part.isEmpty())
+        Stream.concat(
+                Stream.of("unexplained"), Arrays.stream(Result.values()).map(Result::toString))
+            .filter(word -> !word.equals(best) && counts.containsKey(word))
+            .map(word -> counted(word, counts.getOrDefault(word, 0L)))
             .collect(Collectors.joining(", "));
-    return text
+    return good
+        + " of "
+        + wheels.size()
+        + text
         + (others.isEmpty() ? "" : "; " + others)
         + (wheels.size() < all.size() ? "; some files belong to no package" : "");
+  }
+
+  private static String counted(String word, long count) {
+    return count
+        + " "
+        + switch (word) {
+          case "differs" -> count == 1 ? word : "differ";
+          case "match" -> count == 1 ? "matches a rebuild" : "match a rebuild";
+          default -> word;
+        };
   }
 }

@@ -1,21 +1,17 @@
 package org.asaman.apps.report;
 
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
-import org.asaman.formats.requirements.Release;
-import org.asaman.proof.model.FileRole;
 import org.asaman.proof.model.Finding;
 import org.asaman.proof.model.Result;
 import org.asaman.proof.model.ResultText;
-import org.asaman.proof.model.Rule;
 import org.asaman.proof.model.VerificationResult;
 import org.asaman.proof.model.Votes;
-import org.asaman.proof.verify.Decision;
 import org.asaman.proof.verify.Verification;
 
 /// Prints a verification for a terminal: the summary, then each wheel that needs a look.
@@ -27,10 +23,9 @@ public record VerifyText(
   private static final int MOST_WHEELS = 40;
   private static final int MOST_LINES = 3;
   private static final int MOST_FILES = 10;
-  private static final String INDENT = " ".repeat(10);
 
   public void print(Verification verification) {
-    List<Verification.Entry> failures = verification.failures();
+    List<WheelGroup> failures = WheelGroup.of(verification.failures());
     Map<String, Long> wheelsOf =
         verification.results().stream()
             .collect(
@@ -53,115 +48,67 @@ public record VerifyText(
                 .orElse(0),
             1,
             40);
-    failures.stream()
-        .limit(MOST_WHEELS)
-        .map(Verification.Entry::wheel)
-        .forEach(wheel -> show(wheel, width, oneOfSeveral.test(wheel)));
-    if (failures.size() > MOST_WHEELS) {
+    List<WheelGroup> shown = verbose ? failures : failures.stream().limit(MOST_WHEELS).toList();
+    int wordWidth =
+        shown.stream().mapToInt(group -> group.wheel().word().length()).reduce(9, Math::max);
+    String columns = "%-" + wordWidth + "s %-" + width + "s  %s";
+    for (WheelGroup group : shown) {
+      out.accept(
+          columns.formatted(
+              group.wheel().word(), group.wheel().artifact().subject(), group.summary()));
+      String indent = " ".repeat(wordWidth + 1);
+      if (oneOfSeveral.test(group.wheel())) {
+        out.accept(indent + "in " + group.names());
+      }
+      showFiles(group, indent);
+    }
+    if (failures.size() > shown.size()) {
       out.accept("and " + (failures.size() - MOST_WHEELS) + " more; --html FILE shows all");
     }
     if (!quiet) {
-      offerExceptions(failures);
+      advise(shown);
     }
     if (verbose) {
       new CoverageText(verification.coverage(), out).list();
+      Map<Finding, String> printed = new HashMap<>();
       verification.entries().stream()
           .map(Verification.Entry::wheel)
-          .forEach(wheel -> explain(wheel, oneOfSeveral.test(wheel)));
+          .forEach(wheel -> explain(wheel, oneOfSeveral.test(wheel), printed));
     }
   }
 
-  private void offerExceptions(List<Verification.Entry> failures) {
-    List<VerificationResult> allowable =
-        failures.stream()
-            .limit(MOST_WHEELS)
-            .filter(entry -> entry.decision().equals(new Decision.Fails(true)))
-            .map(Verification.Entry::wheel)
-            .toList();
-    if (allowable.isEmpty()) {
-      return;
+  private void advise(List<WheelGroup> failures) {
+    if (failures.stream().anyMatch(AdviceText::rebuildMayHelp)) {
+      out.accept("");
+      out.accept(AdviceText.REBUILD + (verbose ? "" : " -v shows the whole files."));
     }
-    out.accept("");
-    out.accept(
-        "If you accept a result after a look, add its line to pyproject.toml, with your reason:");
-    if (!hasExceptions) {
-      out.accept("  [tool.asaman.verify]");
+    List<String> lines = AdviceText.exceptions(failures, hasExceptions, verbose);
+    if (!lines.isEmpty()) {
+      out.accept("");
+      out.accept(AdviceText.ALLOW);
+      lines.forEach(line -> out.accept("  " + line));
     }
-    out.accept("  allow = [");
-    for (VerificationResult wheel : allowable) {
-      String sha256 = wheel.artifact().sha256();
-      out.accept(
-          "    { package = \"%s\", result = \"%s\", %sreason = \"...\" },"
-              .formatted(
-                  wheel.artifact().release().map(Release::toString).orElse(wheel.artifact().name()),
-                  wheel.result(),
-                  sha256.isEmpty() ? "" : "sha256 = \"" + sha256 + "\", "));
-    }
-    out.accept("  ]");
-  }
-
-  /// One line, and below it what the source does not have.
-  private void show(VerificationResult wheel, int width, boolean nameFile) {
-    String votes =
-        wheel
-            .votes()
-            .filter(all -> !all.suffice() && (!all.agreeing().isEmpty() || !all.fromHere()))
-            .map(Votes::toString)
-            .orElse("");
-    out.accept(
-        String.format("%-9s %-" + width + "s  ", wheel.result(), wheel.artifact().subject())
-            + Stream.of(wheel.summary(), votes)
-                .filter(text -> !text.isEmpty())
-                .collect(Collectors.joining("; ")));
-    if (nameFile) {
-      out.accept(INDENT + "in " + wheel.artifact().filename());
-    }
-    showFiles(wheel);
   }
 
   /// Names or counts every file that an exception would accept.
-  private void showFiles(VerificationResult wheel) {
-    List<Finding> files =
-        wheel.rebuild().findings().stream()
-            .filter(finding ->
-                wheel.result() != Result.DIFFERS || finding.concern().result() != Result.REPACKED)
-            .sorted(Finding.WORST_FIRST)
-            .toList();
-    int shown = Math.min(files.size(), MOST_FILES);
-    for (Finding finding : files.subList(0, shown)) {
-      String line = name(finding) + " " + ResultText.what(finding);
-      if (!wheel.summary().startsWith(line)) {
-        out.accept(INDENT + line);
+  private void showFiles(WheelGroup group, String indent) {
+    List<Finding> files = group.files();
+    for (Finding finding : files.subList(0, Math.min(files.size(), MOST_FILES))) {
+      String line = CodeText.headline(finding);
+      if (!finding.equals(files.getFirst()) || !group.summary().startsWith(line)) {
+        out.accept(indent + line);
       }
-      code(finding).limit(MOST_LINES).forEach(code -> out.accept(INDENT + "  " + code));
+      CodeText.preview(finding, MOST_LINES).forEach(code -> out.accept(indent + "  | " + code));
     }
-    int more = files.size() - shown;
-    if (more > 0) {
-      long code = files.stream().skip(shown).filter(file -> file.role() != FileRole.DATA).count();
+    if (files.size() > MOST_FILES) {
       out.accept(
-          INDENT
-              + "and "
-              + more
-              + (more == 1 ? " more file" : " more files")
-              + (code == 0 ? "" : ", " + code + " with code")
-              + "; -v shows all");
+          indent + CodeText.more(files.subList(MOST_FILES, files.size())) + "; -v shows all");
     }
-  }
-
-  private static Stream<String> code(Finding finding) {
-    return switch (finding.concern()) {
-      case NOT_IN_SDIST -> finding.fact().filter(_ -> finding.rule() == Rule.ADDED_FILE).stream();
-      case OTHER_CODE, ENTRY_POINTS ->
-          lines(finding)
-              .filter(line -> line.startsWith("-"))
-              .map(line -> line.substring(1).strip());
-      default -> Stream.empty();
-    };
   }
 
   /// Everything that is known of a wheel.
-  private void explain(VerificationResult wheel, boolean nameFile) {
-    List<Finding> findings = wheel.rebuild().findings();
+  private void explain(VerificationResult wheel, boolean nameFile, Map<Finding, String> printed) {
+    List<Finding> findings = wheel.findings();
     List<String> lines = new ArrayList<>();
     wheel
         .publication()
@@ -178,22 +125,29 @@ public record VerifyText(
     out.accept(
         (nameFile ? wheel.artifact().filename() : wheel.artifact().subject())
             + ": "
-            + wheel.result()
-            + (findings.isEmpty() ? "" : " (- published, + rebuilt)"));
+            + wheel.word()
+            + (findings.isEmpty()
+                ? ""
+                : wheel.result() == Result.UNKNOWN
+                    ? " (- published, + source)"
+                    : " (- published, + rebuilt)"));
     lines.forEach(line -> out.accept("  " + line));
     for (Finding finding : findings) {
-      out.accept("  " + name(finding) + ": " + ResultText.what(finding));
-      lines(finding).limit(10).forEach(line -> out.accept("      " + line));
+      out.accept("  " + CodeText.name(finding) + ": " + ResultText.what(finding));
+      String earlier =
+          finding.excerpt().isEmpty()
+              ? null
+              : printed.putIfAbsent(finding, wheel.artifact().filename());
+      if (earlier != null) {
+        out.accept("      see " + earlier + " above");
+        continue;
+      }
+      CodeText.changes(finding)
+          .limit(finding.concern().result() == Result.DIFFERS ? Long.MAX_VALUE : 10)
+          .forEach(line -> out.accept("      " + line));
+      finding
+          .excerpt()
+          .ifPresent(text -> CodeText.numbered(text).forEach(line -> out.accept("    " + line)));
     }
-  }
-
-  private static String name(Finding finding) {
-    return finding.member().isEmpty() ? "the archive" : finding.member();
-  }
-
-  private static Stream<String> lines(Finding finding) {
-    return finding.differences().stream()
-        .flatMap(difference -> difference.lines().stream())
-        .filter(line -> line.matches("(?!---|\\+\\+\\+)[-+].*\\S.*"));
   }
 }

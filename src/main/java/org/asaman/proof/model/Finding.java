@@ -23,7 +23,8 @@ public record Finding(
     Optional<String> fact,
     boolean hosted,
     boolean made,
-    List<Difference> differences) {
+    List<Difference> differences,
+    Optional<Excerpt> excerpt) {
   /// What makes a wheel differ comes first, and of that, code that runs.
   public static final Comparator<Finding> WORST_FIRST =
       Comparator.comparing((Finding finding) -> finding.concern().result())
@@ -31,6 +32,17 @@ public record Finding(
           .thenComparing(finding -> finding.rule() == Rule.LINE_ENDS)
           .thenComparing(Finding::role)
           .thenComparing(Finding::concern);
+
+  public Finding(
+      Rule rule,
+      Concern concern,
+      String member,
+      Optional<String> fact,
+      boolean hosted,
+      boolean made,
+      List<Difference> differences) {
+    this(rule, concern, member, fact, hosted, made, differences, Optional.empty());
+  }
 
   public Finding(
       Rule rule,
@@ -45,6 +57,10 @@ public record Finding(
   /// A finding in a file that was not compared with a rebuilt one.
   public static Finding of(Rule rule, String member, Optional<String> fact) {
     return new Finding(rule, member, fact, true, false, List.of());
+  }
+
+  public Finding showing(Optional<Excerpt> text) {
+    return new Finding(rule, concern, member, fact, hosted, made, differences, text);
   }
 
   /// What the difference can do. Missing files and harmless differences run nothing.

@@ -12,6 +12,7 @@ import org.asaman.engine.event.Event;
 import org.asaman.engine.event.Listener;
 import org.asaman.engine.python.Interpreter;
 import org.asaman.formats.requirements.Release;
+import org.asaman.proof.check.content.Excerpts;
 import org.asaman.proof.check.installed.InstalledFiles;
 import org.asaman.proof.input.HostedWheels;
 import org.asaman.proof.input.WheelSelector;
@@ -91,11 +92,14 @@ record InstalledCheck(
     return results;
   }
 
-  private static VerificationResult changed(VerificationResult wheel, List<Finding> changes) {
+  private VerificationResult changed(VerificationResult wheel, List<Finding> changes) {
     return changes.isEmpty()
         ? wheel
         : wheel
-            .with(wheel.rebuild().overruledBy(changes))
+            .with(
+                wheel
+                    .rebuild()
+                    .overruledBy(Excerpts.attachInstalled(changes, environment.packages())))
             .with(wheel.publication().with(Publication.Status.ALTERED));
   }
 }

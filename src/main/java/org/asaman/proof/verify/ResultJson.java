@@ -12,6 +12,7 @@ import org.asaman.proof.model.Artifact;
 import org.asaman.proof.model.Cause;
 import org.asaman.proof.model.Concern;
 import org.asaman.proof.model.ContentOutcome;
+import org.asaman.proof.model.Excerpt;
 import org.asaman.proof.model.FileOrigin;
 import org.asaman.proof.model.Finding;
 import org.asaman.proof.model.Publication;
@@ -73,7 +74,8 @@ public record ResultJson(
       Optional<Rule> rule,
       Optional<String> fact,
       boolean hosted,
-      boolean made) {
+      boolean made,
+      @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Excerpt> excerpt) {
     static Member of(Finding finding) {
       return new Member(
           finding.member(),
@@ -86,7 +88,8 @@ public record ResultJson(
           Optional.of(finding.rule()),
           finding.fact(),
           finding.hosted(),
-          finding.made());
+          finding.made(),
+          finding.excerpt());
     }
 
     Finding finding() {
@@ -101,7 +104,8 @@ public record ResultJson(
               .map(one ->
                   new Difference(
                       member, one.kind(), one.place(), one.hosted(), one.made(), one.lines()))
-              .toList());
+              .toList(),
+          excerpt);
     }
   }
 

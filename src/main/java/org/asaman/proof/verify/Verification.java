@@ -1,8 +1,11 @@
 package org.asaman.proof.verify;
 
+import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
+import org.asaman.formats.config.VerifyConfig;
 import org.asaman.proof.model.Coverage;
 import org.asaman.proof.model.Finding;
 import org.asaman.proof.model.Result;
@@ -10,12 +13,16 @@ import org.asaman.proof.model.Rule;
 import org.asaman.proof.model.VerificationResult;
 
 /// The results of a run with the policy's decisions. Formats only print it.
-public record Verification(List<Entry> entries, Coverage coverage) {
+public record Verification(List<Entry> entries, Coverage coverage, List<StaleException> stale) {
+  public Verification(List<Entry> entries, Coverage coverage) {
+    this(entries, coverage, List.of());
+  }
+
   /// One result and the decision on it.
   public record Entry(VerificationResult wheel, Decision decision) {
     /// A wheel that fails without a finding, such as one with a wrong hash, may hold any code.
     private Finding worst() {
-      return wheel.rebuild().findings().stream()
+      return wheel.findings().stream()
           .min(Finding.WORST_FIRST)
           .orElseGet(() -> Finding.of(Rule.MACHINE_CODE, "", Optional.empty()));
     }
@@ -43,8 +50,35 @@ public record Verification(List<Entry> entries, Coverage coverage) {
         .filter(entry -> entry.decision().isFailure())
         .sorted(
             Comparator.comparing((Entry entry) -> entry.wheel().result() != Result.DIFFERS)
+                .thenComparing(entry ->
+                    entry.wheel().result() != Result.UNKNOWN || entry.wheel().findings().isEmpty())
                 .thenComparing(entry -> entry.wheel().result())
                 .thenComparing(Entry::worst, Finding.WORST_FIRST))
         .toList();
+  }
+
+  /// The exceptions that accept a result, each once.
+  public List<VerifyConfig.Allowed> exceptions() {
+    return entries.stream()
+        .flatMap(entry ->
+            entry.decision() instanceof Decision.Allowed allowed
+                ? Stream.of(allowed.exception())
+                : Stream.empty())
+        .distinct()
+        .toList();
+  }
+
+  /// Notes the exceptions of the settings that no longer apply.
+  ///
+  /// @param inputs the lock and requirements files of the run
+  public Verification reviewing(VerifyConfig config, List<Path> inputs) {
+    List<VerifyConfig.Allowed> used = exceptions();
+    return new Verification(
+        entries,
+        coverage,
+        config.allow().stream()
+            .filter(exception -> !used.contains(exception))
+            .flatMap(exception -> StaleException.of(exception, this, inputs).stream())
+            .toList());
   }
 }

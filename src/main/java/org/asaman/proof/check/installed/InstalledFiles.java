@@ -7,6 +7,7 @@ import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -20,6 +21,7 @@ import java.util.TreeMap;
 import java.util.concurrent.TimeoutException;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.asaman.engine.process.ChildProcess;
 import org.asaman.engine.python.Interpreter;
@@ -29,12 +31,14 @@ import org.asaman.formats.archive.ZipArchive;
 import org.asaman.formats.archive.ZipMember;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.Printable;
 import org.asaman.formats.project.DirectUrl;
 import org.asaman.formats.project.LocalProjects;
 import org.asaman.formats.requirements.PortablePath;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.Target;
 import org.asaman.proof.check.content.Content;
+import org.asaman.proof.check.content.WheelFiles;
 import org.asaman.proof.model.FileRole;
 import org.asaman.proof.model.Finding;
 import org.asaman.proof.model.Rule;
@@ -48,6 +52,7 @@ import org.asaman.proof.model.Rule;
 public record InstalledFiles(Path root, Path packages, String python) {
   private static final Duration LIMIT = Duration.ofMinutes(5);
   private static final int MOST_NOTE = 64 << 20;
+  private static final int MOST_COMPARED = 4 << 20;
 
   /// What installers write, and what they leave out of their lists.
   private static final Pattern WRITTEN =
@@ -173,7 +178,15 @@ public record InstalledFiles(Path root, Path packages, String python) {
               Digest installed = there.get(path);
               if (!digest.equals(installed) && !isInstallerNote(path)) {
                 Rule rule = installed == null ? Rule.INSTALLED_REMOVED : Rule.INSTALLED_CHANGED;
-                changes.add(new Change(Optional.of(wheel.getKey()), path, rule));
+                changes.add(
+                    new Change(
+                        Optional.of(wheel.getKey()),
+                        Finding.of(
+                            rule,
+                            path,
+                            installed == null
+                                ? Optional.empty()
+                                : firstNewLine(wheel.getValue(), path))));
               }
             });
       }
@@ -209,6 +222,30 @@ public record InstalledFiles(Path root, Path packages, String python) {
       return changes;
     } catch (IOException e) {
       throw AsamanException.unreadable(packages, e);
+    }
+  }
+
+  /// The first line of an installed text that the wheel's file lacks.
+  private Optional<String> firstNewLine(Path wheel, String path) {
+    Path file = packages.resolve(path);
+    if (!Files.isRegularFile(file, LinkOption.NOFOLLOW_LINKS)) {
+      return Optional.empty();
+    }
+    try (WheelFiles published = new WheelFiles(wheel);
+        InputStream in = Files.newInputStream(file, LinkOption.NOFOLLOW_LINKS)) {
+      String installed = new String(in.readNBytes(MOST_COMPARED), UTF_8);
+      return published
+          .bytes(path, MOST_COMPARED)
+          .filter(_ -> installed.indexOf(0) < 0)
+          .map(bytes -> new String(bytes, UTF_8).lines().collect(Collectors.toSet()))
+          .flatMap(known ->
+              installed
+                  .lines()
+                  .filter(line -> !line.isBlank() && !known.contains(line))
+                  .findFirst())
+          .map(line -> Printable.cut(line.strip(), 1000));
+    } catch (IOException e) {
+      throw AsamanException.unreadable(file, e);
     }
   }
 

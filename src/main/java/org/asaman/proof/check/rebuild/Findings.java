@@ -12,6 +12,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.asaman.formats.problem.Printable;
+import org.asaman.proof.check.content.Excerpts;
 import org.asaman.proof.compare.Difference;
 import org.asaman.proof.model.FileRole;
 import org.asaman.proof.model.Finding;
@@ -51,10 +52,12 @@ record Findings(WheelPair wheels, WheelFacts hosted, Set<String> roots) {
             .flatMap(file -> wheels.sdist.roots(file.getValue(), installed(file.getKey())).stream())
             .collect(Collectors.toSet());
     Findings findings = new Findings(wheels, hosted, roots);
-    return byMember.entrySet().stream()
-        .map(entry -> findings.finding(entry.getKey(), entry.getValue()))
-        .sorted(Finding.WORST_FIRST.thenComparing(Finding::member))
-        .toList();
+    return Excerpts.attach(
+        byMember.entrySet().stream()
+            .map(entry -> findings.finding(entry.getKey(), entry.getValue()))
+            .sorted(Finding.WORST_FIRST.thenComparing(Finding::member))
+            .toList(),
+        wheels.published);
   }
 
   private Finding finding(String path, List<Difference> differences) {

@@ -1,0 +1,68 @@
+package org.asaman.apps.cli;
+
+import static org.asaman.formats.problem.AsamanException.refuseIf;
+
+import java.nio.file.Path;
+import java.util.Locale;
+import org.asaman.apps.report.AdviceText;
+import org.asaman.apps.report.VerifyJson;
+import org.asaman.apps.report.VerifyMarkdown;
+import org.asaman.apps.report.VerifySarif;
+import org.asaman.apps.report.VerifyText;
+import org.asaman.proof.verify.Verification;
+import picocli.CommandLine.Option;
+
+/// Prints a verification in the format that `--format` names.
+final class VerifyOutput {
+  enum Format {
+    TEXT,
+    JSON,
+    MARKDOWN,
+    SARIF;
+
+    @Override
+    public String toString() {
+      return name().toLowerCase(Locale.ROOT);
+    }
+  }
+
+  @Option(
+      names = "--format",
+      paramLabel = "FORMAT",
+      description = "Print the result as text (the default), json, markdown or sarif.")
+  Format format = Format.TEXT;
+
+  void checkUsage(ResultFiles files) {
+    refuseIf(
+        format != Format.TEXT && format != Format.JSON && files.printsJson(),
+        "--json - and --format " + format + " both write to standard output",
+        "name a file for --json");
+  }
+
+  void print(
+      Verification verification,
+      boolean hasExceptions,
+      Console console,
+      CommonOptions common,
+      ResultFiles files) {
+    if (format != Format.TEXT) {
+      console.reserveOutput();
+    }
+    AdviceText.warnings(verification).forEach(warning -> console.note("warning: " + warning));
+    new VerifyText(console::line, common.quiet, common.verbose, hasExceptions).print(verification);
+    switch (format) {
+      case TEXT -> {}
+      case JSON -> {
+        if (!files.printsJson()) {
+          console.json(VerifyJson.of(Version.text(), verification));
+        }
+      }
+      case MARKDOWN ->
+          console.document(VerifyMarkdown.of(verification, hasExceptions, common.verbose));
+      case SARIF -> console.json(VerifySarif.of(Version.text(), verification, Path.of("")));
+    }
+    if (files.json.isPresent() || files.html.isPresent()) {
+      files.write(console, VerifyJson.of(Version.text(), verification));
+    }
+  }
+}

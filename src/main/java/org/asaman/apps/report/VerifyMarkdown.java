@@ -1,0 +1,124 @@
+package org.asaman.apps.report;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.asaman.formats.problem.Printable;
+import org.asaman.formats.requirements.Origin;
+import org.asaman.proof.model.Finding;
+import org.asaman.proof.model.VerificationResult;
+import org.asaman.proof.verify.Verification;
+
+/// A verification for a job summary or a comment. Untrusted text appears only in code spans and
+/// code blocks, where it makes no link, mention or HTML.
+public final class VerifyMarkdown {
+  /// GitHub drops a job summary of more than 1 MiB.
+  private static final int BUDGET = 100_000;
+
+  private static final int MOST_WHEELS = 40;
+  private static final int MOST_FILES = 10;
+  private static final int MOST_LINES = 15;
+  private static final Pattern BACKTICKS = Pattern.compile("`+");
+  private final StringBuilder text = new StringBuilder();
+
+  private VerifyMarkdown() {}
+
+  /// @param hasExceptions whether the settings already have a list of them
+  public static String of(Verification verification, boolean hasExceptions, boolean verbose) {
+    VerifyMarkdown page = new VerifyMarkdown();
+    page.paragraph("## asaman verify: " + (verification.passes() ? "passed" : "failed"));
+    List<String> summary = new ArrayList<>();
+    new VerifySummary(verification, summary::add).print();
+    AdviceText.warnings(verification).forEach(warning -> summary.add("warning: " + warning));
+    page.block("text", summary);
+    List<WheelGroup> failures = WheelGroup.of(verification.failures());
+    int shown = 0;
+    while (shown < Math.min(failures.size(), MOST_WHEELS) && page.text.length() < BUDGET) {
+      page.show(failures.get(shown++));
+    }
+    if (shown < failures.size()) {
+      page.paragraph("And " + (failures.size() - shown) + " more; `--html FILE` shows all.");
+    }
+    page.advise(failures.subList(0, shown), hasExceptions, verbose);
+    return page.text.toString();
+  }
+
+  private void show(WheelGroup group) {
+    VerificationResult wheel = group.wheel();
+    paragraph("### " + code(wheel.artifact().subject()) + ": " + wheel.word());
+    String place =
+        Stream.concat(wheel.listedAt().map(Origin::toString).stream(), Stream.of(group.names()))
+            .filter(part -> !part.isEmpty())
+            .map(VerifyMarkdown::code)
+            .collect(Collectors.joining(", "));
+    if (!place.isEmpty()) {
+      paragraph("In " + place);
+    }
+    List<Finding> files = group.files();
+    if (files.isEmpty()
+        || wheel.votes().isPresent()
+        || !group.summary().startsWith(CodeText.headline(files.getFirst()))) {
+      paragraph(code(group.summary()));
+    }
+    for (Finding finding : files.subList(0, Math.min(files.size(), MOST_FILES))) {
+      paragraph(code(CodeText.headline(finding)));
+      List<String> lines = CodeText.preview(finding, MOST_LINES + 1);
+      block(
+          finding.member().endsWith(".py") ? "python" : "text",
+          lines.stream().limit(MOST_LINES).toList());
+      if (lines.size() > MOST_LINES) {
+        paragraph("There are more lines; `asaman verify -v` shows the file.");
+      }
+    }
+    if (files.size() > MOST_FILES) {
+      paragraph(CodeText.more(files.subList(MOST_FILES, files.size())));
+    }
+  }
+
+  private void advise(List<WheelGroup> failures, boolean hasExceptions, boolean verbose) {
+    if (failures.stream().anyMatch(AdviceText::rebuildMayHelp)) {
+      paragraph(AdviceText.REBUILD);
+    }
+    List<String> lines = AdviceText.exceptions(failures, hasExceptions, verbose);
+    if (!lines.isEmpty()) {
+      paragraph(AdviceText.ALLOW);
+      block("toml", lines);
+    }
+  }
+
+  private void paragraph(String markdown) {
+    text.append(markdown).append("\n\n");
+  }
+
+  private void block(String language, List<String> lines) {
+    if (!lines.isEmpty()) {
+      String body = lines.stream().map(VerifyMarkdown::visible).collect(Collectors.joining("\n"));
+      String fence = fence(body, 3);
+      paragraph(fence + language + "\n" + body + "\n" + fence);
+    }
+  }
+
+  private static String code(String untrusted) {
+    String body = visible(untrusted);
+    String fence = fence(body, 1);
+    return fence + " " + body + " " + fence;
+  }
+
+  /// Renderers limit the length of a fence, so long runs of backticks are broken up.
+  private static String visible(String line) {
+    return Printable.of(Printable.cut(line, 2000))
+        .replace("`".repeat(16), "`".repeat(15) + "\\u0060");
+  }
+
+  private static String fence(String body, int least) {
+    return "`"
+        .repeat(
+            BACKTICKS
+                .matcher(body)
+                .results()
+                .mapToInt(run -> run.group().length() + 1)
+                .reduce(least, Math::max));
+  }
+}

@@ -1,0 +1,88 @@
+package org.asaman.proof.verify;
+
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import org.asaman.formats.config.VerifyConfig;
+import org.asaman.formats.requirements.ProjectName;
+import org.asaman.formats.requirements.Release;
+import org.asaman.formats.wheel.WheelName;
+import org.asaman.proof.model.ContentOutcome;
+import org.asaman.proof.model.Coverage;
+import org.asaman.proof.model.Result;
+import org.asaman.proof.model.VerificationResult;
+
+/// An exception in the settings that no longer applies. Being unused is not enough: a run may leave
+/// a wheel out, or check it in another way.
+public record StaleException(VerifyConfig.Allowed exception, Why why) {
+  /// What shows that the exception is out of date.
+  public enum Why {
+    OTHER_RESULT,
+    OTHER_VERSION,
+    REMOVED
+  }
+
+  static Optional<StaleException> of(
+      VerifyConfig.Allowed unused, Verification run, List<Path> inputs) {
+    List<VerificationResult> ofPackage =
+        run.results().stream()
+            .filter(wheel ->
+                ProjectName.normalise(wheel.artifact().name()).equals(unused.name().value()))
+            .toList();
+    List<VerificationResult> ofRelease =
+        ofPackage.stream()
+            .filter(wheel ->
+                wheel.artifact().release().map(release -> names(unused, release)).orElse(true))
+            .toList();
+    boolean leftOut = run.coverage().leftOut().stream().anyMatch(one -> mayCover(unused, one));
+    if (!ofRelease.isEmpty()) {
+      List<VerificationResult> covered =
+          ofRelease.stream()
+              .filter(wheel -> unused.sha256().map(wheel.artifact().sha256()::equals).orElse(true))
+              .toList();
+      boolean allSeen = !covered.isEmpty() && (unused.sha256().isPresent() || !leftOut);
+      return allSeen && covered.stream().allMatch(wheel -> contradicts(wheel, unused))
+          ? Optional.of(new StaleException(unused, Why.OTHER_RESULT))
+          : Optional.empty();
+    }
+    if (leftOut || inputs.isEmpty()) {
+      return Optional.empty();
+    }
+    if (!ofPackage.isEmpty()) {
+      return Optional.of(new StaleException(unused, Why.OTHER_VERSION));
+    }
+    // A requirements file may be one of several that share the settings.
+    return inputs.stream()
+            .anyMatch(file ->
+                file.endsWith("uv.lock")
+                    || file.endsWith("poetry.lock")
+                    || file.endsWith("pdm.lock")
+                    || file.endsWith("Pipfile.lock"))
+        ? Optional.of(new StaleException(unused, Why.REMOVED))
+        : Optional.empty();
+  }
+
+  private static boolean names(VerifyConfig.Allowed exception, Release release) {
+    return release.name().equals(exception.name())
+        && exception.version().map(release.version()::equals).orElse(true);
+  }
+
+  private static boolean mayCover(VerifyConfig.Allowed exception, Coverage.LeftOut leftOut) {
+    try {
+      return names(exception, WheelName.parse(leftOut.name()).release());
+    } catch (IllegalArgumentException _) {
+      return ProjectName.normalise(leftOut.name().replaceFirst("[^\\w.-].*", ""))
+          .equals(exception.name().value());
+    }
+  }
+
+  /// Whether the check that the exception is for ran, and gave another result.
+  private static boolean contradicts(VerificationResult wheel, VerifyConfig.Allowed exception) {
+    if (exception.result().equals("unexplained")) {
+      return wheel.contents().filter(ContentOutcome::isTraced).isPresent();
+    }
+    return !wheel.isAltered()
+        && wheel.result() != Result.UNKNOWN
+        && !wheel.word().equals(exception.result());
+  }
+}
