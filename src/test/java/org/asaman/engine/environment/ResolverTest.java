@@ -249,10 +249,14 @@ class ResolverTest {
     try (TestingIndex index = new TestingIndex()) {
       Resolver resolver = resolver(LockFixture.index(index.url("me:hunter2@", "forbidden")));
 
-      Problem.Unresolved refused = refusal(resolver, NEW, "back");
+      AsamanException error =
+          catchThrowableOfType(
+              AsamanException.class,
+              () -> resolver.resolve("foo 1.0", requirements("back"), () -> NEW));
+      Problem.IndexFailed refused = (Problem.IndexFailed) error.problem();
 
       assertThat(refused.hint()).contains("credentials");
-      assertThat(refused.mayPass()).isFalse();
+      assertThat(error).hasMessageContaining("status 403");
       assertThat(refused.toString()).doesNotContain("hunter2");
     }
   }
