@@ -161,6 +161,7 @@ def tab(program):
     with tempfile.TemporaryDirectory(prefix="asaman-report.", ignore_cleanup_errors=True) as profile:
         process = subprocess.Popen(
             [program, "--headless=new", "--no-sandbox", "--disable-gpu", "--no-first-run", "--hide-scrollbars",
+             "--disable-background-networking",
              f"--user-data-dir={profile}", "--remote-debugging-port=0", "about:blank"],
             stdin=subprocess.DEVNULL, stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL)
         try:
@@ -281,12 +282,13 @@ def check_verdicts(filled, data):
     failed = {**good, "name": "failing", "verdict": "unbuildable", "rebuilds": [], "naked": [], "naked-tried": False,
               "problem": ["error: can't find Rust compiler"]}
     filled.open({**data, "wheels": [*data["wheels"], different, failed]})
-    filled.says("the headline counts the reproducible wheels", ".headline", "95 of 97 wheels are reproducible")
+    filled.says("the headline counts the wheels that fail", ".headline", "2 of 97 wheels need a look")
+    filled.says("each of them has its reason", ".failing", "varying … path and umask … failing … Rust compiler")
     filled.says("each result has its number and its share", ".totals",
                 "Reproducible95 97.9 % … Different1 1.0 % … Unbuildable1 1.0 %")
     filled.says("the overview has the causes", "#overview",
-                "What makes wheels differ … path1 … umask1 … Without asaman's protection … 49 of 96 wheels … umask49 … "
-                "In 194 rebuilds. … clock … jobs … Packages")
+                "Packages … What makes wheels differ … path1 … umask1 … Without asaman's protection … 49 of 96 wheels … umask49 … "
+                "In 194 rebuilds. … clock … jobs")
     filled.package("a package has all that is known", "varying-3.0.2",
                    f"varying 3.0.2 … ≠ different 2 of 4 rebuilds gave the same bytes. … {good['filename']} … {good['sha256']} … "
                    "It depends on the folder it is built in. … What helps … -/markupsafe-3.0.2/src … "
@@ -304,17 +306,18 @@ def check_verdicts(filled, data):
 
 def check_survey(filled, data):
     filled.open(data)
-    filled.says("the window has a title", "title", f"189 of 200 wheels match their source · {data['title']}")
+    filled.says("the window has a title", "title", f"3 of 200 wheels need a look · {data['title']}")
     signs = filled.page.ask("VERIFIED.results.map(result => RESULTS[result][0])")
     report(len(set(signs)) == 5, "each result has a sign of its own")
     filled.says("what the source does not say comes first", "#overview",
-                "1 of 198 wheels … not-in-sdist1 … requests-toolbelt 1.0.0 ! not-in-sdist … Why not the same bytes … "
+                "requests-toolbelt 1.0.0 ! differs … appengine.py … Match189 … Packages … 1 of 198 wheels … not-in-sdist1 … Why not the same bytes … "
                 "clock110File times differ: the build had no SOURCE_DATE_EPOCH … By backend … setuptools94 of 9894 match and 4 repacked … "
-                "hatchling38 of 42 … By year … 20202 of 2 … 20212 of 2 … Packages … Skipped … every platform (31)")
+                "hatchling38 of 42 … By year … 20202 of 2 … 20212 of 2 … Skipped … every platform (31)")
     filled.package("a wheel has all that is known", "requests-toolbelt-1.0.0",
-                   "! differs Something that gets installed … adapters/appengine.py is not in the source distribution … checkout … The wheel was built from a checkout, not from the source distribution … "
-                   "38 of 40 files are identical … adapters/appengine.py ! not-in-sdist … - a file of 7539 bytes … RECORD record … "
-                   "the archive itself archive … 3.11.7 … setuptools==67.7.2 … 2023-05-01 … pep517 … 022 … "
+                   "! differs Something that gets installed … adapters/appengine.py is not in the source distribution … "
+                   "adapters/appengine.py ! not-in-sdist … - a file of 7539 bytes … RECORD record … the archive itself archive … "
+                   "checkout … The wheel was built from a checkout, not from the source distribution … "
+                   "38 of 40 files are identical … 3.11.7 … setuptools==67.7.2 … 2023-05-01 … pep517 … 022 … "
                    "requests_toolbelt-1.0.0-py2.py3-none-any.whl … requests-toolbelt-1.0.0.tar.gz … 14 recipes tried in 2.5 s")
     grave = filled.page.ask("[...document.querySelectorAll('.finding')].map(finding => finding.matches('.grave'))")
     report(grave == [True, False, False], "grave findings stand out")
@@ -401,8 +404,8 @@ def check_policy(page):
     refused = ("new Promise(done => { addEventListener('securitypolicyviolation', event => done(event.effectiveDirective), "
                "{ once: true }); %s })")
     for directive, attempt in {
-        "img-src": "new Image().src = 'https://example.org/x.png'",
-        "connect-src": "fetch('https://example.org/').catch(() => 0)",
+        "img-src": "new Image().src = 'data:image/png,x'",
+        "connect-src": "fetch('data:,x').catch(() => 0)",
         "require-trusted-types-for": "try { document.body.innerHTML = '<b>bold</b>' } catch { }",
     }.items():
         report(page.ask(refused % attempt) == directive, f"the page's policy refuses by {directive}")

@@ -15,7 +15,7 @@
 </head>
 <body>
 <header class="masthead">
-<h1><a href="/">Wheels and their sources</a></h1>
+<h1><a href="/"><b>asaman</b> Wheels and their sources</a></h1>
 <nav>
 <a href="/" aria-current="${place.equals("overview") ? "page" : null}">Overview</a>
 <a href="/queue" aria-current="${place.equals("queue") ? "page" : null}">Queue</a>

@@ -6,6 +6,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.asaman.engine.store.Resource;
 import org.asaman.formats.digest.Digest;
+import org.asaman.proof.evidence.PageStyle;
 
 /// One HTML file that needs nothing else: it holds a report's JSON, and `page.js` shows it.
 public final class Page {
@@ -17,10 +18,23 @@ public final class Page {
   ///
   /// @param json what `--json` writes: verdicts, a comparison or reproductions
   public static String of(String json) {
-    String style = Resource.text(Page.class, "page.css");
+    return page(json, "none");
+  }
+
+  /// The same page on a server, whose header has a search form.
+  public static String served(String json) {
+    return page(json, "self");
+  }
+
+  public static String style() {
+    return PageStyle.css() + Resource.text(Page.class, "page.css");
+  }
+
+  private static String page(String json, String formAction) {
+    String style = style();
     String script = Resource.text(Page.class, "page.js");
     return Resource.text(Page.class, "page.html")
-        .formatted(hash(style), hash(script), style, ascii(json), script);
+        .formatted(hash(style), hash(script), formAction, style, ascii(json), script);
   }
 
   /// The same JSON without any character that could end the element around it.

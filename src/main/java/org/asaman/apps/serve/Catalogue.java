@@ -227,16 +227,23 @@ final class Catalogue {
 
   /// Somebody installs a file: it comes before those that were only listed.
   void wanted(Offer offer, DistributionFile file, int priority) {
-    if (file.url().equals(Wheels.Built.PLACE)) {
-      return; // nobody else has published it
-    }
-    boolean settled =
-        file.sha256()
-            .flatMap(sha256 -> Optional.ofNullable(offer.known().get(sha256)))
-            .filter(wheel -> wheel.state() != Wheel.State.QUEUED)
-            .isPresent();
-    if (file.isWheel() && !settled && wheels.waiting() < 2 * LONGEST_QUEUE) {
-      ProjectName name = offer.project().name();
+    ProjectName name = offer.project().name();
+    // Nobody has published a wheel that was built here: its source distribution stands for it.
+    boolean built = file.url().equals(Wheels.Built.PLACE);
+    Optional<Wheel> known =
+        built
+            ? offer.known().values().stream()
+                .filter(wheel ->
+                    wheel.isSource()
+                        && file.version(name).equals(Optional.of(Version.parse(wheel.version()))))
+                .findFirst()
+            : file.sha256().flatMap(sha256 -> Optional.ofNullable(offer.known().get(sha256)));
+    known
+        .filter(wheel -> !wheel.requested())
+        .ifPresent(wheel ->
+            wheels.ask(
+                wheel.sha256(), wheel.project(), wheel.version(), wheel.filename(), priority));
+    if (known.isEmpty() && !built && file.isWheel() && wheels.waiting() < 2 * LONGEST_QUEUE) {
       file.version(name).ifPresent(version -> ask(new Release(name, version), file, priority));
     }
   }

@@ -16,7 +16,6 @@ import java.util.function.Consumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.asaman.apps.report.Page;
 import org.asaman.apps.report.VerifyJson;
 import org.asaman.engine.store.Resource;
@@ -75,9 +74,7 @@ record Pages(
         "/style.css",
         (_, answer) ->
             Answers.send(
-                answer,
-                "text/css",
-                Resource.text(Page.class, "page.css") + Resource.text(Pages.class, "serve.css")));
+                answer, "text/css", Page.style() + Resource.text(Pages.class, "serve.css")));
     IndexServer.get(
         rules,
         "/live.js",
@@ -98,20 +95,31 @@ record Pages(
   }
 
   private void overview(ServerRequest request, ServerResponse answer) {
-    Overview overview =
-        new Overview(
-            Site.of(request).index(),
-            wheels.results(),
-            wheels.waiting(),
-            wheels.days(DAYS),
-            Stream.of(Result.DIFFERS, Result.UNKNOWN)
-                .filter(result -> result == Result.DIFFERS || policy != Policy.WARN)
-                .flatMap(result -> wheels.with(result, MOST).stream())
-                .filter(wheel -> judge.allowed(wheel).isEmpty())
-                .toList(),
-            wheels.latest(LATEST),
-            policy);
-    page(answer, out -> JteoverviewGenerated.render(out, PLAIN, overview));
+    Overview installed = overview(Site.of(request), wheels.requested());
+    Overview newer = overview(Site.of(request), wheels.verifiedInAdvance());
+    page(answer, out -> JtehomeGenerated.render(out, PLAIN, installed, newer));
+  }
+
+  private Overview overview(Site site, ResultGroup group) {
+    List<Wheel> alarms = group.withoutMatch().stream().filter(this::needsALook).toList();
+    return new Overview(
+        site.index(),
+        group.results(),
+        wheels.waiting(),
+        wheels.days(DAYS),
+        alarms,
+        group.latest(LATEST).stream().filter(wheel -> !needsALook(wheel)).toList(),
+        policy);
+  }
+
+  /// A server that only warns does not flag a wheel just because it could not rebuild it.
+  private boolean needsALook(Wheel wheel) {
+    return wheel
+        .verified()
+        .filter(result -> judge.policy().decide(result).isFailure())
+        .filter(result ->
+            result.result() != Result.UNKNOWN || wheel.unexplained() || policy != Policy.WARN)
+        .isPresent();
   }
 
   private void search(ServerRequest request, ServerResponse answer) {
@@ -161,7 +169,7 @@ record Pages(
     if (log.find() && logs.has(log.group(1))) {
       site.put("log", "/logs/" + log.group(1));
     }
-    Answers.send(answer, "text/html", Page.of(document.toString()));
+    Answers.send(answer, "text/html", Page.served(document.toString()));
   }
 
   /// Why the settings accept it all the same.

@@ -17,6 +17,8 @@ import org.asaman.proof.model.VerificationResult;
 /// @param result empty until it was verified
 /// @param summary what differs, or why the last try came to nothing
 /// @param changed when it came to its state
+/// @param requested whether somebody listed, downloaded or queued it
+/// @param unexplained whether it could not be rebuilt, and the quick check found something
 public record Wheel(
     String sha256,
     String project,
@@ -26,7 +28,9 @@ public record Wheel(
     int attempts,
     Optional<Result> result,
     String summary,
-    Instant changed) {
+    Instant changed,
+    boolean requested,
+    boolean unexplained) {
 
   /// The result, or where it is on its way to one.
   public String word() {

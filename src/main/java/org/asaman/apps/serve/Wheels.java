@@ -38,8 +38,9 @@ public final class Wheels implements AutoCloseable {
   /// Of a wheel that is kept in the database.
   private static final long LARGEST = 256 << 20;
 
-  private static final String COLUMNS =
-      "sha256, project, version, filename, state, attempts, result, summary, changed";
+  static final String COLUMNS =
+      "sha256, project, version, filename, state, attempts, result, summary, changed,"
+          + " priority, unexplained";
 
   private static final String QUEUE_AGAIN =
       "update wheel set state = 'queued', attempts = 0, due = 0, changed = :now"
@@ -72,7 +73,10 @@ public final class Wheels implements AutoCloseable {
           Flyway.configure()
               .dataSource(source)
               .locations(new String[0])
-              .javaMigrations(new Migration(1, "wheels"), new Migration(2, "history"))
+              .javaMigrations(
+                  new Migration(1, "wheels"),
+                  new Migration(2, "history"),
+                  new Migration(3, "quick"))
               .load()
               .migrate();
       Wheels wheels = new Wheels(source, shared ? source : connections(place, 1), shared);
@@ -118,7 +122,7 @@ public final class Wheels implements AutoCloseable {
     source.close();
   }
 
-  private static Wheel wheel(ResultSet row, StatementContext context) throws SQLException {
+  static Wheel wheel(ResultSet row, StatementContext context) throws SQLException {
     String result = row.getString("result");
     return new Wheel(
         row.getString("sha256"),
@@ -129,12 +133,15 @@ public final class Wheels implements AutoCloseable {
         row.getInt("attempts"),
         result.isEmpty() ? Optional.empty() : Optional.of(Result.of(result)),
         row.getString("summary"),
-        Instant.ofEpochSecond(row.getLong("changed")));
+        Instant.ofEpochSecond(row.getLong("changed")),
+        row.getInt("priority") > 0,
+        row.getBoolean("unexplained"));
   }
 
   /// Asks for a wheel to be verified, unless that is done or asked for already.
   ///
-  /// @param priority the highest come first; a later question may only raise it
+  /// @param priority the highest come first; a later question may only raise it. It is 0 for a
+  ///   wheel that is only verified in advance
   public void ask(String sha256, String project, String version, String filename, int priority) {
     writing.useHandle(handle ->
         handle
@@ -191,17 +198,24 @@ public final class Wheels implements AutoCloseable {
   }
 
   /// Ends the work on a wheel, if it is still this worker's.
-  public void done(Wheel wheel, String worker, Result result, String summary, String report) {
+  public void done(
+      Wheel wheel,
+      String worker,
+      Result result,
+      String summary,
+      boolean unexplained,
+      String report) {
     writing.useHandle(handle ->
         handle
             .createUpdate(
                 """
                 update wheel set state = 'done', result = :result, summary = :summary,
-                  report = :report, rules = :rules, changed = :now, worker = ''
+                  report = :report, unexplained = :unexplained, rules = :rules, changed = :now, worker = ''
                 where sha256 = :sha256 and worker = :worker
                 """)
             .bind("result", result.toString())
             .bind("summary", cut(summary))
+            .bind("unexplained", unexplained)
             .bind("report", report)
             .bind("rules", Verifier.RULES)
             .bind("now", now())
@@ -515,6 +529,14 @@ public final class Wheels implements AutoCloseable {
             .bind("sha256", sha256)
             .mapTo(String.class)
             .findFirst());
+  }
+
+  ResultGroup requested() {
+    return new ResultGroup(database, true);
+  }
+
+  ResultGroup verifiedInAdvance() {
+    return new ResultGroup(database, false);
   }
 
   History history() {

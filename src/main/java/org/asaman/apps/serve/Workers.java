@@ -12,6 +12,7 @@ import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.SetupException;
 import org.asaman.formats.problem.Wording;
 import org.asaman.proof.model.Artifact;
+import org.asaman.proof.model.ContentOutcome;
 import org.asaman.proof.model.Result;
 import org.asaman.proof.model.VerificationResult;
 import org.asaman.proof.verify.ResultJson;
@@ -114,7 +115,7 @@ final class Workers implements AutoCloseable {
       VerificationResult report = verifier.verify(wheel);
       why = report.summary();
       mayPass = report.rebuild().isTransient();
-      if (!mayPass) {
+      if (!mayPass || wheel.attempts() >= MOST_ATTEMPTS) {
         done(wheel, name, report);
         return;
       }
@@ -166,8 +167,10 @@ final class Workers implements AutoCloseable {
   private void done(Wheel wheel, String name, VerificationResult report)
       throws InterruptedException {
     Result result = report.result();
-    String summary = report.summary();
-    write(() -> wheels.done(wheel, name, result, summary, ResultJson.write(report)));
+    Optional<ContentOutcome> quick = report.contents().filter(_ -> result == Result.UNKNOWN);
+    String summary = report.rebuild().summary() + quick.map(Workers::describe).orElse("");
+    boolean unexplained = quick.filter(found -> !found.isTraced()).isPresent();
+    write(() -> wheels.done(wheel, name, result, summary, unexplained, ResultJson.write(report)));
     log.result(wheel, result.toString(), summary);
   }
 
@@ -184,5 +187,13 @@ final class Workers implements AutoCloseable {
       Thread.currentThread().interrupt();
     }
     boolean _ = tried(() -> names.forEach(wheels::release));
+  }
+
+  private static String describe(ContentOutcome quick) {
+    String result = "; quick check: " + quick.word();
+    if (!quick.isTraced()) {
+      return result + ": " + quick.summary();
+    }
+    return quick.hasMachineCode() ? result + ", machine code not checked" : result;
   }
 }

@@ -46,8 +46,10 @@ record EvidencePage(Path folder, List<String> parts, Optional<VerifyingKey> key)
     return Resource.text(EvidencePage.class, "evidence.html")
         .formatted(
             escaped(title),
-            escaped(title),
-            parts.isEmpty() ? "" : "<p><a href=\"../" + INDEX + "\">up</a></p>\n",
+            PageStyle.css(),
+            "../".repeat(parts.size()) + INDEX,
+            parts.isEmpty() ? "" : "<nav><a href=\"../" + INDEX + "\">Parent folder</a></nav>\n",
+            escaped(parts.size() == 3 ? parts.getLast() : title),
             links,
             more);
   }
@@ -79,7 +81,7 @@ record EvidencePage(Path folder, List<String> parts, Optional<VerifyingKey> key)
 
   private static String settings(VerifyingKey key) {
     return """
-    <h2>Use these results</h2>
+    <h3>Use these results</h3>
     <p>If you trust who signed them, add this to your <code>pyproject.toml</code>. asaman then rebuilds only what is missing.</p>
     <pre>[tool.asaman.trust]
     quorum = 1
@@ -106,7 +108,7 @@ record EvidencePage(Path folder, List<String> parts, Optional<VerifyingKey> key)
                 ? name.replace(Statement.SUFFIX, EvidenceFolder.WHEEL)
                 : "--check-claims=false"; // nobody else has the rebuilt wheel
     return """
-    <h2>Check %1$s</h2>
+    <h3>Check %1$s</h3>
     <p>Save these files in a new folder and run the command there: <a href="%1$s" download>statement</a>, <a href="../../../%2$s/%3$s" download>key</a>%4$s.</p>
     <pre>cosign verify-blob-attestation --insecure-ignore-tlog --key %3$s \\
       --type %5$s \\

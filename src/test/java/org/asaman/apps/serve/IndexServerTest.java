@@ -37,11 +37,18 @@ import org.asaman.formats.config.VerifyConfig;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Version;
+import org.asaman.proof.model.Concern;
+import org.asaman.proof.model.ContentOutcome;
 import org.asaman.proof.model.Dependency;
+import org.asaman.proof.model.FileOrigin;
+import org.asaman.proof.model.Finding;
 import org.asaman.proof.model.RebuildOutcome;
 import org.asaman.proof.model.Result;
+import org.asaman.proof.model.Rule;
 import org.asaman.proof.model.VerificationResult;
 import org.asaman.testing.FakeIndex;
+import org.jsoup.Jsoup;
+import org.jsoup.nodes.Document;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -84,6 +91,25 @@ final class IndexServerTest {
 
     @Override
     public VerificationResult verify(Wheel wheel) {
+      if (wheel.project().equals("foreign")) {
+        return VerificationResult.unknown(wheel.artifact(), "is for another system")
+            .with(
+                new ContentOutcome(
+                    wheel.version().equals("1.0")
+                        ? List.of()
+                        : List.of(
+                            new Finding(
+                                Rule.ADDED_FILE,
+                                Concern.NOT_IN_SDIST,
+                                "extra.py",
+                                Optional.empty(),
+                                true,
+                                false,
+                                List.of())),
+                    List.of(
+                        new FileOrigin(
+                            "fast.pyd", FileOrigin.Kind.MACHINE_CODE, Optional.empty()))));
+      }
       boolean bad = wheel.filename().equals(BAD);
       return VerificationResult.of(
           wheel.artifact(),
@@ -406,5 +432,47 @@ final class IndexServerTest {
       assertThat(get(path).statusCode()).isEqualTo(404);
     }
     assertThat(get("/simple/Tool").headers().firstValue("Location")).contains("/simple/tool/");
+  }
+
+  private Document overviewWhenIdle() throws Exception {
+    for (int i = 0; i < 600 && wheels.waiting() > 0; i++) {
+      Thread.sleep(50);
+    }
+    now = now.plusSeconds(10);
+    return Jsoup.parse(text(get("/")));
+  }
+
+  @Test
+  void aNewerReleaseCountsOnceSomebodyInstallsIt() throws Exception {
+    start(Policy.WARN);
+    wheels.ask(Digest.ofUtf8("other").hash(), "tool", "2.0", BAD, 0);
+    var _ = get("/files/tool/" + GOOD);
+    Document before = overviewWhenIdle();
+    assertThat(before.select(".headline").text()).isEqualTo("1 of 1 wheel matches its source");
+    assertThat(before.select("#newer .of").eachText()).containsExactly("2.0", "3.0");
+
+    var _ = get("/files/tool/" + BAD);
+    var _ = get("/files/tool/tool-3.0-py3-none-any.whl");
+    Document after = overviewWhenIdle();
+    assertThat(after.select(".headline").text()).isEqualTo("1 of 2 wheels needs a look");
+    assertThat(after.select("#newer")).isEmpty();
+  }
+
+  @Test
+  void showsTheQuickResultOfWhatItCannotRebuild() throws Exception {
+    start(Policy.WARN);
+    for (String version : List.of("1.0", "2.0")) {
+      wheels.ask(
+          Digest.ofUtf8(version).hash(),
+          "foreign",
+          version,
+          "foreign-" + version + "-py3-none-win_amd64.whl",
+          5);
+    }
+    Document page = overviewWhenIdle();
+    assertThat(page.select(".headline").text()).isEqualTo("1 of 2 wheels needs a look");
+    assertThat(page.select("td.is").eachText()).containsOnly("unknown");
+    assertThat(page.select("td.why").first().text()).contains("quick check: unexplained: extra.py");
+    assertThat(page.select("td.why").last().text()).endsWith("traced, machine code not checked");
   }
 }

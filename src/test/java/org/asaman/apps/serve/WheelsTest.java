@@ -6,6 +6,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Callable;
@@ -71,7 +72,7 @@ abstract class WheelsTest {
   void aResultIsKeptAndNotAskedForAgain() {
     ask(1, 0);
     Wheel wheel = wheels.take("a").orElseThrow();
-    wheels.done(wheel, "a", Result.DIFFERS, "\0" + "x".repeat(5000), "{}");
+    wheels.done(wheel, "a", Result.DIFFERS, "\0" + "x".repeat(5000), false, "{}");
     ask(1, 9);
     assertThat(wheels.take("a")).isEmpty();
     Wheel known = wheels.of("tool").getFirst();
@@ -87,7 +88,7 @@ abstract class WheelsTest {
     Wheel wheel = wheels.take("a").orElseThrow();
     assertThat(wheels.cancel(sha256(1))).isTrue();
     assertThat(wheels.cancel(sha256(1))).isFalse();
-    wheels.done(wheel, "a", Result.MATCH, "", "{}");
+    wheels.done(wheel, "a", Result.MATCH, "", false, "{}");
     assertThat(wheels.of("tool").getFirst().result()).isEmpty();
     assertThat(wheels.again(sha256(1))).isTrue();
     assertThat(wheels.take("b")).isPresent();
@@ -118,7 +119,7 @@ abstract class WheelsTest {
         List<String> taken = new ArrayList<>();
         for (Optional<Wheel> next = wheels.take(name); next.isPresent(); next = wheels.take(name)) {
           taken.add(next.get().sha256());
-          wheels.done(next.get(), name, Result.MATCH, "", "");
+          wheels.done(next.get(), name, Result.MATCH, "", false, "");
         }
         return taken;
       });
@@ -184,8 +185,8 @@ abstract class WheelsTest {
   void daysSumUp() {
     ask(1, 0);
     ask(2, 0);
-    wheels.done(wheels.take("a").orElseThrow(), "a", Result.MATCH, "", "");
-    wheels.done(wheels.take("a").orElseThrow(), "a", Result.DIFFERS, "", "");
+    wheels.done(wheels.take("a").orElseThrow(), "a", Result.MATCH, "", false, "");
+    wheels.done(wheels.take("a").orElseThrow(), "a", Result.DIFFERS, "", false, "");
     assertThat(wheels.days(9).getLast())
         .satisfies(day -> {
           assertThat(day.wheels()).isEqualTo(2);
@@ -198,7 +199,7 @@ abstract class WheelsTest {
     List<Result> results = List.of(Result.MATCH, Result.REPACKED, Result.DIFFERS);
     for (int i = 0; i < 3; i++) {
       ask(i, 0);
-      wheels.done(wheels.take("a").orElseThrow(), "a", results.get(i), "", "{}");
+      wheels.done(wheels.take("a").orElseThrow(), "a", results.get(i), "", false, "{}");
     }
     wheels.history().retireBefore(Verifier.RULES);
     assertThat(wheels.waiting()).isZero();
@@ -212,5 +213,16 @@ abstract class WheelsTest {
         .singleElement()
         .extracting(History.Entry::result, History.Entry::report)
         .containsExactly(Result.REPACKED, "{}");
+  }
+
+  @Test
+  void requestedWheelsAreCountedApart() {
+    ask(1, 5);
+    ask(2, 0);
+    wheels.done(wheels.take("a").orElseThrow(), "a", Result.UNKNOWN, "", true, "{}");
+    wheels.done(wheels.take("a").orElseThrow(), "a", Result.MATCH, "", false, "{}");
+    assertThat(wheels.requested().results()).isEqualTo(Map.of(Result.UNKNOWN, 1L));
+    assertThat(wheels.requested().withoutMatch()).map(Wheel::unexplained).containsExactly(true);
+    assertThat(wheels.verifiedInAdvance().latest(9)).map(Wheel::version).containsExactly("1.2");
   }
 }

@@ -1,0 +1,12 @@
+package org.asaman.proof.evidence;
+
+import org.asaman.engine.store.Resource;
+
+/// The colours, type and header that reports, the server and evidence pages share.
+public final class PageStyle {
+  private PageStyle() {}
+
+  public static String css() {
+    return Resource.text(PageStyle.class, "base.css");
+  }
+}

@@ -1,0 +1,66 @@
+@import org.asaman.apps.serve.Overview
+@param Overview page
+@param Overview newer
+
+@template.layout(title = "Overview", place = "overview", content = @`
+@if(page.done() == 0)
+<h2 class="title">No results for your wheels yet</h2>
+<p class="summary">asaman verifies each package that you install from here.</p>
+@else
+@if(!page.alarms().isEmpty())
+<h2 class="headline grave"><span class="figure">${page.alarms().size()}</span> <span class="rest">of ${page.done()} ${page.done() == 1 ? "wheel" : "wheels"} ${page.alarms().size() == 1 ? "needs" : "need"} a look</span></h2>
+@else
+<h2 class="headline match"><span class="figure">${page.matching()}</span> <span class="rest">of ${page.done()} ${page.done() == 1 ? "wheel matches its source" : "wheels match their source"}</span></h2>
+@endif
+<p class="scope">What you install: wheels that somebody listed, downloaded or queued.</p>
+@if(!page.alarms().isEmpty())
+@template.wheels(wheels = page.alarms())
+@endif
+<div class="strip">
+@for(var share : page.shares())
+<span class="${share.result().toString()}" style="flex-grow: ${share.wheels()}"></span>
+@endfor
+</div>
+<dl class="totals">
+@for(var share : page.shares())
+<div class="${share.result().toString()}"><dt>${share.result().toString()}</dt><dd>${share.wheels()}</dd></div>
+@endfor
+@if(page.waiting() > 0)
+<div class="why"><dt><a href="/queue">in the queue</a></dt><dd>${page.waiting()}</dd></div>
+@endif
+</dl>
+@endif
+@if(!page.latest().isEmpty())
+<section class="block">
+<div><h3>Latest results</h3><p>For the other wheels that you install.</p></div>
+<div class="content">
+@template.wheels(wheels = page.latest())
+</div>
+</section>
+@endif
+@if(!newer.alarms().isEmpty() || !newer.latest().isEmpty())
+<section class="block" id="newer">
+<div><h3>Newer releases</h3><p>Verified in advance. Nobody has asked for these wheels yet.</p></div>
+<div class="content">
+@if(!newer.alarms().isEmpty())
+<p>Look at these before you upgrade:</p>
+@template.wheels(wheels = newer.alarms())
+@endif
+@if(!newer.latest().isEmpty())
+<p>Latest results:</p>
+@template.wheels(wheels = newer.latest())
+@endif
+</div>
+</section>
+@endif
+@if(page.days().size() > 1)
+<section class="block">
+<div><h3>Trend</h3><p>The share of all wheels that match, since ${page.days().getFirst().day().toString()}.</p></div>
+<div class="content"><svg class="trend" viewBox="0 -4 600 88" preserveAspectRatio="none" role="img" aria-label="${page.trendInWords()}"><polyline points="${page.trend()}"/></svg></div>
+</section>
+@endif
+<section class="block">
+<div><h3>Install from here</h3><p>pip, uv and poetry use it like any other index.</p></div>
+<div class="content"><p><code>pip install -i ${page.address()} PACKAGE</code></p><p>${page.policy().sentence()}</p></div>
+</section>
+`)

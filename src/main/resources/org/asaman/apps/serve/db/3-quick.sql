@@ -1,0 +1,1 @@
+alter table wheel add column unexplained boolean not null default false;
