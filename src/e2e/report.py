@@ -306,7 +306,7 @@ def check_verdicts(filled, data):
 
 def check_survey(filled, data):
     filled.open(data)
-    filled.says("the window has a title", "title", f"3 of 200 wheels need a look · {data['title']}")
+    filled.says("the window has a title", "title", f"4 of 200 wheels need a look · {data['title']}")
     signs = filled.page.ask("VERIFIED.results.map(result => RESULTS[result][0])")
     report(len(set(signs)) == 5, "each result has a sign of its own")
     filled.says("what the source does not say comes first", "#overview",

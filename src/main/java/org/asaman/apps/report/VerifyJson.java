@@ -1,5 +1,6 @@
 package org.asaman.apps.report;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import java.util.Map;
@@ -29,7 +30,11 @@ public final class VerifyJson {
     document.put(
         "wheels",
         verification.entries().stream()
-            .map(entry -> new Decided(ResultJson.of(entry.wheel()), word(entry.decision())))
+            .map(entry ->
+                new Decided(
+                    ResultJson.of(entry.wheel()),
+                    word(entry.decision()),
+                    exception(entry.decision())))
             .toList());
     document.put("exceptions", verification.exceptions().stream().map(ExceptionJson::of).toList());
     document.put(
@@ -41,7 +46,10 @@ public final class VerifyJson {
     return ReportJson.text(document);
   }
 
-  record Decided(@JsonUnwrapped ResultJson wheel, String decision) {}
+  record Decided(
+      @JsonUnwrapped ResultJson wheel,
+      String decision,
+      @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<ExceptionJson> exception) {}
 
   record ExceptionJson(
       @JsonProperty("package") String subject,
@@ -65,5 +73,11 @@ public final class VerifyJson {
       case Decision.Unconfirmed _ -> "unconfirmed";
       case Decision.NotCounted _ -> "not-counted";
     };
+  }
+
+  private static Optional<ExceptionJson> exception(Decision decision) {
+    return decision instanceof Decision.Allowed(VerifyConfig.Allowed used)
+        ? Optional.of(ExceptionJson.of(used))
+        : Optional.empty();
   }
 }

@@ -9,7 +9,6 @@ import org.asaman.formats.config.VerifyConfig;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Version;
 import org.asaman.proof.model.Result;
-import org.asaman.proof.verify.Decision;
 import org.asaman.proof.verify.Policy;
 
 /// Applies the decisions of the policy to the files of a project.
@@ -59,16 +58,5 @@ record Judge(Policy policy) {
                 ? (wheel.result() + ": " + wheel.summary()).strip()
                 : "")
         .orElse("not verified yet; try again in a few minutes");
-  }
-
-  /// Why the settings accept a wheel all the same.
-  Optional<String> allowed(Wheel wheel) {
-    return wheel
-        .verified()
-        .map(policy::decide)
-        .flatMap(decision ->
-            decision instanceof Decision.Allowed(VerifyConfig.Allowed exception)
-                ? Optional.of(exception.reason())
-                : Optional.empty());
   }
 }

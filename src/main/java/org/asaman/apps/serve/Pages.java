@@ -164,21 +164,12 @@ record Pages(
     if (!filename.isEmpty() && evidence.has(EvidenceFolder.folder(WheelName.parse(filename)))) {
       site.put("evidence", "/evidence/" + EvidenceFolder.folder(WheelName.parse(filename)) + "/");
     }
-    site.put("accepted", accepted(wheel));
+
     Matcher log = LOG.matcher(report.get());
     if (log.find() && logs.has(log.group(1))) {
       site.put("log", "/logs/" + log.group(1));
     }
     Answers.send(answer, "text/html", Page.served(document.toString()));
-  }
-
-  /// Why the settings accept it all the same.
-  private String accepted(VerificationResult wheel) {
-    return wheels.of(ProjectName.normalise(wheel.artifact().name())).stream()
-        .filter(one -> one.sha256().equals(wheel.artifact().sha256()))
-        .findFirst()
-        .flatMap(judge::allowed)
-        .orElse("");
   }
 
   /// The wheels that need a look.

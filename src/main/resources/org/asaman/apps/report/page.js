@@ -321,11 +321,9 @@ const leftOut = () =>
     return [`${count(all.length, what)} ${why}${names}`, all.map((each) => each.name)];
   });
 
-const exception = (wheel) => data.site?.accepted || wheel.exception?.reason;
-
 function acceptance(wheel) {
   if (decision(wheel) === "allowed") {
-    return block(["Exception"], make("p", "Your settings accept it: ", exception(wheel)));
+    return block(["Exception"], make("p", "Your settings accept it: ", wheel.exception?.reason));
   }
   return block(["Accept it", "Add this to [tool.asaman.verify] after a look, with your reason."],
     decision(wheel) === "fails" && wheel.published !== false && wheel.sha256 &&
@@ -364,7 +362,7 @@ const VERIFIED = {
   limits: (wheels) => [
     block(["Exceptions used", "These wheels pass only because your settings accept them."],
       wheels.filter((wheel) => decision(wheel) === "allowed").map((wheel) =>
-        card(wheel, make("p", outcome(wheel).summary), make("p", "Your reason: ", exception(wheel))))),
+        card(wheel, make("p", outcome(wheel).summary), make("p", "Your reason: ", wheel.exception?.reason)))),
     block(["Exceptions that no longer apply", "Remove them from your settings."],
       data["stale-exceptions"]?.map((each) => make("p", code(each.package), " ", each.reason))),
     block(["Left out", "This run says nothing about these."],
@@ -490,10 +488,18 @@ const anchors = new Map([...sections].map(([anchor, wheel]) => [wheel, anchor]))
 const totals = (wheels) =>
   view.results.map((result) => [result, wheels.filter((wheel) => view.result(wheel) === result).length]);
 
+const releases = Map.groupBy(data.wheels ?? [], (wheel) => `${wheel.name} ${wheel.version}`);
+
+/** The tags of a wheel, if its release has several in this report. */
+const platform = (wheel) =>
+  releases.get(`${wheel.name} ${wheel.version}`).length > 1 &&
+    make("p.note", wheel.filename?.replace(/\.whl$/, "").split("-").slice(2).join("-"));
+
 const card = (wheel, ...content) =>
   make("div.card",
     make("h3", link("a", anchors.get(wheel), wheel.name || "?", " ", make("span.version", wheel.version)), " ",
       badge(view.result(wheel)), " ", listedAt(wheel)),
+    platform(wheel),
     content);
 
 function headline(wheels, failing) {
@@ -510,12 +516,12 @@ function overview(wheels) {
     headline(wheels, failing),
     make("p.scope", view.scope?.(wheels)),
     some(failing, 20, "div.failing", (wheel) => card(wheel, view.reason(wheel))),
-    view.limits?.(wheels),
     strip(totals(wheels)),
     make("dl.totals", totals(wheels).filter(([, number]) => number > 0).map(([result, number]) => make(`div.${result}`,
       make("dt", capital(result)),
       make("dd", number, " ", make("small", percent(number, wheels.length))),
       view !== VERDICTS && make("dd.note", RESULTS[result][1])))),
+    view.limits?.(wheels),
     wheels.length > 0 && [packages(wheels), view.overview(wheels)],
     block(["Skipped", "Projects without a wheel to rebuild."], data.skipped && facts(
       ...groups(data.skipped, (project) => project.why).map(([why, projects]) =>
@@ -527,7 +533,7 @@ function overview(wheels) {
 function packages(wheels) {
   const columns = [
     ["Package", "th.name", (wheel) => link("a", anchors.get(wheel), wheel.name || "?")],
-    ["Version", "td.version", (wheel) => wheel.version],
+    ["Version", "td.version", (wheel) => [wheel.version, " ", platform(wheel)]],
     ["Result", "td.verdict", (wheel) => [badge(view.result(wheel)), " ", wheel.members && concerns(wheel).slice(0, 1).map(flag)],
       (wheel) => 9 - view.results.indexOf(view.result(wheel))],
     ...view.columns,
