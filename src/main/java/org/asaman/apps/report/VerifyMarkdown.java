@@ -25,6 +25,8 @@ public final class VerifyMarkdown {
 
   private VerifyMarkdown() {}
 
+  /// Writes the report.
+  ///
   /// @param hasExceptions whether the settings already have a list of them
   public static String of(Verification verification, boolean hasExceptions, boolean verbose) {
     VerifyMarkdown page = new VerifyMarkdown();

@@ -39,6 +39,8 @@ public final class VerifySarif {
     this.root = root;
   }
 
+  /// Writes the log.
+  ///
   /// @param folder where the command runs; paths are relative to its repository, or else to it
   public static String of(String program, Verification verification, Path folder) {
     Path here = folder.toAbsolutePath().normalize();

@@ -1,0 +1,72 @@
+package org.asaman.apps.report;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.IntStream;
+import org.asaman.proof.model.Artifact;
+import org.asaman.proof.model.ContentOutcome;
+import org.asaman.proof.model.Coverage;
+import org.asaman.proof.model.Excerpt;
+import org.asaman.proof.model.FileOrigin;
+import org.asaman.proof.model.Finding;
+import org.asaman.proof.model.RebuildOutcome;
+import org.asaman.proof.model.Rule;
+import org.asaman.proof.model.VerificationResult;
+import org.asaman.proof.verify.Decision;
+import org.asaman.proof.verify.Verification;
+import org.junit.jupiter.api.Test;
+
+class QuickTextTest {
+  private static Verification.Entry wheel(int number, String code) {
+    Finding finding =
+        Finding.of(Rule.ADDED_FILE, "old.py", Optional.empty())
+            .showing(Optional.of(new Excerpt(List.of(code, "", "b", "c", "last()"), false)));
+    return new Verification.Entry(
+        VerificationResult.of(
+                new Artifact("a", "1", "a-1-py3-none-p" + number + ".whl", "hash" + number),
+                RebuildOutcome.NOT_RUN)
+            .with(
+                new ContentOutcome(
+                    List.of(finding),
+                    List.of(
+                        new FileOrigin("a.so", FileOrigin.Kind.MACHINE_CODE, Optional.empty())))),
+        new Decision.Fails(true));
+  }
+
+  private static String text(List<Verification.Entry> wheels, boolean verbose) {
+    List<String> lines = new ArrayList<>();
+    new VerifyText(lines::add, false, verbose, false)
+        .print(new Verification(wheels, Coverage.NONE));
+    return String.join("\n", lines);
+  }
+
+  @Test
+  void sixtyEqualWheelsAppearOnce() {
+    List<Verification.Entry> wheels =
+        IntStream.range(0, 60).mapToObj(i -> wheel(i, "first()")).toList();
+    assertThat(text(wheels, false))
+        .containsSubsequence(
+            "0 of 60 wheels traced",
+            "60 unexplained",
+            "60 wheels hold machine code",
+            "and 59 more wheels",
+            "first()",
+            "A rebuild may explain it")
+        .containsOnlyOnce("first()")
+        .containsOnlyOnce("result = \"unexplained\"")
+        .doesNotContain("last()", "match", "unknown");
+    assertThat(text(wheels, true)).containsOnlyOnce("5 | last()").contains("sha256 = \"hash59\"");
+  }
+
+  @Test
+  void otherCodeHidesNeitherInAGroupNorBehindPadding() {
+    assertThat(
+            text(
+                List.of(wheel(0, "first()"), wheel(1, "first();" + " ".repeat(500) + "pay()")),
+                false))
+        .contains("first(); ... pay()", "sha256 = \"hash1\"");
+  }
+}

@@ -1,0 +1,64 @@
+package org.asaman.proof.verify;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import org.asaman.formats.config.VerifyConfig;
+import org.asaman.formats.requirements.Release;
+import org.asaman.proof.model.Artifact;
+import org.asaman.proof.model.ContentOutcome;
+import org.asaman.proof.model.Coverage;
+import org.asaman.proof.model.RebuildOutcome;
+import org.asaman.proof.model.Result;
+import org.asaman.proof.model.VerificationResult;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class StaleExceptionTest {
+  private static final VerificationResult TRACED =
+      VerificationResult.of(
+              new Artifact("a-b", "2", "a_b-2-py3-none-any.whl", "00"), RebuildOutcome.NOT_RUN)
+          .with(new ContentOutcome(List.of(), List.of()));
+
+  @ParameterizedTest
+  @CsvSource({
+    "a-b==2, differs, true, uv.lock, other, OTHER_RESULT",
+    "a-b==2, unexplained, false, uv.lock, other, OTHER_RESULT",
+    "a-b==2, differs, false, uv.lock, other, ''",
+    "a-b==2, unknown, false, uv.lock, other, ''",
+    "a-b==2, differs, true, uv.lock, a_b-2-py3-none-win32.whl, ''",
+    "a-b==1, differs, false, uv.lock, a_b-2-py3-none-win32.whl, OTHER_VERSION",
+    "a-b==1, differs, true, uv.lock, A_b 1, ''",
+    "a-b==1, differs, true, '', other, ''",
+    "gone==1, differs, false, uv.lock, other, REMOVED",
+    "gone==1, differs, true, uv.lock, gone==1, ''",
+    "gone==1, differs, true, requirements.txt, other, ''"
+  })
+  void warnsOnlyOnEvidence(
+      String pin, String result, boolean rebuilt, String input, String leftOut, String why) {
+    Release release = Release.parse(pin);
+    VerificationResult wheel =
+        rebuilt
+            ? TRACED.with(
+                new RebuildOutcome(Result.MATCH, "", false, List.of(), List.of(), List.of()))
+            : TRACED;
+    Verification run =
+        new Verification(
+            List.of(new Verification.Entry(wheel, new Decision.Passes())),
+            new Coverage(
+                Optional.empty(),
+                List.of(new Coverage.LeftOut(Coverage.Reason.MARKER, leftOut)),
+                List.of(),
+                false));
+    VerifyConfig.Allowed exception =
+        new VerifyConfig.Allowed(
+            release.name(), Optional.of(release.version()), result, Optional.empty(), "read it");
+    assertThat(
+            StaleException.of(exception, run, input.isEmpty() ? List.of() : List.of(Path.of(input)))
+                .map(stale -> stale.why().name())
+                .orElse(""))
+        .isEqualTo(why);
+  }
+}
