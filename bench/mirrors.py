@@ -45,10 +45,8 @@ def serving(command: list[str | Path], log: Path) -> Iterator[str]:
     """Run a server whose last argument is its port, and yield its address."""
     with socket.create_server(("127.0.0.1", 0)) as free:
         port = free.getsockname()[1]
-    with (
-        log.open("w") as out,
-        subprocess.Popen([*command, str(port)], stdout=out, stderr=out) as server,
-    ):
+    command = [*command, str(port)]
+    with log.open("w") as out, subprocess.Popen(command, stdout=out, stderr=out) as server:
         try:
             while server.poll() is None:
                 with socket.socket() as probe:
@@ -67,7 +65,8 @@ def devpi(work: Path, versions: dict[Path, str]) -> Iterator[str]:
     programs = Path(sys.executable).parent
     state = ["--serverdir", str(work / "devpi")]
     subprocess.run([programs / "devpi-init", *state, "--no-root-pypi"], check=True)
-    command = [programs / "devpi-server", *state, "--offline-mode", "--host", "127.0.0.1", "--port"]
+    server = programs / "devpi-server"
+    command: list[str | Path] = [server, *state, "--offline-mode", "--host", "127.0.0.1", "--port"]
     with serving(command, work / "devpi.log") as address:
         index = address + "root/mirror"
         settings = {"bases": [], "acl_upload": [":ANONYMOUS:"]}
