@@ -102,6 +102,12 @@ check 'it answers beside thousands of slow connections' python3 "$checkout/src/e
 check 'a copy of the database can be made while it runs' \
   python3 -c "import sqlite3 as s; a = s.connect('data/asaman.db'); b = s.connect('copy.db'); a.backup(b); assert list(b.execute('select * from wheel'))"
 end
+printf '%s\n' six==1.16.0 'six[extra]==1.16.0' 'six>999' > repeated.txt
+serve -r repeated.txt
+await 'pip install -i'
+check 'a wheel counts once' grep ' of 1 wheel ' server.log
+check 'a line without a release gets a warning' grep 'repeated.txt:3: .* is not verified' server.log
+end
 check 'each request and result is a line of JSON' \
   python3 -c "import json; print({json.loads(line)['event'] for line in open('log.json')} >= {'request', 'result', 'unproven'} or 1 / 0)"
 

@@ -193,7 +193,8 @@ final class ServeRun implements Jobs {
     List<RequirementLine> lines =
         listed.inputs().stream().flatMap(input -> input.lines().stream()).toList();
     shown.on(new Event.Planned(lines.size()));
-    List<String> hashes = lines.stream().flatMap(line -> ask(server, line).stream()).toList();
+    List<String> hashes =
+        lines.stream().flatMap(line -> ask(server, line).stream()).distinct().toList();
     while (hashes.stream().anyMatch(wheels::isWaiting)) {
       Thread.sleep(LOOK);
     }
@@ -272,9 +273,19 @@ final class ServeRun implements Jobs {
       return List.of();
     }
     try {
-      return Dependency.of(line)
-          .map(dependency -> server.ask(dependency, LISTED))
-          .orElseGet(() -> server.ask(named, LISTED));
+      List<String> queued =
+          Dependency.of(line)
+              .map(dependency -> server.ask(dependency, LISTED))
+              .orElseGet(() -> server.ask(named, LISTED));
+      if (queued.isEmpty()) {
+        shown.on(
+            new Event.Warning(
+                line.origin()
+                    + ": "
+                    + named
+                    + " is not verified; pin a version that the index has for this Python"));
+      }
+      return queued;
     } catch (AsamanException e) {
       shown.on(new Event.Warning(named + ": " + Wording.oneLine(e.problem())));
       return List.of();
