@@ -1,0 +1,176 @@
+package org.asaman.engine.git;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.TimeoutException;
+import org.apache.commons.io.input.ProxyInputStream;
+import org.asaman.engine.process.ChildProcess;
+import org.asaman.engine.process.SearchPath;
+import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.Problem;
+
+/// Runs the user's git without hooks, filters or prompts, within limits of time and size.
+///
+/// @param folder where git starts; it alone decides which repository is meant
+/// @param mostBytes the limit of one command's standard output
+public record Git(Path folder, Map<String, String> environment, Duration limit, long mostBytes) {
+  /// These need no work tree, so they apply no filter unless an option asks for it.
+  private static final Set<String> COMMANDS =
+      Set.of("cat-file", "fetch", "init", "ls-remote", "ls-tree", "rev-parse");
+
+  private static final List<String> SETTINGS =
+      List.of(
+          "core.fsmonitor=false",
+          "gc.auto=0",
+          "maintenance.auto=false",
+          "protocol.ext.allow=never",
+          "fetch.recurseSubmodules=false",
+          "safe.bareRepository=explicit");
+
+  /// A hook that starts asaman passes these on, for its own repository and folder.
+  private static final Set<String> LOCATIONS =
+      Set.of(
+          "GIT_DIR",
+          "GIT_WORK_TREE",
+          "GIT_COMMON_DIR",
+          "GIT_INDEX_FILE",
+          "GIT_PREFIX",
+          "GIT_OBJECT_DIRECTORY",
+          "GIT_ALTERNATE_OBJECT_DIRECTORIES",
+          "GIT_NAMESPACE",
+          "GIT_SHALLOW_FILE");
+
+  private static final Map<String, String> UNATTENDED =
+      Map.of(
+          "GIT_TERMINAL_PROMPT",
+          "0",
+          "GIT_ASKPASS",
+          "",
+          "GCM_INTERACTIVE",
+          "never",
+          "SSH_ASKPASS",
+          "false",
+          "SSH_ASKPASS_REQUIRE",
+          "force",
+          "LC_ALL",
+          "C");
+
+  /// Reads git's standard output as it comes.
+  public interface Output {
+    void read(InputStream output) throws IOException;
+  }
+
+  /// The output of a command that must succeed, without its last line break.
+  public String text(String... arguments) {
+    return succeeded(run("", Git::asText, arguments)).output();
+  }
+
+  /// Like [#text], but empty if git exits with 1, its way to say "not found".
+  public Optional<String> find(String... arguments) {
+    ChildProcess.Ended ended = run("", Git::asText, arguments);
+    return ended.exitCode() == 1 ? Optional.empty() : Optional.of(succeeded(ended).output());
+  }
+
+  /// Runs a command that must succeed, without keeping its output in memory.
+  public void stream(String input, Output output, String... arguments) {
+    var _ =
+        succeeded(
+            run(
+                input,
+                stream -> {
+                  output.read(stream);
+                  stream.transferTo(OutputStream.nullOutputStream());
+                  return "";
+                },
+                arguments));
+  }
+
+  private static String asText(InputStream output) throws IOException {
+    return new String(output.readAllBytes(), UTF_8).replaceFirst("\n\\z", "");
+  }
+
+  private ChildProcess.Ended run(String input, ChildProcess.Reader reader, String... arguments) {
+    if (!COMMANDS.contains(arguments[0])) {
+      throw new IllegalArgumentException("git " + arguments[0] + " may run filters");
+    }
+    Path program =
+        SearchPath.of(environment)
+            .find("git")
+            .orElseThrow(
+                () -> AsamanException.badFile("git", "not found", "install it, or add it to PATH"));
+    // No hook can lie below a regular file.
+    List<String> command =
+        new ArrayList<>(
+            List.of(program.toString(), "--no-replace-objects", "-c", "core.hooksPath=" + program));
+    SETTINGS.forEach(setting -> command.addAll(List.of("-c", setting)));
+    command.addAll(List.of(arguments));
+    Map<String, String> variables = new HashMap<>(environment);
+    variables.keySet().removeAll(LOCATIONS);
+    variables.putAll(UNATTENDED);
+    try {
+      return new ChildProcess(command, variables, folder, input, limit)
+          .run(output -> reader.read(new Limited(output, mostBytes)), _ -> false);
+    } catch (IOException | TimeoutException e) {
+      throw new AsamanException(failure(String.valueOf(e.getMessage())), e);
+    }
+  }
+
+  private ChildProcess.Ended succeeded(ChildProcess.Ended ended) {
+    if (ended.exitCode() != 0) {
+      throw new AsamanException(
+          failure(
+              ended
+                  .errors()
+                  .lines()
+                  .filter(line -> line.matches("(fatal|error): .*"))
+                  .findFirst()
+                  .map(line -> line.replaceFirst("\\w+: ", "").replaceAll("//\\S*@", "//"))
+                  .orElse("exit code " + ended.exitCode())));
+    }
+    return ended;
+  }
+
+  private Problem failure(String why) {
+    return new Problem.BadFile(folder.toString(), "git failed: " + why, "");
+  }
+
+  @Override
+  public String toString() {
+    return "git in " + folder;
+  }
+
+  /// Fails at the limit, so that nobody takes a part for the whole.
+  private static final class Limited extends ProxyInputStream {
+    private final long most;
+    private long count;
+
+    Limited(InputStream output, long most) {
+      super(output);
+      this.most = most;
+    }
+
+    @Override
+    public long skip(long bytes) throws IOException {
+      return readNBytes(Math.clamp(bytes, 0, 8192)).length;
+    }
+
+    @Override
+    protected void afterRead(int bytes) throws IOException {
+      count += Math.max(0, bytes);
+      if (count > most) {
+        throw new IOException("its output exceeds " + most + " bytes");
+      }
+    }
+  }
+}

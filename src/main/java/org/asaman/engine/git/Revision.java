@@ -1,0 +1,104 @@
+package org.asaman.engine.git;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import org.apache.commons.io.IOUtils;
+import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.Problem;
+
+/// One commit of the repository that the user works in.
+public record Revision(Git git, String commit) {
+  private static final Duration TIME = Duration.ofMinutes(1);
+  private static final long MOST_BYTES = 256L << 20;
+  private static final Pattern WITH_CONTENT = Pattern.compile("(?:\\p{XDigit}+ )?([a-z]+) (\\d+)");
+
+  /// Looks up a name in the repository that holds the folder.
+  public static Revision find(Path folder, String name, Map<String, String> environment) {
+    Path top =
+        Path.of(
+            new Git(folder, environment, TIME, MOST_BYTES).text("rev-parse", "--show-toplevel"));
+    Git git = new Git(top, environment, TIME, MOST_BYTES);
+    return new Revision(
+        git,
+        git.find("rev-parse", "--verify", "--quiet", "--end-of-options", name + "^{commit}")
+            .filter(commit -> commit.matches("\\p{XDigit}+"))
+            .orElseThrow(() -> unknown(git, name)));
+  }
+
+  private static AsamanException unknown(Git git, String name) {
+    return new AsamanException(
+        git.text("rev-parse", "--is-shallow-repository").equals("true")
+            ? new Problem.Usage(
+                "this shallow clone lacks '" + name + "'",
+                "run git fetch --depth=1 origin BRANCH-OR-COMMIT, and name FETCH_HEAD")
+            : new Problem.Usage(
+                "git does not know '" + name + "'", "check the name, or run git fetch"));
+  }
+
+  /// Fills in those of the files that the commit has. Follows links only within the commit.
+  ///
+  /// @param root an own folder that stands for the top of the repository; files outside it are
+  ///   skipped
+  public void copy(Collection<Path> files, Path root) {
+    List<Path> wanted =
+        files.stream()
+            .map(Path::normalize)
+            .distinct()
+            .filter(file ->
+                file.startsWith(root)
+                    && root.relativize(file).toString().chars().noneMatch(Character::isISOControl))
+            .toList();
+    if (wanted.isEmpty()) {
+      return;
+    }
+    String input =
+        wanted.stream()
+            .map(file ->
+                commit
+                    + ":"
+                    + root.relativize(file)
+                        .toString()
+                        .replace(root.getFileSystem().getSeparator(), "/")
+                    + "\n")
+            .collect(Collectors.joining());
+    git.stream(
+        input,
+        output -> {
+          for (Path file : wanted) {
+            copyNext(output, file);
+          }
+        },
+        "cat-file",
+        "--batch",
+        "--follow-symlinks");
+  }
+
+  private static void copyNext(InputStream output, Path file) throws IOException {
+    StringBuilder line = new StringBuilder();
+    for (int next = output.read(); next >= 0 && next != '\n'; next = output.read()) {
+      line.append((char) next);
+    }
+    Matcher header = WITH_CONTENT.matcher(line);
+    if (!header.matches()) {
+      return;
+    }
+    long left = Long.parseLong(header.group(2));
+    if (header.group(1).equals("blob")) {
+      Files.createDirectories(file.resolveSibling(""));
+      try (OutputStream copy = Files.newOutputStream(file)) {
+        left -= IOUtils.copyLarge(output, copy, 0, left);
+      }
+    }
+    output.skipNBytes(left + 1);
+  }
+}
