@@ -89,6 +89,8 @@ class VerifyCommand extends ProgramCommand {
 
   @Mixin LockScopeOptions scope = new LockScopeOptions();
 
+  @Mixin SinceOption since = new SinceOption();
+
   @Mixin VerifyOutput report = new VerifyOutput();
   @Mixin ResultFiles files = new ResultFiles();
 
@@ -202,6 +204,7 @@ class VerifyCommand extends ProgramCommand {
         named.files.isEmpty() && !(groups.isEmpty() && extras.isEmpty()),
         "--group and --extra are for lock files, and none is named",
         "name one");
+    since.baseline(named, console.environment()).ifPresent(named::since);
     Path project = named.files.isEmpty() ? Path.of("pyproject.toml") : named.files.getFirst();
     Config config = Owners.settings(ProjectFiles.besideSettings(project));
     refuseIf(rebuild && noRebuild, "--rebuild and --no-rebuild cannot be combined", "use one");

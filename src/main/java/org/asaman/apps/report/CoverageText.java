@@ -22,6 +22,13 @@ record CoverageText(Coverage coverage, Consumer<String> out) {
                 "for Python "
                     + python
                     + (counts.isEmpty() ? "" : "; left out: " + String.join(", ", counts))));
+    coverage
+        .since()
+        .ifPresent(since ->
+            since
+                .settings()
+                .forEach(
+                    change -> out.accept("review " + change.file() + ": " + change.sentence())));
   }
 
   void list() {
@@ -44,6 +51,8 @@ record CoverageText(Coverage coverage, Consumer<String> out) {
       case MARKER -> packages + " excluded by markers";
       case GROUP -> packages + " in groups (" + String.join(", ", coverage.skippedGroups()) + ")";
       case EXTRA -> packages + " in extras";
+      case UNCHANGED -> packages + " unchanged";
+      case UNCHANGED_WHEEL -> wheels + " unchanged";
       case UNLISTED -> packages + " not listed";
       case OWN_PROJECT -> packages + " of your own";
       case HASH -> count + (count == 1 ? " hash" : " hashes") + " not in the index";

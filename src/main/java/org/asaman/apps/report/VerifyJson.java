@@ -43,6 +43,7 @@ public final class VerifyJson {
     document.put("python", verification.coverage().python());
     document.put("left-out", verification.coverage().leftOut());
     document.put("skipped-groups", verification.coverage().skippedGroups());
+    verification.coverage().since().ifPresent(since -> document.put("since", since));
     return ReportJson.text(document);
   }
 

@@ -73,7 +73,11 @@ record VerifySummary(Verification verification, Consumer<String> out) {
   private String nothing() {
     return verification.coverage().noDependencies()
         ? "nothing to verify: the project has no dependencies"
-        : "no wheel was verified";
+        : verification
+            .coverage()
+            .since()
+            .map(since -> "no new wheel since " + since.reference())
+            .orElse("no wheel was verified");
   }
 
   private void name(String label, Stream<VerificationResult> wheels) {

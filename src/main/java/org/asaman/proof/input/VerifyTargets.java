@@ -19,8 +19,10 @@ import org.asaman.engine.event.Listener;
 import org.asaman.engine.service.BuildService;
 import org.asaman.engine.service.NamedFiles;
 import org.asaman.engine.service.RequirementsInput;
+import org.asaman.engine.store.Store;
 import org.asaman.formats.buildrecord.BuildRecord;
 import org.asaman.formats.otherlocks.InputReader;
+import org.asaman.formats.otherlocks.Selection;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.problem.Wording;
@@ -65,12 +67,14 @@ public final class VerifyTargets {
   /// Results for what no index publishes.
   public final List<VerificationResult> unknown = new ArrayList<>();
 
-  /// The user's own projects in virtual environments.
+  /// The user's own projects in virtual environments, and unchanged packages.
   public final List<Coverage.LeftOut> leftOut = new ArrayList<>();
 
   private final List<ProjectName> newest = new ArrayList<>();
   private final List<Path> pipes = new ArrayList<>();
   private final List<Path> folders = new ArrayList<>();
+  private Optional<Baseline> baseline = Optional.empty();
+  private Optional<LockDiff> diff = Optional.empty();
 
   /// @param words the targets of a command line
   /// @param input is read for the target `-`
@@ -81,6 +85,30 @@ public final class VerifyTargets {
   /// Whether any of it must be looked up in an index.
   public boolean hasPublished() {
     return !Stream.of(files, newest, dependencies, originals, environments).allMatch(List::isEmpty);
+  }
+
+  /// Limits the files' dependencies to what is new.
+  public void since(Baseline earlier) {
+    baseline = Optional.of(earlier);
+  }
+
+  /// Call it after [#resolve].
+  public void leaveOutUnchanged(
+      BuildService.HostedBuilds builds, Selection selection, Store store, Listener listener) {
+    diff =
+        baseline.map(earlier ->
+            new BaselineReader(
+                    earlier, builds.builds().getFirst().interpreter(), selection, listener)
+                .compare(builds.inputs(), store));
+    List<Dependency> unchanged =
+        diff.stream().flatMap(one -> dependencies.stream().filter(one::isUnchanged)).toList();
+    dependencies.removeAll(unchanged);
+    unchanged.forEach(one ->
+        leftOut.add(new Coverage.LeftOut(Coverage.Reason.UNCHANGED, one.release().subject())));
+  }
+
+  public Optional<LockDiff> diff() {
+    return diff;
   }
 
   private void add(String word, InputStream input) {

@@ -12,8 +12,21 @@ public record Coverage(
     Optional<String> python,
     List<LeftOut> leftOut,
     List<String> skippedGroups,
-    boolean noDependencies) {
+    boolean noDependencies,
+    Optional<Since> since) {
   public static final Coverage NONE = new Coverage(Optional.empty(), List.of(), List.of(), false);
+
+  public Coverage(
+      Optional<String> python,
+      List<LeftOut> leftOut,
+      List<String> skippedGroups,
+      boolean noDependencies) {
+    this(python, leftOut, skippedGroups, noDependencies, Optional.empty());
+  }
+
+  public Coverage with(Optional<Since> earlier) {
+    return new Coverage(python, leftOut, skippedGroups, noDependencies, earlier);
+  }
 
   public List<String> names(Reason reason) {
     return leftOut.stream().filter(one -> one.reason() == reason).map(LeftOut::name).toList();
@@ -36,6 +49,10 @@ public record Coverage(
     EXTRA,
     /// A package that a wheel needs and the requirements files do not list.
     UNLISTED,
+    /// A package whose files were all there before `--since`.
+    UNCHANGED,
+    /// Such a wheel of a package that also has new files.
+    UNCHANGED_WHEEL,
     /// The user's own project, in a requirements file or a virtual environment.
     OWN_PROJECT,
     /// A hash without a file name that no configured index has a file for.

@@ -73,10 +73,18 @@ final class PublishedRun {
         new ArrayList<>(
             Parallel.fetch(
                 targets.dependencies,
-                dependency -> ReleasePlan.of(dependency, selections::select)));
+                dependency ->
+                    ReleasePlan.of(dependency, selections::select)
+                        .onlyNew(dependency, targets.diff())));
     targets.originals.forEach(wheel -> plans.add(ReleasePlan.of(wheel)));
     leftOut.addAll(targets.leftOut);
     plans.forEach(plan -> leftOut.addAll(plan.leftOut()));
+    plans.stream()
+        .filter(ReleasePlan::isEmpty)
+        .forEach(plan ->
+            listener.on(
+                new Event.Finished(plan.release().subject(), Event.Outcome.CACHED, "unchanged")));
+    plans.removeIf(ReleasePlan::isEmpty);
     List<VerificationResult> results = new ArrayList<>(check(plans, listener));
     for (InstalledFiles environment : targets.environments) {
       InstalledCheck installed = new InstalledCheck(environment, hosted, python, listener);

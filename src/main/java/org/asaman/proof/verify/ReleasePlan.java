@@ -1,5 +1,6 @@
 package org.asaman.proof.verify;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
@@ -7,6 +8,7 @@ import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Wording;
 import org.asaman.formats.requirements.Origin;
 import org.asaman.formats.requirements.Release;
+import org.asaman.proof.input.LockDiff;
 import org.asaman.proof.input.WheelSelector;
 import org.asaman.proof.model.Cause;
 import org.asaman.proof.model.Coverage;
@@ -49,5 +51,25 @@ record ReleasePlan(
           List.of(),
           dependency.listedAt());
     }
+  }
+
+  /// Leaves out the wheels that an earlier state of the dependency had too.
+  ReleasePlan onlyNew(Dependency dependency, Optional<LockDiff> diff) {
+    List<Original> fresh = new ArrayList<>();
+    List<Coverage.LeftOut> skipped = new ArrayList<>(leftOut);
+    for (Original wheel : wheels) {
+      if (diff.isPresent()
+          && wheel instanceof Original.Published published
+          && diff.get().isUnchanged(dependency, published)) {
+        skipped.add(new Coverage.LeftOut(Coverage.Reason.UNCHANGED_WHEEL, published.filename()));
+      } else {
+        fresh.add(wheel);
+      }
+    }
+    return new ReleasePlan(release, fresh, settled, skipped, listedAt);
+  }
+
+  boolean isEmpty() {
+    return wheels.isEmpty() && settled.isEmpty();
   }
 }

@@ -17,6 +17,7 @@ import org.asaman.formats.wheel.WheelName;
 import org.asaman.proof.check.rebuild.Reproducer;
 import org.asaman.proof.evidence.Witnesses;
 import org.asaman.proof.input.HostedWheels;
+import org.asaman.proof.input.LockDiff;
 import org.asaman.proof.input.VerifyTargets;
 import org.asaman.proof.model.Artifact;
 import org.asaman.proof.model.Coverage;
@@ -42,9 +43,10 @@ public record Verifier(BuildService service, VerifyOptions options, Listener lis
       }
       try (BuildService.HostedBuilds builds = builds()) {
         targets.resolve(builds, listener);
+        targets.leaveOutUnchanged(builds, options.selection(), service.store(), listener);
         PublishedRun run = new PublishedRun(targets, builds, rebuilds(builds), options, listener);
         results.addAll(run.run());
-        coverage = run.coverage(builds.inputs(), results);
+        coverage = run.coverage(builds.inputs(), results).with(targets.diff().map(LockDiff::since));
       }
     }
     results.addAll(0, targets.unknown);

@@ -1,0 +1,143 @@
+package org.asaman.proof.input;
+
+import static org.asaman.formats.problem.AsamanException.refuseIf;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import org.asaman.engine.git.Revision;
+import org.asaman.engine.store.Owners;
+import org.asaman.formats.config.Config;
+import org.asaman.formats.otherlocks.InputReader;
+import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.Problem;
+import org.asaman.formats.problem.Wording;
+import org.asaman.formats.project.ProjectFiles;
+import org.asaman.formats.toml.Table;
+
+/// Finds the earlier state of an input file.
+///
+/// @param reference a git revision or an older file
+public record Baseline(String reference, Map<String, String> environment) {
+  private static final List<String> SETTINGS =
+      List.of(
+          "asaman.toml",
+          "pyproject.toml",
+          "uv.toml",
+          "poetry.toml",
+          "pdm.toml",
+          "Pipfile",
+          ".python-version");
+  private static final long MOST_SETTINGS_BYTES = 4L << 20;
+
+  /// An input file as it was.
+  ///
+  /// @param file it need not exist
+  /// @param root holds the copies of the revision's files
+  record Earlier(Path file, Path root, Optional<Revision> revision) {
+    /// Replaces the paths of copies with those of today's files.
+    String relocate(String text) {
+      return revision
+          .map(one -> one.git().folder())
+          .map(top ->
+              text.replace(root.toUri().toString(), top.toUri().toString())
+                  .replace(root.toString(), top.toString()))
+          .orElse(text);
+    }
+
+    /// Copies the files that a requirements file includes, level by level.
+    void completeIncludes(InputReader reader) {
+      if (revision.isPresent() && !InputReader.isLock(file)) {
+        Set<Path> asked = new HashSet<>(Set.of(file));
+        List<Path> open;
+        do {
+          open = reader.read(file, new ArrayList<>()).files().stream().filter(asked::add).toList();
+          revision.get().copy(open, root);
+        } while (!open.isEmpty());
+      }
+    }
+
+    /// The settings of the revision, with the patches that they name.
+    Config settings() {
+      Path beside = ProjectFiles.besideSettings(file);
+      for (String name : List.of("asaman.toml", "pyproject.toml")) {
+        Path path = beside.resolveSibling(name);
+        if (Files.isRegularFile(path)) {
+          Table all = Table.readSettings(path, MOST_SETTINGS_BYTES);
+          Table packages =
+              (name.equals("asaman.toml") ? all : all.tableOrEmpty("tool").tableOrEmpty("asaman"))
+                  .tableOrEmpty("packages");
+          revision
+              .orElseThrow()
+              .copy(
+                  packages.keys().stream()
+                      .flatMap(key ->
+                          packages
+                              .table(key)
+                              .parsedAll("patches", patch -> path.resolveSibling(patch))
+                              .stream())
+                      .toList(),
+                  root);
+        }
+      }
+      return Owners.settings(beside);
+    }
+  }
+
+  /// A revision wins over a file of the same name, which the change itself could add.
+  ///
+  /// @param input its folder is a real path
+  /// @param scratch an empty folder
+  Earlier of(Path input, Path scratch) throws IOException {
+    Revision revision;
+    try {
+      revision = Revision.find(input.resolveSibling(""), reference, environment);
+    } catch (AsamanException e) {
+      if (Files.isRegularFile(Path.of(reference))) {
+        return ofFile(Path.of(reference), input, scratch);
+      }
+      throw new AsamanException(
+          new Problem.Usage(
+              "--since needs a git revision or a regular file: " + Wording.oneLine(e.problem()),
+              ""),
+          e);
+    }
+    // The search for uv's settings must end here, even if the cache lies in the project.
+    Files.createFile(scratch.resolve("pyproject.toml"));
+    Path root = Files.createDirectory(scratch.resolve("repository"));
+    Path file = root.resolve(revision.git().folder().relativize(input));
+    List<Path> files = new ArrayList<>(List.of(file));
+    for (Path folder = file.getParent();
+        folder != null && folder.startsWith(root);
+        folder = folder.getParent()) {
+      SETTINGS.stream().map(folder::resolve).forEach(files::add);
+    }
+    revision.copy(files, root);
+    return new Earlier(file, root, Optional.of(revision));
+  }
+
+  /// A copy such as `uv.lock.old` has the format of today's file.
+  private Earlier ofFile(Path older, Path input, Path scratch) throws IOException {
+    refuseIf(
+        Files.exists(input) && Files.isSameFile(older, input),
+        "--since " + reference + " is the file to verify",
+        "name an older copy or a git revision");
+    boolean renamed =
+        InputReader.isLock(input) && !InputReader.isLock(older) && !reference.endsWith(".txt");
+    return new Earlier(
+        renamed ? Files.copy(older, scratch.resolve(String.valueOf(input.getFileName()))) : older,
+        scratch,
+        Optional.empty());
+  }
+
+  @Override
+  public String toString() {
+    return reference;
+  }
+}

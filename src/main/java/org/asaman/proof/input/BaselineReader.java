@@ -1,0 +1,247 @@
+package org.asaman.proof.input;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.asaman.engine.event.Event;
+import org.asaman.engine.event.Listener;
+import org.asaman.engine.index.Index;
+import org.asaman.engine.index.ToolSettings;
+import org.asaman.engine.python.Interpreter;
+import org.asaman.engine.service.RequirementsInput;
+import org.asaman.engine.store.Owners;
+import org.asaman.engine.store.Store;
+import org.asaman.formats.config.Config;
+import org.asaman.formats.config.VerifyConfig;
+import org.asaman.formats.otherlocks.InputReader;
+import org.asaman.formats.otherlocks.Selection;
+import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.Wording;
+import org.asaman.formats.project.ProjectFiles;
+import org.asaman.formats.requirements.LineOption;
+import org.asaman.formats.requirements.OptionLine;
+import org.asaman.formats.requirements.Release;
+import org.asaman.proof.model.Dependency;
+import org.asaman.proof.model.SettingChange;
+import org.asaman.proof.model.Since;
+
+/// Reads what the input files installed earlier. When in doubt, everything in a file counts as new.
+public final class BaselineReader {
+  private final Baseline baseline;
+  private final Interpreter python;
+  private final Selection selection;
+  private final Listener listener;
+  private final Set<SettingChange> loosened = new LinkedHashSet<>();
+
+  /// @param selection of the command line, without what today's settings add
+  public BaselineReader(
+      Baseline baseline, Interpreter python, Selection selection, Listener listener) {
+    this.baseline = baseline;
+    this.python = python;
+    this.selection = selection;
+    this.listener = listener;
+  }
+
+  public LockDiff compare(List<RequirementsInput> inputs, Store store) {
+    List<Dependency> known = new ArrayList<>();
+    Set<Release> renewed = new HashSet<>();
+    for (RequirementsInput input : inputs) {
+      Path scratch = store.temporaryFolder("since");
+      try {
+        Path absolute = input.path().toAbsolutePath();
+        Path today =
+            absolute
+                .resolveSibling("")
+                .toRealPath()
+                .resolve(String.valueOf(absolute.getFileName()));
+        Baseline.Earlier earlier = baseline.of(today, scratch.toRealPath());
+        List<Dependency> own =
+            earlier.revision().isPresent()
+                ? ofRevision(input, today, earlier)
+                : ofFile(input, earlier.file());
+        known.addAll(own);
+        if (own.isEmpty()) {
+          dependencies(input).forEach(one -> renewed.add(one.release()));
+        }
+      } catch (IOException e) {
+        throw AsamanException.unreadable(baseline.reference(), e);
+      } finally {
+        store.discard(scratch);
+      }
+    }
+    known.removeIf(one -> renewed.contains(one.release()));
+    return new LockDiff(new Since(baseline.reference(), List.copyOf(loosened)), known);
+  }
+
+  private List<Dependency> ofFile(RequirementsInput input, Path older) throws IOException {
+    listener.on(
+        new Event.Note(
+            "settings are not compared, as " + baseline + " is a file and not a git revision"));
+    RequirementsInput old =
+        read(older, Owners.settings(ProjectFiles.besideSettings(input.path())).verify());
+    for (Path file : old.file().files()) {
+      for (Path current : input.file().files()) {
+        if (Files.exists(current) && Files.isSameFile(file, current)) {
+          return allNew(input, baseline + " includes today's " + current);
+        }
+      }
+    }
+    return compareIndexes(input, indexOptions(old).toList(), indexOptions(input).toList())
+        ? dependencies(old).toList()
+        : allNew(input, "the indexes changed");
+  }
+
+  private List<Dependency> ofRevision(RequirementsInput input, Path today, Baseline.Earlier earlier)
+      throws IOException {
+    Config now = Owners.settings(ProjectFiles.besideSettings(today));
+    Config before;
+    try {
+      before = earlier.settings();
+    } catch (AsamanException e) {
+      var _ = compareSettings(Config.NONE, now, earlier);
+      return unreadable(input, earlier, e);
+    }
+    SettingsDiff settings = compareSettings(before, now, earlier);
+    try {
+      List<String> indexes = indexes(today, indexOptions(input)).toList();
+      if (!Files.isRegularFile(earlier.file())) {
+        var _ = compareIndexes(input, List.of(), indexes);
+        return allNew(input, baseline + " does not have it");
+      }
+      earlier.completeIncludes(new InputReader(baseline.environment(), python::markers, selection));
+      RequirementsInput old = read(earlier.file(), before.verify());
+      if (!compareIndexes(
+          input,
+          indexes(earlier.file(), indexOptions(old)).map(earlier::relocate).toList(),
+          indexes)) {
+        return allNew(input, "the indexes changed");
+      }
+      if (old.file().files().stream()
+          .anyMatch(file -> !file.normalize().startsWith(earlier.root()))) {
+        return allNew(input, "it included a file outside the revision");
+      }
+      if (!pythons(earlier.file(), earlier.root())
+          .equals(pythons(today, earlier.revision().orElseThrow().git().folder()))) {
+        return allNew(input, "the project's Python changed");
+      }
+      return settings.affectsAll()
+          ? allNew(input, "the settings changed")
+          : dependencies(old).filter(one -> !settings.affects(one.release())).toList();
+    } catch (AsamanException e) {
+      return unreadable(input, earlier, e);
+    }
+  }
+
+  private SettingsDiff compareSettings(Config before, Config now, Baseline.Earlier earlier) {
+    Path file = Path.of(now.file().isEmpty() ? earlier.relocate(before.file()) : now.file());
+    SettingsDiff settings =
+        new SettingsDiff(
+            before,
+            now,
+            Path.of("").toAbsolutePath().relativize(file.toAbsolutePath()).toString(),
+            earlier::relocate);
+    loosened.addAll(settings.loosened());
+    return settings;
+  }
+
+  private RequirementsInput read(Path file, VerifyConfig settings) {
+    return RequirementsInput.read(
+            List.of(file),
+            true,
+            python,
+            baseline.environment(),
+            selection.withAll(settings.allGroups(), settings.allExtras()))
+        .getFirst();
+  }
+
+  private static Stream<Dependency> dependencies(RequirementsInput input) {
+    return input.lines().stream().flatMap(line -> Dependency.of(line).stream());
+  }
+
+  /// Notes a change, and returns whether they are the same.
+  private boolean compareIndexes(RequirementsInput input, List<String> before, List<String> after) {
+    if (!before.equals(after)) {
+      loosened.add(
+          new SettingChange(
+              SettingChange.Kind.INDEX, input.path().toString(), "", shown(before), shown(after)));
+    }
+    return before.equals(after);
+  }
+
+  private static String shown(List<String> indexes) {
+    return indexes.isEmpty()
+        ? "the default"
+        : indexes.stream().map(SettingsDiff::withoutLogin).collect(Collectors.joining(", "));
+  }
+
+  private Stream<String> indexes(Path file, Stream<String> options) {
+    // A comparison need not recognize the public index, so a place that is no index stands for it.
+    return Stream.concat(
+        options,
+        ToolSettings.indexes(
+                file, baseline.environment(), python.markers(), () -> Index.of(file.toString()))
+            .stream()
+            .flatMap(source ->
+                source
+                    .index()
+                    .map(index -> index + " as " + source.role().name().toLowerCase(Locale.ROOT))
+                    .stream()));
+  }
+
+  private static Stream<String> indexOptions(RequirementsInput input) {
+    Set<LineOption> places =
+        Set.of(
+            LineOption.INDEX_URL,
+            LineOption.EXTRA_INDEX_URL,
+            LineOption.NO_INDEX,
+            LineOption.FIND_LINKS,
+            LineOption.TRUSTED_HOST);
+    return input.file().optionLines().stream()
+        .filter(line -> line.options().stream().anyMatch(use -> places.contains(use.option())))
+        .map(OptionLine::text);
+  }
+
+  /// What a project says about its Python. Another Python installs other wheels of the same lock.
+  private static List<String> pythons(Path file, Path top) throws IOException {
+    List<String> stated = new ArrayList<>();
+    InputReader.requiresPython(file).ifPresent(versions -> stated.add(versions.toString()));
+    InputReader.preferredPython(file).ifPresent(stated::add);
+    for (Path folder = file.getParent();
+        folder != null && folder.startsWith(top);
+        folder = folder.getParent()) {
+      Path pin = folder.resolve(".python-version");
+      if (Files.isRegularFile(pin)) {
+        try (InputStream content = Files.newInputStream(pin)) {
+          stated.add(new String(content.readNBytes(1 << 16), UTF_8).strip());
+        }
+      }
+    }
+    return stated;
+  }
+
+  private List<Dependency> unreadable(
+      RequirementsInput input, Baseline.Earlier earlier, AsamanException cause) {
+    return allNew(
+        input,
+        baseline
+            + " cannot be compared ("
+            + earlier.relocate(Wording.oneLine(cause.problem()))
+            + ")");
+  }
+
+  private List<Dependency> allNew(RequirementsInput input, String why) {
+    listener.on(new Event.Warning("all of " + input.path() + " counts as new: " + why));
+    return List.of();
+  }
+}

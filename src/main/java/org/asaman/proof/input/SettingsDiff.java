@@ -1,0 +1,211 @@
+package org.asaman.proof.input;
+
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.UnaryOperator;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.asaman.formats.config.Config;
+import org.asaman.formats.config.TrustConfig;
+import org.asaman.formats.config.VerifyConfig;
+import org.asaman.formats.requirements.ProjectName;
+import org.asaman.formats.requirements.Release;
+import org.asaman.proof.model.Result;
+import org.asaman.proof.model.SettingChange;
+import org.asaman.proof.model.SettingChange.Kind;
+
+/// Compares the earlier settings of a project with today's.
+final class SettingsDiff {
+  private static final Pattern SELECTS_FILES =
+      Pattern.compile("--(python|index-url|find-links|no-index|root)\\b");
+
+  private final Config before;
+  private final Config after;
+  private final String file;
+  private final UnaryOperator<String> relocate;
+  private final List<SettingChange> loosened = new ArrayList<>();
+
+  /// @param relocate turns the paths in an earlier value into today's
+  SettingsDiff(Config before, Config after, String file, UnaryOperator<String> relocate) {
+    this.before = before;
+    this.after = after;
+    this.file = file;
+    this.relocate = relocate;
+    compareVerify(before.verify(), after.verify());
+    compareTrust();
+    after.entries().forEach(this::compareBuild);
+    List<String> known = before.options().stream().map(relocate).toList();
+    after.options().stream()
+        .filter(option -> !known.contains(option))
+        .forEach(option -> add(Kind.OPTION, "", "", withoutLogin(option)));
+  }
+
+  List<SettingChange> loosened() {
+    return List.copyOf(loosened);
+  }
+
+  /// Whether any wheel that passed before may fail now.
+  boolean affectsAll() {
+    return require(after).compareTo(require(before)) < 0
+        || quorum(after) > quorum(before)
+        || !builders(after).containsAll(earlierBuilders())
+        || !selecting(before).map(relocate).toList().equals(selecting(after).toList());
+  }
+
+  /// Whether the release lost an exception, or is built differently.
+  boolean affects(Release release) {
+    return uncovered(before.verify(), after.verify())
+            .anyMatch(gone -> gone.name().equals(release.name()))
+        || !before
+            .of(release.name(), release.version())
+            .facts()
+            .equals(after.of(release.name(), release.version()).facts());
+  }
+
+  static String withoutLogin(String text) {
+    return text.replaceAll("//\\S*@", "//").replaceAll("\\?\\S*", "");
+  }
+
+  private void compareVerify(VerifyConfig old, VerifyConfig now) {
+    uncovered(now, old)
+        .forEach(one ->
+            add(
+                Kind.EXCEPTION,
+                one.name() + one.version().map(version -> "==" + version).orElse(""),
+                "",
+                "%s, %s (%s)"
+                    .formatted(
+                        one.result(),
+                        one.sha256().map(hash -> "sha256 " + hash).orElse("any file"),
+                        one.reason())));
+    if (require(after).compareTo(require(before)) > 0) {
+      add(Kind.REQUIRE, "", require(before), require(after));
+    }
+    if (old.allGroups() && !now.allGroups()) {
+      add(Kind.ALL_GROUPS, "", "", "");
+    }
+    if (old.allExtras() && !now.allExtras()) {
+      add(Kind.ALL_EXTRAS, "", "", "");
+    }
+  }
+
+  /// The exceptions that accept something which the other settings do not.
+  private static Stream<VerifyConfig.Allowed> uncovered(
+      VerifyConfig settings, VerifyConfig others) {
+    return settings.allow().stream()
+        .filter(one ->
+            one.version()
+                    .map(version ->
+                        others.exception(
+                            new Release(one.name(), version),
+                            one.result(),
+                            one.sha256().orElse("any")))
+                    .orElseGet(() -> others.exceptionWithoutVersion(one.name()))
+                    .isEmpty()
+                && !others.allow().contains(one));
+  }
+
+  private void compareTrust() {
+    if (quorum(after) < quorum(before)) {
+      add(Kind.QUORUM, "", quorum(before), quorum(after));
+    }
+    Map<String, TrustConfig.Builder> earlier = new TreeMap<>();
+    earlierBuilders().forEach(builder -> earlier.put(builder.name(), builder));
+    for (TrustConfig.Builder now : builders(after)) {
+      TrustConfig.Builder old = earlier.remove(now.name());
+      if (old == null) {
+        add(Kind.BUILDER, now.name(), "", evidence(now));
+      } else {
+        compareBuilder(old, now);
+      }
+    }
+    // A builder that is gone can no longer object.
+    earlier.keySet().forEach(name -> add(Kind.BUILDER_REMOVED, name, "", ""));
+  }
+
+  private void compareBuilder(TrustConfig.Builder old, TrustConfig.Builder now) {
+    now.keys().stream()
+        .filter(key -> !old.keys().contains(key))
+        .forEach(key -> add(Kind.BUILDER_KEY, now.name(), "", key.id()));
+    if (!old.evidence().equals(now.evidence()) || old.ossRebuild() != now.ossRebuild()) {
+      add(Kind.BUILDER_EVIDENCE, now.name(), evidence(old), evidence(now));
+    }
+    if (now.from().orElse(Instant.MIN).isBefore(old.from().orElse(Instant.MIN))
+        || now.until().orElse(Instant.MAX).isAfter(old.until().orElse(Instant.MAX))) {
+      add(Kind.BUILDER_PERIOD, now.name(), period(old), period(now));
+    }
+    if (!old.projects().isEmpty()
+        && (now.projects().isEmpty() || !old.projects().containsAll(now.projects()))) {
+      add(Kind.BUILDER_PROJECTS, now.name(), projects(old), projects(now));
+    }
+  }
+
+  private void compareBuild(Config.Entry now) {
+    List<String> known =
+        before.entries().stream()
+            .filter(old -> old.name().equals(now.name()) && old.versions().equals(now.versions()))
+            .flatMap(old -> old.settings().facts().stream())
+            .toList();
+    now.settings().facts().stream()
+        .filter(fact -> !known.contains(fact))
+        .forEach(
+            fact -> add(Kind.BUILD, now.name().value() + now.versions(), "", withoutLogin(fact)));
+  }
+
+  private void add(Kind kind, String subject, Object old, Object now) {
+    loosened.add(new SettingChange(kind, file, subject, old.toString(), now.toString()));
+  }
+
+  private List<TrustConfig.Builder> earlierBuilders() {
+    return builders(before).stream()
+        .map(old ->
+            new TrustConfig.Builder(
+                old.name(),
+                old.keys(),
+                relocate.apply(old.evidence()),
+                old.ossRebuild(),
+                old.from(),
+                old.until(),
+                old.projects()))
+        .toList();
+  }
+
+  private static List<TrustConfig.Builder> builders(Config config) {
+    return config.trust().map(TrustConfig::builders).orElse(List.of());
+  }
+
+  private static int quorum(Config config) {
+    return config.trust().map(TrustConfig::quorum).orElse(1);
+  }
+
+  private static Result require(Config config) {
+    return config.verify().require().map(Result::of).orElse(Result.COMPILED);
+  }
+
+  private static Stream<String> selecting(Config config) {
+    return config.options().stream().filter(option -> SELECTS_FILES.matcher(option).lookingAt());
+  }
+
+  private static String evidence(TrustConfig.Builder builder) {
+    return withoutLogin(builder.evidence()) + (builder.ossRebuild() ? " as oss-rebuild" : "");
+  }
+
+  private static String period(TrustConfig.Builder builder) {
+    return builder.from().map(Instant::toString).orElse("no start")
+        + " to "
+        + builder.until().map(Instant::toString).orElse("no end");
+  }
+
+  private static String projects(TrustConfig.Builder builder) {
+    return builder.projects().isEmpty()
+        ? "all"
+        : builder.projects().stream()
+            .map(ProjectName::value)
+            .sorted()
+            .collect(Collectors.joining(", "));
+  }
+}
