@@ -12,12 +12,14 @@ import tempfile
 
 CHECKOUT = pathlib.Path(__file__).resolve().parents[2]
 EXAMPLES = CHECKOUT / "examples/ci"
+HOOKS = CHECKOUT / ".pre-commit-hooks.yaml"
 WHEEL = next(CHECKOUT.glob("dist/asaman-*.whl"), None)
 TOOLS = ("PyYAML==6.0.5", "yamllint==1.38.0", "pre-commit==4.7.0")
 LINT = "{extends: default, rules: {line-length: {max: 130}, document-start: disable, truthy: {check-keys: false}}}"
 
 SIX = "six==1.16.0 --hash=sha256:1e61c37477a1626458e36f7b1d82aa5c9b094fa4802892072e49de9c60c4c926\n"
 IDNA = "idna==3.10 --hash=sha256:12f65c9b470abda6dc35cf8e63cc574b1c52b11df2c86030af0ac09b01b13ea9\n"
+NO_SOURCE = "private @ git+https://example.invalid/private\n"
 
 
 def report(good, name, told=""):
@@ -67,19 +69,12 @@ class Action:
         self.world = world
         self.action = world.yaml(CHECKOUT / "action.yml")
         self.temporary = world.folder / "runner"
-        self.temporary.mkdir()
+        self.temporary.mkdir(exist_ok=True)
 
     def install(self):
         install = self.action["runs"]["steps"][0]
-        if WHEEL:
-            status, told = self.step(install, self.inputs())
-            report(status == 0, "the action installs asaman", told)
-            return
-        print("skip ci: the action installs asaman (there is no wheel in dist)")
-        commands = self.temporary / "asaman/bin"
-        commands.mkdir(parents=True)
-        for name in ("asaman", "asaman-generate"):
-            (commands / name).symlink_to(CHECKOUT / name)
+        status, told = self.step(install, self.inputs())
+        report(status == 0, "the action installs asaman", told)
 
     def inputs(self, **given):
         return {name: given.get(name, known["default"]) for name, known in self.action["inputs"].items()}
@@ -91,13 +86,16 @@ class Action:
         script.write_text(step["run"])
         return self.world.run(
             "bash", "--noprofile", "--norc", "-eo", "pipefail", script, RUNNER_TEMP=str(self.temporary),
+            GITHUB_ACTION_PATH=str(CHECKOUT),
             GITHUB_OUTPUT=str(self.temporary / "output"), GITHUB_STEP_SUMMARY=str(self.temporary / "summary"), **environment)
 
     def build(self, **given):
         """The exit code, what was said, the outputs and the summary."""
         for name in ("output", "summary"):
             (self.temporary / name).write_text("")
-        status, told = self.step(self.action["runs"]["steps"][1], self.inputs(**given))
+        inputs = self.inputs(**given)
+        [step] = [step for step in self.action["runs"]["steps"] if step.get("if") == f"inputs.mode == '{inputs['mode']}'"]
+        status, told = self.step(step, inputs)
         outputs = dict(line.split("=", 1) for line in (self.temporary / "output").read_text().splitlines())
         return status, told, outputs, (self.temporary / "summary").read_text()
 
@@ -113,7 +111,7 @@ def check_action(world):
     report(status == 0, "the action builds wheels", told)
     if status != 0:
         return
-    named = {name: re.fullmatch(r"\$\{\{ steps\.build\.outputs\.([a-z]+) \}\}", output["value"])[1]
+    named = {name: re.fullmatch(r"\$\{\{ steps\.build\.outputs\.([a-z]+)(?: \|\| steps\.verify\.outputs\.\1)? \}\}", output["value"])[1]
              for name, output in action.action["outputs"].items()}
     wheels = pathlib.Path(outputs[named["wheels"]])
     report(wheels == world.project / "wheels" and len(list(wheels.glob("six-*.whl"))) == 1, "the action names the folder", outputs)
@@ -187,16 +185,89 @@ def check_hook(world):
     report(status != 0 and "six==1.16.0" in told, "a verified file that was changed alone is looked at too", told)
 
 
+def pull_request(world, name):
+    """Enters a shallow clone of a change that adds idna and loosens a setting. Returns its base."""
+    origin = world.project = world.folder / f"{name}-origin"
+    origin.mkdir()
+    world.run("git", "init", "-q", check=True)
+    for requirements, settings in ((SIX, "verify.require = 'match'"), (SIX + IDNA, "")):
+        (origin / "requirements.txt").write_text(requirements)
+        (origin / "asaman.toml").write_text(settings)
+        world.run("git", "add", "-A", check=True)
+        world.run("git", "commit", "-qm", "x", check=True)
+    base = world.run("git", "rev-parse", "HEAD~1", check=True)[1].strip()
+    world.run("git", "clone", "-q", "--depth=1", origin.as_uri(), world.folder / name, check=True)
+    world.project = world.folder / name
+    return base
+
+
+def verified_names(file):
+    return sorted(wheel["name"] for wheel in json.loads(pathlib.Path(file).read_text())["wheels"])
+
+
+def check_verify_action(world):
+    base = pull_request(world, "github")
+    action = Action(world)
+    install = action.action["runs"]["steps"][0]
+    status, told = action.step(install, action.inputs(mode="verfy"))
+    report(status == 2, "an unknown mode fails the action", told)
+    status, told = action.step(install, action.inputs(mode="verify"))
+    own = (action.temporary / "asaman/bin/asaman").samefile(CHECKOUT / "asaman")
+    report(status == 0 and own, "the action installs its own checkout", told)
+
+    status, told, outputs, summary = action.build(mode="verify", since=base)
+    report(status == 0 and verified_names(outputs["json"]) == ["idna"], "the action verifies what a shallow clone adds", told)
+    report("weaker require" in summary, "the summary shows the loosened setting", summary)
+    (world.project / "other file.txt").write_text(NO_SOURCE)
+    status, told, _, summary = action.build(mode="verify", since="", targets="other file.txt")
+    report(status == 1 and "private" in summary, "a failure fails the action, and the summary names it", told)
+    status, told, _, _ = action.build(mode="verify", since="no-such-branch")
+    report(status == 2 and "fetch-depth" in told, "a base that cannot be fetched fails the action", told)
+
+
+def check_verify_gitlab(world):
+    base = pull_request(world, "gitlab")
+    job = world.yaml(EXAMPLES / "gitlab-verify.yml")["verify"]
+    tested = world.yaml(EXAMPLES / "gitlab-ci.yml")["wheels"]
+    report(job["before_script"] == tested["before_script"], "both jobs for GitLab install asaman in the same way")
+    for variables, names in (({"CI_MERGE_REQUEST_DIFF_BASE_SHA": base}, ["idna"]), ({}, ["idna", "six"])):
+        status, told = world.run("sh", "-ec", "\n".join(job["script"]), PATH=f"{CHECKOUT}:{os.environ['PATH']}", **variables)
+        good = status == 0 and verified_names(world.project / job["artifacts"]["paths"][0]) == names
+        report(good, f"the job for GitLab verifies {' and '.join(names)}", told)
+
+
+def check_verify_hook(world):
+    """The hook's repository links to this checkout, so asaman is not built again."""
+    hooks = world.project = world.folder / "hooks"
+    hooks.mkdir()
+    (hooks / HOOKS.name).write_text(HOOKS.read_text())
+    (hooks / "asaman").symlink_to(CHECKOUT / "asaman")
+    for command in (["init", "-q"], ["add", "-A"], ["commit", "-qm", "x"], ["tag", "v1.0"]):
+        world.run("git", *command, check=True)
+    pull_request(world, "commits")
+    config = {"repos": [{"repo": str(hooks), "rev": "v1.0", "hooks": [{"id": "asaman-verify", "args": ["--since=HEAD"]}]}]}
+    (world.project / ".pre-commit-config.yaml").write_text(json.dumps(config))
+    world.run(world.tool("pre-commit"), "install", check=True)
+    for requirements, code, word in ((SIX, 0, "Passed"), (SIX + NO_SOURCE, 1, "private")):
+        (world.project / "requirements.txt").write_text(requirements)
+        world.run("git", "add", "-A", check=True)
+        status, told = world.run("git", "commit", "-qm", "x")
+        report(status == code and word in told, f"the verify hook {'refuses' if code else 'accepts'} a commit", told)
+
+
 def main():
     with tempfile.TemporaryDirectory(prefix="asaman-ci.") as scratch:
         world = World(pathlib.Path(scratch).resolve())
         (world.project / "requirements.txt").write_text(SIX)
         status, told = world.run(world.tool("yamllint"), "-s", "-d", LINT, CHECKOUT / "action.yml", *EXAMPLES.glob("*.yaml"),
-                                 *EXAMPLES.glob("*.yml"))
+                                 *EXAMPLES.glob("*.yml"), HOOKS)
         report(status == 0, "yamllint has nothing to say", told)
         check_action(world)
         check_gitlab(world)
         check_hook(world)
+        check_verify_action(world)
+        check_verify_gitlab(world)
+        check_verify_hook(world)
 
 
 if __name__ == "__main__":

@@ -1,0 +1,18 @@
+# Compares the wheels that a merge request adds with their source. It needs no privileges.
+verify:
+  image: python:3.13
+  rules:
+    - if: $CI_PIPELINE_SOURCE == "merge_request_event"
+    - if: $CI_COMMIT_BRANCH == $CI_DEFAULT_BRANCH
+  before_script:
+    - python3 -m venv ~/asaman
+    - ~/asaman/bin/python -m pip install "asaman>=1"
+    - export PATH="$PATH:$HOME/asaman/bin"
+  script:
+    - base=${CI_MERGE_REQUEST_DIFF_BASE_SHA-}
+    - test -z "$base" || git cat-file -e "$base" || git fetch --depth=1 origin "$base"
+    - asaman verify --quick ${base:+--since "$base"} --json asaman.json
+  artifacts:
+    when: always
+    paths:
+      - asaman.json
