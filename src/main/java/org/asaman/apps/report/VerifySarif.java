@@ -17,6 +17,7 @@ import org.asaman.formats.problem.Printable;
 import org.asaman.formats.requirements.Origin;
 import org.asaman.proof.model.Artifact;
 import org.asaman.proof.model.Finding;
+import org.asaman.proof.model.SettingChange;
 import org.asaman.proof.verify.Decision;
 import org.asaman.proof.verify.Verification;
 import tools.jackson.databind.SerializationFeature;
@@ -29,6 +30,7 @@ import tools.jackson.databind.node.ObjectNode;
 public final class VerifySarif {
   private static final int MOST_FILES = 100;
   private static final int MOST_LINES = 3;
+  private static final String LOOSENED = "loosened-setting";
   private static final JsonMapper JSON =
       JsonMapper.builder().enable(SerializationFeature.INDENT_OUTPUT).build();
   private final ArrayNode results = JSON.createArrayNode();
@@ -51,6 +53,7 @@ public final class VerifySarif {
                 .findFirst()
                 .orElse(here));
     WheelGroup.of(verification.failures()).forEach(sarif::add);
+    verification.coverage().since().ifPresent(since -> since.settings().forEach(sarif::review));
     ObjectNode log =
         JSON.createObjectNode()
             .put("$schema", "https://json.schemastore.org/sarif-2.1.0.json")
@@ -67,7 +70,11 @@ public final class VerifySarif {
             .addObject()
             .put("id", id)
             .putObject("shortDescription")
-            .put("text", "A wheel needs a look: " + id.replace('-', ' ')));
+            .put(
+                "text",
+                id.equals(LOOSENED)
+                    ? "The change adds or loosens a setting"
+                    : "A wheel needs a look: " + id.replace('-', ' ')));
     ArrayNode notes =
         run.putArray("invocations")
             .addObject()
@@ -79,6 +86,14 @@ public final class VerifySarif {
         .forEach(line -> message(notes.addObject(), "warning", List.of(line)));
     run.set("results", sarif.results);
     return JSON.writeValueAsString(log) + "\n";
+  }
+
+  private void review(SettingChange change) {
+    rules.add(LOOSENED);
+    ObjectNode result = results.addObject().put("ruleId", LOOSENED);
+    message(result, "warning", List.of(change.sentence()));
+    Path file = Path.of(change.file()).toAbsolutePath().normalize();
+    place(result.putArray("locations").addObject(), file, 1);
   }
 
   private void add(WheelGroup group) {
@@ -147,15 +162,19 @@ public final class VerifySarif {
   private void place(ObjectNode location, Origin origin) {
     Path file = Path.of(origin.file()).toAbsolutePath().normalize();
     if (Files.isRegularFile(file)) {
-      URI uri = root.toUri().relativize(file.toUri());
-      ObjectNode physical = location.putObject("physicalLocation");
-      physical
-          .putObject("artifactLocation")
-          .put(
-              "uri",
-              uri.isAbsolute() ? uri.toASCIIString() : uri.toASCIIString().replace(":", "%3A"));
-      physical.putObject("region").put("startLine", Math.max(1, origin.line()));
+      place(location, file, origin.line());
     }
+  }
+
+  private void place(ObjectNode location, Path file, int line) {
+    URI uri = root.toUri().relativize(file.toUri());
+    ObjectNode physical = location.putObject("physicalLocation");
+    physical
+        .putObject("artifactLocation")
+        .put(
+            "uri",
+            uri.isAbsolute() ? uri.toASCIIString() : uri.toASCIIString().replace(":", "%3A"));
+    physical.putObject("region").put("startLine", Math.max(1, line));
   }
 
   /// In a SARIF message, brackets make links and braces make placeholders.

@@ -230,6 +230,13 @@ class VerifySinceTest {
             "build",
             "option");
     assertThat(said).contains("asaman.toml: lower quorum: 1 (was 2)");
+    assertThat(run(TXT, "HEAD", "--format=markdown").out()).contains("lower quorum");
+    assertThat(
+            JsonMapper.shared()
+                .readTree(run(TXT, "HEAD", "--format=sarif").out())
+                .at("/runs/0/results")
+                .toString())
+        .contains("loosened-setting", "lower quorum", "asaman.toml");
   }
 
   private static String builder(String name, String evidence) throws Exception {
