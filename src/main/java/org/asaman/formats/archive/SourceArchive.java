@@ -18,10 +18,15 @@ public final class SourceArchive {
   /// Gives every member of a `.tar.gz`, `.tgz`, `.tar.bz2`, `.tar.xz` or `.zip` to the sink, in the
   /// archive's order; refuses the archive as soon as something is wrong with it.
   public static void read(Path archive, Limits limits, MemberSink sink) {
+    read(archive.toString(), archive, limits, sink);
+  }
+
+  /// The same for an archive that is stored under another name than its own.
+  public static void read(String name, Path archive, Limits limits, MemberSink sink) {
     ZipArchive.requireFile(archive);
-    ArchiveReading reading = ArchiveReading.begin(archive.toString(), TreeKind.SOURCE, limits);
+    ArchiveReading reading = ArchiveReading.begin(name, TreeKind.SOURCE, limits);
     try (FileChannel channel = FileChannel.open(archive)) {
-      ArchiveFormat format = format(archive, channel, reading);
+      ArchiveFormat format = format(name, channel, reading);
       if (format == ArchiveFormat.ZIP) {
         readZip(archive, reading, sink);
         return;
@@ -47,10 +52,10 @@ public final class SourceArchive {
   }
 
   /// The format by content, which must be the one by name, and the only one.
-  private static ArchiveFormat format(Path archive, FileChannel channel, ArchiveReading reading)
+  private static ArchiveFormat format(String name, FileChannel channel, ArchiveReading reading)
       throws IOException {
     ArchiveFormat named =
-        ArchiveFormat.ofName(archive.getFileName().toString())
+        ArchiveFormat.ofName(name)
             .orElseThrow(() ->
                 reading.refused(
                     "is not a source archive by its name; one of "

@@ -140,7 +140,7 @@ public record Specifier(Operator operator, String version) {
   }
 
   /// Equal for two clauses that mean the same: `==1.0` and `==1.0.0`.
-  String canonical() {
+  public String canonical() {
     if (operator == Operator.ARBITRARY || isWildcard()) {
       return toString();
     }

@@ -82,8 +82,8 @@ public final class ResultText {
               .orElse("contains different machine code");
       case OTHER_COMPILER -> machineCode(member.differences());
       case BUNDLED_LIBRARY -> "is a library of another system, added after the build";
-      case ENTRY_POINTS -> "defines other commands or plug-ins";
-      case REQUIREMENTS -> "requires other packages or another Python";
+      case ENTRY_POINTS -> "defines other commands or plug-ins" + detail(member);
+      case REQUIREMENTS -> "requires other packages or another Python" + detail(member);
       case SOURCE_FILE ->
           member.made()
               ? "is as in the source distribution, but a rebuild changes it"
@@ -102,6 +102,16 @@ public final class ResultText {
       case FILE_TYPE -> "is a link in only one of the two wheels";
       case FOREIGN_RECORD ->
           "is malformed, or lists files of others, which uninstalling would delete";
+      case MISPLACED_FILE ->
+          "equals "
+              + member.fact().orElse("a file")
+              + " of the source distribution, but the project's layout does not install it here";
+      case UNEXPECTED_MACHINE_CODE ->
+          "is machine code that nothing in the source distribution accounts for";
+      case MISSING_MODULE -> "is missing, but the source distribution has it";
+      case GENERATED_FILE -> "does not follow from " + member.fact().orElse("its input");
+      case MALFORMED_METADATA -> "is missing or malformed";
+      case LINK -> "is a link";
       case INSTALLED_CHANGED -> "was changed after installation";
       case INSTALLED_REMOVED -> "was removed after installation";
       case INSTALLED_STRAY -> "belongs to no package";
@@ -160,5 +170,9 @@ public final class ResultText {
             .map(line -> line.substring(1))
             .collect(Collectors.joining(" and "));
     return compilers.isEmpty() ? "an unknown compiler" : compilers;
+  }
+
+  private static String detail(Finding finding) {
+    return finding.fact().map(fact -> ": " + fact).orElse("");
   }
 }

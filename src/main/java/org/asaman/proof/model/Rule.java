@@ -28,6 +28,14 @@ public enum Rule {
   EMPTY_MARKER(Concern.METADATA),
   RECORD(Concern.RECORD),
   ARCHIVE(Concern.ARCHIVE),
+  /// The fact is the file of the source distribution that has the same content.
+  MISPLACED_FILE(Concern.NOT_IN_SDIST),
+  UNEXPECTED_MACHINE_CODE(Concern.NOT_IN_SDIST),
+  MISSING_MODULE(Concern.LESS),
+  /// The fact is the input that the file should be generated from.
+  GENERATED_FILE(Concern.OTHER_CODE),
+  MALFORMED_METADATA(Concern.OTHER_CODE),
+  LINK(Concern.OTHER_CODE),
   INSTALLED_CHANGED(Concern.OTHER_CODE),
   INSTALLED_REMOVED(Concern.OTHER_CODE),
   INSTALLED_STRAY(Concern.OTHER_CODE),

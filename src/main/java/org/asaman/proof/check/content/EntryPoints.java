@@ -48,7 +48,7 @@ public record EntryPoints(Map<String, Map<String, String>> groups) {
     return Optional.of(new EntryPoints(groups));
   }
 
-  private static String target(String text) {
+  static String target(String text) {
     return text.strip().replaceAll("\\s+", " ").replaceAll(" ?([:,\\[\\]]) ?", "$1");
   }
 }

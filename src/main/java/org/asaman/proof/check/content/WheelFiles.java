@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Stream;
@@ -22,7 +23,11 @@ public final class WheelFiles implements AutoCloseable {
   private final TreeMap<String, ZipMember> members = new TreeMap<>();
 
   public WheelFiles(Path wheel) {
-    archive = ZipArchive.open(wheel, Limits.DEFAULT);
+    this(wheel, Limits.DEFAULT);
+  }
+
+  WheelFiles(Path wheel, Limits limits) {
+    archive = ZipArchive.open(wheel, limits);
     archive.members().stream()
         .filter(member -> !member.directory())
         .forEach(member -> members.put(member.name(), member));
@@ -95,6 +100,27 @@ public final class WheelFiles implements AutoCloseable {
       return Optional.of(in.readNBytes(MOST_BYTES + 1)).filter(bytes -> bytes.length <= MOST_BYTES);
     } catch (IOException _) {
       return Optional.empty();
+    }
+  }
+
+  InputStream open(String path) {
+    return archive.read(Objects.requireNonNull(members.get(path)));
+  }
+
+  /// The first bytes of a file that exists.
+  byte[] head(String path, int length) {
+    try (InputStream in = open(path)) {
+      return in.readNBytes(length);
+    } catch (IOException e) {
+      throw AsamanException.unreadable(path, e);
+    }
+  }
+
+  Fingerprint fingerprint(String path) {
+    try (InputStream in = open(path)) {
+      return Fingerprint.of(in);
+    } catch (IOException e) {
+      throw AsamanException.unreadable(path, e);
     }
   }
 

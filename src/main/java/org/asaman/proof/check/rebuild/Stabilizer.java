@@ -7,10 +7,10 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.requirements.MetadataHeaders;
-import org.asaman.formats.wheel.WheelMetadata;
 import org.asaman.proof.check.content.Content;
 import org.asaman.proof.check.content.CoreMetadata;
 import org.asaman.proof.check.content.EntryPoints;
+import org.asaman.proof.check.content.InfoFormats;
 import org.asaman.proof.check.content.WheelFiles;
 import org.asaman.proof.model.FileRole;
 import org.asaman.proof.model.Rule;
@@ -33,20 +33,7 @@ enum Stabilizer {
     boolean excuses(WheelPair wheels, String path) {
       return wheels.infoName(path).equals("RECORD")
           && wheels.publishedIs(
-              path,
-              content ->
-                  WheelMetadata.recordedPaths(content)
-                      .filter(rows ->
-                          rows.stream()
-                              .allMatch(row -> isOwn(wheels.published, row.replace('\\', '/'))))
-                      .isPresent());
-    }
-
-    private static boolean isOwn(WheelFiles wheel, String row) {
-      String folder =
-          row.substring(0, row.lastIndexOf('/') + 1).replaceFirst("/__pycache__/$", "/");
-      return wheel.has(row)
-          || (!folder.isEmpty() && !row.endsWith("/..") && wheel.hasFolder(folder));
+              path, content -> InfoFormats.isOwnRecord(wheels.published, content));
     }
   },
 
@@ -117,28 +104,7 @@ enum Stabilizer {
       String name = wheels.infoName(path);
       return !name.isEmpty()
           && wheels.publishedIs(
-              path,
-              content ->
-                  switch (name) {
-                    case "zip-safe", "not-zip-safe", "dependency_links.txt" ->
-                        Content.text(content).isBlank();
-                    case "top_level.txt" -> Content.text(content).matches("[\\w./\r\n-]*");
-                    // pkg_resources imports these.
-                    case "namespace_packages.txt" ->
-                        Content.text(content)
-                            .lines()
-                            .allMatch(line ->
-                                line.isBlank()
-                                    || wheels.rebuilt.hasFolder(line.replace('.', '/') + "/"));
-                    case "DESCRIPTION.rst" -> Content.isPlainText(content);
-                    case "RECORD.p7s" ->
-                        Content.text(content)
-                            .matches(
-                                "(?s)0.{1,4}\\x06\\x09\\x2a\\x86\\x48\\x86\\xf7\\x0d\\x01\\x07.*"); // PKCS #7
-                    default ->
-                        name.matches("RECORD\\.jws|(pbr|metadata|scm_\\w+)\\.json")
-                            && Content.isJson(content);
-                  });
+              path, content -> InfoFormats.isBuildNote(name, content, wheels.rebuilt::hasFolder));
     }
   },
 
@@ -149,7 +115,7 @@ enum Stabilizer {
     boolean excuses(WheelPair wheels, String path) {
       String name = wheels.infoName(path);
       return !name.isEmpty()
-          && !READ_BY_INSTALLERS.matcher(name).matches()
+          && !InfoFormats.isReadByInstallers(name)
           && FileRole.of(path) == FileRole.DATA
           && wheels.both(
               path,
@@ -226,11 +192,6 @@ enum Stabilizer {
       return wheels.isCompiled(path) && wheels.unexplainedCode(path).isEmpty();
     }
   };
-
-  private static final Pattern READ_BY_INSTALLERS =
-      Pattern.compile(
-          "(?i)METADATA|PKG-INFO|WHEEL|RECORD|(direct_url|uv_\\w+)\\.json"
-              + "|(entry_points|requires|depends|namespace_packages|installed-files)\\.txt");
 
   final Rule rule;
 
