@@ -99,8 +99,8 @@ def main():
     sys.path.insert(0, os.path.abspath("readers"))
     url = publish()
 
-    def run(command, *words):
-        line = [PROGRAM, command, REQUIREMENTS, "--index-url", url, "--cache-dir", "cache", *words]
+    def run(command, *words, cache="cache"):
+        line = [PROGRAM, command, REQUIREMENTS, "--index-url", url, "--cache-dir", cache, *words]
         return subprocess.run(line, capture_output=True, encoding="utf-8", check=False)
 
     done = run("verify", "--json", "-", "-v", "--tries", "1")
@@ -111,6 +111,10 @@ def main():
     say("6 | last()" in done.stderr and "\x1b" not in done.stderr, "-v shows the whole file")
     check_sarif(json.loads(run("verify", "--format", "sarif", "--tries", "1").stdout))
     allow = check_markdown(run("verify", "--format", "markdown", "--tries", "1").stdout)
+
+    done = run("verify", "--quick", "--format", "sarif", cache="empty")
+    say("unexplained demo 1.0" in done.stderr and "| <img" in done.stderr, "a quick run shows the code")
+    say("A rebuild may explain it" in json.loads(done.stdout)["runs"][0]["results"][0]["message"]["text"], "its SARIF suggests a rebuild")
 
     old = 'allow = [{ package = "demo==0.9", result = "differs", reason = "old" },'
     pathlib.Path("my app/pyproject.toml").write_text(allow.replace("...", "read it").replace("allow = [", old))

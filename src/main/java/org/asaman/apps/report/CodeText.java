@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 import org.asaman.formats.problem.Printable;
+import org.asaman.proof.compare.Difference;
 import org.asaman.proof.model.Concern;
 import org.asaman.proof.model.Excerpt;
 import org.asaman.proof.model.FileRole;
@@ -57,10 +58,12 @@ final class CodeText {
   }
 
   static Stream<String> changes(Finding finding) {
-    return finding.differences().stream()
-        .flatMap(difference -> difference.lines().stream())
-        .filter(
-            line -> line.matches("(?s)(?!---|\\+\\+\\+)[-+].*") && !line.substring(1).isBlank());
+    return Finding.lines(
+            finding.differences().stream()
+                .filter(one -> one.kind() == Difference.Kind.TEXT || !one.lines().isEmpty())
+                .toList())
+        .stream()
+        .filter(line -> !line.substring(1).isBlank());
   }
 
   static List<String> numbered(Excerpt excerpt) {

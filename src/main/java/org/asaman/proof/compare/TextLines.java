@@ -12,7 +12,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /// Texts, line by line.
-final class TextLines {
+public final class TextLines {
   private static final int MOST_BYTES = 8 << 20;
   private static final int MOST_LINES_TO_ALIGN = 4000;
   private static final int MOST_DETAIL = 50;
@@ -23,8 +23,22 @@ final class TextLines {
   /// One difference for each changed line or, where lines came or went, for each hunk of a unified
   /// diff.
   static List<Difference> compare(String member, byte[] left, byte[] right) throws IOException {
-    List<String> leftLines = List.of(text(left).split("\n", -1));
-    List<String> rightLines = List.of(text(right).split("\n", -1));
+    return differences(member, text(left), text(right));
+  }
+
+  /// The same, with CRLF read as LF. Empty unless both files are texts.
+  public static List<Difference> ignoringLineEnds(String member, byte[] left, byte[] right) {
+    try {
+      return differences(
+          member, text(left).replace("\r\n", "\n"), text(right).replace("\r\n", "\n"));
+    } catch (IOException _) {
+      return List.of();
+    }
+  }
+
+  private static List<Difference> differences(String member, String left, String right) {
+    List<String> leftLines = List.of(left.split("\n", -1));
+    List<String> rightLines = List.of(right.split("\n", -1));
     MemberDifferences found = new MemberDifferences(member, Difference.Kind.TEXT);
     if (leftLines.size() == rightLines.size()) {
       for (int i = 0; i < leftLines.size(); i++) {

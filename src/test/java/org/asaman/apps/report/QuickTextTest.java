@@ -1,11 +1,14 @@
 package org.asaman.apps.report;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;
+import org.asaman.proof.compare.Difference;
+import org.asaman.proof.compare.TextLines;
 import org.asaman.proof.model.Artifact;
 import org.asaman.proof.model.ContentOutcome;
 import org.asaman.proof.model.Coverage;
@@ -68,5 +71,18 @@ class QuickTextTest {
                 List.of(wheel(0, "first()"), wheel(1, "first();" + " ".repeat(500) + "pay()")),
                 false))
         .contains("first(); ... pay()", "sha256 = \"hash1\"");
+  }
+
+  @Test
+  void showsTheChangedLinesOfAWindowsFile() {
+    List<Difference> changes =
+        TextLines.ignoringLineEnds(
+            "a.py",
+            "a\r\npay()\r\nc\r\nhide()\r\n".getBytes(UTF_8),
+            "a\nb\nc\nd\n".getBytes(UTF_8));
+    assertThat(
+            CodeText.preview(
+                new Finding(Rule.CHANGED_FILE, "a.py", Optional.empty(), true, true, changes), 3))
+        .containsExactly("pay()", "hide()");
   }
 }

@@ -92,7 +92,7 @@ public final class ContentCheck {
     new MissingModules(wheel, sdist, layout)
         .paths()
         .forEach(path -> origins.missing(Rule.MISSING_MODULE, path, Optional.empty()));
-    return origins.outcome();
+    return origins.outcome(wheel);
   }
 
   private boolean isOwn(String folder, String suffix) {
@@ -229,6 +229,7 @@ public final class ContentCheck {
       origins.generated(path, Optional.of(source));
     } else {
       origins.unexplained(Rule.CHANGED_FILE, path, firstAdded(content, input), Optional.of(source));
+      origins.showChanges(path, content, input);
     }
   }
 

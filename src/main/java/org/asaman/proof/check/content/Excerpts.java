@@ -26,7 +26,9 @@ public final class Excerpts {
   }
 
   public static List<Finding> attach(List<Finding> findings, WheelFiles wheel) {
-    return read(findings, wheel::firstBytes);
+    return read(
+        findings,
+        (path, count) -> wheel.has(path) ? Optional.of(wheel.head(path, count)) : Optional.empty());
   }
 
   /// Follows no link: its target could be a secret, and reports get published.

@@ -5,6 +5,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import org.asaman.formats.problem.Printable;
+import org.asaman.proof.compare.TextLines;
 import org.asaman.proof.model.ContentOutcome;
 import org.asaman.proof.model.FileOrigin;
 import org.asaman.proof.model.Finding;
@@ -13,6 +14,8 @@ import org.asaman.proof.model.Rule;
 /// Collects the origin of each file of a wheel. A later entry for a file replaces the earlier one.
 final class Origins {
   private static final int MOST_SHOWN = 200;
+  private static final int MOST_DIFFS = 50;
+  private int diffs;
   private final Map<String, FileOrigin> origins = new TreeMap<>();
   private final Map<String, Finding> findings = new TreeMap<>();
 
@@ -43,10 +46,25 @@ final class Origins {
     findings.put(path, new Finding(rule, path, fact.map(Origins::shown), false, true, List.of()));
   }
 
-  ContentOutcome outcome() {
+  /// Adds the changed lines to the finding of a file, for the first 50 files.
+  void showChanges(String path, byte[] content, byte[] source) {
+    if (diffs++ < MOST_DIFFS) {
+      findings.computeIfPresent(
+          path,
+          (_, found) ->
+              new Finding(
+                  found.rule(),
+                  path,
+                  found.fact(),
+                  true,
+                  true,
+                  TextLines.ignoringLineEnds(path, content, source)));
+    }
+  }
+
+  ContentOutcome outcome(WheelFiles wheel) {
     return new ContentOutcome(
-        findings.values().stream().sorted(Finding.WORST_FIRST).toList(),
-        List.copyOf(origins.values()));
+        Excerpts.attach(List.copyOf(findings.values()), wheel), List.copyOf(origins.values()));
   }
 
   private void explained(String path, FileOrigin.Kind kind, Optional<String> source) {

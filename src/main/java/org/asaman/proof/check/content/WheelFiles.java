@@ -78,17 +78,6 @@ public final class WheelFiles implements AutoCloseable {
     }
   }
 
-  /// The first bytes of a file of any size. Empty if the file is missing.
-  Optional<byte[]> firstBytes(String path, int count) throws IOException {
-    ZipMember member = members.get(path);
-    if (member == null) {
-      return Optional.empty();
-    }
-    try (InputStream in = archive.read(member)) {
-      return Optional.of(in.readNBytes(count));
-    }
-  }
-
   /// Empty if the file is missing, is no gzip file, or holds more than 64 MiB.
   public Optional<byte[]> gunzipped(String path) {
     ZipMember member = members.get(path);
