@@ -58,7 +58,7 @@ final class EvidenceCommand extends VerifyCommand {
   CommandLine in(Console caller) {
     CommandLine commandLine = super.in(caller);
     CommandSpec command = commandLine.getCommandSpec();
-    List.of("--rebuild", "--no-rebuild", "--evidence")
+    List.of("--rebuild", "--no-rebuild", "--evidence", "--quick", "--all-platforms")
         .forEach(name -> command.remove(command.findOption(name)));
     return commandLine;
   }

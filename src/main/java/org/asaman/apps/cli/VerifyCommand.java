@@ -49,6 +49,7 @@ import picocli.CommandLine.Parameters;
     exitCodeList = {"0:every wheel is as good as --require asks", "1:at least one wheel is worse"},
     footer = {
       "asaman verify                 what your lock or requirements file lists",
+      "asaman verify --quick         the same in seconds, without building",
       "asaman verify six==1.16.0",
       "asaman verify .venv           what is installed, and what was changed since"
     })
@@ -68,6 +69,17 @@ class VerifyCommand extends ProgramCommand {
       paramLabel = "FILE",
       hidden = true)
   List<String> requirements = List.of();
+
+  @Option(
+      names = "--quick",
+      description =
+          "Compare each wheel with its source distribution, and build nothing. Needs no sandbox.")
+  boolean quick;
+
+  @Option(
+      names = "--all-platforms",
+      description = "Also compare the wheels for other systems and Pythons, without a build.")
+  boolean allPlatforms;
 
   @Option(
       names = "--require",
@@ -182,6 +194,18 @@ class VerifyCommand extends ProgramCommand {
   @Override
   public Integer call() throws InterruptedException {
     common.checkUsage();
+    refuseIf(
+        quick && evidence.key.isPresent(),
+        "--quick builds nothing, so there is no rebuild to sign",
+        "leave out --sign or --quick");
+    refuseIf(
+        quick && (rebuild || noRebuild || recipes.isPresent()),
+        "--quick cannot be combined with --rebuild, --no-rebuild or --recipes",
+        "use one");
+    refuseIf(
+        allPlatforms && (noRebuild || evidence.key.isPresent()),
+        "--all-platforms cannot be combined with --no-rebuild or --sign",
+        "run it separately, with --quick");
     report.checkUsage(files);
     files.prepare(console);
     refuseIf(tries < 1, "--tries " + tries + " is too few", "use 1 or more");
@@ -232,6 +256,8 @@ class VerifyCommand extends ProgramCommand {
             common.request(what, Repair.NONE, ServerChoice.NONE),
             scope.selection(groups, extras),
             kind,
+            quick,
+            allPlatforms,
             tries,
             when(),
             trust,

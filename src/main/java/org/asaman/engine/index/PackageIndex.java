@@ -41,6 +41,7 @@ public final class PackageIndex {
   private final boolean noIndex;
   private final ConcurrentMap<Index, LinkedFiles> flat = new ConcurrentHashMap<>();
   private final Optional<String> offline;
+  private final Map<ProjectName, ReleaseFilter> filters = new ConcurrentHashMap<>();
   private final ConcurrentMap<ProjectName, Lazy<Optional<Project>>> indexed =
       new ConcurrentHashMap<>();
   private final ConcurrentMap<ProjectName, Lazy<List<DistributionFile>>> further =
@@ -118,6 +119,15 @@ public final class PackageIndex {
       further.remove(name);
     }
     return project(name);
+  }
+
+  /// From now on, the pages of these projects may lack the files of other releases.
+  public void narrowTo(List<Release> releases) {
+    releases.stream()
+        .collect(
+            Collectors.groupingBy(
+                Release::name, Collectors.mapping(Release::version, Collectors.toList())))
+        .forEach((name, versions) -> filters.put(name, ReleaseFilter.of(versions)));
   }
 
   /// Forgets every page.
@@ -405,7 +415,12 @@ public final class PackageIndex {
       }
       URI page = Urls.withPath(index.url(), index.url().getRawPath() + name.value() + "/");
       Optional<SimplePage.Listing> found =
-          transport.get().page(page, () -> hidesUnknownProjects(index, name));
+          transport
+              .get()
+              .page(
+                  page,
+                  filters.getOrDefault(name, ReleaseFilter.ALL),
+                  () -> hidesUnknownProjects(index, name));
       if (found.isPresent()) {
         return Optional.of(
             new Project(name, "in " + index, found.get().files(), found.get().status()));

@@ -23,8 +23,14 @@ import org.jsoup.nodes.Document;
 import org.jsoup.nodes.Element;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JacksonException;
+import tools.jackson.core.JsonParser;
+import tools.jackson.core.JsonToken;
+import tools.jackson.databind.DeserializationFeature;
 import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectReader;
 import tools.jackson.databind.json.JsonMapper;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /// Gets a page of the simple repository API: JSON (PEP 691, 592, 700, 740 and 792), else HTML (PEP
 /// 503, 592, 629), as which any page of links to archives is read. Empty: not found.
@@ -43,6 +49,15 @@ final class SimplePage implements Transport.Exchange<Optional<SimplePage.Listing
 
   private static final Pattern WHEEL_PATH = Pattern.compile("\\.whl/*+$");
   private static final Pattern CHARSET = Pattern.compile("charset\\s*=\\s*\"?([^\\s\";]+)");
+
+  private static final ObjectReader PART =
+      JsonMapper.shared().reader().without(DeserializationFeature.FAIL_ON_TRAILING_TOKENS);
+
+  private final ReleaseFilter wanted;
+
+  SimplePage(ReleaseFilter wanted) {
+    this.wanted = wanted;
+  }
 
   @Override
   public Map<String, String> requestHeaders() {
@@ -68,15 +83,23 @@ final class SimplePage implements Transport.Exchange<Optional<SimplePage.Listing
       } else if (!type.equals("text/html")) {
         throw new IllegalArgumentException("its content type is '" + type + "'");
       }
+      Listing listing = listing(answer.url(), body, type, header, wanted);
       return Optional.of(
-          type.endsWith("json")
-              ? json(answer.url(), body)
-              : html(answer.url(), body, charset(header)));
+          wanted.isMetBy(listing.files())
+              ? listing
+              : listing(answer.url(), body, type, header, ReleaseFilter.ALL));
     } catch (IllegalArgumentException | JacksonException e) {
       String why = e instanceof JacksonException ? "not JSON" : e.getMessage();
       throw Transport.failed(
           answer.url(), "is not a page of a package index: " + why, "check the index url");
     }
+  }
+
+  private static Listing listing(
+      URI page, byte[] body, String type, String header, ReleaseFilter wanted) throws IOException {
+    return type.endsWith("json")
+        ? json(page, body, wanted)
+        : html(page, body, charset(header), wanted);
   }
 
   private static InputStream decoded(Transport.Answer answer) throws IOException {
@@ -98,7 +121,8 @@ final class SimplePage implements Transport.Exchange<Optional<SimplePage.Listing
     }
   }
 
-  private static Listing html(URI page, byte[] body, @Nullable String charset) throws IOException {
+  private static Listing html(URI page, byte[] body, @Nullable String charset, ReleaseFilter wanted)
+      throws IOException {
     Document document = Jsoup.parse(new ByteArrayInputStream(body), charset, "");
     Element version = document.selectFirst("meta[name=pypi:repository-version]");
     if (version != null) {
@@ -107,7 +131,11 @@ final class SimplePage implements Transport.Exchange<Optional<SimplePage.Listing
     Element base = document.selectFirst("base[href]");
     URI start = base == null ? page : Urls.link(page, base.attr("href")).orElse(page);
     return new Listing(
-        document.select("a[href]").stream().flatMap(link -> file(start, link)).toList(),
+        document.select("a[href]").stream()
+            .filter(
+                link -> !wanted.skips(ReleaseFilter.filename(link.attr("href")), link.attr("href")))
+            .flatMap(link -> file(start, link))
+            .toList(),
         status(
             document.select("meta[name=pypi:project-status]").attr("content"),
             document.select("meta[name=pypi:project-status-reason]").attr("content")));
@@ -165,8 +193,35 @@ final class SimplePage implements Transport.Exchange<Optional<SimplePage.Listing
     return link.hasAttr(name) ? Optional.of(link.attr(name)) : Optional.empty();
   }
 
-  private static Listing json(URI page, byte[] body) {
-    JsonNode json = JsonMapper.shared().readTree(body);
+  /// Reads one entry at a time, so that those of other releases never fill memory.
+  private static JsonNode tree(byte[] body, ReleaseFilter wanted) {
+    ObjectNode page = JsonMapper.shared().createObjectNode();
+    try (JsonParser parser = PART.createParser(body)) {
+      if (parser.nextToken() != JsonToken.START_OBJECT) {
+        return JsonMapper.shared().readTree(body);
+      }
+      for (String name = parser.nextName(); name != null; name = parser.nextName()) {
+        if (parser.nextToken() != JsonToken.START_ARRAY || !name.equals("files")) {
+          page.set(name, PART.readTree(parser));
+          continue;
+        }
+        ArrayNode files = page.putArray(name);
+        while (parser.nextToken() != JsonToken.END_ARRAY) {
+          JsonNode entry = PART.readTree(parser);
+          if (!wanted.skips(text(entry, "filename").orElse(""), text(entry, "url").orElse(""))) {
+            files.add(entry);
+          }
+        }
+      }
+      if (parser.nextToken() != null) {
+        throw new IllegalArgumentException("not JSON");
+      }
+    }
+    return page;
+  }
+
+  private static Listing json(URI page, byte[] body, ReleaseFilter wanted) {
+    JsonNode json = tree(body, wanted);
     checkVersion(json.path("meta").path("api-version").asString("1.0"));
     if (!json.path("files").isArray()) {
       throw new IllegalArgumentException("it lists no files");

@@ -131,11 +131,12 @@ final class Transport {
   /// Gets a page whose links will be believed: its address must be secure, or be trusted all the
   /// same, as pip has it too.
   Optional<SimplePage.Listing> page(URI url) {
-    return page(url, () -> false);
+    return page(url, ReleaseFilter.ALL, () -> false);
   }
 
   /// @param forbiddenIsMissing decides whether status 403 means that there is no such page
-  Optional<SimplePage.Listing> page(URI url, BooleanSupplier forbiddenIsMissing) {
+  Optional<SimplePage.Listing> page(
+      URI url, ReleaseFilter wanted, BooleanSupplier forbiddenIsMissing) {
     boolean secure = Urls.isFile(url) || Urls.isHttps(url) || Urls.isThisMachine(url);
     if (!secure && !isTrusted(url)) {
       throw failed(
@@ -143,7 +144,7 @@ final class Transport {
           "is not secure, and the host is not trusted",
           "use https, or --trusted-host " + url.getHost());
     }
-    SimplePage page = new SimplePage();
+    SimplePage page = new SimplePage(wanted);
     return get(
         url,
         new Exchange<>() {

@@ -250,7 +250,10 @@ public final class BuildService implements AutoCloseable {
 
   /// Prepares to make hosted wheels again: with the interpreters that are named or, if none is,
   /// with all that this machine has. A server is used only if the caller names one.
-  public HostedBuilds hosted(BuildRequest request, Selection selection, Listener listener)
+  ///
+  /// @param allPythons false to find only the interpreter that the wheels are for
+  public HostedBuilds hosted(
+      BuildRequest request, Selection selection, boolean allPythons, Listener listener)
       throws InterruptedException {
     begin(request, listener);
     Set<Event> notes = ConcurrentHashMap.newKeySet();
@@ -261,8 +264,8 @@ public final class BuildService implements AutoCloseable {
           }
         };
     Optional<RootSystem> root = root(request);
-    List<Interpreter> all =
-        new VerifyPythons(request, host.environment(), files(), root).find(listener);
+    VerifyPythons pythons = new VerifyPythons(request, host.environment(), files(), root);
+    List<Interpreter> all = allPythons ? pythons.find(listener) : List.of(pythons.target(listener));
     Turn turn = turn(request, root, all.getFirst(), selection);
     List<ServerChoice.Server> wanted =
         request.servers().equals(ServerChoice.NONE)

@@ -26,12 +26,29 @@ record VerifyPythons(
     Optional<RootSystem> root) {
   /// First the one that the wheels are for, then others that may have built them.
   List<Interpreter> find(Listener listener) {
+    return find(true, listener);
+  }
+
+  /// The one that the wheels are for. Looks for others only if the project rules out the default
+  /// one.
+  Interpreter target(Listener listener) {
+    try {
+      List<Event> events = new ArrayList<>();
+      Interpreter usual = find(false, events::add).getFirst();
+      events.forEach(listener::on);
+      return usual;
+    } catch (AsamanException _) {
+      return find(listener).getFirst();
+    }
+  }
+
+  private List<Interpreter> find(boolean search, Listener listener) {
     ProjectPython project = new ProjectPython(request.requirements(), environment);
     Map<String, String> trusted = project.trustedEnvironment();
     List<Interpreter> all =
         new ArrayList<>(
             request.pythonsOrDefault().equals(List.of(BuildRequest.DEFAULT_PYTHON))
-                ? discovered(project, trusted, listener)
+                ? discovered(project, trusted, search, listener)
                 : request.pythons().stream().map(name -> probe(name, trusted)).distinct().toList());
     Interpreter chosen = fitting(request.requirements(), all);
     if (!chosen.equals(all.getFirst())) {
@@ -49,8 +66,8 @@ record VerifyPythons(
   }
 
   private List<Interpreter> discovered(
-      ProjectPython project, Map<String, String> trusted, Listener listener) {
-    List<Interpreter> others = new OtherPythons(trusted, files, root).all();
+      ProjectPython project, Map<String, String> trusted, boolean search, Listener listener) {
+    List<Interpreter> others = search ? new OtherPythons(trusted, files, root).all() : List.of();
     Interpreter usual =
         usual(
             root.isPresent() ? BuildRequest.DEFAULT_PYTHON : project.defaultProgram(),

@@ -18,7 +18,7 @@ public record VerifyConfig(
   public static final List<String> REQUIRED = List.of("match", "repacked", "compiled");
 
   public static final List<String> RESULTS =
-      List.of("match", "repacked", "compiled", "differs", "unknown");
+      List.of("match", "repacked", "compiled", "differs", "unknown", "traced", "unexplained");
 
   /// A result that is known and accepted.
   ///

@@ -12,6 +12,7 @@ import java.util.Set;
 import java.util.function.BiFunction;
 import java.util.stream.Stream;
 import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.requirements.Marker;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Target;
 import org.asaman.formats.requirements.Version;
@@ -95,7 +96,8 @@ final class DependencyWalk {
               edge.name() + " is needed, and the lock has no such package",
               "lock the project again");
     }
-    for (Table entry : allVersions || locked.size() < 2 ? locked : choose(edge, locked, decide)) {
+    boolean every = allVersions || graph.markers().equals(Marker.ANY_PLATFORM);
+    for (Table entry : every || locked.size() < 2 ? locked : choose(edge, locked, decide)) {
       reached.entries().add(entry);
       for (String extra : extras) {
         if (seen.add(new Visit(entry, extra))) {

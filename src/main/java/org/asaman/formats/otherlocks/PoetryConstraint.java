@@ -6,6 +6,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.asaman.formats.requirements.Marker;
 import org.asaman.formats.requirements.SpecifierSet;
 import org.asaman.formats.requirements.Version;
 
@@ -33,6 +34,9 @@ record PoetryConstraint(List<SpecifierSet> alternatives) {
   }
 
   boolean allowsPython(Map<String, String> markers) {
+    if (markers.equals(Marker.ANY_PLATFORM)) {
+      return true;
+    }
     return Version.tryParse(
             markers.getOrDefault("python_full_version", "").replaceFirst("[^\\d.].*", ""))
         .map(this::allows)

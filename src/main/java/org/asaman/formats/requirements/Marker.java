@@ -8,6 +8,10 @@ import java.util.Set;
 ///
 /// As text it has `packaging`'s spelling: double quotes, single spaces, only needed parentheses.
 public sealed interface Marker {
+  /// Stands for every system and Python at once: only comparisons of extras and groups can fail in
+  /// it.
+  Map<String, String> ANY_PLATFORM = Map.of("*", "*");
+
   static Marker parse(String text) {
     return new MarkerParser(new Scanner(text)).parse();
   }
@@ -60,6 +64,9 @@ public sealed interface Marker {
       Set<String> members = sets.get(variable);
       if (members != null) {
         return variable.equals("extra") ? isChosen(members) : isAmong(members);
+      }
+      if (environment.equals(ANY_PLATFORM) && !left.isNames() && !right.isNames()) {
+        return true;
       }
       String value = value(variable, environment);
       return compare(

@@ -9,6 +9,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.function.Predicate;
 import org.asaman.engine.environment.ReleaseDates;
 import org.asaman.engine.index.DistributionFile;
 import org.asaman.engine.index.PackageIndex;
@@ -89,13 +90,17 @@ public record HostedWheels(Store store, PackageIndex index) {
     List<DistributionFile> all = index.everywhere(name);
     String version = wheel.release().version().toString();
     SpecifierSet pin = SpecifierSet.pinnedTo(Version.parse(version.replaceFirst("\\+.*", "")));
-    List<DistributionFile> own =
-        all.stream().filter(file -> file.version(name).filter(pin::contains).isPresent()).toList();
+    Predicate<DistributionFile> own = file -> file.version(name).filter(pin::contains).isPresent();
     return new Files(
         Optional.of(file(wheel)),
         withHash(
-            own.stream().filter(file -> !file.isWheel()).toList(), source, "source distribution"),
-        !own.stream().allMatch(HostedWheels::isPure));
+            all.stream()
+                .filter(file -> !file.isWheel() && file.mayHave(List.of(source)))
+                .filter(own)
+                .toList(),
+            source,
+            "source distribution"),
+        !all.stream().filter(own).allMatch(HostedWheels::isPure));
   }
 
   private DistributionFile file(Original.Published wheel) {

@@ -31,7 +31,8 @@ record LockBinding(List<MissingFile> missing, List<String> otherPlatforms, List<
       Dependency dependency,
       List<DistributionFile> files,
       InstallableNames names,
-      Optional<LockedIndex> elsewhere) {
+      Optional<LockedIndex> elsewhere,
+      boolean allPlatforms) {
     List<MissingFile> missing = new ArrayList<>();
     List<String> otherPlatforms = new ArrayList<>();
     for (LockedFile locked : dependency.files()) {
@@ -39,7 +40,7 @@ record LockBinding(List<MissingFile> missing, List<String> otherPlatforms, List<
       List<Hash> hash = List.of(locked.hash());
       List<DistributionFile> named =
           files.stream().filter(file -> file.filename().equals(name)).toList();
-      boolean otherPlatform = names.isForOtherPlatform(name);
+      boolean otherPlatform = !allPlatforms && names.isForOtherPlatform(name);
       if (name.isEmpty() || named.stream().anyMatch(file -> file.has(hash))) {
         continue;
       }
@@ -61,7 +62,7 @@ record LockBinding(List<MissingFile> missing, List<String> otherPlatforms, List<
               || noneListed(files.stream().filter(names::isInstallable).toList(), dependency))) {
         throw contradiction(dependency, unexplained.getFirst(), "file of it");
       }
-      if (elsewhere.isEmpty() && listsAllOffered(dependency, files, names)) {
+      if (!allPlatforms && elsewhere.isEmpty() && listsAllOffered(dependency, files, names)) {
         return new LockBinding(missing, otherPlatforms, unexplained);
       }
       missing.add(new MissingFile("", unexplained, elsewhere));

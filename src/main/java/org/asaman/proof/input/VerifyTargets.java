@@ -56,6 +56,9 @@ public final class VerifyTargets {
   /// Releases of an index.
   public final List<Dependency> dependencies = new ArrayList<>();
 
+  /// Those of the releases that only other systems or Pythons install.
+  public final Set<Release> behindMarkers = new HashSet<>();
+
   /// Wheel files and recipes.
   public final List<Original> originals = new ArrayList<>();
 
@@ -247,18 +250,35 @@ public final class VerifyTargets {
     if (Stream.of(dependencies, originals, recorded, environments).allMatch(List::isEmpty)) {
       InputCoverage.requireContent(inputs);
     }
-    for (RequirementsInput input : inputs) {
-      for (RequirementLine line : input.lines()) {
-        Dependency.of(line)
-            .ifPresentOrElse(
-                dependencies::add,
-                () -> unknown.add(withoutRelease(line.target()).at(Optional.of(line.origin()))));
-      }
+    inputs.forEach(input -> addLines(input.lines()));
+    dropRepeated();
+    warnOfUnreadFiles(inputs, listener);
+  }
+
+  /// Adds the packages whose markers do not hold here.
+  public void addOtherPlatforms(List<RequirementsInput> inputs, Selection selection) {
+    Set<Release> here = dependencies.stream().map(Dependency::release).collect(Collectors.toSet());
+    inputs.forEach(input -> addLines(OtherPlatforms.lines(input, selection)));
+    dropRepeated();
+    dependencies.stream()
+        .map(Dependency::release)
+        .filter(release -> !here.contains(release))
+        .forEach(behindMarkers::add);
+  }
+
+  private void addLines(List<RequirementLine> lines) {
+    for (RequirementLine line : lines) {
+      Dependency.of(line)
+          .ifPresentOrElse(
+              dependencies::add,
+              () -> unknown.add(withoutRelease(line.target()).at(Optional.of(line.origin()))));
     }
+  }
+
+  private void dropRepeated() {
     Set<List<?>> seen = new HashSet<>();
     dependencies.removeIf(one ->
         !seen.add(List.of(one.release(), Set.copyOf(one.hashes()), one.files(), one.index())));
-    warnOfUnreadFiles(inputs, listener);
   }
 
   private void warnOfUnreadFiles(List<RequirementsInput> inputs, Listener listener) {

@@ -38,9 +38,21 @@ public final class WheelSelector {
   private final PackageIndex index;
   private final InstallableNames names;
   private final HostedWheels.Kind kind;
+  private final boolean allPlatforms;
 
   public WheelSelector(
       Store store, PackageIndex index, Interpreter python, HostedWheels.Kind kind) {
+    this(store, index, python, kind, false);
+  }
+
+  /// @param allPlatforms whether installers on other systems and for other Pythons count too
+  public WheelSelector(
+      Store store,
+      PackageIndex index,
+      Interpreter python,
+      HostedWheels.Kind kind,
+      boolean allPlatforms) {
+    this.allPlatforms = allPlatforms;
     this.store = store;
     this.index = index;
     this.kind = kind;
@@ -61,7 +73,7 @@ public final class WheelSelector {
     boolean described = !dependency.files().isEmpty() || elsewhere.isPresent();
     List<DistributionFile> files =
         all.isEmpty() && described ? List.of() : withHashes(ofRelease(release, all), dependency);
-    LockBinding binding = LockBinding.of(dependency, files, names, elsewhere);
+    LockBinding binding = LockBinding.of(dependency, files, names, elsewhere, allPlatforms);
     boolean complete = binding.missing().isEmpty();
     List<DistributionFile> permitted =
         permitted(
@@ -90,7 +102,7 @@ public final class WheelSelector {
                     .filter(wheel -> !chosen.contains(wheel))
                     .map(wheel ->
                         new Coverage.LeftOut(
-                            names.isInstallable(wheel)
+                            allPlatforms || names.isInstallable(wheel)
                                 ? Coverage.Reason.KIND
                                 : Coverage.Reason.PLATFORM,
                             wheel.filename())),
@@ -98,6 +110,10 @@ public final class WheelSelector {
             .distinct()
             .toList(),
         binding.missing());
+  }
+
+  public boolean isForOtherPlatform(Original.Published wheel) {
+    return names.isForOtherPlatform(wheel.filename());
   }
 
   private boolean isConfigured(ProjectName project, LockedIndex named) {
@@ -118,6 +134,7 @@ public final class WheelSelector {
         !file.isWheel()
                 || names.isInstallable(file)
                 || (kind == HostedWheels.Kind.PURE && HostedWheels.isPure(file))
+                || (allPlatforms && file.mayHave(dependency.hashes()))
             ? hashed(file, dependency)
             : file);
     List<Hash> open = new ArrayList<>(LockBinding.unexplained(dependency, files));
@@ -178,7 +195,9 @@ public final class WheelSelector {
                     || HostedWheels.isPure(wheel) == (kind == HostedWheels.Kind.PURE))
             .toList();
     List<DistributionFile> installable = meant.stream().filter(names::isInstallable).toList();
-    return installable.isEmpty() && kind == HostedWheels.Kind.PURE ? meant : installable;
+    return allPlatforms || (installable.isEmpty() && kind == HostedWheels.Kind.PURE)
+        ? meant
+        : installable;
   }
 
   /// The locked source distribution, if the input locks one; that of the wheel's own version comes

@@ -6,14 +6,18 @@ import java.util.List;
 ///
 /// @param findings what is unexplained, the worst first
 /// @param origins one for each file of the wheel
-public record ContentOutcome(List<Finding> findings, List<FileOrigin> origins) {
+public record ContentOutcome(
+    List<Finding> findings, List<FileOrigin> origins, boolean hasMachineCode) {
+  public ContentOutcome(List<Finding> findings, List<FileOrigin> origins) {
+    this(
+        findings,
+        origins,
+        origins.stream().anyMatch(origin -> origin.kind() == FileOrigin.Kind.MACHINE_CODE));
+  }
+
   /// Whether the source distribution explains everything but machine code.
   public boolean isTraced() {
     return findings.isEmpty();
-  }
-
-  public boolean hasMachineCode() {
-    return origins.stream().anyMatch(origin -> origin.kind() == FileOrigin.Kind.MACHINE_CODE);
   }
 
   /// The result as it is shown. It is never one of a rebuild.

@@ -20,4 +20,13 @@ public record Publication(
   public Publication with(Status other) {
     return new Publication(other, publisher, uploaded);
   }
+
+  /// The remark on a wheel that is not the index's.
+  ///
+  /// @param published the SHA-256 of the index's wheel of that name
+  public static String mismatch(Optional<String> published) {
+    return published
+        .map(sha256 -> "is not the published wheel of this name, which has sha256 " + sha256)
+        .orElse("no wheel of this name is published");
+  }
 }

@@ -2,10 +2,13 @@ package org.asaman.proof.verify;
 
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.asaman.formats.config.VerifyConfig;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
+import org.asaman.proof.model.Artifact;
 import org.asaman.proof.model.Cause;
+import org.asaman.proof.model.ContentOutcome;
 import org.asaman.proof.model.Coverage;
 import org.asaman.proof.model.Result;
 import org.asaman.proof.model.VerificationResult;
@@ -29,6 +32,9 @@ public record Policy(Result require, VerifyConfig config) {
   public Decision decide(VerificationResult wheel) {
     if (wheel.rebuild().causes().contains(Cause.NO_WHEEL)) {
       return new Decision.NotCounted();
+    }
+    if (wheel.quick().isPresent()) {
+      return decide(wheel.artifact(), wheel.quick().get());
     }
     Result result = wheel.result();
     boolean good = result.compareTo(require) <= 0;
@@ -59,5 +65,24 @@ public record Policy(Result require, VerifyConfig config) {
             unconfirmed
                 ? new Decision.Unconfirmed()
                 : new Decision.Fails(allowable.isPresent() || direct.isPresent()));
+  }
+
+  /// Without a build, a wheel ranks as `repacked` at best, and with machine code as `compiled`. An
+  /// exception for its rank covers it too.
+  private Decision decide(Artifact wheel, ContentOutcome contents) {
+    Result traced = contents.hasMachineCode() ? Result.COMPILED : Result.REPACKED;
+    Result rank = contents.isTraced() ? traced : Result.DIFFERS;
+    if (rank.compareTo(require) <= 0) {
+      return new Decision.Passes();
+    }
+    return Stream.of(contents.word(), rank.toString(), Result.DIFFERS.toString())
+        .flatMap(word ->
+            wheel
+                .release()
+                .flatMap(release -> config.exception(release, word, wheel.sha256()))
+                .stream())
+        .findFirst()
+        .<Decision>map(Decision.Allowed::new)
+        .orElse(new Decision.Fails(true));
   }
 }

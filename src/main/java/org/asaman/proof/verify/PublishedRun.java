@@ -3,8 +3,8 @@ package org.asaman.proof.verify;
 import static org.asaman.formats.problem.AsamanException.refuseIf;
 
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
+import java.util.stream.Stream;
 import org.asaman.engine.build.Parallel;
 import org.asaman.engine.build.RecipeBuilds;
 import org.asaman.engine.event.Event;
@@ -15,7 +15,6 @@ import org.asaman.engine.service.RequirementsInput;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
 import org.asaman.proof.check.installed.InstalledFiles;
-import org.asaman.proof.check.rebuild.Reproducer;
 import org.asaman.proof.evidence.Witnesses;
 import org.asaman.proof.input.HostedWheels;
 import org.asaman.proof.input.InputCoverage;
@@ -24,13 +23,13 @@ import org.asaman.proof.input.WheelSelector;
 import org.asaman.proof.model.Coverage;
 import org.asaman.proof.model.Dependency;
 import org.asaman.proof.model.Original;
-import org.asaman.proof.model.Result;
 import org.asaman.proof.model.VerificationResult;
 
 /// Verifies the published wheels of one run: selects them, then checks each release.
 final class PublishedRun {
   private final VerifyTargets targets;
-  private final int jobs;
+  private final VerifyOptions options;
+  private final WheelSelector selector;
   private final Listener listener;
   private final Interpreter python;
   private final HostedWheels hosted;
@@ -45,19 +44,23 @@ final class PublishedRun {
       VerifyOptions options,
       Listener listener) {
     this.targets = targets;
-    this.jobs = options.request().settings().jobs();
+    this.options = options;
     this.listener = listener;
     this.rebuilds = rebuilds;
     this.python = interpreter(builds, targets.environments);
     this.hosted = rebuilds.reproducer().hostedWheels();
+    this.selector =
+        new WheelSelector(
+            hosted.store(), hosted.index(), python, options.kind(), options.allPlatforms());
     this.selections =
         new SelectionCache(
             hosted.store(),
-            new WheelSelector(hosted.store(), hosted.index(), python, options.kind()),
+            selector,
             List.of(
                     options.program(),
                     python.fingerprint(),
                     python.libc(),
+                    options.allPlatforms(),
                     options.kind(),
                     hosted.index().places())
                 .toString());
@@ -69,6 +72,17 @@ final class PublishedRun {
             + targets.originals.size()
             + targets.environments.stream().mapToInt(one -> one.releases(false).size()).sum();
     listener.on(new Event.Planned(releases));
+    if (options.quick()) {
+      hosted
+          .index()
+          .narrowTo(
+              Stream.of(
+                      targets.dependencies.stream().map(Dependency::release),
+                      targets.originals.stream().map(Original::release),
+                      targets.environments.stream().flatMap(one -> one.releases(false).stream()))
+                  .flatMap(some -> some)
+                  .toList());
+    }
     List<ReleasePlan> plans =
         new ArrayList<>(
             Parallel.fetch(
@@ -108,32 +122,27 @@ final class PublishedRun {
 
   private List<VerificationResult> check(List<ReleasePlan> plans, Listener progress)
       throws InterruptedException {
-    return Parallel.build(jobs, plans, plan -> check(plan, progress)).stream()
-        .flatMap(List::stream)
-        .toList();
+    return new ReleaseChecks(
+            new QuickCheck(hosted, options.program()), rebuilds, this::isRebuilt, options, progress)
+        .run(plans);
   }
 
-  private List<VerificationResult> check(ReleasePlan plan, Listener progress)
-      throws InterruptedException {
-    List<VerificationResult> results = new ArrayList<>(plan.settled());
-    Reproducer.Siblings siblings = new Reproducer.Siblings();
-    for (Original wheel : plan.wheels()) {
-      results.add(rebuilds.check(wheel, siblings));
-    }
-    List<Result> all = results.stream().map(VerificationResult::result).toList();
-    progress.on(
-        (all.contains(Result.DIFFERS) ? Result.DIFFERS : Collections.max(all))
-            .finished(plan.release().subject()));
-    return results.stream().map(result -> result.at(plan.listedAt())).toList();
+  private boolean isRebuilt(Original wheel) {
+    boolean elsewhere =
+        options.allPlatforms()
+            && wheel instanceof Original.Published published
+            && (selector.isForOtherPlatform(published)
+                || targets.behindMarkers.contains(wheel.release()));
+    return !options.quick() && !elsewhere;
   }
 
   /// Does not call a package of an environment good before its files are compared.
-  private static Listener rebuilding(Listener shown) {
+  private Listener rebuilding(Listener shown) {
     return event ->
         shown.on(
             event instanceof Event.Finished(String subject, Event.Outcome outcome, _)
                     && outcome == Event.Outcome.REPRODUCIBLE
-                ? new Event.Finished(subject, outcome, "rebuilt")
+                ? new Event.Finished(subject, outcome, options.quick() ? "read" : "rebuilt")
                 : event);
   }
 

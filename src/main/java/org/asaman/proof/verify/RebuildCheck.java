@@ -1,27 +1,37 @@
 package org.asaman.proof.verify;
 
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Collectors;
 import org.asaman.engine.build.RecipeBuilds;
 import org.asaman.engine.event.Listener;
 import org.asaman.engine.exec.RootFolder;
 import org.asaman.engine.index.Lazy;
 import org.asaman.engine.service.BuildService;
-import org.asaman.formats.wheel.WheelName;
 import org.asaman.proof.check.rebuild.Pythons;
 import org.asaman.proof.check.rebuild.Reproducer;
 import org.asaman.proof.evidence.Witnesses;
 import org.asaman.proof.input.HostedWheels;
 import org.asaman.proof.model.Artifact;
+import org.asaman.proof.model.ContentOutcome;
+import org.asaman.proof.model.Finding;
 import org.asaman.proof.model.Original;
 import org.asaman.proof.model.Publication;
 import org.asaman.proof.model.RebuildOutcome;
+import org.asaman.proof.model.Result;
 import org.asaman.proof.model.VerificationResult;
 import org.asaman.proof.model.Votes;
 
 /// Gets the result of a rebuild: from trusted builders, from the cache, or by building.
 record RebuildCheck(
-    Reproducer reproducer, ResultCache cache, Optional<Witnesses> witnesses, Rebuild rebuild) {
+    Reproducer reproducer,
+    ResultCache cache,
+    Optional<Witnesses> witnesses,
+    Rebuild rebuild,
+    Map<Original, Lazy<Votes>> asked) {
   static RebuildCheck of(
       BuildService.HostedBuilds builds,
       HostedWheels hosted,
@@ -40,45 +50,123 @@ record RebuildCheck(
     return new RebuildCheck(
         new Reproducer(
             hosted.store(), hosted, new Pythons(builds.builds()), options.tries(), listener),
-        new ResultCache(hosted.store(), conditions, new Lazy<>(first::toolchain)),
+        new ResultCache(
+            hosted.store(),
+            conditions,
+            List.of(
+                    options.program(),
+                    first.root().map(RootFolder::digest),
+                    builds.index().places())
+                .toString(),
+            new Lazy<>(first::toolchain)),
         witnesses,
-        options.rebuild());
+        options.rebuild(),
+        new ConcurrentHashMap<>());
   }
 
-  VerificationResult check(Original wheel, Reproducer.Siblings siblings)
+  /// @param contents the comparison without a build, which becomes part of the result
+  VerificationResult check(
+      Original wheel, Reproducer.Siblings siblings, Optional<ContentOutcome> contents)
       throws InterruptedException {
-    if (witnesses.isEmpty()) {
-      return rebuilt(wheel, siblings);
+    Optional<Votes> votes = votes(wheel);
+    if (votes.isEmpty()) {
+      return rebuilt(wheel, siblings, contents);
     }
-    HostedWheels hosted = reproducer.hostedWheels();
-    Optional<Original.Published> published =
-        hosted.published(wheel).filter(one -> one.source().isPresent());
-    Votes votes = witnesses.get().on(published);
-    if (published.isPresent()
-        && (rebuild == Rebuild.NEVER || (rebuild == Rebuild.MISSING && votes.suffice()))) {
-      WheelName name = published.get().name();
-      return VerificationResult.of(
-              Artifact.of(name, published.get().sha256()), RebuildOutcome.signed(votes))
-          .with(votes)
+    Optional<Original.Published> published = published(wheel);
+    if (published.isPresent() && replaceRebuild(votes.get())) {
+      return signed(published.get(), votes.get())
           .with(
               new Publication(
-                  Publication.Status.NOT_ASKED, hosted.publisher(name), Optional.empty()));
+                  Publication.Status.NOT_ASKED,
+                  reproducer.hostedWheels().publisher(published.get().name()),
+                  Optional.empty()));
     }
     return rebuild == Rebuild.NEVER
-        ? reproducer.withoutBuilds().reproduce(wheel, siblings)
-        : rebuilt(wheel, siblings).countedWith(votes);
+        ? reproducer.withoutBuilds().reproduce(wheel, siblings, Set.of())
+        : rebuilt(wheel, siblings, contents).countedWith(votes.get());
   }
 
-  private VerificationResult rebuilt(Original wheel, Reproducer.Siblings siblings)
+  /// Whether the result comes from a search for a recipe on this machine.
+  boolean searchesHere(Original wheel) {
+    return !(wheel instanceof Original.ByRecipe)
+        && votes(wheel).filter(this::replaceRebuild).isEmpty();
+  }
+
+  /// What trusted builders or an earlier run found. Builds nothing.
+  Optional<VerificationResult> known(Original wheel) {
+    Optional<VerificationResult> earlier =
+        cache
+            .latest(wheel)
+            .or(() -> published(wheel).filter(one -> !one.equals(wheel)).flatMap(cache::latest));
+    Optional<Votes> all = votes(wheel);
+    if (all.isEmpty()) {
+      return earlier;
+    }
+    Votes votes = all.get();
+    Optional<VerificationResult> signed = published(wheel).map(one -> signed(one, votes));
+    if (votes.suffice()) {
+      return signed;
+    }
+    return earlier
+        .map(result -> result.countedWith(votes))
+        .or(() -> objection(votes).flatMap(outcome -> signed.map(result -> result.with(outcome))));
+  }
+
+  /// A difference that one trusted builder found outweighs a comparison without a build.
+  private static Optional<RebuildOutcome> objection(Votes votes) {
+    return votes.votes().stream()
+        .filter(vote -> vote.result().equals(Optional.of(Result.DIFFERS)))
+        .findFirst()
+        .map(vote ->
+            new RebuildOutcome(
+                Result.DIFFERS,
+                "as rebuilt by " + vote.builder(),
+                false,
+                List.of(),
+                List.of(),
+                List.of()));
+  }
+
+  private boolean replaceRebuild(Votes votes) {
+    return rebuild == Rebuild.NEVER || (rebuild == Rebuild.MISSING && votes.suffice());
+  }
+
+  private Optional<Votes> votes(Original wheel) {
+    return witnesses.map(trusted ->
+        asked.computeIfAbsent(wheel, _ -> new Lazy<>(() -> trusted.on(published(wheel)))).get());
+  }
+
+  private Optional<Original.Published> published(Original wheel) {
+    return reproducer.hostedWheels().published(wheel).filter(one -> one.source().isPresent());
+  }
+
+  private static VerificationResult signed(Original.Published wheel, Votes votes) {
+    return VerificationResult.of(
+            Artifact.of(wheel.name(), wheel.sha256()), RebuildOutcome.signed(votes))
+        .with(votes);
+  }
+
+  private VerificationResult rebuilt(
+      Original wheel, Reproducer.Siblings siblings, Optional<ContentOutcome> contents)
       throws InterruptedException {
     Optional<VerificationResult> known = cache.find(wheel);
-    return known.isPresent() ? known.get() : withoutCache(wheel, siblings);
+    if (known.isEmpty()) {
+      return withoutCache(wheel, siblings, contents);
+    }
+    cache.keepAsLatest(wheel, known.get());
+    return contents.map(known.get()::with).orElse(known.get());
   }
 
-  VerificationResult withoutCache(Original wheel, Reproducer.Siblings siblings)
+  VerificationResult withoutCache(
+      Original wheel, Reproducer.Siblings siblings, Optional<ContentOutcome> contents)
       throws InterruptedException {
-    VerificationResult result = reproducer.reproduce(wheel, siblings);
+    Set<String> unexplained =
+        contents.stream()
+            .flatMap(outcome -> outcome.findings().stream())
+            .map(Finding::member)
+            .collect(Collectors.toSet());
+    VerificationResult result = reproducer.reproduce(wheel, siblings, unexplained);
     cache.keep(wheel, result);
-    return result;
+    return contents.map(result::with).orElse(result);
   }
 }

@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Wording;
 import org.asaman.formats.requirements.Origin;
@@ -71,5 +72,10 @@ record ReleasePlan(
 
   boolean isEmpty() {
     return wheels.isEmpty() && settled.isEmpty();
+  }
+
+  ReleasePlan only(Predicate<Original> wanted) {
+    return new ReleasePlan(
+        release, wheels.stream().filter(wanted).toList(), settled, leftOut, listedAt);
   }
 }

@@ -14,8 +14,9 @@ import org.asaman.proof.model.VerificationResult;
 
 /// Remembers the results of rebuilds, by the wheel, its source, the rules and the conditions.
 ///
+/// @param scope those of the conditions that a run without builds knows too
 /// @param toolchain what else may decide a result that is not good
-record ResultCache(Store store, String conditions, Supplier<String> toolchain) {
+record ResultCache(Store store, String conditions, String scope, Supplier<String> toolchain) {
   Optional<VerificationResult> find(Original wheel) {
     return identity(wheel)
         .flatMap(text -> store.cached(key(text, true)).or(() -> store.cached(key(text, false))))
@@ -26,11 +27,32 @@ record ResultCache(Store store, String conditions, Supplier<String> toolchain) {
     // A damaged download says nothing about the file with that hash.
     if (!result.rebuild().isTransient()
         && !(wheel instanceof Original.Published && result.isAltered())) {
+      keepAsLatest(wheel, result);
       boolean good = result.result().compareTo(Result.COMPILED) <= 0;
       identity(wheel)
           .ifPresent(
               text -> store.cache(key(text, good), ResultJson.write(result).getBytes(UTF_8)));
     }
+  }
+
+  /// The last rebuild that could be compared, whatever Pythons and compilers it had.
+  Optional<VerificationResult> latest(Original wheel) {
+    return latestKey(wheel)
+        .flatMap(store::cached)
+        .map(bytes -> ResultJson.read(new String(bytes, UTF_8)));
+  }
+
+  void keepAsLatest(Original wheel, VerificationResult result) {
+    if (result.result() != Result.UNKNOWN) {
+      latestKey(wheel).ifPresent(key -> store.cache(key, ResultJson.write(result).getBytes(UTF_8)));
+    }
+  }
+
+  private Optional<Digest> latestKey(Original wheel) {
+    return identity(wheel)
+        .map(text ->
+            Digest.ofUtf8(
+                String.join("\n", "latest rebuild by rules " + Verifier.RULES, scope, text)));
   }
 
   private static Optional<String> identity(Original wheel) {

@@ -23,7 +23,7 @@ public record SignedResults(
   /// Of a wheel that is not the published one, or that could not be rebuilt, there is nothing to
   /// sign.
   public void writeTo(EvidenceFolder folder) {
-    wheels.forEach(wheel -> write(wheel, folder));
+    wheels.stream().filter(wheel -> wheel.quick().isEmpty()).forEach(wheel -> write(wheel, folder));
   }
 
   private void write(VerificationResult wheel, EvidenceFolder folder) {

@@ -1,5 +1,7 @@
 package org.asaman.proof.verify;
 
+import static org.asaman.formats.problem.AsamanException.refuseIf;
+
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -12,6 +14,7 @@ import org.asaman.engine.service.BuildService;
 import org.asaman.engine.store.Store;
 import org.asaman.formats.config.VerifyConfig;
 import org.asaman.formats.digest.Digest;
+import org.asaman.formats.otherlocks.Selection;
 import org.asaman.formats.wheel.Tag;
 import org.asaman.formats.wheel.WheelName;
 import org.asaman.proof.check.rebuild.Reproducer;
@@ -20,6 +23,7 @@ import org.asaman.proof.input.HostedWheels;
 import org.asaman.proof.input.LockDiff;
 import org.asaman.proof.input.VerifyTargets;
 import org.asaman.proof.model.Artifact;
+import org.asaman.proof.model.ContentOutcome;
 import org.asaman.proof.model.Coverage;
 import org.asaman.proof.model.Finding;
 import org.asaman.proof.model.Original;
@@ -34,15 +38,33 @@ public record Verifier(BuildService service, VerifyOptions options, Listener lis
 
   /// Checks all targets, and has the policy decide on each result.
   public Verification verify(VerifyTargets targets) throws InterruptedException {
+    refuseIf(
+        options.quick()
+            && (!targets.recorded.isEmpty()
+                || targets.originals.stream().anyMatch(Original.ByRecipe.class::isInstance)),
+        "recipes and wheels with a build record need a rebuild",
+        "leave out --quick");
     BuildRequest request = options.request();
+    refuseIf(
+        options.quick() && request.root().isPresent(),
+        "--root is for builds, and --quick builds nothing",
+        "use one");
+    refuseIf(
+        options.allPlatforms() && !targets.environments.isEmpty(),
+        "a virtual environment is for one platform",
+        "leave out --all-platforms, or name a lock file");
     List<VerificationResult> results = new ArrayList<>();
     Coverage coverage = Coverage.NONE;
     if (targets.hasPublished()) {
-      if (options.rebuild() == Rebuild.ALWAYS || options.trust().isEmpty()) {
+      if (!options.quick() && (options.rebuild() == Rebuild.ALWAYS || options.trust().isEmpty())) {
         service.requireSandbox(request);
       }
-      try (BuildService.HostedBuilds builds = builds()) {
+      try (BuildService.HostedBuilds builds =
+          builds(!options.quick() || !targets.environments.isEmpty())) {
         targets.resolve(builds, listener);
+        if (options.allPlatforms()) {
+          targets.addOtherPlatforms(builds.inputs(), selection());
+        }
         targets.leaveOutUnchanged(builds, options.selection(), service.store(), listener);
         PublishedRun run = new PublishedRun(targets, builds, rebuilds(builds), options, listener);
         results.addAll(run.run());
@@ -84,10 +106,7 @@ public record Verifier(BuildService service, VerifyOptions options, Listener lis
   /// @param again whether to ignore a cached result
   public VerificationResult verify(WheelName name, String sha256, boolean again)
       throws InterruptedException {
-    if (name.tags().stream().noneMatch(Verifier::isMadeHere)) {
-      return VerificationResult.unknown(
-          Artifact.of(name, sha256), "is for another system, which has to verify it");
-    }
+
     try (BuildService.HostedBuilds builds = builds()) {
       RebuildCheck rebuilds = rebuilds(builds);
       Digest content =
@@ -97,8 +116,22 @@ public record Verifier(BuildService service, VerifyOptions options, Listener lis
               .fetch(new Original.Published(name.fileName(), sha256, Optional.empty()));
       Original wheel = new Original.OnDisk(service.store().path(content), name);
       Reproducer.Siblings none = new Reproducer.Siblings();
+      Optional<ContentOutcome> contents =
+          new QuickCheck(rebuilds.reproducer().hostedWheels(), options.program())
+              .check(List.of(wheel)).values().stream()
+                  .findFirst()
+                  .flatMap(VerificationResult::contents);
+      if (name.tags().stream().noneMatch(Verifier::isMadeHere)) {
+        // It stays unknown: a server offers as proven only what was rebuilt.
+        VerificationResult unknown =
+            VerificationResult.unknown(
+                Artifact.of(name, sha256), "is for another system, which has to verify it");
+        return contents.map(unknown::with).orElse(unknown);
+      }
       VerificationResult result =
-          again ? rebuilds.withoutCache(wheel, none) : rebuilds.check(wheel, none);
+          again
+              ? rebuilds.withoutCache(wheel, none, contents)
+              : rebuilds.check(wheel, none, contents);
       listener.on(result.result().finished(name.release().subject()));
       return result;
     }
@@ -107,11 +140,16 @@ public record Verifier(BuildService service, VerifyOptions options, Listener lis
   /// Reads the input files and finds the interpreters. Index pages are remembered until it is
   /// closed.
   public BuildService.HostedBuilds builds() throws InterruptedException {
+    return builds(true);
+  }
+
+  private BuildService.HostedBuilds builds(boolean allPythons) throws InterruptedException {
+    return service.hosted(options.request(), selection(), allPythons, listener);
+  }
+
+  private Selection selection() {
     VerifyConfig settings = options.policy().config();
-    return service.hosted(
-        options.request(),
-        options.selection().withAll(settings.allGroups(), settings.allExtras()),
-        listener);
+    return options.selection().withAll(settings.allGroups(), settings.allExtras());
   }
 
   private RebuildCheck rebuilds(BuildService.HostedBuilds builds) {

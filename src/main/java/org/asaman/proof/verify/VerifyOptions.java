@@ -10,12 +10,16 @@ import org.asaman.proof.input.HostedWheels;
 ///
 /// @param program its name and version
 /// @param request the input files, indexes, interpreters and sandbox
+/// @param quick whether wheels are only compared with their source distributions, and not rebuilt
+/// @param allPlatforms whether wheels for other systems and Pythons are compared too
 /// @param tries how many recipes are tried for one wheel
 public record VerifyOptions(
     String program,
     BuildRequest request,
     Selection selection,
     HostedWheels.Kind kind,
+    boolean quick,
+    boolean allPlatforms,
     int tries,
     Rebuild rebuild,
     Optional<TrustConfig> trust,
@@ -31,6 +35,8 @@ public record VerifyOptions(
         request,
         selection,
         HostedWheels.Kind.BEST,
+        false,
+        false,
         TRIES,
         Rebuild.ALWAYS,
         Optional.empty(),

@@ -95,4 +95,21 @@ class OtherSystemsTest {
         .containsEntry("PATH", "C:\\Windows");
     assertThat(Main.environment(told, OperatingSystem.LINUX)).isEqualTo(told);
   }
+
+  @Test
+  void onMacosAQuickVerificationNeedsNoSandbox() throws Exception {
+    try (ReleaseWorld world = new ReleaseWorld(folder)) {
+      world.publish(List.of(world.sdist, world.wheel("1.0-py3-none-any", ReleaseWorld.HONEST)));
+      Ended ended =
+          run(
+              "Mac OS X",
+              "verify",
+              "--quick",
+              "tool==1.0",
+              "--index-url",
+              world.index.url("/simple/").toString());
+      assertThat(ended.exitCode()).as(ended.said()).isZero();
+      assertThat(ended.said()).contains("traced");
+    }
+  }
 }

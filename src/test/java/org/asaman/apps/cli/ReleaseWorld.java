@@ -70,7 +70,7 @@ final class ReleaseWorld implements AutoCloseable {
       minor = answer.readLine();
       machine = answer.readLine();
     }
-    sdist = sdist(new SdistBuilder("tool", "1.0"));
+    sdist = sdist(new SdistBuilder("tool", "1.0").file("tool.py", HONEST));
     localSdist = sdist(new SdistBuilder("tool", "1.0+local"));
   }
 

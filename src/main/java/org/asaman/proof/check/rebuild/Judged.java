@@ -7,6 +7,7 @@ import org.asaman.engine.build.RecipeBuilds;
 import org.asaman.proof.model.Cause;
 import org.asaman.proof.model.Concern;
 import org.asaman.proof.model.Finding;
+import org.asaman.proof.model.Result;
 
 /// How near one wheel that was made comes to the hosted one.
 ///
@@ -64,5 +65,23 @@ record Judged(
                       && !Causes.isVersionFile(member.member());
               default -> false;
             });
+  }
+
+  /// Whether another recipe cannot help: the wheels differ only in files that the source
+  /// distribution does not explain, and that no other tool or Python would write.
+  boolean confirms(Set<String> unexplained) {
+    return sameName
+        && differsWithAnyTools
+        && members.stream()
+            .filter(member -> member.concern().result() == Result.DIFFERS)
+            .map(Finding::member)
+            .allMatch(path -> unexplained.contains(path) && !dependsOnTools(path));
+  }
+
+  private static boolean dependsOnTools(String path) {
+    return Finding.isInfo(path)
+        || WheelFacts.isMachineCode(path)
+        || Causes.isVersionFile(path)
+        || path.matches(".*(-nspkg\\.pth|\\.pyc|\\.data/scripts/.*)");
   }
 }

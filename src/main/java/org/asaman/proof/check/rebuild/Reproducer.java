@@ -75,9 +75,10 @@ public record Reproducer(
     private final List<Nearest> built = new ArrayList<>();
   }
 
-  public VerificationResult reproduce(Original original, Siblings siblings)
+  /// @param unexplained the files that the comparison without a build could not explain
+  public VerificationResult reproduce(Original original, Siblings siblings, Set<String> unexplained)
       throws InterruptedException {
-    OneWheel wheel = new OneWheel(original, siblings);
+    OneWheel wheel = new OneWheel(original, siblings, unexplained);
     try {
       return wheel.reproduce();
     } catch (AsamanException e) {
@@ -103,6 +104,7 @@ public record Reproducer(
   private final class OneWheel {
     private final Original original;
     private final Siblings siblings;
+    private final Set<String> unexplained;
     private final long began = System.nanoTime();
     private Optional<HostedWheel> asked = Optional.empty();
     private Optional<Instant> uploaded = Optional.empty();
@@ -113,7 +115,8 @@ public record Reproducer(
     /// The Python to install, if the tools of the wheel's time failed and only newer ones are here.
     private Optional<String> olderPython = Optional.empty();
 
-    OneWheel(Original original, Siblings siblings) {
+    OneWheel(Original original, Siblings siblings, Set<String> unexplained) {
+      this.unexplained = unexplained;
       this.siblings = siblings;
       this.original = original;
     }
@@ -295,7 +298,9 @@ public record Reproducer(
             best = Optional.of(new Nearest(recipe, judged, guesses.leftOut(guess)));
             bestTry = tries;
             open.clear();
-            open.addAll(guesses.after(guess, judged));
+            if (!judged.confirms(unexplained)) {
+              open.addAll(guesses.after(guess, judged));
+            }
           }
         } catch (AsamanException e) {
           if (e.problem().mayPass()) {
@@ -363,7 +368,7 @@ public record Reproducer(
       Judged judged = result.judged();
       published = hosted.filter(one -> one.digest().equals(wheel.digest())).isPresent();
       if (!published) {
-        remarks.add(notPublished(hosted.map(one -> one.digest().hash())));
+        remarks.add(Publication.mismatch(hosted.map(one -> one.digest().hash())));
         judged = new Judge(store, wheel, task.judge().sdist()).judge(judged.made());
       }
       wheel
@@ -426,7 +431,7 @@ public record Reproducer(
           Optional<String> hosted = hostedWheels.sha256(name);
           if (!hosted.equals(own)) {
             published = false;
-            remarks.add(notPublished(hosted));
+            remarks.add(Publication.mismatch(hosted));
             other = other || hosted.isPresent();
           }
         } catch (AsamanException _) {
@@ -442,12 +447,6 @@ public record Reproducer(
           List.of(),
           remarks,
           Optional.empty());
-    }
-
-    private static String notPublished(Optional<String> hosted) {
-      return hosted
-          .map(sha256 -> "is not the published wheel of this name, which has sha256 " + sha256)
-          .orElse("no wheel of this name is published");
     }
 
     private VerificationResult reproduction(

@@ -1,0 +1,64 @@
+package org.asaman.proof.input;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.asaman.engine.service.RequirementsInput;
+import org.asaman.formats.otherlocks.InputReader;
+import org.asaman.formats.otherlocks.Selection;
+import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.Problem;
+import org.asaman.formats.requirements.Marker;
+import org.asaman.formats.requirements.RequirementLine;
+import org.asaman.formats.requirements.RequirementsFile;
+import org.asaman.formats.requirements.Target;
+import org.asaman.proof.model.Dependency;
+
+/// Finds the lines of an input that apply only to other systems or Pythons.
+final class OtherPlatforms {
+  private OtherPlatforms() {}
+
+  static List<RequirementLine> lines(RequirementsInput input, Selection selection) {
+    List<Problem> problems = new ArrayList<>();
+    RequirementsFile file =
+        InputReader.isLock(input.path())
+            ? new InputReader(Map.of(), () -> Marker.ANY_PLATFORM, selection)
+                .read(input.path(), problems)
+            : input.file();
+    AsamanException.throwIfAny(problems);
+    Set<List<?>> here = input.lines().stream().map(OtherPlatforms::key).collect(Collectors.toSet());
+    return file.lines().stream()
+        .filter(line ->
+            !(line.target() instanceof Target.OwnProject) && line.appliesTo(Marker.ANY_PLATFORM))
+        .flatMap(line -> pinned(line, file))
+        .filter(line -> !here.contains(key(line)))
+        .toList();
+  }
+
+  private static List<?> key(RequirementLine line) {
+    return List.of(
+        line.origin(), line.target().name(), Dependency.of(line).map(Dependency::release));
+  }
+
+  /// Constraints may pin another version for each platform.
+  private static Stream<RequirementLine> pinned(RequirementLine line, RequirementsFile file) {
+    List<RequirementLine> pins = new ArrayList<>();
+    for (RequirementLine constraint : file.constraints()) {
+      if (constraint.target().name().equals(line.target().name())) {
+        try {
+          pins.add(
+              new RequirementsFile(
+                      file.path(), List.of(), List.of(), List.of(constraint), List.of())
+                  .constrained(line, Marker.ANY_PLATFORM));
+        } catch (AsamanException _) {
+          // No platform installs the line under this constraint.
+        }
+      }
+    }
+    pins.removeIf(pin -> Dependency.of(pin).isEmpty());
+    return pins.isEmpty() ? Stream.of(line) : pins.stream();
+  }
+}

@@ -1,0 +1,65 @@
+package org.asaman.proof.verify;
+
+import com.jcraft.jzlib.DeflaterOutputStream;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.io.UncheckedIOException;
+import java.lang.ref.WeakReference;
+import java.util.AbstractList;
+import java.util.Base64;
+import java.util.Iterator;
+import java.util.List;
+import java.util.zip.InflaterInputStream;
+import org.asaman.proof.model.FileOrigin;
+import tools.jackson.databind.json.JsonMapper;
+
+/// The origins of a wheel's files, compressed until a report reads them. A large lock has millions.
+final class PackedOrigins extends AbstractList<FileOrigin> {
+  private final String packed;
+  private final int size;
+  private volatile WeakReference<List<FileOrigin>> unpacked = new WeakReference<>(null);
+
+  PackedOrigins(String packed, int size) {
+    this.packed = packed;
+    this.size = size;
+  }
+
+  static String pack(List<FileOrigin> origins) {
+    ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+    try (OutputStream out = new DeflaterOutputStream(bytes)) {
+      out.write(JsonMapper.shared().writeValueAsBytes(origins));
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+    return Base64.getEncoder().encodeToString(bytes.toByteArray());
+  }
+
+  private List<FileOrigin> unpack() {
+    List<FileOrigin> origins = unpacked.get();
+    if (origins == null) {
+      InputStream json =
+          new InflaterInputStream(new ByteArrayInputStream(Base64.getDecoder().decode(packed)));
+      origins = List.of(JsonMapper.shared().readValue(json, FileOrigin[].class));
+      unpacked = new WeakReference<>(origins);
+    }
+    return origins;
+  }
+
+  @Override
+  public FileOrigin get(int index) {
+    return unpack().get(index);
+  }
+
+  @Override
+  public Iterator<FileOrigin> iterator() {
+    return unpack().iterator();
+  }
+
+  @Override
+  public int size() {
+    return size;
+  }
+}

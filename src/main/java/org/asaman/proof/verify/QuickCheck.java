@@ -1,0 +1,176 @@
+package org.asaman.proof.verify;
+
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.Semaphore;
+import org.asaman.engine.index.DistributionFile;
+import org.asaman.engine.store.Store;
+import org.asaman.formats.digest.Digest;
+import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.Problem;
+import org.asaman.formats.problem.Wording;
+import org.asaman.formats.requirements.ProjectName;
+import org.asaman.formats.wheel.WheelName;
+import org.asaman.proof.check.content.ContentCheck;
+import org.asaman.proof.check.content.SdistFiles;
+import org.asaman.proof.input.HostedWheels;
+import org.asaman.proof.model.Artifact;
+import org.asaman.proof.model.ContentOutcome;
+import org.asaman.proof.model.Failure;
+import org.asaman.proof.model.Original;
+import org.asaman.proof.model.Publication;
+import org.asaman.proof.model.RebuildOutcome;
+import org.asaman.proof.model.Result;
+import org.asaman.proof.model.VerificationResult;
+
+/// Fetches wheels and their source distributions, and compares them without a build.
+final class QuickCheck {
+  /// Each comparison holds the list of a source distribution in memory.
+  private static final int COMPARISONS_AT_ONCE = 2;
+
+  private final HostedWheels hosted;
+  private final Store store;
+  private final ContentCache cache;
+  private final Semaphore comparing = new Semaphore(COMPARISONS_AT_ONCE);
+
+  QuickCheck(HostedWheels hosted, String program) {
+    this.hosted = hosted;
+    this.store = hosted.store();
+    this.cache = new ContentCache(store, program);
+  }
+
+  private record Source(String filename, Digest content) {}
+
+  /// @param published the SHA-256 of the index's wheel of this name
+  private record Fetched(
+      WheelName name, Path file, String sha256, Optional<String> published, Source source) {}
+
+  /// The result of an earlier run; it needs no index.
+  Optional<VerificationResult> cached(Original original) {
+    return original instanceof Original.Published wheel
+        ? cache
+            .find(wheel)
+            .map(outcome -> result(Artifact.of(wheel.name(), wheel.sha256()), outcome))
+        : Optional.empty();
+  }
+
+  /// Checks wheels of one release, and reads their source distribution once.
+  Map<Original, VerificationResult> check(List<Original> wheels) throws InterruptedException {
+    Map<Original, VerificationResult> results = new LinkedHashMap<>();
+    Map<Original, Fetched> fetched = new LinkedHashMap<>();
+    for (Original wheel : wheels) {
+      try {
+        fetched.put(wheel, fetch(wheel));
+      } catch (AsamanException e) {
+        results.put(wheel, failed(wheel, e.problem()));
+      }
+    }
+    Map<Source, SdistFiles> sources = new HashMap<>();
+    comparing.acquire();
+    try {
+      fetched.forEach((wheel, files) -> {
+        try {
+          results.put(wheel, compare(files, sources));
+        } catch (AsamanException e) {
+          results.put(wheel, failed(wheel, e.problem()));
+        } catch (OutOfMemoryError _) {
+          results.put(wheel, failed(wheel, Problem.tooLarge(wheel.release().subject())));
+        }
+      });
+    } finally {
+      comparing.release();
+    }
+    return results;
+  }
+
+  private Fetched fetch(Original original) {
+    ProjectName project = original.release().name();
+    HostedWheels.Files files = hosted.find(original);
+    DistributionFile sdist = files.sdist();
+    Source source =
+        new Source(
+            sdist.filename(),
+            sdist.sha256().flatMap(store::named).orElseGet(() -> hosted.fetch(project, sdist)));
+    if (original instanceof Original.OnDisk wheel) {
+      // A copy cannot change between hashing and comparing.
+      Digest copy = store.putFile(wheel.path());
+      return new Fetched(
+          wheel.name(), store.path(copy), copy.hash(), hosted.sha256(wheel.name()), source);
+    }
+    DistributionFile wheel = files.wheel().orElseThrow();
+    Digest content = hosted.fetch(project, wheel);
+    return new Fetched(
+        WheelName.parse(wheel.filename()),
+        store.path(content),
+        content.hash(),
+        Optional.of(content.hash()),
+        source);
+  }
+
+  private VerificationResult compare(Fetched wheel, Map<Source, SdistFiles> sources) {
+    Original.Published pair =
+        new Original.Published(
+            wheel.name().fileName(), wheel.sha256(), Optional.of(wheel.source().content().hash()));
+    ContentOutcome outcome =
+        cache
+            .find(pair)
+            .orElseGet(() -> {
+              SdistFiles sdist =
+                  sources.computeIfAbsent(
+                      wheel.source(),
+                      source -> SdistFiles.read(source.filename(), store.path(source.content())));
+              return cache.keep(pair, ContentCheck.compare(wheel.name(), wheel.file(), sdist));
+            });
+    return ifPublished(
+        result(Artifact.of(wheel.name(), wheel.sha256()), outcome), wheel.published());
+  }
+
+  private static VerificationResult result(Artifact wheel, ContentOutcome outcome) {
+    return VerificationResult.of(wheel, RebuildOutcome.NOT_RUN)
+        .with(outcome)
+        .with(Publication.NOT_ASKED.with(Publication.Status.PUBLISHED));
+  }
+
+  /// Another file than the published one never passes: its machine code could be anything.
+  private static VerificationResult ifPublished(
+      VerificationResult wheel, Optional<String> published) {
+    if (published.equals(Optional.of(wheel.artifact().sha256()))) {
+      return wheel;
+    }
+    String remark = Publication.mismatch(published);
+    return wheel
+        .with(
+            new RebuildOutcome(
+                published.isPresent() ? Result.DIFFERS : Result.UNKNOWN,
+                remark,
+                false,
+                List.of(),
+                List.of(remark),
+                wheel.findings()))
+        .with(wheel.publication().with(Publication.Status.ALTERED));
+  }
+
+  private VerificationResult failed(Original original, Problem problem) {
+    VerificationResult failure =
+        Failure.of(problem).resultOf(original.release(), Wording.lines(problem));
+    Artifact artifact =
+        switch (original) {
+          case Original.Published wheel -> Artifact.of(wheel.name(), wheel.sha256());
+          case Original.OnDisk wheel -> Artifact.of(wheel.name(), wheel.digest().hash());
+          case Original.ByRecipe _ -> failure.artifact();
+        };
+    VerificationResult result =
+        VerificationResult.of(artifact, failure.rebuild()).with(failure.publication());
+    try {
+      return original instanceof Original.OnDisk wheel && !problem.mayPass()
+          ? ifPublished(result, hosted.sha256(wheel.name()))
+          : result;
+    } catch (AsamanException _) {
+      return result; // it already says what is wrong with the index
+    }
+  }
+}

@@ -1,0 +1,32 @@
+package org.asaman.engine.index;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.List;
+import org.asaman.formats.requirements.Version;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+final class ReleaseFilterTest {
+  @ParameterizedTest
+  @CsvSource({
+    "1.0, a-1.1-py3-none-any.whl, true",
+    "1.0, a-10.tar.gz, true",
+    "1.0, a-1-py3-none-any.whl, false",
+    "1, a-1.0.0.tar.gz, false",
+    "1.0, a-01.00-py3-none-any.whl, false",
+    "v01.0, a-1.0.tar.gz, false",
+    "0!1.0, a-1.0.tar.gz, false",
+    "1.0, a-1.0+local-py3-none-any.whl, false",
+    "1.2rc1, a-1.2rc1.tar.gz, false",
+    "1.2.dev3, a-1.2.dev3.tar.gz, false",
+    "1.0, a-2-1.0-py3-none-any.whl, false",
+    "1.0, a-2-1.0.tar.gz, false"
+  })
+  void skipsOnlyPlainNamesOfOtherReleases(String version, String name, boolean skipped) {
+    ReleaseFilter filter = ReleaseFilter.of(List.of(Version.parse(version)));
+    assertThat(filter.skips(name, "/files/" + name + "#sha256=0")).isEqualTo(skipped);
+    assertThat(filter.skips(name, "/a-1.0-py3-none-any.whl#/" + name)).isFalse();
+    assertThat(filter.skips(name, "/a-1.0-py3-none-any.whl?/" + name)).isFalse();
+  }
+}

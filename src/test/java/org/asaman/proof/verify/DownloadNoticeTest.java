@@ -1,0 +1,21 @@
+package org.asaman.proof.verify;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.Collections;
+import java.util.List;
+import java.util.OptionalLong;
+import org.asaman.engine.event.Event;
+import org.junit.jupiter.api.Test;
+
+final class DownloadNoticeTest {
+  @Test
+  void onlyLargeDownloadsAreAnnounced() {
+    OptionalLong some = OptionalLong.of(60_000_000);
+    assertThat(DownloadNotice.of(List.of(some))).isEmpty();
+    assertThat(DownloadNotice.of(List.of(some, some, OptionalLong.empty())))
+        .contains(new Event.Note("files to download: 3 (at least 120 MB)"));
+    assertThat(DownloadNotice.of(Collections.nCopies(200, OptionalLong.empty())))
+        .contains(new Event.Note("files to download: 200 (the index states no sizes)"));
+  }
+}
