@@ -41,12 +41,18 @@ public final class BaselineReader {
   private final Baseline baseline;
   private final Interpreter python;
   private final Selection selection;
+  private final boolean allPlatforms;
   private final Listener listener;
   private final Set<SettingChange> loosened = new LinkedHashSet<>();
 
   /// @param selection of the command line, without what today's settings add
   public BaselineReader(
-      Baseline baseline, Interpreter python, Selection selection, Listener listener) {
+      Baseline baseline,
+      Interpreter python,
+      Selection selection,
+      boolean allPlatforms,
+      Listener listener) {
+    this.allPlatforms = allPlatforms;
     this.baseline = baseline;
     this.python = python;
     this.selection = selection;
@@ -73,6 +79,10 @@ public final class BaselineReader {
         known.addAll(own);
         if (own.isEmpty()) {
           dependencies(input).forEach(one -> renewed.add(one.release()));
+          if (allPlatforms) {
+            OtherPlatforms.lines(input, selection.withAll(true, true))
+                .forEach(line -> Dependency.of(line).ifPresent(one -> renewed.add(one.release())));
+          }
         }
       } catch (IOException e) {
         throw AsamanException.unreadable(baseline.reference(), e);
@@ -156,13 +166,19 @@ public final class BaselineReader {
   }
 
   private RequirementsInput read(Path file, VerifyConfig settings) {
-    return RequirementsInput.read(
-            List.of(file),
-            true,
-            python,
-            baseline.environment(),
-            selection.withAll(settings.allGroups(), settings.allExtras()))
-        .getFirst();
+    Selection chosen = selection.withAll(settings.allGroups(), settings.allExtras());
+    RequirementsInput input =
+        RequirementsInput.read(List.of(file), true, python, baseline.environment(), chosen)
+            .getFirst();
+    return allPlatforms
+        ? new RequirementsInput(
+            input.path(),
+            input.file(),
+            Stream.concat(input.lines().stream(), OtherPlatforms.lines(input, chosen).stream())
+                .toList(),
+            input.config(),
+            input.omissions())
+        : input;
   }
 
   private static Stream<Dependency> dependencies(RequirementsInput input) {

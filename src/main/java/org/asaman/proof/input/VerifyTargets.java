@@ -97,11 +97,19 @@ public final class VerifyTargets {
 
   /// Call it after [#resolve].
   public void leaveOutUnchanged(
-      BuildService.HostedBuilds builds, Selection selection, Store store, Listener listener) {
+      BuildService.HostedBuilds builds,
+      Selection selection,
+      boolean allPlatforms,
+      Store store,
+      Listener listener) {
     diff =
         baseline.map(earlier ->
             new BaselineReader(
-                    earlier, builds.builds().getFirst().interpreter(), selection, listener)
+                    earlier,
+                    builds.builds().getFirst().interpreter(),
+                    selection,
+                    allPlatforms,
+                    listener)
                 .compare(builds.inputs(), store));
     List<Dependency> unchanged =
         diff.stream().flatMap(one -> dependencies.stream().filter(one::isUnchanged)).toList();

@@ -26,7 +26,7 @@ record ContentCache(Store store, String program) {
         .map(bytes -> JsonMapper.shared().readValue(bytes, Entry.class).outcome());
   }
 
-  /// @return the same outcome in less memory
+  /// Returns the same outcome in less memory
   ContentOutcome keep(Original.Published wheel, ContentOutcome outcome) {
     Entry entry =
         new Entry(

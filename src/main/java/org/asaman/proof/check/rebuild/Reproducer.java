@@ -75,6 +75,8 @@ public record Reproducer(
     private final List<Nearest> built = new ArrayList<>();
   }
 
+  /// Rebuilds one wheel and compares it.
+  ///
   /// @param unexplained the files that the comparison without a build could not explain
   public VerificationResult reproduce(Original original, Siblings siblings, Set<String> unexplained)
       throws InterruptedException {
