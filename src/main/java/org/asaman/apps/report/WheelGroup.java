@@ -6,6 +6,7 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.asaman.formats.requirements.Origin;
+import org.asaman.proof.model.ContentOutcome;
 import org.asaman.proof.model.Finding;
 import org.asaman.proof.model.Result;
 import org.asaman.proof.model.VerificationResult;
@@ -54,6 +55,9 @@ record WheelGroup(List<Verification.Entry> entries) {
   }
 
   String summary() {
+    if (decision().isFailure() && wheel().quick().filter(ContentOutcome::isTraced).isPresent()) {
+      return "only a rebuild can give the result that you require: run without --quick";
+    }
     String votes =
         wheel()
             .votes()

@@ -81,6 +81,12 @@ public record StaleException(VerifyConfig.Allowed exception, Why why) {
     if (exception.result().equals("unexplained")) {
       return wheel.contents().filter(ContentOutcome::isTraced).isPresent();
     }
+    // A quick run may still need the exception, even if the rebuild passes.
+    if (exception.result().equals("traced")
+        || (exception.result().equals("differs")
+            && wheel.contents().filter(contents -> !contents.isTraced()).isPresent())) {
+      return false;
+    }
     return !wheel.isAltered()
         && wheel.result() != Result.UNKNOWN
         && !wheel.word().equals(exception.result());

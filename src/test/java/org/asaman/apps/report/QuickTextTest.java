@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;
+import org.asaman.formats.config.VerifyConfig;
 import org.asaman.proof.compare.Difference;
 import org.asaman.proof.compare.TextLines;
 import org.asaman.proof.model.Artifact;
@@ -19,6 +20,7 @@ import org.asaman.proof.model.RebuildOutcome;
 import org.asaman.proof.model.Rule;
 import org.asaman.proof.model.VerificationResult;
 import org.asaman.proof.verify.Decision;
+import org.asaman.proof.verify.Policy;
 import org.asaman.proof.verify.Verification;
 import org.junit.jupiter.api.Test;
 
@@ -84,5 +86,17 @@ class QuickTextTest {
             CodeText.preview(
                 new Finding(Rule.CHANGED_FILE, "a.py", Optional.empty(), true, true, changes), 3))
         .containsExactly("pay()", "hide()");
+  }
+
+  @Test
+  void saysWhyATracedWheelFails() {
+    VerificationResult traced = wheel(0, "").wheel().with(new ContentOutcome(List.of(), List.of()));
+    assertThat(
+            text(
+                Policy.of(Optional.of("match"), VerifyConfig.NONE)
+                    .decide(List.of(traced), Coverage.NONE)
+                    .entries(),
+                false))
+        .contains("only a rebuild can give");
   }
 }

@@ -10,9 +10,12 @@ import org.asaman.formats.requirements.Release;
 import org.asaman.proof.model.Artifact;
 import org.asaman.proof.model.ContentOutcome;
 import org.asaman.proof.model.Coverage;
+import org.asaman.proof.model.Finding;
 import org.asaman.proof.model.RebuildOutcome;
 import org.asaman.proof.model.Result;
+import org.asaman.proof.model.Rule;
 import org.asaman.proof.model.VerificationResult;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -60,5 +63,32 @@ class StaleExceptionTest {
                 .map(stale -> stale.why().name())
                 .orElse(""))
         .isEqualTo(why);
+  }
+
+  @Test
+  void keepsWhatQuickRunsStillNeed() {
+    VerificationResult wheel =
+        TRACED
+            .with(new RebuildOutcome(Result.MATCH, "", false, List.of(), List.of(), List.of()))
+            .with(
+                new ContentOutcome(
+                    List.of(Finding.of(Rule.ADDED_FILE, "made.py", Optional.empty())), List.of()));
+    Verification run =
+        new Verification(
+            List.of(new Verification.Entry(wheel, new Decision.Passes())), Coverage.NONE);
+    Release release = Release.parse("a-b==2");
+    assertThat(List.of("differs", "unexplained"))
+        .allSatisfy(result ->
+            assertThat(
+                    StaleException.of(
+                        new VerifyConfig.Allowed(
+                            release.name(),
+                            Optional.of(release.version()),
+                            result,
+                            Optional.empty(),
+                            "read it"),
+                        run,
+                        List.of()))
+                .isEmpty());
   }
 }
