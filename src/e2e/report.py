@@ -331,6 +331,46 @@ def check_survey(filled, data):
            "and goes on when asked to")
 
 
+def make_quick(folder):
+    """A real quick run: one wheel is traced, one has machine code, one is allowed and one fails."""
+    folder.mkdir()
+    (folder / "requirements.txt").write_text(
+        "six==1.16.0\nmarkupsafe==3.0.3\nclick-plugins==1.1.1.2\nwcwidth==0.2.14\ncolorama==0.4.6; os_name == 'nt'\n")
+    (folder / "pyproject.toml").write_text(
+        '[tool.asaman.verify]\nallow = [{ package = "click-plugins==1.1.1.2", result = "differs", reason = "We read it." }]\n')
+    subprocess.run([CHECKOUT / "asaman", "verify", "--quick", "requirements.txt", "--json", "quick.json",
+                    "--store", folder.parent / "store", "--quiet"], cwd=folder, stdout=subprocess.DEVNULL)
+    return json.loads((folder / "quick.json").read_text())
+
+
+def check_quick(filled, data):
+    filled.open(data)
+    filled.says("a quick run opens with what fails, and says what it did not check", "#overview",
+                f"1 of 4 wheels needs a look … For Python {data['python']} … 4 wheels compared without a rebuild … "
+                "Machine code in 1 wheel is not checked … 1 package excluded by markers … wcwidth 0.2.14 ! unexplained … "
+                "requirements.txt:4 … table_vs15.py … Exports VS15_WIDE_TO_NARROW … Traced2 … "
+                "Exceptions used … click-plugins … We read it. … Left out … Packages")
+    check_fit(filled.page, None, "a quick run")
+    filled.package("a traced wheel has its origins", "six-1.16.0", "→ traced … Nothing was rebuilt … copied from the source")
+    filled.page.ask("document.querySelectorAll('.package details').forEach(each => { each.open = true; })")
+    report(filled.page.await_true("/six.py ← .*six.py/.test(main.textContent)"), "and names the source of each file")
+
+    excerpt = next(wheel for wheel in data["wheels"] if wheel["name"] == "wcwidth")["contents"]["members"][0]["excerpt"]
+    excerpt["lines"].append(" " * 5000 + "hidden('<b>')")
+    excerpt["truncated"] = True
+    filled.open(data)
+    filled.package("an unexplained wheel has its file, the limit and a way forward", "wcwidth-0.2.14",
+                   'A rebuild may explain it … table_vs15.py … 64 KiB … 1 file unexplained … result = "unexplained"')
+    shown = filled.page.ask("[...document.querySelectorAll('.package .source > div')].map(line => line.textContent)")
+    report(len(shown) > 100 and shown == excerpt["lines"], "every line of the file is shown to its end")
+    check_fit(filled.page, None, "a file")
+
+    change = {"kind": "require", "file": "asaman.toml", "subject": "", "before": "match", "after": "unknown"}
+    filled.open({**data, "wheels": [], "since": {"reference": "main", "settings": [change]}})
+    filled.says("loosened settings are shown without any new wheel", "#overview",
+                "No new wheels … since main … Settings to review … require … match → unknown in asaman.toml")
+
+
 def check_comparison(filled, data):
     filled.open(data)
     filled.says("inputs come before differences", "#overview",
@@ -419,6 +459,7 @@ def check_contents(page, template, folder):
                           for file in (reports / "survey.html", make_comparison(folder)))
     check_verdicts(filled, verdicts)
     check_survey(filled, survey)
+    check_quick(filled, make_quick(folder / "quick"))
     check_comparison(filled, comparison)
     for data in (verdicts, survey, comparison):
         check_hostile(filled, data)

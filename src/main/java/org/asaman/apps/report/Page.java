@@ -1,5 +1,7 @@
 package org.asaman.apps.report;
 
+import java.util.List;
+
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 import java.util.regex.Pattern;
@@ -12,7 +14,10 @@ import org.asaman.proof.evidence.PageStyle;
 public final class Page {
   private static final Pattern UNSAFE = Pattern.compile("[^\\x00-~]|[<>&]");
 
-  private Page() {}
+  /// The parts of the script. Each builds on those before it.
+private static final List<String> SCRIPTS = List.of("words.js", "elements.js", "stress.js", "verify.js", "page.js");
+
+private Page() {}
 
   /// The page that shows a report.
   ///
@@ -32,7 +37,7 @@ public final class Page {
 
   private static String page(String json, String formAction) {
     String style = style();
-    String script = Resource.text(Page.class, "page.js");
+    String script = SCRIPTS.stream().map(name -> Resource.text(Page.class, name)).collect(Collectors.joining("\n"));
     return Resource.text(Page.class, "page.html")
         .formatted(hash(style), hash(script), formAction, style, ascii(json), script);
   }

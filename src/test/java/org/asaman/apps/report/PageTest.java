@@ -1,5 +1,8 @@
 package org.asaman.apps.report;
 
+import org.asaman.proof.model.Coverage;
+import org.asaman.proof.model.FileOrigin;
+
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
@@ -41,7 +44,7 @@ class PageTest {
     Stream<Object> words =
         Stream.of(
                 Verdict.Result.values(),
-                Influence.values(),
+                Influence.values(), Coverage.Reason.values(), FileOrigin.Kind.values(),
                 org.asaman.proof.compare.Likeness.values(),
                 org.asaman.proof.model.Result.values(),
                 Stream.of(Concern.values()).filter(Concern::isGrave).toArray())

@@ -1,0 +1,186 @@
+/* Verified wheels */
+
+/** Whether the result rests on the comparison without a build alone. */
+const isQuick = (wheel) => Boolean(wheel.contents) && wheel.causes.includes("not-run");
+const outcome = (wheel) => (isQuick(wheel) ? wheel.contents : wheel);
+const findings = (wheel) => (wheel.contents && outcome(wheel).result === "unknown" ? wheel.contents : outcome(wheel)).members;
+const hasUncheckedCode = (wheel) => isQuick(wheel) && wheel.contents.origins.some((origin) => origin.kind === "machine-code");
+const listedAt = ({ "listed-at": at }) => at && code(at.line > 0 ? `${at.file}:${at.line}` : at.file);
+
+/** What the policy decided. Older reports do not say, and get the default policy. */
+function decision(wheel) {
+  const isBad = ["differs", "unknown", "unexplained"].includes(outcome(wheel).result);
+  return wheel.decision ?? (wheel.causes.includes("no-wheel") ? "not-counted" : isBad ? "fails" : "passes");
+}
+
+const concerns = (wheel) => [...new Set(findings(wheel).filter((each) => each.grave).map((each) => each.concern))];
+const meaning = (cause) => capital(data.causes[cause]);
+
+/** Bars for groups of wheels, with a part for each result. */
+const chart = (title, words, rows) =>
+  block([title, `${words} The number says how many match their source.`], make("ul.bars.chart", rows.map(([name, wheels]) => {
+    const numbers = totals(wheels).filter(([, number]) => number > 0);
+    const sum = `${wheels.filter(VERIFIED.isGood).length} of ${wheels.length}`;
+    return bar(name, numbers, sum, enumeration(numbers.map(([result, number]) => `${number} ${result}`)));
+  })));
+
+/** The first lines of what a finding is about. */
+function preview({ excerpt: file, differences: all }) {
+  const changed = all.filter((each) => each.kind === "text").flatMap((each) => each.lines);
+  const first = (lines) => lines.slice(0, 6).map((text) => (text.length > 200 ? `${text.slice(0, 200)}…` : text));
+  const shown = changed.length > 0 ? make("div.lines", first(changed).map(line)) : file && listing(first(file.lines));
+  return shown && make("div.difference", shown);
+}
+
+const origins = (contents) => [
+  make("p", badge(contents.result), " ", contents.summary),
+  Object.entries(ORIGINS).map(([origin, words]) => {
+    const files = contents.origins.filter((file) => file.kind === origin);
+    return folded(`${count(files.length, "file")} ${words}`, files, ({ path, source }) =>
+      make("li", path, source && make("span.none", " ← ", source)));
+  }),
+];
+
+/** Each reason for leaving something out, in words, with the names. */
+const leftOut = () =>
+  groups(data["left-out"] ?? [], (each) => each.reason).map(([reason, all]) => {
+    const [what, why] = Object.hasOwn(LEFT_OUT, reason) ? LEFT_OUT[reason] : ["item", `(${reason})`];
+    const names = reason === "group" && data["skipped-groups"] ? ` (${data["skipped-groups"].join(", ")})` : "";
+    return [`${count(all.length, what)} ${why}${names}`, all.map((each) => each.name)];
+  });
+
+function acceptance(wheel) {
+  if (decision(wheel) === "allowed") {
+    return block(["Exception"], make("p", "Your settings accept it: ", wheel.exception?.reason));
+  }
+  return block(["Accept it", "Add this to [tool.asaman.verify] after a look, with your reason."],
+    decision(wheel) === "fails" && wheel.published !== false && wheel.sha256 &&
+      make("p", code(`allow = [{ package = "${wheel.name}==${wheel.version}", result = "${outcome(wheel).result}", sha256 = "${wheel.sha256}", reason = "..." }]`)));
+}
+
+const VERIFIED = {
+  title: "Wheels and their sources",
+  are: ["matches its source", "match their source"],
+  results: Object.keys(RESULTS).slice(0, 5),
+  result: (wheel) => outcome(wheel).result,
+  isGood: (wheel) => wheel.result === "match",
+  fails: (wheel) => ["fails", "unconfirmed"].includes(decision(wheel)),
+  weight: (wheel) => Math.max(0, ...concerns(wheel).map((concern) => 10 - Object.keys(CONCERNS).indexOf(concern))),
+
+  reason: (wheel) => [
+    make("p", outcome(wheel).summary),
+    decision(wheel) === "unconfirmed" && make("p", "Too few of the builders that you trust confirm it."),
+    outcome(wheel).result === "unknown" && wheel.contents && make("p", "Quick check: ", badge(wheel.contents.result), " ", wheel.contents.summary),
+    findings(wheel).slice(0, 1).map(preview),
+  ],
+
+  scope(wheels) {
+    const unchecked = wheels.filter(hasUncheckedCode).length;
+    const allowed = wheels.filter((wheel) => decision(wheel) === "allowed").length;
+    const omitted = leftOut().map(([words]) => words);
+    return [
+      data.since && `Only what is new since ${data.since.reference}. `,
+      data.python && `For Python ${data.python}. `,
+      wheels.some(isQuick) && `${count(wheels.filter(isQuick).length, "wheel")} compared without a rebuild. `,
+      unchecked > 0 && `Machine code in ${count(unchecked, "wheel")} is not checked. `,
+      allowed > 0 && `Exceptions accept ${count(allowed, "wheel")}. `,
+      omitted.length > 0 && `Left out: ${enumeration(omitted)}.`,
+    ];
+  },
+
+  review: () => block(["Settings to review", "This change adds or loosens them."], data.since?.settings.map((change) =>
+    make("p", kind(change.kind), " ", change.subject, " ", change.before && [code(change.before), " → "], code(change.after) || "none", " ",
+      make("span.note", "in ", change.file)))),
+
+  limits: (wheels) => [
+    block(["Exceptions used", "These wheels pass only because your settings accept them."],
+      wheels.filter((wheel) => decision(wheel) === "allowed").map((wheel) =>
+        card(wheel, make("p", outcome(wheel).summary), make("p", "Your reason: ", wheel.exception?.reason)))),
+    block(["Exceptions that no longer apply", "Remove them from your settings."],
+      data["stale-exceptions"]?.map((each) => make("p", code(each.package), " ", each.reason))),
+    block(["Left out", "This run says nothing about these."],
+      leftOut().map(([words, names]) => folded(words, names, (name) => make("li", name)))),
+  ],
+
+  columns: [
+    ["Causes", "td.causes", (wheel) => tags(wheel.causes)],
+    ["Backend", "td.backend", (wheel) => wheel.backend || "–"],
+    ["Uploaded", "td.number.uploaded", (wheel) => day(wheel.uploaded) ?? "–"],
+    ["Recipes", "td.number.tries", (wheel) => wheel.tries],
+  ],
+
+  overview(wheels) {
+    const compared = wheels.filter((wheel) => wheel.result !== "unknown").length;
+    const grave = wheels.filter((wheel) => concerns(wheel).length > 0);
+    const other = wheels.filter((wheel) => wheel.result !== "match" || wheel["times-copied"]);
+    return [
+      block(["Beyond the source", `${grave.length} of ${count(compared, "wheel")} may do what their source does not say.`],
+        grave.length === 0 && make("p", "No wheel adds files, code, commands or requirements to its source."),
+        bars("ul.bars.grave", grave.flatMap(concerns), compared, (concern) => CONCERNS[concern])),
+      block(["Why not the same bytes", `Causes in ${count(other.length, "wheel")}.`],
+        bars("ul.bars.why", other.flatMap((wheel) => wheel.causes), other.length, meaning)),
+      chart("By backend", "What the wheels say they were built with.",
+        groups(wheels, (wheel) => wheel.backend.split(" ")[0] || "unknown")),
+      chart("By year", "When the wheels were uploaded.",
+        [...Map.groupBy(wheels, (wheel) => wheel.uploaded?.slice(0, 4) ?? "unknown")].sort()),
+    ];
+  },
+
+  section({ recipe, ...wheel }) {
+    const { result, summary } = outcome(wheel);
+    const sides = `- is the published wheel, + ${findings(wheel) === wheel.members ? "the one built from its source" : "its source distribution"}.`;
+    return [
+      make("p.summary", badge(result), " ", RESULTS[result]?.[1]),
+      make("p", summary),
+      block(["What differs", sides], some(findings(wheel), 50, "div", (each) =>
+        make(each.grave ? "div.finding.grave" : "div.finding",
+          make("h4", make("span.member", member(each.member)), " ", each.grave ? flag(each.concern) : kind(each.concern)),
+          make("p", each.what),
+          differences(each.differences.filter((difference) => !each.excerpt || difference.kind !== "member")),
+          each.excerpt && excerpt(each.excerpt)))),
+      block(["Origins", "The quick check compares each file with the source distribution, without a build."],
+        wheel.contents && origins(wheel.contents)),
+      block(["Builders", "What those whom you trust say of this wheel."], wheel.votes && facts(
+        ...wheel.votes.votes.map(({ builder, result, what }) => [builder, (result === "match" && what ? `match, ${what}` : what) || result || "no evidence"]))),
+      block(["Causes"], !isQuick(wheel) && wheel.causes.length > 0 && facts(...wheel.causes.map((cause) => [cause, meaning(cause)]))),
+      block(["Notes"], some(wheel.detail, 50, "div", (text) => make("p", text))),
+      block(["Check it yourself"], (wheel.tries > 0 || isQuick(wheel)) && make("p", code(`asaman verify ${wheel.name}==${wheel.version}`))),
+      acceptance(wheel),
+      block(["More"], data.site && [
+        data.site.evidence && make("p", page(data.site.evidence, "Signed results")),
+        data.site.log && make("p", page(data.site.log, "Log of the build"))]),
+      block(["Nearest recipe"], recipe && facts(
+        ["Python", code(recipe.python)],
+        ["Tools", tags(recipe.tools.map((tool) => code(`${tool.name}==${tool.version}`)))],
+        ["As of", day(recipe["as-of"])],
+        ["Front end", code([recipe["front-end"], ...recipe.options].join(" "))],
+        ["Epoch", String(recipe["source-date-epoch"] ?? "none")],
+        ["Umask", code(recipe.umask)],
+        ["Source files", recipe["source-files"]],
+        ["Zip system", recipe["zip-system"] !== 3 && `${recipe["zip-system"]} (0 is Windows, 3 is Unix)`],
+        ["Extensions", !recipe.extensions && "not built"])),
+      block(["Wheel"], facts(
+        ["File", code(wheel.filename)],
+        ["SHA-256", code(wheel.sha256)],
+        ["Listed at", listedAt(wheel)],
+        ["Sdist", code(recipe?.sdist.filename)],
+        ["Published by", wheel.publisher?.name && `${wheel.publisher.name} (not verified)`],
+        ["Built with", code(wheel.backend)],
+        ["Uploaded", day(wheel.uploaded)],
+        ["Rebuilt", wheel.tries > 0 && `${count(wheel.tries, "recipe")} tried in ${time(wheel)}`])),
+    ];
+  },
+};
+
+// A quick run has no recipes or causes to count. Some of its wheels may have the result of an earlier rebuild.
+const QUICK = {
+  ...VERIFIED,
+  are: ["passes", "pass"],
+  results: ["match", "repacked", "compiled", "traced", "unexplained", "differs", "unknown"],
+  isGood: (wheel) => ["passes", "allowed"].includes(decision(wheel)),
+  columns: [
+    ["Notes", "td.backend", (wheel) => outcome(wheel).summary || (hasUncheckedCode(wheel) && "machine code not checked")],
+    ["Files", "td.number.tries", (wheel) => wheel.contents?.origins.length ?? "–"],
+  ],
+  overview: () => [],
+};
