@@ -1,9 +1,8 @@
 package org.asaman.apps.report;
 
-import java.util.List;
-
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
+import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.asaman.engine.store.Resource;
@@ -15,9 +14,10 @@ public final class Page {
   private static final Pattern UNSAFE = Pattern.compile("[^\\x00-~]|[<>&]");
 
   /// The parts of the script. Each builds on those before it.
-private static final List<String> SCRIPTS = List.of("words.js", "elements.js", "stress.js", "verify.js", "page.js");
+  private static final List<String> SCRIPTS =
+      List.of("words.js", "elements.js", "stress.js", "verify.js", "page.js");
 
-private Page() {}
+  private Page() {}
 
   /// The page that shows a report.
   ///
@@ -37,7 +37,10 @@ private Page() {}
 
   private static String page(String json, String formAction) {
     String style = style();
-    String script = SCRIPTS.stream().map(name -> Resource.text(Page.class, name)).collect(Collectors.joining("\n"));
+    String script =
+        SCRIPTS.stream()
+            .map(name -> Resource.text(Page.class, name))
+            .collect(Collectors.joining("\n"));
     return Resource.text(Page.class, "page.html")
         .formatted(hash(style), hash(script), formAction, style, ascii(json), script);
   }

@@ -1,14 +1,13 @@
 package org.asaman.apps.report;
 
-import org.asaman.proof.model.Coverage;
-import org.asaman.proof.model.FileOrigin;
-
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
 import java.util.stream.Stream;
 import org.asaman.proof.compare.Influence;
 import org.asaman.proof.model.Concern;
+import org.asaman.proof.model.Coverage;
+import org.asaman.proof.model.FileOrigin;
 import org.asaman.proof.stress.Verdict;
 import org.jsoup.Jsoup;
 import org.jsoup.nodes.Document;
@@ -44,7 +43,9 @@ class PageTest {
     Stream<Object> words =
         Stream.of(
                 Verdict.Result.values(),
-                Influence.values(), Coverage.Reason.values(), FileOrigin.Kind.values(),
+                Influence.values(),
+                Coverage.Reason.values(),
+                FileOrigin.Kind.values(),
                 org.asaman.proof.compare.Likeness.values(),
                 org.asaman.proof.model.Result.values(),
                 Stream.of(Concern.values()).filter(Concern::isGrave).toArray())
