@@ -25,7 +25,7 @@ MAIN = "org.asaman.apps.cli.Main"
 ARCHIVED = ("org/asaman", "picocli", "tools/jackson", "org/tomlj", "com/jcraft/jzlib")
 
 # What libraries look up by reflection or load only where it is there is not required.
-REQUIRES = ["java.logging", "java.naming", "java.net.http", "java.sql", "java.xml", "jdk.management", "jdk.unsupported"]
+REQUIRES = ["java.logging", "java.naming", "java.net.http", "java.sql", "java.xml", "jdk.httpserver", "jdk.management", "jdk.unsupported"]
 REQUIRES_IF_THERE = ["java.desktop", "jdk.jfr"]
 ADDED = ["jdk.crypto.ec", "jdk.net"]
 

@@ -141,6 +141,19 @@ class ArchitectureTest {
   }
 
   @Test
+  void onlyTheServerUsesItsLibraries() {
+    noClasses()
+        .that()
+        .resideOutsideOfPackage(ROOT + ".apps.serve..")
+        .should()
+        .dependOnClassesThat()
+        .resideInAnyPackage(
+            "io.helidon..", "org.jdbi..", "org.flywaydb..", "com.zaxxer..", "gg.jte..")
+        .because("the launcher loads them for asaman serve alone")
+        .check(CLASSES);
+  }
+
+  @Test
   void nothingLogs() {
     noClasses()
         .should()

@@ -28,6 +28,7 @@ import org.asaman.engine.store.Owners;
 import org.asaman.engine.store.Store;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.evidence.SigningKey;
+import org.asaman.formats.otherlocks.InputReader;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.problem.Wording;
@@ -159,6 +160,7 @@ final class ServeRun implements Jobs {
                 + address
                 + "simple/ "
                 + (options.requirements.isEmpty()
+                        || InputReader.isLock(options.requirements.getFirst())
                     ? "PACKAGE"
                     : "-r " + options.requirements.getFirst()));
       }

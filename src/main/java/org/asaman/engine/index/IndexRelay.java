@@ -1,12 +1,12 @@
 package org.asaman.engine.index;
 
-import io.helidon.webserver.WebServer;
-import io.helidon.webserver.http.ServerRequest;
-import io.helidon.webserver.http.ServerResponse;
+import com.sun.net.httpserver.HttpExchange;
+import com.sun.net.httpserver.HttpServer;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.nio.file.Files;
-import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
@@ -14,7 +14,9 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.asaman.engine.store.Store;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.Problem;
 import org.asaman.formats.problem.SetupException;
+import org.asaman.formats.problem.Wording;
 import org.asaman.formats.requirements.ProjectName;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ArrayNode;
@@ -28,25 +30,35 @@ public final class IndexRelay implements AutoCloseable {
   private final String secret = "/" + UUID.randomUUID() + "/";
   private final AtomicReference<Optional<RuntimeException>> fault =
       new AtomicReference<>(Optional.empty());
-  private final WebServer server;
+  private final HttpServer server;
 
   public IndexRelay(PackageIndex index, Store store) {
     this.index = index;
     this.store = store;
-    this.server =
-        WebServer.builder()
-            .config(io.helidon.config.Config.empty())
-            .host("127.0.0.1")
-            .port(0)
-            .shutdownHook(false)
-            .shutdownGracePeriod(Duration.ZERO)
-            .routing(routes -> routes.any(this::handle))
-            .build()
-            .start();
+    try {
+      this.server =
+          HttpServer.create(new InetSocketAddress(InetAddress.ofLiteral("127.0.0.1"), 0), 0);
+    } catch (IOException e) {
+      throw new AsamanException(
+          new Problem.BadTool(
+              "uv",
+              "needs a port on the loopback address (" + Wording.why(e) + ")",
+              "allow local connections"),
+          e);
+    }
+    server.createContext(
+        secret,
+        exchange -> {
+          try (exchange) {
+            handle(exchange);
+          }
+        });
+    server.setExecutor(Thread::startVirtualThread);
+    server.start();
   }
 
   public Index address() {
-    return Index.of("http://127.0.0.1:" + server.port() + secret);
+    return Index.of("http://127.0.0.1:" + server.getAddress().getPort() + secret);
   }
 
   /// The first error of the real indexes.
@@ -54,38 +66,39 @@ public final class IndexRelay implements AutoCloseable {
     return fault.get();
   }
 
-  private void handle(ServerRequest request, ServerResponse response) throws IOException {
-    String path = request.path().path();
-    if (!path.startsWith(secret)) {
-      response.status(404).send();
-      return;
-    }
-    if (request.prologue().method().text().equals("HEAD")) {
-      response.send(); // offers no ranges, so the whole wheel is fetched and checked
+  private void handle(HttpExchange exchange) throws IOException {
+    String path = exchange.getRequestURI().getPath();
+    if (exchange.getRequestMethod().equals("HEAD")) {
+      exchange.sendResponseHeaders(
+          200, -1); // offers no ranges, so the whole wheel is fetched and checked
       return;
     }
     try {
-      answer(path.substring(secret.length()).split("/"), response);
+      answer(path.substring(secret.length()).split("/"), exchange);
     } catch (AsamanException | SetupException e) {
       fault.updateAndGet(first -> first.or(() -> Optional.of(e)));
-      response.status(424).send();
+      exchange.sendResponseHeaders(424, -1);
     }
   }
 
   /// @param path the project, and for a wheel its number and name
-  private void answer(String[] path, ServerResponse response) throws IOException {
+  private void answer(String[] path, HttpExchange exchange) throws IOException {
     Optional<Project> project = index.project(ProjectName.of(path[0]));
     if (project.isEmpty()) {
-      response.status(404).send();
+      exchange.sendResponseHeaders(404, -1);
       return;
     }
     List<DistributionFile> files = project.get().files();
     if (path.length == 1) {
-      response.header("Content-Type", "application/vnd.pypi.simple.v1+json").send(page(files));
+      byte[] page = page(files);
+      exchange.getResponseHeaders().set("Content-Type", "application/vnd.pypi.simple.v1+json");
+      exchange.sendResponseHeaders(200, page.length);
+      exchange.getResponseBody().write(page);
       return;
     }
     Digest content = index.download(files.get(Integer.parseInt(path[1])), List.of(), store);
-    try (OutputStream out = response.outputStream()) {
+    exchange.sendResponseHeaders(200, content.size());
+    try (OutputStream out = exchange.getResponseBody()) {
       Files.copy(store.path(content), out);
     }
   }
@@ -112,6 +125,6 @@ public final class IndexRelay implements AutoCloseable {
 
   @Override
   public void close() {
-    server.stop();
+    server.stop(0);
   }
 }
