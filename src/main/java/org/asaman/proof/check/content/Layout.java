@@ -264,7 +264,7 @@ final class Layout {
         .filter(Layout::isPython)
         .map(path -> FilePaths.topName(path.substring(root.length())))
         .distinct()
-        .filter(name -> !name.isEmpty() && !DEVELOPMENT.matcher(name).matches())
+        .filter(name -> !name.isEmpty() && !DEVELOPMENT.matcher(name).matches() && !FileRole.runsAtStart(name + ".py"))
         .toList();
   }
 
