@@ -22,7 +22,7 @@ final class Layout {
   static final String HATCH_WHEEL = HATCH + "targets.wheel.";
   private static final List<String> USUAL_ROOTS = List.of("", "src/", "lib/", "Lib/", "python/");
   private static final Pattern DEVELOPMENT =
-      Pattern.compile("(tests?|testing|docs?|examples?|benchmarks?|tools|scripts|ci|build)");
+      Pattern.compile("(tests?|testing|docs?|examples?|benchmarks?|tools|scripts|ci)");
 
   private final SdistFiles sdist;
   private final BuildFiles build;
@@ -63,8 +63,12 @@ final class Layout {
     if (names.isEmpty() && sources.isEmpty()) {
       discover(project, roots);
     }
+if (build.eggBase().isEmpty()) { Stream.of("packages", "py_modules").flatMap(option -> build.setupValues(option).stream()).map(FilePaths::topName).filter(name -> name.matches("\\w+")).forEach(names::add); }
     names.forEach(name -> locate(name, roots));
-    addIncludes(roots);
+    String dotted = project.value().replace('-', '/');
+if (sources.isEmpty() && sdist.has("__init__.py") && build.mentions("package_dir") && owns(dotted)) {
+install(dotted, ""); // The top folder is the package.
+} addIncludes(roots);
     sources.keySet().stream().map(FilePaths::topName).forEach(names::add);
     names.add(project.value().replace('-', '_'));
   }
@@ -120,7 +124,7 @@ final class Layout {
         build.mentions(source)
             || build.mentions(folder + "*")
             || build.mentions(folder + "*" + name.replaceFirst("^[^.]*", ""));
-    return switch (target) {
+    if (installed.matches("\\.data/data/share/man/man(\\d)/[^/]+\\.\\1") && ("/" + folder).contains("/man/") && build.mentions("data_files")) { return true; } return switch (target) {
       case "" -> name.endsWith(".pth") && build.mentions(source);
       case ".data/scripts/" ->
           Stream.concat(

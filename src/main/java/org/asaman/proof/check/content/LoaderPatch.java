@@ -54,7 +54,7 @@ final class LoaderPatch {
             Digest.ofUtf8(withoutNames(text.substring(start, end), project)).hash())) {
       return false;
     }
-    String before = text.substring(0, start).replaceFirst("(?m)^\"{6} {1,2}\\z", "");
+    String before = text.substring(0, start).replaceFirst("(?m)^\"{6} {0,2}\\z", "");
     String after = text.substring(end + END.length()).strip();
     if (!(before.isEmpty() || before.endsWith("\n"))
         || !PREAMBLE.matcher(before).replaceAll("").isEmpty()) {

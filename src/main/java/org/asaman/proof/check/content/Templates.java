@@ -6,7 +6,7 @@ import java.util.regex.Pattern;
 import org.asaman.formats.wheel.WheelName;
 import org.asaman.proof.model.FileRole;
 
-/// The files that build tools write without any input but names.
+/// The files that build tools write from a fixed template.
 record Templates(
     WheelName name, WheelFiles wheel, SdistFiles sdist, Layout layout, NativeFiles natives) {
   private static final int MOST_BYTES = 64 << 10;
@@ -28,7 +28,7 @@ record Templates(
     if (path.equals(file) && file.endsWith("-nspkg.pth")) {
       return isNamespaceLoader(text);
     }
-    if (natives.isLibrary(path)) {
+    if (path.equals(file) && file.endsWith(".pth")) { return isWrittenBySetup(file, text); } if (natives.isLibrary(path)) {
       return file.matches("\\.load-order-.*\\d")
           && text.lines()
               .allMatch(line ->
@@ -85,4 +85,8 @@ record Templates(
     }
     return !known.isEmpty() && text.lines().allMatch(known::contains);
   }
+
+/// The `setup.py` of setuptools spells out a `.pth` file, and joins its lines.
+private boolean isWrittenBySetup(String file, String text) { String script = sdist.settings("setup.py");
+return BuildFiles.groups("_pth_name = '([\\w-]+)'", script).anyMatch(stem -> file.equals(stem + ".pth")) && BuildFiles.groups("_pth_contents = [\\s\\w.(]{0,200}\"{3}([^\"\\\\]+)\"{3}", script).anyMatch(lines -> lines.stripIndent().stripLeading().replace("\n", "; ").strip().equals(text.strip())); }
 }

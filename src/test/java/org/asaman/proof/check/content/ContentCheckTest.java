@@ -133,6 +133,14 @@ accepts("tool/__init__.py", honest); accepts("tool/py.typed", ""); finds(Rule.AD
 String honest = "import sys, types, os;has_mfs = sys.version_info > (3, 5);p = os.path.join(sys._getframe(1).f_locals['sitedir'], *('tool',));importlib = has_mfs and __import__('importlib.util');has_mfs and __import__('importlib.machinery');m = has_mfs and sys.modules.setdefault('tool', importlib.util.module_from_spec(importlib.machinery.PathFinder.find_spec('tool', [os.path.dirname(p)])));m = m or sys.modules.setdefault('tool', types.ModuleType('tool'));mp = (m or []) and m.__dict__.setdefault('__path__',[]);(p not in mp) and mp.append(p)\n";
 finds(Rule.ADDED_FILE, path, honest); egg("namespace_packages.txt", "tool\n"); accepts(path, honest); finds(Rule.ADDED_FILE, path, honest.strip() + ";" + CODE); }
 
+@Test void readsLiteralsOfTheSetupScript() throws IOException {
+sdist.putAll(Map.of("setup.py", "packages = ['tool', 'more']\npoints = {'console_scripts': ['a = tool:a']}\n_pth_name = 'hook'\n_pth_contents = dedent(\"\"\"\n  import tool\n  \"\"\")\ndata_files = find()", "more/__init__.py", "", "doc/man/a.1", "text"));
+wheel.put("more/__init__.py", ""); accepts(INFO + "entry_points.txt", "[console_scripts]\na = tool:a"); accepts("hook.pth", "import tool; \n"); accepts("tool-1.0.data/data/share/man/man1/a.1", "text");
+finds(Rule.ENTRY_POINTS, INFO + "entry_points.txt", "[console_scripts]\na = os:abort"); finds(Rule.ADDED_FILE, "hook.pth", "import tool; " + CODE); finds(Rule.CHANGED_FILE, "tool-1.0.data/data/share/man/man1/a.1", CODE); }
+
+@Test void takesTheTopFolderForThePackageOnlyIfThereIsNoOther() throws IOException { egg("top_level.txt", "tool\n"); sdist.putAll(Map.of("setup.py", "setup(package_dir=folders())", "__init__.py", CODE));
+finds(Rule.CHANGED_FILE, "tool/__init__.py", CODE); sdist.remove("src/tool/__init__.py"); accepts("tool/__init__.py", CODE); }
+
 private void egg(String name, String content) { sdist.put("src/tool.egg-info/PKG-INFO", HEAD); sdist.put("src/tool.egg-info/" + name, content); }
 
 /// Adds a file to the wheel for the rest of the test.
