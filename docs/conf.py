@@ -11,7 +11,7 @@ NAVIGATION = {
     "Start": ["quick-start"],
     "Guides": ["verify", "reproducible", "offline", "native", "ci", "evidence", "serve", "clusters"],
     "Background": ["how-it-works", "threat-model", "promises", "comparison", "survey"],
-    "Reference": ["commands", "configuration", "input-files", "output", "platforms"],
+    "Reference": ["commands", "configuration", "input-files", "origins", "output", "platforms"],
 }
 
 project = html_title = "asaman"

@@ -128,7 +128,9 @@ final class BuildFiles {
             .flatMap(line -> Stream.of(line.split("=", -1)))
             .map(String::strip);
     Stream<String> script =
-        groups("\\b" + option + "['\"]?\\s*[=:]\\s*[\\[({]([^\\])}]*)", sdist.settings("setup.py").replaceAll("(?m)^[ \t]*#.*", ""))
+        groups(
+                "\\b" + option + "['\"]?\\s*[=:]\\s*[\\[({]([^\\])}]*)",
+                sdist.settings("setup.py").replaceAll("(?m)^[ \t]*#.*", ""))
             .flatMap(list -> groups("['\"]([^'\"\n]*)['\"]", list));
     return Stream.concat(config, script).toList();
   }

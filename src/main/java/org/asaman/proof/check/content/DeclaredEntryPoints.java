@@ -55,7 +55,15 @@ final class DeclaredEntryPoints {
             .forEach(name -> lines.add(line(group, name, entries.text(name))));
       }
     }
-    if (lines.isEmpty() && build.eggBase().isEmpty()) { for (String group : List.of("console_scripts", "gui_scripts")) { build.setupValues(group).stream().map(entry -> entry.split("=", 2)).filter(parts -> parts.length == 2).forEach(parts -> lines.add(line(group, parts[0].strip(), parts[1]))); } } return lines;
+    if (lines.isEmpty() && build.eggBase().isEmpty()) {
+      for (String group : List.of("console_scripts", "gui_scripts")) {
+        build.setupValues(group).stream()
+            .map(entry -> entry.split("=", 2))
+            .filter(parts -> parts.length == 2)
+            .forEach(parts -> lines.add(line(group, parts[0].strip(), parts[1])));
+      }
+    }
+    return lines;
   }
 
   private static List<String> lines(EntryPoints points) {

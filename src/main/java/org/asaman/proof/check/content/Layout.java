@@ -63,12 +63,22 @@ final class Layout {
     if (names.isEmpty() && sources.isEmpty()) {
       discover(project, roots);
     }
-if (build.eggBase().isEmpty()) { Stream.of("packages", "py_modules").flatMap(option -> build.setupValues(option).stream()).map(FilePaths::topName).filter(name -> name.matches("\\w+")).forEach(names::add); }
+    if (build.eggBase().isEmpty()) {
+      Stream.of("packages", "py_modules")
+          .flatMap(option -> build.setupValues(option).stream())
+          .map(FilePaths::topName)
+          .filter(name -> name.matches("\\w+"))
+          .forEach(names::add);
+    }
     names.forEach(name -> locate(name, roots));
     String dotted = project.value().replace('-', '/');
-if (sources.isEmpty() && sdist.has("__init__.py") && build.mentions("package_dir") && owns(dotted)) {
-install(dotted, ""); // The top folder is the package.
-} addIncludes(roots);
+    if (sources.isEmpty()
+        && sdist.has("__init__.py")
+        && build.mentions("package_dir")
+        && owns(dotted)) {
+      install(dotted, ""); // The top folder is the package.
+    }
+    addIncludes(roots);
     sources.keySet().stream().map(FilePaths::topName).forEach(names::add);
     names.add(project.value().replace('-', '_'));
   }
@@ -124,7 +134,12 @@ install(dotted, ""); // The top folder is the package.
         build.mentions(source)
             || build.mentions(folder + "*")
             || build.mentions(folder + "*" + name.replaceFirst("^[^.]*", ""));
-    if (installed.matches("\\.data/data/share/man/man(\\d)/[^/]+\\.\\1") && ("/" + folder).contains("/man/") && build.mentions("data_files")) { return true; } return switch (target) {
+    if (installed.matches("\\.data/data/share/man/man(\\d)/[^/]+\\.\\1")
+        && ("/" + folder).contains("/man/")
+        && build.mentions("data_files")) {
+      return true;
+    }
+    return switch (target) {
       case "" -> name.endsWith(".pth") && build.mentions(source);
       case ".data/scripts/" ->
           Stream.concat(
@@ -268,7 +283,10 @@ install(dotted, ""); // The top folder is the package.
         .filter(Layout::isPython)
         .map(path -> FilePaths.topName(path.substring(root.length())))
         .distinct()
-        .filter(name -> !name.isEmpty() && !DEVELOPMENT.matcher(name).matches() && !FileRole.runsAtStart(name + ".py"))
+        .filter(name ->
+            !name.isEmpty()
+                && !DEVELOPMENT.matcher(name).matches()
+                && !FileRole.runsAtStart(name + ".py"))
         .toList();
   }
 

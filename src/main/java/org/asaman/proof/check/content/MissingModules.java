@@ -19,7 +19,9 @@ final class MissingModules {
   private final Set<String> folders = new HashSet<>();
   private final Set<String> compiled = new HashSet<>();
   private final List<String> excluded;
-  private final List<String> listed; private final List<String> included; private final Set<String> namespaces;
+  private final List<String> listed;
+  private final List<String> included;
+  private final Set<String> namespaces;
 
   MissingModules(WheelFiles wheel, SdistFiles sdist, Layout layout) {
     this.sdist = sdist;
@@ -47,7 +49,13 @@ final class MissingModules {
             .map(glob -> FilePaths.normal(glob).replace("**/", "*"))
             .toList();
     included = build.texts("tool.setuptools.packages.find.include").toList();
-namespaces = build.eggInfo("namespace_packages.txt").lines().map(name -> name.replace('.', '/') + "/__init__.py").collect(Collectors.toSet()); listed = packages(build, "tool.setuptools.packages", "packages").filter(layout::owns).toList();
+    namespaces =
+        build
+            .eggInfo("namespace_packages.txt")
+            .lines()
+            .map(name -> name.replace('.', '/') + "/__init__.py")
+            .collect(Collectors.toSet());
+    listed = packages(build, "tool.setuptools.packages", "packages").filter(layout::owns).toList();
   }
 
   private static Stream<String> packages(BuildFiles build, String key, String option) {
@@ -67,9 +75,17 @@ namespaces = build.eggInfo("namespace_packages.txt").lines().map(name -> name.re
   }
 
   private boolean isExpected(String path, String source) {
-String owner = FilePaths.normal(FilePaths.folder(path)).replace('/', '.');
-// setuptools leaves out its own script, namespace stubs, and what is no package or is not included.
-if (source.equals("setup.py") || namespaces.contains(path) || owner.contains("-") || (!owner.isEmpty() && !included.isEmpty() && included.stream().noneMatch(glob -> FilenameUtils.wildcardMatch(owner, glob)))) { return false; }
+    String owner = FilePaths.normal(FilePaths.folder(path)).replace('/', '.');
+    // setuptools leaves out its own script, namespace stubs, and what is no package or is not
+    // included.
+    if (source.equals("setup.py")
+        || namespaces.contains(path)
+        || owner.contains("-")
+        || (!owner.isEmpty()
+            && !included.isEmpty()
+            && included.stream().noneMatch(glob -> FilenameUtils.wildcardMatch(owner, glob)))) {
+      return false;
+    }
     if (excluded.stream()
         .anyMatch(glob -> FilenameUtils.wildcardMatch("/" + source + "/", "*/" + glob + "/*"))) {
       return false;

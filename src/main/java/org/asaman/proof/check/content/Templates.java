@@ -28,7 +28,10 @@ record Templates(
     if (path.equals(file) && file.endsWith("-nspkg.pth")) {
       return isNamespaceLoader(text);
     }
-    if (path.equals(file) && file.endsWith(".pth")) { return isWrittenBySetup(file, text); } if (natives.isLibrary(path)) {
+    if (path.equals(file) && file.endsWith(".pth")) {
+      return isWrittenBySetup(file, text);
+    }
+    if (natives.isLibrary(path)) {
       return file.matches("\\.load-order-.*\\d")
           && text.lines()
               .allMatch(line ->
@@ -86,7 +89,18 @@ record Templates(
     return !known.isEmpty() && text.lines().allMatch(known::contains);
   }
 
-/// The `setup.py` of setuptools spells out a `.pth` file, and joins its lines.
-private boolean isWrittenBySetup(String file, String text) { String script = sdist.settings("setup.py");
-return BuildFiles.groups("_pth_name = '([\\w-]+)'", script).anyMatch(stem -> file.equals(stem + ".pth")) && BuildFiles.groups("_pth_contents = [\\s\\w.(]{0,200}\"{3}([^\"\\\\]+)\"{3}", script).anyMatch(lines -> lines.stripIndent().stripLeading().replace("\n", "; ").strip().equals(text.strip())); }
+  /// The `setup.py` of setuptools spells out a `.pth` file, and joins its lines.
+  private boolean isWrittenBySetup(String file, String text) {
+    String script = sdist.settings("setup.py");
+    return BuildFiles.groups("_pth_name = '([\\w-]+)'", script)
+            .anyMatch(stem -> file.equals(stem + ".pth"))
+        && BuildFiles.groups("_pth_contents = [\\s\\w.(]{0,200}\"{3}([^\"\\\\]+)\"{3}", script)
+            .anyMatch(lines ->
+                lines
+                    .stripIndent()
+                    .stripLeading()
+                    .replace("\n", "; ")
+                    .strip()
+                    .equals(text.strip()));
+  }
 }
