@@ -32,6 +32,7 @@ import org.asaman.formats.project.ProjectFiles;
 import org.asaman.formats.requirements.LineOption;
 import org.asaman.formats.requirements.OptionLine;
 import org.asaman.formats.requirements.Release;
+import org.asaman.formats.requirements.RequirementLine;
 import org.asaman.proof.model.Dependency;
 import org.asaman.proof.model.SettingChange;
 import org.asaman.proof.model.Since;
@@ -41,18 +42,19 @@ public final class BaselineReader {
   private final Baseline baseline;
   private final Interpreter python;
   private final Selection selection;
-  private final boolean allPlatforms;
+  private final Set<Release> behindMarkers;
   private final Listener listener;
   private final Set<SettingChange> loosened = new LinkedHashSet<>();
 
   /// @param selection of the command line, without what today's settings add
+  /// @param behindMarkers the releases of this run that only other platforms install
   public BaselineReader(
       Baseline baseline,
       Interpreter python,
       Selection selection,
-      boolean allPlatforms,
+      Set<Release> behindMarkers,
       Listener listener) {
-    this.allPlatforms = allPlatforms;
+    this.behindMarkers = behindMarkers;
     this.baseline = baseline;
     this.python = python;
     this.selection = selection;
@@ -79,7 +81,7 @@ public final class BaselineReader {
         known.addAll(own);
         if (own.isEmpty()) {
           dependencies(input).forEach(one -> renewed.add(one.release()));
-          if (allPlatforms) {
+          if (!behindMarkers.isEmpty()) {
             OtherPlatforms.lines(input, selection.withAll(true, true))
                 .forEach(line -> Dependency.of(line).ifPresent(one -> renewed.add(one.release())));
           }
@@ -170,15 +172,22 @@ public final class BaselineReader {
     RequirementsInput input =
         RequirementsInput.read(List.of(file), true, python, baseline.environment(), chosen)
             .getFirst();
-    return allPlatforms
+    return !behindMarkers.isEmpty()
         ? new RequirementsInput(
             input.path(),
             input.file(),
-            Stream.concat(input.lines().stream(), OtherPlatforms.lines(input, chosen).stream())
+            Stream.concat(
+                    input.lines().stream(),
+                    OtherPlatforms.lines(input, chosen).stream().filter(this::staysElsewhere))
                 .toList(),
             input.config(),
             input.omissions())
         : input;
+  }
+
+  /// A package that moves from other platforms to this one is new: only now can it be rebuilt.
+  private boolean staysElsewhere(RequirementLine old) {
+    return Dependency.of(old).filter(one -> behindMarkers.contains(one.release())).isPresent();
   }
 
   private static Stream<Dependency> dependencies(RequirementsInput input) {

@@ -97,18 +97,14 @@ public final class VerifyTargets {
 
   /// Call it after [#resolve].
   public void leaveOutUnchanged(
-      BuildService.HostedBuilds builds,
-      Selection selection,
-      boolean allPlatforms,
-      Store store,
-      Listener listener) {
+      BuildService.HostedBuilds builds, Selection selection, Store store, Listener listener) {
     diff =
         baseline.map(earlier ->
             new BaselineReader(
                     earlier,
                     builds.builds().getFirst().interpreter(),
                     selection,
-                    allPlatforms,
+                    behindMarkers,
                     listener)
                 .compare(builds.inputs(), store));
     List<Dependency> unchanged =

@@ -66,12 +66,7 @@ public record Verifier(BuildService service, VerifyOptions options, Listener lis
           targets.addOtherPlatforms(builds.inputs(), selection());
         }
         // In a full run, a package that now applies here too still needs its rebuild.
-        targets.leaveOutUnchanged(
-            builds,
-            options.selection(),
-            options.quick() && options.allPlatforms(),
-            service.store(),
-            listener);
+        targets.leaveOutUnchanged(builds, options.selection(), service.store(), listener);
         PublishedRun run = new PublishedRun(targets, builds, rebuilds(builds), options, listener);
         results.addAll(run.run());
         coverage = run.coverage(builds.inputs(), results).with(targets.diff().map(LockDiff::since));

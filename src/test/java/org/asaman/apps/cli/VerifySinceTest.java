@@ -160,6 +160,16 @@ class VerifySinceTest {
   }
 
   @Test
+  void comparesThePackagesOfOtherPlatformsToo() throws Exception {
+    String windows = lock("uv.lock").replace("!=", "==");
+    change("uv.lock", windows, windows);
+    assertThat(run("uv.lock", "HEAD", "--quick", "--all-platforms").out())
+        .contains("no new wheel", "1 package unchanged");
+    write("uv.lock", lock("uv.lock"));
+    assertThat(run("uv.lock", "HEAD", "--quick", "--all-platforms").out()).contains("1 unknown");
+  }
+
+  @Test
   void checksAllWhenInDoubt() throws Exception {
     assertThat(checked(TXT, "tool==1.0", "tool==1.0")).hasSize(1);
     assertThat(checked("uv.lock", "<<<<<<<", lock("uv.lock"))).hasSize(1);
