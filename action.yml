@@ -57,7 +57,11 @@ runs:
         rm -rf "$RUNNER_TEMP/asaman"
         . "$GITHUB_ACTION_PATH/tools/java.sh"
         # A build job may offer asaman's wheel to pip, and then needs no JDK.
-        if [ "$MODE" = build ] && { [ -n "${PIP_FIND_LINKS-}" ] || ! find_build_tools; }; then
+        wheel_is_offered() {
+          [ -n "${PIP_FIND_LINKS-}" ] \
+            && python3 -I -m pip download --no-index --no-deps -d "$RUNNER_TEMP/asaman" "asaman>=1" > /dev/null 2>&1
+        }
+        if [ "$MODE" = build ] && { wheel_is_offered || ! find_build_tools; }; then
           VERSION=${VERSION:->=1}
         fi
         if [ -n "$VERSION" ]; then
