@@ -17,13 +17,15 @@ public record VerificationResult(
     Publication publication,
     Optional<Votes> votes,
     Optional<Origin> listedAt,
-    Optional<ContentOutcome> contents) {
+    Optional<ContentOutcome> contents,
+    Optional<RepositoryOutcome> repository) {
   public static VerificationResult of(Artifact artifact, RebuildOutcome rebuild) {
     return new VerificationResult(
         artifact,
         rebuild,
         RebuildAttempt.NONE,
         Publication.NOT_ASKED,
+        Optional.empty(),
         Optional.empty(),
         Optional.empty(),
         Optional.empty());
@@ -70,24 +72,35 @@ public record VerificationResult(
   }
 
   public VerificationResult with(RebuildOutcome other) {
-    return new VerificationResult(artifact, other, attempt, publication, votes, listedAt, contents);
+    return new VerificationResult(
+        artifact, other, attempt, publication, votes, listedAt, contents, repository);
   }
 
   public VerificationResult with(RebuildAttempt other) {
-    return new VerificationResult(artifact, rebuild, other, publication, votes, listedAt, contents);
+    return new VerificationResult(
+        artifact, rebuild, other, publication, votes, listedAt, contents, repository);
   }
 
   public VerificationResult with(Publication other) {
-    return new VerificationResult(artifact, rebuild, attempt, other, votes, listedAt, contents);
+    return new VerificationResult(
+        artifact, rebuild, attempt, other, votes, listedAt, contents, repository);
   }
 
   public VerificationResult with(Votes other) {
     return new VerificationResult(
-        artifact, rebuild, attempt, publication, Optional.of(other), listedAt, contents);
+        artifact,
+        rebuild,
+        attempt,
+        publication,
+        Optional.of(other),
+        listedAt,
+        contents,
+        repository);
   }
 
   public VerificationResult at(Optional<Origin> other) {
-    return new VerificationResult(artifact, rebuild, attempt, publication, votes, other, contents);
+    return new VerificationResult(
+        artifact, rebuild, attempt, publication, votes, other, contents, repository);
   }
 
   /// The result of a dependency from a repository, a URL or a path.
@@ -105,6 +118,11 @@ public record VerificationResult(
 
   public VerificationResult with(ContentOutcome other) {
     return new VerificationResult(
-        artifact, rebuild, attempt, publication, votes, listedAt, Optional.of(other));
+        artifact, rebuild, attempt, publication, votes, listedAt, Optional.of(other), repository);
+  }
+
+  public VerificationResult with(RepositoryOutcome other) {
+    return new VerificationResult(
+        artifact, rebuild, attempt, publication, votes, listedAt, contents, Optional.of(other));
   }
 }

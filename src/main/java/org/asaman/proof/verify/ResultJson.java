@@ -191,6 +191,7 @@ public record ResultJson(
             uploaded),
         votes,
         listedAt,
-        contents.map(Contents::outcome));
+        contents.map(Contents::outcome),
+        Optional.empty());
   }
 }

@@ -1,0 +1,117 @@
+package org.asaman.proof.model;
+
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+
+/// What a comparison of a release with its repository found.
+///
+/// @param source empty if no repository is known
+/// @param obstacles what is wrong with the repository or the commit, or kept the check from running
+/// @param findings files with content that the commit does not explain, the worst first
+/// @param unchecked generated files that could not be checked
+/// @param notes what is worth knowing and fails nothing
+public record RepositoryOutcome(
+    Optional<Source> source,
+    List<Obstacle> obstacles,
+    List<Finding> findings,
+    List<Finding> unchecked,
+    List<String> notes) {
+  /// The outcome, the best first.
+  public enum Status {
+    VERIFIED,
+    UNKNOWN,
+    DIFFERS;
+
+    @Override
+    public String toString() {
+      return name().toLowerCase(Locale.ROOT);
+    }
+  }
+
+  /// Who names the repository.
+  public enum ClaimedBy {
+    SETTINGS,
+    ATTESTATION,
+    METADATA;
+
+    @Override
+    public String toString() {
+      return name().toLowerCase(Locale.ROOT);
+    }
+  }
+
+  /// Where the release comes from, as far as that was found.
+  ///
+  /// @param repository its address, without a login
+  /// @param folder of the project in the repository; empty for the top
+  public record Source(
+      String repository,
+      ClaimedBy claimedBy,
+      Optional<String> commit,
+      Optional<String> tag,
+      Optional<String> branch,
+      String folder) {
+    public static Source of(String repository, ClaimedBy claimedBy) {
+      return new Source(
+          repository, claimedBy, Optional.empty(), Optional.empty(), Optional.empty(), "");
+    }
+  }
+
+  /// Why a release is not verified, apart from its files. Reports name it by an id that never
+  /// changes.
+  public enum Reason {
+    OTHER_REPOSITORY(Status.DIFFERS, "earlier releases name another repository"),
+    NOT_ON_BRANCH(Status.DIFFERS, "the commit is on no branch"),
+    TAG_MOVED(Status.DIFFERS, "the tag has moved"),
+    NO_COMMIT(Status.UNKNOWN, "no tag or commit has this release"),
+    NO_REPOSITORY(Status.UNKNOWN, "the release names no repository"),
+    HOST_NOT_ALLOWED(Status.UNKNOWN, "the address is not https on a known code host"),
+    UNREACHABLE(Status.UNKNOWN, "could not fetch the repository"),
+    SUBMODULE(Status.UNKNOWN, "could not fetch a submodule"),
+    TOO_LARGE(Status.UNKNOWN, "the repository exceeds a limit"),
+    UNREADABLE(Status.UNKNOWN, "could not read the release");
+
+    private final Status status;
+    private final String words;
+
+    Reason(Status status, String words) {
+      this.status = status;
+      this.words = words;
+    }
+
+    @Override
+    public String toString() {
+      return name().toLowerCase(Locale.ROOT).replace('_', '-');
+    }
+  }
+
+  /// A reason with its detail, such as an address or git's message. The detail may be empty.
+  public record Obstacle(Reason reason, String detail) {
+    public String sentence() {
+      return reason.words + (detail.isEmpty() ? "" : ": " + detail);
+    }
+  }
+
+  /// The outcome of a check that compared no files.
+  public static RepositoryOutcome stopped(Optional<Source> source, Reason reason, String detail) {
+    return new RepositoryOutcome(
+        source, List.of(new Obstacle(reason, detail)), List.of(), List.of(), List.of());
+  }
+
+  public Status status() {
+    if (!findings.isEmpty()
+        || obstacles.stream().anyMatch(one -> one.reason().status == Status.DIFFERS)) {
+      return Status.DIFFERS;
+    }
+    return obstacles.isEmpty() && unchecked.isEmpty() && source.flatMap(Source::commit).isPresent()
+        ? Status.VERIFIED
+        : Status.UNKNOWN;
+  }
+
+  /// Whether a host did not answer. Such an outcome is never remembered.
+  public boolean isTemporary() {
+    return obstacles.stream()
+        .anyMatch(one -> one.reason() == Reason.UNREACHABLE || one.reason() == Reason.SUBMODULE);
+  }
+}
