@@ -108,9 +108,13 @@ archive_classes() {
   uv=$tools/$uv_folder/uv
   {
     (run_java -Xshare:off "-XX:DumpLoadedClassList=$work/loaded" org.asaman.apps.cli.Main --help)
+    # A verification without an index fails, but loads much of what a short one needs.
+    printf 'sample==1 --hash=sha256:%064d\n' 0 > "$work/sample.txt"
+    (cd "$work" && run_java "-XX:DumpLoadedClassList=$work/verifying" org.asaman.apps.cli.Main \
+      verify --quick --no-index --cache-dir "$work/cache" --format json sample.txt) || :
     # Their numbers hold in this one list only.
-    sed 's/ id: .*//' "$work/loaded" > "$work/listed"
-    for jar in "$app/asaman.jar" "$app"/lib/jackson-*.jar; do
+    sed 's/ id: .*//' "$work/loaded" "$work/verifying" > "$work/listed"
+    for jar in "$app/asaman.jar" "$app"/lib/jackson-*.jar "$app"/lib/tomlj-*.jar; do
       "$java_home/bin/jar" tf "$jar" | sed -n -e '/^META-INF/d' -e '/module-info/d' -e 's/\.class$//p' >> "$work/listed"
     done
     awk '!seen[$0]++' "$work/listed" > "$work/archived"
