@@ -87,12 +87,19 @@ record ReleaseChecks(
     for (Original wheel : plan.wheels()) {
       Optional<VerificationResult> first = Optional.ofNullable(compared.get(wheel));
       results.add(
-          rebuilt.test(wheel)
+          rebuilt.test(wheel) && first.filter(result -> isWrongDownload(wheel, result)).isEmpty()
               ? rebuilds.check(wheel, siblings, first.flatMap(VerificationResult::contents))
               : withKnownRebuild(wheel, first.orElseThrow()));
     }
     listener.on(finished(plan.release().subject(), results));
     return results.stream().map(result -> result.at(plan.listedAt())).toList();
+  }
+
+  /// A second download must not hide that the index sent other bytes than it lists.
+  private boolean isWrongDownload(Original wheel, VerificationResult compared) {
+    return compared.isAltered()
+        && wheel instanceof Original.Published published
+        && rebuilds.cache().store().named(published.sha256()).isEmpty();
   }
 
   /// An earlier or trusted rebuild decides if it found a difference, or passes where the comparison
