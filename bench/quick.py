@@ -23,6 +23,7 @@ from collections import defaultdict
 from collections.abc import Iterable
 from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
+from typing import Any
 
 from measure import PROCESSORS, Figures, spread
 
@@ -68,15 +69,16 @@ def publish(index: Path, name: str, sources: dict[str, bytes], weights: Iterable
     return f"{name}==1.0" + "".join(f" --hash=sha256:{digest}" for digest in hashes.values()) + "\n"
 
 
-def compared(command: list[str | Path]) -> list[dict]:
+def compared(command: list[str | Path]) -> list[dict[str, Any]]:
     """The wheels of a run. A run that compared too little must not give a figure."""
-    wheels = json.loads(subprocess.run([*command, "-q", "--format", "json"], stdout=subprocess.PIPE, check=False).stdout)["wheels"]
+    output = subprocess.run([*command, "-q", "--format", "json"], stdout=subprocess.PIPE, check=False).stdout
+    wheels: list[dict[str, Any]] = json.loads(output)["wheels"]
     if missed := [wheel["name"] for wheel in wheels if "contents" not in wheel]:
         sys.exit(f"not compared: {missed}")
     return wheels
 
 
-def addresses(index: str, wheels: list[dict], requirements: str) -> set[str]:
+def addresses(index: str, wheels: list[dict[str, Any]], requirements: str) -> set[str]:
     """Those of the wheels and of their source distributions."""
     names, found = {wheel["filename"] for wheel in wheels}, set()
     for project in {wheel["name"] for wheel in wheels}:
@@ -126,7 +128,7 @@ def large_inputs(asaman: Path, work: Path, rows: dict[str, list[Figures]]) -> No
     modules = {"__init__.py": b""} | {f"module_{number}.py": b"value = %d\n" % number * 100 for number in range(199)}
     many.write_text("".join(publish(index, f"p{n}", {f"p{n}/{path}": code for path, code in modules.items()}) for n in range(500)))
     huge.write_text(publish(index, "huge", {"huge/__init__.py": b""}, [random.Random(1).randbytes(MEGABYTE)] * 1000))
-    quick = [asaman, "verify", "--quick", "--index-url", index.as_uri(), "--cache-dir", work / "large"]
+    quick: list[str | Path] = [asaman, "verify", "--quick", "--index-url", index.as_uri(), "--cache-dir", work / "large"]
     rows["500 generated packages of 200 files, empty cache"].append(Figures([[*quick, many]]))
     rows["the same, nothing changed"].append(Figures([[*quick, many]]))
     rows["the same, as JSON"].append(Figures([[*quick, many, "--format", "json"]]))
