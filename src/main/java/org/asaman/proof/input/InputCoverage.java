@@ -79,6 +79,9 @@ public record InputCoverage(
     leftOut.addAll(entries(Coverage.Reason.UNLISTED, unlisted(artifacts)));
     Set<String> verified = artifacts.stream().map(Artifact::subject).collect(Collectors.toSet());
     leftOut.removeIf(one -> verified.contains(one.name()));
+    wheels.stream()
+        .filter(one -> one.reason() == Coverage.Reason.UNCHANGED)
+        .forEach(one -> leftOut.remove(new Coverage.LeftOut(Coverage.Reason.MARKER, one.name())));
     List<String> own = ownProjects();
     boolean nothingElse =
         results.isEmpty()

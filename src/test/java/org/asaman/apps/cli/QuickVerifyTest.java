@@ -104,13 +104,17 @@ final class QuickVerifyTest {
       verify(1, file, "--quick", "--all-platforms");
       assertThat(field("/contents/result")).containsExactly("traced", "unexplained");
     }
-    verify(
-        0,
-        world.uvLock(wheels, "", marker),
-        "--quick",
-        "--all-platforms",
-        "--since",
-        world.uvLock(wheels, "", marker).toString());
+    assertThat(
+            verify(
+                    0,
+                    world.uvLock(wheels, "", marker),
+                    "--quick",
+                    "--all-platforms",
+                    "--since",
+                    world.uvLock(wheels, "", marker).toString())
+                .out())
+        .contains("1 package unchanged")
+        .doesNotContain("markers");
     verify(0, world.uvLock(wheels, "docs", marker), "--quick", "--all-platforms");
     verify(1, world.requirements("tool==1.0", wheels), "--all-platforms");
     assertThat(field("/tries").stream().map("0"::equals)).containsExactly(false, true);

@@ -24,6 +24,9 @@ final class Layout {
   private static final Pattern DEVELOPMENT =
       Pattern.compile("(tests?|testing|docs?|examples?|benchmarks?|tools|scripts|ci)");
 
+  private static final Pattern TESTS =
+      Pattern.compile("(^|/)(_?tests?|testing|docs?|examples?|benchmarks?)/");
+
   private final SdistFiles sdist;
   private final BuildFiles build;
 
@@ -308,6 +311,10 @@ final class Layout {
         && (sdist.has(from) || sdist.below(FilePaths.asFolder(from)).findAny().isPresent())) {
       sources.putIfAbsent(to, from);
     }
+  }
+
+  static boolean isTestOrSample(String path) {
+    return TESTS.matcher(path).find();
   }
 
   private static boolean isPython(String path) {

@@ -3,7 +3,6 @@ package org.asaman.proof.check.content;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.commons.io.FilenameUtils;
@@ -11,8 +10,7 @@ import org.apache.commons.io.FilenameUtils;
 /// Finds modules that a wheel leaves out. That can change behaviour, as when an import falls back
 /// to weaker code.
 final class MissingModules {
-  private static final Pattern TESTS =
-      Pattern.compile("(^|/)(_?tests?|testing|docs?|examples?|benchmarks?)/");
+
   private final SdistFiles sdist;
   private final Layout layout;
   private final Set<String> installed;
@@ -106,6 +104,6 @@ final class MissingModules {
     String parent = FilePaths.folder(FilePaths.normal(folder));
     return (parent.isEmpty() || (folders.contains(parent) && !sdist.buildFiles().uses("mesonpy")))
         && sdist.has(FilePaths.folder(source) + "__init__.py")
-        && !TESTS.matcher(folder).find();
+        && !Layout.isTestOrSample(folder);
   }
 }

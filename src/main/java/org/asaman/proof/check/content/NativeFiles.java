@@ -38,6 +38,7 @@ final class NativeFiles {
     build = sdist.buildFiles();
     compiles =
         name.tags().stream().noneMatch(tag -> tag.platform().equals("any"))
+            && !build.uses("flit|uv_build")
             && (Stream.of(
                         "mypycify",
                         "hatch-mypyc",
@@ -47,7 +48,10 @@ final class NativeFiles {
                         "cffi_modules",
                         "ext_modules")
                     .anyMatch(build::mentions)
-                || sdist.below("").anyMatch(SOURCE.asPredicate()));
+                || sdist
+                    .below("")
+                    .filter(SOURCE.asPredicate())
+                    .anyMatch(path -> !Layout.isTestOrSample(path)));
   }
 
   /// Both name and header must fit: a Python module can start with `MZ` too.

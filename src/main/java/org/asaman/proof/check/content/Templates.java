@@ -38,6 +38,7 @@ record Templates(
                   line.matches("(?i)[\\w.+-]+\\.dll") && wheel.has(FilePaths.folder(path) + line));
     }
     return layout.owns(path)
+        && !hidesAnother(path)
         && switch (file) {
           case "py.typed", ".gitkeep", ".keep" -> text.isEmpty();
           case "__init__.py" ->
@@ -50,12 +51,29 @@ record Templates(
         };
   }
 
-  /// The settings must name the file, or it could shadow another module.
+  /// A package wins over a module of its name, and any `NAME.egg-info` folder is a distribution.
+  private boolean hidesAnother(String installed) {
+    if (!FilePaths.name(installed).equals("__init__.py")) {
+      return installed.matches("(?s)[^/]*\\.[^/]*/.*");
+    }
+    String folder = FilePaths.normal(FilePaths.folder(installed));
+    return folder.contains(".")
+        || wheel
+            .paths()
+            .map(Layout::installed)
+            .anyMatch(
+                Pattern.compile(Pattern.quote(folder) + "(\\.[^/]+)?\\.(py|so|pyd)")
+                    .asMatchPredicate());
+  }
+
+  /// The settings must name the file, or it could shadow another module. Outside Python, `#` need
+  /// not start a comment.
   boolean isVersionFile(String installed, byte[] content) {
     BuildFiles build = sdist.buildFiles();
     return !FileRole.runsAtStart(installed)
         && (build.mentions(installed)
             || layout.source(installed).filter(build::mentions).isPresent())
+        && (installed.endsWith(".py") || !Content.text(content).contains("#"))
         && VersionFile.states(content, name.version());
   }
 

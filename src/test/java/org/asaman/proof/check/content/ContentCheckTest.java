@@ -338,6 +338,50 @@ class ContentCheckTest {
     accepts("tool/__init__.py", CODE);
   }
 
+  @Test
+  void versionFilesHaveCommentsOnlyInPython() throws IOException {
+    sdist.put(
+        "pyproject.toml",
+        "[tool.hatch.build]\nartifacts = ['src/tool/index.html', 'src/tool/VERSION']");
+    finds(Rule.ADDED_FILE, "tool/index.html", "# <script>marker()</script>\nversion = '1.0'\n");
+    sdist.put("src/tool/VERSION", "0.0\n");
+    accepts("tool/VERSION", "1.0\n");
+    finds(Rule.CHANGED_FILE, "tool/VERSION", "#include <marker>\nversion = '1.0'\n");
+  }
+
+  @Test
+  void generatedFilesHideNoModuleOrDistribution() throws IOException {
+    sdist.putAll(
+        Map.of(
+            "pyproject.toml",
+            "[build-system]\nbuild-backend = 'maturin'",
+            "src/tool/safe.py",
+            "check()\n",
+            "src/tool/sub/a.py",
+            ""));
+    wheel.putAll(Map.of("tool/safe.py", "check()\n", "tool/sub/a.py", ""));
+    accepts("tool/sub/__init__.py", LOADER);
+    finds(Rule.ADDED_FILE, "tool/safe/__init__.py", LOADER);
+    finds(Rule.ADDED_FILE, "tool-1.0.data/purelib/tool/safe/__init__.py", LOADER);
+    finds(
+        Rule.ADDED_FILE,
+        "tool/safe/__init__.py",
+        "from .safe import *\n\n__doc__ = safe.__doc__\n");
+    finds(Rule.ADDED_FILE, "tool.egg-info/.keep", "");
+  }
+
+  @Test
+  void samplesInOtherLanguagesExplainNoMachineCode() throws IOException {
+    tag = "cp312-cp312-manylinux2014_x86_64";
+    sdist.putAll(Map.of("tests/samples/a.c", "", "docs/a.rs", ""));
+    finds(Rule.UNEXPECTED_MACHINE_CODE, "tool/__init__.so", ELF);
+    sdist.put("src/tool/template.c", "");
+    for (String backend : List.of("flit_core.buildapi", "uv_build")) {
+      sdist.put("pyproject.toml", "[build-system]\nbuild-backend = '" + backend + "'");
+      finds(Rule.UNEXPECTED_MACHINE_CODE, "tool/__init__.so", ELF);
+    }
+  }
+
   private void egg(String name, String content) {
     sdist.put("src/tool.egg-info/PKG-INFO", HEAD);
     sdist.put("src/tool.egg-info/" + name, content);
