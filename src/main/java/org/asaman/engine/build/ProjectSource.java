@@ -36,15 +36,13 @@ record ProjectSource(RunParts parts) {
     Path folder = parts.store.temporaryFolder("project");
     SourcePackage source =
         parts.sources.get(new SdistRequest.File(packed(project, folder), Config.NONE));
+    return sdist(source, parts.resolved(source, Optional.empty()), BuildVariant.NONE, folder);
+  }
+
+  Path sdist(SourcePackage source, RequirementSource tools, BuildVariant variant, Path folder)
+      throws InterruptedException {
     ActionResult result =
-        parts
-            .attempts
-            .build(
-                source,
-                parts.resolved(source, Optional.empty()),
-                parts.offered,
-                BuildVariant.NONE.telling(SDIST, true))
-            .result();
+        parts.attempts.build(source, tools, parts.offered, variant.telling(SDIST, true)).result();
     String name =
         Backend.json(result, "result.json", parts.store)
             .map(answer -> answer.path(SDIST).asString(""))
@@ -72,7 +70,11 @@ record ProjectSource(RunParts parts) {
   /// The project as an archive. What has a PKG-INFO says itself which version it is.
   private Path packed(Path project, Path folder) {
     boolean says = Files.exists(project.resolve("PKG-INFO"));
-    Path archive = folder.resolve(says ? "source.tar.gz" : NAME + "-0.tar.gz");
+    return pack(project, folder, says ? "source.tar.gz" : NAME + "-0.tar.gz");
+  }
+
+  Path pack(Path project, Path folder, String name) {
+    Path archive = folder.resolve(name);
     try (OutputStream out = new BufferedOutputStream(Files.newOutputStream(archive))) {
       CanonicalTarGz.write(
           out, members(project), folder.resolve("members"), parts.settings.epoch());

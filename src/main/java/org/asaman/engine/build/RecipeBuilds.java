@@ -2,6 +2,7 @@ package org.asaman.engine.build;
 
 import java.nio.file.Path;
 import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -14,8 +15,11 @@ import org.asaman.engine.exec.RootSystem;
 import org.asaman.engine.fetch.SdistRequest;
 import org.asaman.engine.fetch.SourcePackage;
 import org.asaman.engine.python.Interpreter;
+import org.asaman.engine.store.Store;
+import org.asaman.formats.config.Config;
 import org.asaman.formats.config.PackageConfig;
 import org.asaman.formats.digest.Digest;
+import org.asaman.formats.requirements.Release;
 
 /// Makes wheels of another's again, as a recipe says, with one interpreter; they keep the bytes
 /// that the backend gave them.
@@ -72,6 +76,31 @@ public final class RecipeBuilds {
   /// Fetches and reads an sdist.
   public SourcePackage source(SdistRequest wanted) {
     return parts.sources.get(wanted);
+  }
+
+  /// Reads a folder as the source of a release. Temporary files go to `work`.
+  public SourcePackage source(Path project, Release release, Config config, Path work) {
+    String name = release.name() + "-" + release.version() + ".tar.gz";
+    return source(
+        new SdistRequest.File(new ProjectSource(parts).pack(project, work, name), config));
+  }
+
+  /// Has the backend make a source distribution, and places it in `work`.
+  public Path sdist(SourcePackage source, Tools.Resolved tools, BuildVariant variant, Path work)
+      throws InterruptedException {
+    return new ProjectSource(parts)
+        .sdist(
+            with(source, tools.pins(), tools.instead()),
+            new RequirementSource.Resolved(() ->
+                List.of(
+                    new AsOf(tools.asOf(), AsOf.Reason.ASKED),
+                    new AsOf(Instant.now().truncatedTo(ChronoUnit.DAYS), AsOf.Reason.ASKED))),
+            variant,
+            work);
+  }
+
+  public Store store() {
+    return parts.store;
   }
 
   /// Builds; what was built the same way before is not built again.

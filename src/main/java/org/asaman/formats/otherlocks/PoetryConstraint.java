@@ -11,11 +11,11 @@ import org.asaman.formats.requirements.SpecifierSet;
 import org.asaman.formats.requirements.Version;
 
 /// A version constraint in Poetry's syntax, such as `^1.2 || ~2.0`.
-record PoetryConstraint(List<SpecifierSet> alternatives) {
+public record PoetryConstraint(List<SpecifierSet> alternatives) {
   private static final Pattern RANGE = Pattern.compile("([~^])(\\d{1,9}(?:\\.\\d{1,9}){0,2}).*");
 
   /// A constraint that cannot be read allows every version, so that no package is missed.
-  static PoetryConstraint parse(String text) {
+  public static PoetryConstraint parse(String text) {
     try {
       return new PoetryConstraint(
           Stream.of(text.split("\\|\\|?", -1)).map(PoetryConstraint::clauses).toList());

@@ -11,6 +11,7 @@ import java.time.OffsetDateTime;
 import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -144,6 +145,27 @@ public final class Table {
           }
         });
     return values;
+  }
+
+  /// Every value that is no table, by the keys that lead to it. Equal data gives equal maps.
+  public Map<List<String>, Object> leaves() {
+    return leaves(table);
+  }
+
+  private static Map<List<String>, Object> leaves(TomlTable table) {
+    Map<List<String>, Object> values = new HashMap<>();
+    table.entryPathSet(true).stream()
+        .filter(entry -> !(entry.getValue() instanceof TomlTable inner) || inner.isEmpty())
+        .forEach(entry -> values.put(entry.getKey(), comparable(entry.getValue())));
+    return values;
+  }
+
+  private static Object comparable(Object value) {
+    return switch (value) {
+      case TomlTable inner -> leaves(inner);
+      case TomlArray array -> array.toList().stream().map(Table::comparable).toList();
+      default -> value;
+    };
   }
 
   public boolean has(String key) {

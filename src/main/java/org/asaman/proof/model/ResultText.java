@@ -111,6 +111,17 @@ public final class ResultText {
       case MISSING_MODULE -> "is missing, but the source distribution has it";
       case GENERATED_FILE -> "does not follow from " + member.fact().orElse("its input");
       case MALFORMED_METADATA -> "is missing or malformed";
+      case NOT_IN_COMMIT ->
+          "is not in the commit"
+              + (member.role() == FileRole.STARTUP ? ", and runs whenever Python starts" : "");
+      case CHANGED_SINCE_COMMIT ->
+          member
+              .fact()
+              .map(line -> "has a line that the commit does not give: " + line)
+              .orElse("differs from the commit");
+      case ONLY_IN_COMMIT -> "is missing, but the commit has it";
+      case NOT_DECLARED_IN_COMMIT -> "differs from what the commit declares" + detail(member);
+      case NOT_CHECKED -> "could not be checked" + detail(member);
       case LINK -> "is a link";
       case INSTALLED_CHANGED -> "was changed after installation";
       case INSTALLED_REMOVED -> "was removed after installation";

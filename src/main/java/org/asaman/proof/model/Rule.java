@@ -42,6 +42,13 @@ public enum Rule {
   INSTALLED_LINK(Concern.OTHER_CODE),
   /// The fact is the module's source file.
   INSTALLED_BYTECODE(Concern.OTHER_CODE),
+  NOT_IN_COMMIT(Concern.NOT_IN_SDIST),
+  CHANGED_SINCE_COMMIT(Concern.OTHER_CODE),
+  ONLY_IN_COMMIT(Concern.LESS),
+  /// The fact is the requirement, entry point or path.
+  NOT_DECLARED_IN_COMMIT(Concern.REQUIREMENTS),
+  /// The fact is the cause.
+  NOT_CHECKED(Concern.OTHER_CODE),
   /// The fact is the name of the builder.
   OTHER_BUILDER(Concern.OTHER_CODE),
   /// From a stored report that names no rule. The fact is its text.

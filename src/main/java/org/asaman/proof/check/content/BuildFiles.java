@@ -18,7 +18,7 @@ import org.asaman.formats.toml.Table;
 
 /// The build settings of a source distribution, as far as they can be read without running them.
 /// Keys are those of `pyproject.toml`, joined by dots.
-final class BuildFiles {
+public final class BuildFiles {
   private final SdistFiles sdist;
   private final Table pyproject;
   private final Optional<String> eggInfo;
@@ -55,13 +55,13 @@ final class BuildFiles {
   }
 
   /// Whether the name of the build backend starts with this pattern.
-  boolean uses(String backends) {
+  public boolean uses(String backends) {
     return texts("build-system.build-backend")
         .anyMatch(name -> name.matches("(" + backends + ").*"));
   }
 
   /// Whether the settings hold this name or path as a whole word.
-  boolean mentions(String word) {
+  public boolean mentions(String word) {
     return words.contains(FilePaths.normal(word));
   }
 
@@ -74,7 +74,7 @@ final class BuildFiles {
     return eggInfo.map(folder -> sdist.settings(folder + name)).orElse("");
   }
 
-  Optional<Table> table(String key) {
+  public Optional<Table> table(String key) {
     Optional<Table> table = Optional.of(pyproject);
     for (String part : key.split("\\.", -1)) {
       table = table.filter(outer -> outer.isTable(part)).map(outer -> outer.table(part));
@@ -83,7 +83,7 @@ final class BuildFiles {
   }
 
   /// The strings at these keys, alone or in lists.
-  Stream<String> texts(String... keys) {
+  public Stream<String> texts(String... keys) {
     return Stream.of(keys).flatMap(key -> items(key, _ -> ""));
   }
 
@@ -114,7 +114,7 @@ final class BuildFiles {
   }
 
   /// Whether `[project]` decides all these fields, so that no build code can change them.
-  boolean isStatic(String... fields) {
+  public boolean isStatic(String... fields) {
     return table("project").isPresent()
         && texts("project.dynamic").noneMatch(List.of(fields)::contains);
   }
@@ -135,7 +135,7 @@ final class BuildFiles {
     return Stream.concat(config, script).toList();
   }
 
-  static Stream<String> groups(String pattern, String text) {
+  public static Stream<String> groups(String pattern, String text) {
     return Pattern.compile(pattern).matcher(text).results().map(match -> match.group(1));
   }
 }

@@ -233,7 +233,7 @@ public final class ContentCheck {
     }
   }
 
-  private static Optional<String> firstAdded(byte[] content, byte[] source) {
+  public static Optional<String> firstAdded(byte[] content, byte[] source) {
     String text = new String(content, UTF_8);
     Set<String> known = new String(source, UTF_8).lines().collect(Collectors.toSet());
     return text.indexOf(0) >= 0

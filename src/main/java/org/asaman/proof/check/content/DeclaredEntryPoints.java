@@ -11,7 +11,7 @@ import java.util.stream.Stream;
 import org.asaman.formats.toml.Table;
 
 /// Compares the entry points of a wheel with those that its source distribution declares.
-final class DeclaredEntryPoints {
+public final class DeclaredEntryPoints {
   private DeclaredEntryPoints() {}
 
   /// The first entry point that only one side has.
@@ -36,7 +36,7 @@ final class DeclaredEntryPoints {
     return declared.stream().findFirst().map(line -> "without " + line);
   }
 
-  private static Set<String> declared(BuildFiles build) {
+  public static Set<String> declared(BuildFiles build) {
     Set<String> lines = new TreeSet<>();
     build
         .pairs("project.scripts", "tool.poetry.scripts", "tool.flit.scripts")
@@ -66,7 +66,7 @@ final class DeclaredEntryPoints {
     return lines;
   }
 
-  private static List<String> lines(EntryPoints points) {
+  public static List<String> lines(EntryPoints points) {
     List<String> lines = new ArrayList<>();
     points
         .groups()

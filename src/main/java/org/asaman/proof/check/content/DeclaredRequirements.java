@@ -15,25 +15,19 @@ import org.asaman.formats.requirements.Specifier;
 import org.asaman.formats.requirements.SpecifierSet;
 
 /// Compares the requirements of a wheel with those that its source distribution declares.
-final class DeclaredRequirements {
+public final class DeclaredRequirements {
   private static final int MOST_ALTERNATIVES = 256;
 
   private DeclaredRequirements() {}
 
   /// The first requirement or field that only one side has.
   static Optional<String> difference(CoreMetadata.Reading wheel, BuildFiles build) {
-    List<String> project =
-        Stream.concat(
-                build.texts("project.dependencies"),
-                build.table("project.optional-dependencies").stream()
-                    .flatMap(extras ->
-                        extras.keys().stream()
-                            .flatMap(extra ->
-                                extras.texts(extra).stream()
-                                    .map(line -> conditional(line, extra, "")))))
-            .toList();
+    List<String> project = ofProject(build);
     List<String> declared =
-        Stream.of(build.pkgInfo.all("Requires-Dist"), eggRequirements(build), project)
+        Stream.of(
+                build.pkgInfo.all("Requires-Dist"),
+                eggRequirements(build.eggInfo("requires.txt")),
+                project)
             .filter(list -> !list.isEmpty())
             .findFirst()
             .orElse(List.of());
@@ -102,10 +96,10 @@ final class DeclaredRequirements {
     return one.stream().filter(line -> !known.containsAll(normal(line))).findFirst();
   }
 
-  private static List<String> eggRequirements(BuildFiles build) {
+  public static List<String> eggRequirements(String text) {
     List<String> lines = new ArrayList<>();
     String[] section = {""};
-    for (String line : build.eggInfo("requires.txt").lines().map(String::strip).toList()) {
+    for (String line : text.lines().map(String::strip).toList()) {
       if (line.startsWith("[") && line.endsWith("]")) {
         section = line.substring(1, line.length() - 1).split(":", 2);
       } else if (!line.isEmpty()) {
@@ -151,7 +145,7 @@ final class DeclaredRequirements {
     }
   }
 
-  private static List<List<String>> alternatives(Marker marker) {
+  public static List<List<String>> alternatives(Marker marker) {
     if (!(marker instanceof Marker.Sequence(List<Marker> parts, List<String> words))) {
       return List.of(List.of(marker.toString()));
     }
@@ -186,7 +180,20 @@ final class DeclaredRequirements {
     }
   }
 
-  private static String clauses(SpecifierSet set) {
+  public static String clauses(SpecifierSet set) {
     return set.clauses().stream().map(Specifier::canonical).sorted().toList().toString();
+  }
+
+  /// The requirements of `[project]`, as metadata writes them.
+  public static List<String> ofProject(BuildFiles build) {
+    return Stream.concat(
+            build.texts("project.dependencies"),
+            build.table("project.optional-dependencies").stream()
+                .flatMap(extras ->
+                    extras.keys().stream()
+                        .flatMap(extra ->
+                            extras.texts(extra).stream()
+                                .map(line -> conditional(line, extra, "")))))
+        .toList();
   }
 }

@@ -75,7 +75,7 @@ public final class Excerpts {
     }
   }
 
-  private static Excerpt excerpt(byte[] bytes, int limit) {
+  public static Excerpt excerpt(byte[] bytes, int limit) {
     return new Excerpt(
         new String(bytes, 0, Math.min(limit, bytes.length), UTF_8).lines().toList(),
         bytes.length > limit);

@@ -4,14 +4,14 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 
 /// Paths inside archives. A folder ends with a slash, and the top folder is empty.
-final class FilePaths {
+public final class FilePaths {
   private FilePaths() {}
 
-  static String name(String path) {
+  public static String name(String path) {
     return path.substring(path.lastIndexOf('/') + 1);
   }
 
-  static String folder(String path) {
+  public static String folder(String path) {
     return path.substring(0, path.lastIndexOf('/') + 1);
   }
 
@@ -20,12 +20,12 @@ final class FilePaths {
   }
 
   /// The name under which Python imports the first part of a path.
-  static String topName(String path) {
+  public static String topName(String path) {
     return path.split("/", 2)[0].split("\\.", 2)[0];
   }
 
   /// Resolves `.` and `..`, and drops outer slashes.
-  static String normal(String path) {
+  public static String normal(String path) {
     Deque<String> parts = new ArrayDeque<>();
     for (String part : path.split("/", -1)) {
       if (part.equals("..")) {
@@ -37,7 +37,7 @@ final class FilePaths {
     return String.join("/", parts);
   }
 
-  static String asFolder(String path) {
+  public static String asFolder(String path) {
     String normal = normal(path);
     return normal.isEmpty() ? "" : normal + "/";
   }

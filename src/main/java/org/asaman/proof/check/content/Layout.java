@@ -17,7 +17,7 @@ import org.asaman.proof.model.FileRole;
 /// cannot choose among several sources.
 ///
 /// Installed paths are relative to `site-packages`, or start with `.data/`.
-final class Layout {
+public final class Layout {
   static final String HATCH = "tool.hatch.build.";
   static final String HATCH_WHEEL = HATCH + "targets.wheel.";
   private static final List<String> USUAL_ROOTS = List.of("", "src/", "lib/", "Lib/", "python/");
@@ -35,7 +35,7 @@ final class Layout {
 
   private final Set<String> names = new TreeSet<>();
 
-  Layout(ProjectName project, SdistFiles sdist) {
+  public Layout(ProjectName project, SdistFiles sdist) {
     this.sdist = sdist;
     build = sdist.buildFiles();
     Map<String, String> folders = build.pairs("tool.setuptools.package-dir");
@@ -87,7 +87,7 @@ final class Layout {
   }
 
   /// The installed path of a file of a wheel.
-  static String installed(String path) {
+  public static String installed(String path) {
     int slash = path.indexOf('/');
     return path.startsWith(".data/", slash - 5)
         ? path.substring(slash - 5).replaceFirst("^\\.data/(pure|plat)lib/(?!\\.data/)", "")
@@ -103,6 +103,11 @@ final class Layout {
       }
     }
     return Optional.empty();
+  }
+
+  /// The files and folders of the source that get installed.
+  public List<String> installedSources() {
+    return List.copyOf(sources.values());
   }
 
   /// Whether a path is in one of the project's own packages.

@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -18,6 +19,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiConsumer;
+import java.util.function.Function;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -33,7 +35,7 @@ import org.jspecify.annotations.Nullable;
 /// One pass hashes every file and keeps the build settings. The archive must stay in place: the few
 public final class SdistFiles {
   /// The largest file that is read as a whole. Larger ones are only compared by hash.
-  static final int MOST_TEXT = 4 << 20;
+  public static final int MOST_TEXT = 4 << 20;
 
   private static final int MOST_KEPT = 16 << 20;
   private static final int MOST_LINKED = 100_000;
@@ -42,7 +44,9 @@ public final class SdistFiles {
           "PKG-INFO|pyproject\\.toml|setup\\.(py|cfg)|Cargo\\.toml|(.*/)?meson\\.build|.*\\.egg-info/(requires|entry_points|top_level|namespace_packages)\\.txt");
 
   private final String fileName;
-  private final Path archive;
+  private final Optional<Path> archive;
+  private final Function<String, Optional<byte[]>> loader;
+  private final Map<String, String> links = new TreeMap<>();
   private final NavigableMap<String, Fingerprint> files = new TreeMap<>();
   private final Map<String, List<String>> pathsByLines = new HashMap<>();
   private final Map<Fingerprint, byte[]> kept = new ConcurrentHashMap<>();
@@ -50,7 +54,9 @@ public final class SdistFiles {
   private long keptBytes;
   private @Nullable BuildFiles buildFiles;
 
-  private SdistFiles(String fileName, Path archive) {
+  private SdistFiles(
+      String fileName, Optional<Path> archive, Function<String, Optional<byte[]>> loader) {
+    this.loader = loader;
     this.fileName = fileName;
     this.archive = archive;
   }
@@ -59,14 +65,31 @@ public final class SdistFiles {
   ///
   /// @throws AsamanException if the archive is malformed or too large
   public static SdistFiles read(String fileName, Path archive) {
-    SdistFiles sdist = new SdistFiles(fileName, archive);
-    Map<String, String> links = sdist.pass(sdist::add);
-    sdist.follow(links);
-    sdist.follow(links); // links to links
-    sdist.files.forEach((path, file) ->
-        sdist.pathsByLines.computeIfAbsent(file.lines(), _ -> new ArrayList<>(1)).add(path));
-    sdist.pathsByName.putAll(sdist.below("").collect(Collectors.groupingBy(FilePaths::name)));
-    return sdist;
+    SdistFiles sdist = new SdistFiles(fileName, Optional.of(archive), _ -> Optional.empty());
+    sdist.links.putAll(sdist.pass(sdist::add));
+    sdist.follow();
+    sdist.follow(); // links to links
+    return sdist.indexed();
+  }
+
+  /// A source that is no archive, such as a commit.
+  public static SdistFiles of(
+      String name, Map<String, Fingerprint> files, Function<String, Optional<byte[]>> loader) {
+    SdistFiles source = new SdistFiles(name, Optional.empty(), loader);
+    source.files.putAll(files);
+    return source.indexed();
+  }
+
+  private SdistFiles indexed() {
+    files.forEach((path, file) ->
+        pathsByLines.computeIfAbsent(file.lines(), _ -> new ArrayList<>(1)).add(path));
+    pathsByName.putAll(below("").collect(Collectors.groupingBy(FilePaths::name)));
+    return this;
+  }
+
+  /// The target of each link, as a path below the top folder.
+  public Map<String, String> links() {
+    return Collections.unmodifiableMap(links);
   }
 
   /// The files with this name, in any folder.
@@ -96,14 +119,14 @@ public final class SdistFiles {
   }
 
   /// The text of a file of build settings; empty if it is missing.
-  String settings(String path) {
+  public String settings(String path) {
     return file(path)
-        .map(file -> kept.getOrDefault(file, new byte[0]))
+        .flatMap(file -> Optional.ofNullable(kept.get(file)).or(() -> loader.apply(path)))
         .map(bytes -> new String(bytes, UTF_8).replace("\r\n", "\n"))
         .orElse("");
   }
 
-  synchronized BuildFiles buildFiles() {
+  public synchronized BuildFiles buildFiles() {
     if (buildFiles == null) {
       buildFiles = new BuildFiles(this);
     }
@@ -117,7 +140,9 @@ public final class SdistFiles {
       Fingerprint file = files.get(path);
       if (file != null && file.size() <= MOST_TEXT) {
         byte[] content = kept.get(file);
-        if (content == null) {
+        if (archive.isEmpty()) {
+          loader.apply(path).ifPresent(loaded -> visitor.accept(path, loaded));
+        } else if (content == null) {
           wanted.computeIfAbsent(file, _ -> new ArrayList<>()).add(path);
         } else {
           visitor.accept(path, content);
@@ -160,7 +185,7 @@ public final class SdistFiles {
     return true;
   }
 
-  private void follow(Map<String, String> links) {
+  private void follow() {
     int count = 0;
     for (Map.Entry<String, String> link : links.entrySet()) {
       String target = link.getValue();
@@ -178,16 +203,17 @@ public final class SdistFiles {
     return new AsamanException(new Problem.BadArchive(fileName, path, what));
   }
 
-  private interface FileReader {
+  /// Takes the content of one file.
+  public interface FileReader {
     void read(String path, InputStream content) throws IOException;
   }
 
   /// Reads every regular file, and returns the target of each link.
-  private Map<String, String> pass(FileReader reader) {
+  public Map<String, String> pass(FileReader reader) {
     Map<String, String> links = new TreeMap<>();
     SourceArchive.read(
         fileName,
-        archive,
+        archive.orElseThrow(),
         Limits.DEFAULT,
         new MemberSink() {
           private String top = "";

@@ -92,7 +92,7 @@ public final class WheelFiles implements AutoCloseable {
     }
   }
 
-  InputStream open(String path) {
+  public InputStream open(String path) {
     return archive.read(Objects.requireNonNull(members.get(path)));
   }
 
@@ -105,7 +105,7 @@ public final class WheelFiles implements AutoCloseable {
     }
   }
 
-  Fingerprint fingerprint(String path) {
+  public Fingerprint fingerprint(String path) {
     try (InputStream in = open(path)) {
       return Fingerprint.of(in);
     } catch (IOException e) {

@@ -1,0 +1,176 @@
+package org.asaman.proof.check.source;
+
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.apache.commons.io.FilenameUtils;
+/// Decides whether adding or leaving out a file can change the build or the installed code.
+import org.asaman.formats.requirements.Release;
+import org.asaman.proof.check.content.BuildFiles;
+import org.asaman.proof.check.content.Content;
+import org.asaman.proof.check.content.FilePaths;
+import org.asaman.proof.check.content.Layout;
+import org.asaman.proof.check.content.SdistFiles;
+import org.asaman.proof.model.FileRole;
+
+final class BuildReach {
+  private static final Pattern DOCUMENT =
+      Pattern.compile(
+          "(?i)(LICEN[CS]E|COPYING|NOTICE|AUTHORS|README|CHANGE(S|LOG)|NEWS)[\\w-]*(\\.(txt|md|rst))?|\\.gitignore");
+  private static final Pattern DEVELOPMENT =
+      Pattern.compile(
+          "_?tests?|testing|docs?|examples?|benchmarks?|\\.(\\w+_cache|idea|vscode|tox|nox|github|hypothesis)");
+  private static final List<String> SETTINGS = List.of("pyproject.toml", "setup.py", "setup.cfg");
+  private final SdistFiles sdist;
+  private final ProjectTree project;
+  private final BuildFiles build;
+  private final List<String> installed;
+
+  /// The words in the project's own build code.
+  private final Set<String> words;
+
+  BuildReach(Release release, SdistFiles sdist, ProjectTree project) {
+    this.sdist = sdist;
+    this.project = project;
+    build = sdist.buildFiles();
+    installed = new Layout(release.name(), sdist).installedSources();
+    Set<String> code =
+        new HashSet<>(
+            List.of(
+                "setup.py",
+                "meson.build",
+                "CMakeLists.txt",
+                "hatch_build.py",
+                "pdm_build.py",
+                "build.py",
+                "build.rs"));
+    build
+        .texts("build-system.backend-path")
+        .map(FilePaths::asFolder)
+        .flatMap(sdist::below)
+        .filter(path -> path.endsWith(".py"))
+        .forEach(code::add);
+    build
+        .texts(
+            "tool.poetry.build",
+            "tool.poetry.build.script",
+            "tool.hatch.build.hooks.custom.path",
+            "tool.hatch.build.targets.wheel.hooks.custom.path")
+        .forEach(code::add);
+    BuildFiles.groups("(?m)^[ \t]*(?:import|from) ([\\w.]+)", sdist.settings("setup.py"))
+        .forEach(module -> code.add(module.replace('.', '/') + ".py"));
+    Set<String> found = new HashSet<>();
+    sdist.visit(
+        code,
+        (_, content) ->
+            BuildFiles.groups(
+                    "([\\w.-]+)",
+                    Content.text(content)
+                        .replaceAll(
+                            "(?m)^[ \t]*#.*|https?://[^\\s'\"]+|exclude ?= ?[\\[(][^\\])]*", ""))
+                .forEach(found::add));
+    words = found;
+  }
+
+  /// Whether a path is that of a licence or the like in the top folder.
+  static boolean isDocument(String path) {
+    return DOCUMENT.matcher(path).matches();
+  }
+
+  boolean isStray(String path, byte[] content) {
+    String top = path.split("/", 2)[0];
+    if (installed.stream().anyMatch(source -> (path + "/").startsWith(FilePaths.asFolder(source)))
+        || words.contains(top)) {
+      return false;
+    }
+    if (isDocument(path)) {
+      // Backends leave out what .gitignore lists.
+      return Content.isPlainText(content) && !path.equals(".gitignore");
+    }
+    if (build.mentions(path) || path.endsWith(".pth")) {
+      return false;
+    }
+    boolean fixedPackages = build.uses("hatchling|flit|poetry|uv_build");
+    if (fixedPackages
+        && words.isEmpty()
+        && !installed.isEmpty()
+        && top.startsWith(".")
+        && !top.matches("(?i)\\.(git|hg)(ignore)?")) {
+      return true;
+    }
+    // setuptools can discover a package in any folder beside the others.
+    return DEVELOPMENT.matcher(top).matches()
+        && (fixedPackages
+            || top.startsWith(".")
+            || (!installed.isEmpty()
+                && installed.stream().allMatch(source -> source.startsWith("src/")))
+            || (FileRole.of(path) == FileRole.DATA && !sdist.has(top + "/__init__.py")));
+  }
+
+  /// The build settings and modules that only the commit has. Without a module, an import can fall
+  /// back to weaker code.
+  List<String> missing() {
+    List<String> modules = new ArrayList<>();
+    installed.stream()
+        .distinct()
+        .filter(source -> !sdist.has(source))
+        .forEach(source ->
+            project.walk(
+                source,
+                path -> {
+                  if (path.endsWith(".py") && !sdist.has(path) && isModule(path)) {
+                    modules.add(path);
+                  }
+                }));
+    if (!modules.isEmpty()) {
+      List<String> excluded = exclusions();
+      modules.removeIf(path ->
+          excluded.stream()
+              .anyMatch(glob -> FilenameUtils.wildcardMatch("/" + path + "/", "*/" + glob + "/*")));
+    }
+    SETTINGS.stream()
+        .filter(path -> !sdist.has(path) && project.file(path).isPresent())
+        .filter(path ->
+            path.equals("pyproject.toml")
+                ? project.text(path).matches("(?s).*(\\[project]|build-backend).*")
+                : !build.uses("(?!setuptools)"))
+        .forEach(modules::add);
+    return modules;
+  }
+
+  private boolean isModule(String path) {
+    String folder = FilePaths.folder(path);
+    return Stream.of(folder.split("/")).noneMatch(DEVELOPMENT.asMatchPredicate())
+        && (project.entry(folder + "__init__.py").isPresent()
+            || sdist.below(folder).anyMatch(other -> other.endsWith(".py")));
+  }
+
+  private List<String> exclusions() {
+    return Stream.of(
+            build.texts(
+                "tool.hatch.build.exclude",
+                "tool.hatch.build.targets.sdist.exclude",
+                "tool.flit.sdist.exclude",
+                "tool.poetry.exclude",
+                "tool.pdm.build.excludes",
+                "tool.maturin.exclude",
+                "tool.scikit-build.sdist.exclude",
+                "tool.uv.build-backend.source-exclude"),
+            build
+                .texts("tool.setuptools.packages.find.exclude")
+                .map(name -> name.replace('.', '/')),
+            BuildFiles.groups(
+                    "(?m)^(?:exclude|prune|global-exclude) +(.*)", project.text("MANIFEST.in"))
+                .flatMap(line -> Stream.of(line.split(" +"))),
+            BuildFiles.groups("(?m)^recursive-exclude +(\\S+ +\\S+)", project.text("MANIFEST.in"))
+                .map(line -> line.replaceFirst("/? +", "/*")),
+            BuildFiles.groups("(?m)^(\\S+) +export-ignore", project.text(".gitattributes")))
+        .flatMap(Function.identity())
+        .map(glob -> FilePaths.normal(glob).replace("**/", "*"))
+        .toList();
+  }
+}

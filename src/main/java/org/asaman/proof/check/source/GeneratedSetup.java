@@ -1,0 +1,70 @@
+package org.asaman.proof.check.source;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.asaman.formats.requirements.Release;
+import org.asaman.formats.requirements.Version;
+import org.asaman.proof.check.content.SdistFiles;
+
+/// Checks the `setup.py` that older versions of Poetry and flit add. It may only pass constants to
+/// `setup()`.
+record GeneratedSetup(Release release, SdistFiles sdist, GeneratedMetadata metadata) {
+  private static final String KEYS =
+      "(?:name|version|description|long_description|author|author_email|maintainer|maintainer_email|url|packages|package_data|package_dir|py_modules|modules|install_requires|extras_require|entry_points|python_requires)";
+
+  /// With `$` for each string.
+  private static final Pattern SHAPE =
+      Pattern.compile(
+          "from(?:setuptools|distutils\\.core)importsetup(?:"
+              + KEYS
+              + "=[\\[{][$\\[\\]{},:]*+)*+"
+              + "(?:setup_kwargs=\\{(?:\\$:(?:\\$|None|"
+              + KEYS
+              + "),)++}setup\\(\\*\\*setup_kwargs\\)|setup\\((?:"
+              + KEYS
+              + "=(?:\\$|None|"
+              + KEYS
+              + "|\\[\\$]),)++\\))");
+
+  private static final Pattern UNSAFE =
+      Pattern.compile("\\A(?:.*\n)?.*coding[:=](?! ?utf-8\\s)|\r");
+
+  boolean explains(byte[] content) {
+    String text = new String(content, UTF_8).replace("\r\n", "\n");
+    List<String> tokens = PythonTokens.of(text);
+    String shape =
+        tokens.stream()
+            .map(token -> PythonTokens.isString(token) ? "$" : token.strip())
+            .collect(Collectors.joining());
+    return sdist.buildFiles().uses("poetry|flit")
+        && !UNSAFE.matcher(text).find()
+        && SHAPE.matcher(shape).matches()
+        && tokens.stream()
+            .noneMatch(token -> token.startsWith("'" + "''") || token.startsWith("\"\"\""))
+        && hasKnownKeys(tokens)
+        && strings(tokens, "install_requires|extras_require").allMatch(metadata::mayRequire)
+        && strings(tokens, "entry_points").allMatch(metadata::mayDefine)
+        && strings(tokens, "package_dir")
+            .allMatch(folder -> folder.equals("src") || sdist.buildFiles().mentions(folder))
+        && strings(tokens, "version")
+            .allMatch(version -> Version.tryParse(version).equals(Optional.of(release.version())));
+  }
+
+  private static boolean hasKnownKeys(List<String> tokens) {
+    int start = tokens.indexOf("setup_kwargs");
+    return start < 0
+        || IntStream.range(start, tokens.size())
+            .filter(i -> tokens.get(i).equals(":"))
+            .allMatch(i -> PythonTokens.unquoted(tokens.get(i - 1)).matches(KEYS));
+  }
+
+  private static Stream<String> strings(List<String> tokens, String names) {
+    return PythonTokens.stringsOf(tokens, name -> name.matches(names)).stream();
+  }
+}

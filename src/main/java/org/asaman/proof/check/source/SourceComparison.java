@@ -1,0 +1,63 @@
+package org.asaman.proof.check.source;
+
+import java.util.List;
+import org.asaman.engine.build.RecipeBuilds;
+import org.asaman.engine.git.CommitTree;
+import org.asaman.formats.config.Config;
+import org.asaman.formats.requirements.Release;
+import org.asaman.proof.check.content.FilePaths;
+import org.asaman.proof.model.Finding;
+import org.asaman.proof.model.RepositoryOutcome;
+
+/// Explains every file of a release by one commit.
+public final class SourceComparison {
+  private SourceComparison() {}
+
+  /// The parts of a [RepositoryOutcome] that the files decide.
+  ///
+  /// @param obstacles submodules that the release has files of, and that could not be fetched
+  public record Outcome(
+      List<RepositoryOutcome.Obstacle> obstacles,
+      List<Finding> findings,
+      List<Finding> unchecked,
+      List<String> notes) {
+    public boolean isExplained() {
+      return obstacles.isEmpty() && findings.isEmpty() && unchecked.isEmpty();
+    }
+  }
+
+  /// Compares without running any code.
+  ///
+  /// @param folder of the project in the repository; empty for the top
+  public static Outcome compare(
+      Release release, ReleaseFiles files, CommitTree tree, String folder) {
+    return leftovers(release, files, new ProjectTree(tree, FilePaths.asFolder(folder))).outcome();
+  }
+
+  /// Compares, and builds the commit in the sandbox if any file remains.
+  public static Outcome compare(
+      Release release,
+      ReleaseFiles files,
+      CommitTree tree,
+      String folder,
+      RecipeBuilds builds,
+      Config config)
+      throws InterruptedException {
+    ProjectTree project = new ProjectTree(tree, FilePaths.asFolder(folder));
+    Leftovers left = leftovers(release, files, project);
+    if (!left.all().isEmpty()) {
+      new CommitBuild(release, files, project, builds, left).run(config);
+    }
+    return left.outcome();
+  }
+
+  private static Leftovers leftovers(Release release, ReleaseFiles files, ProjectTree project) {
+    Leftovers left = new Leftovers();
+    if (files.isWheel()) {
+      new WheelComparison(release, files, project, left).run();
+    } else {
+      new SdistComparison(release, files, project, left).run();
+    }
+    return left;
+  }
+}
