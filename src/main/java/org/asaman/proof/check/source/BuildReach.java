@@ -8,7 +8,6 @@ import java.util.function.Function;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.apache.commons.io.FilenameUtils;
-/// Decides whether adding or leaving out a file can change the build or the installed code.
 import org.asaman.formats.requirements.Release;
 import org.asaman.proof.check.content.BuildFiles;
 import org.asaman.proof.check.content.Content;
@@ -17,6 +16,7 @@ import org.asaman.proof.check.content.Layout;
 import org.asaman.proof.check.content.SdistFiles;
 import org.asaman.proof.model.FileRole;
 
+/// Decides whether adding or leaving out a file can change the build or the installed code.
 final class BuildReach {
   private static final Pattern DOCUMENT =
       Pattern.compile(

@@ -7,16 +7,16 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 import org.apache.commons.io.FilenameUtils;
-/// The project's folder in a commit. Paths are relative to it, and links are followed inside the
-// repository.
-///
-/// @param folder empty, or with its last slash
 import org.asaman.engine.git.CommitTree;
 import org.asaman.engine.git.CommitTree.Entry;
 import org.asaman.engine.git.CommitTree.Mode;
 import org.asaman.proof.check.content.FilePaths;
 import org.asaman.proof.check.content.SdistFiles;
 
+/// The project's folder in a commit. Paths are relative to it, and links are followed inside the
+/// repository.
+///
+/// @param folder empty, or with its last slash
 record ProjectTree(CommitTree tree, String folder) {
   private static final int MOST_LINKS = 16;
   private static final int MOST_TARGET_BYTES = 4096;
