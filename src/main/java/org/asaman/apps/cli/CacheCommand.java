@@ -42,6 +42,7 @@ final class CacheCommand extends ProgramCommand {
           "ac", "what was built from what",
           "trees", "build environments",
           "roots", "root file systems",
+"git", "repositories",
           "logs", "build logs");
 
   @Option(

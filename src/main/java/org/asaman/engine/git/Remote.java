@@ -1,0 +1,17 @@
+package org.asaman.engine.git;
+
+import java.util.Locale;
+
+/// Where a repository is.
+///
+/// @param address a URL or an absolute path
+/// @param fromUser whether the user named it. Only then may git ask its credential helpers, since a
+///   package could name a private repository to have its lines printed.
+public record Remote(String address, boolean fromUser) {
+/// Code hosts ignore case, and a final `.git`.
+public String identity() { String plain = toString();
+return plain.startsWith("https://") ? plain.toLowerCase(Locale.ROOT).replaceFirst("(\\.git)?/?$", "") : plain; }
+
+/// Without credentials.
+@Override public String toString() { return address.replaceFirst("://[^/]*@", "://"); }
+}
