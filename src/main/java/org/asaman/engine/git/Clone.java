@@ -96,7 +96,7 @@ public CommitTree files(Commit commit, Optional<String> tag) { return new Fetche
 public Map<String, Entry> folder(String tree) {
 Map<String, Entry> entries = folders.get(tree);
 if (entries == null) {
-entries = read(tree, "tree", MOST_OBJECT_BYTES).flatMap(TreeObject::parse).orElseThrow(() -> refusal("has a malformed or oversized folder (" + tree + ")"));
+entries = read(tree, "tree", MOST_OBJECT_BYTES).flatMap(TreeObject::parse).orElseThrow(() -> remote.overLimit("has a malformed or oversized folder (" + tree + ")"));
 // The last few stay whatever their size, or each lookup in a huge folder would parse it again.
 while (keptEntries > KEPT_ENTRIES && folders.size() > 16) { keptEntries -= folders.pollFirstEntry().getValue().size(); }
 folders.put(tree, entries); keptEntries += entries.size(); }

@@ -85,7 +85,7 @@ Deque<Located> rest = new ArrayDeque<>(locate(folder).stream().toList());
 int count = 0;
 while (!rest.isEmpty()) {
 for (Located child : children(rest.pop())) {
-if (++count > MOST_ENTRIES || child.entry().path().length() > MOST_PATH) { throw root.copy().refusal("has more than %d files, or a path of more than %d characters".formatted(MOST_ENTRIES, MOST_PATH)); }
+if (++count > MOST_ENTRIES || child.entry().path().length() > MOST_PATH) { throw root.copy().remote().overLimit("has more than %d files, or a path of more than %d characters".formatted(MOST_ENTRIES, MOST_PATH)); }
 if (child.entry().mode() == Mode.FOLDER) { rest.push(child); } else { visitor.accept(child.entry()); } } } }
 
 @Override public Optional<Submodule> submodule(String path) {

@@ -62,7 +62,7 @@ command.add(REMOTE);
 alone(() -> {
 try { if (!tooLarge()) { git.stream(String.join("\n", wanted) + "\n", _ -> {}, command.toArray(String[]::new)); } }
 catch (AsamanException e) { if (!tooLarge()) { throw failure(e); } }
-if (tooLarge()) { throw AsamanException.badFile(remote, "exceeds the limit of " + cache.mostBytes() + " bytes", ""); }
+if (tooLarge()) { throw remote.overLimit("needs more than " + cache.mostBytes() + " bytes"); }
 }); }
 
 private void alone(Runnable fetch) {

@@ -1,5 +1,8 @@
 package org.asaman.engine.git;
 
+import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.Problem;
+
 import java.util.Locale;
 
 /// Where a repository is.
@@ -14,4 +17,9 @@ return plain.startsWith("https://") ? plain.toLowerCase(Locale.ROOT).replaceFirs
 
 /// Without credentials.
 @Override public String toString() { return address.replaceFirst("://[^/]*@", "://"); }
+
+/// Unlike a failed fetch, this will happen again.
+AsamanException overLimit(String what) { return new AsamanException(new Problem.BadArchive(toString(), "", what)); }
+
+public boolean isOverLimit(Problem problem) { return problem instanceof Problem.BadArchive limit && limit.archive().equals(toString()); }
 }

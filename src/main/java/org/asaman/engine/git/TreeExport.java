@@ -57,5 +57,5 @@ if (!owner.apply(entry).copy(entry.id(), "blob", mostBytes - written, out)) { th
 written += Files.size(file);
 Files.setPosixFilePermissions(file, PosixFilePermissions.fromString(entry.mode() == Mode.EXECUTABLE ? "rwxr-xr-x" : "rw-r--r--")); }
 
-private AsamanException tooLarge(Entry entry) { return owner.apply(entry).refusal("is too large to export, at " + entry.path()); }
+private AsamanException tooLarge(Entry entry) { return owner.apply(entry).remote().overLimit("is too large to export, at " + entry.path()); }
 }
