@@ -38,12 +38,18 @@ final class CacheCommand extends ProgramCommand {
   /// What the parts hold, in the order in which they are shown.
   private static final Map<String, String> PARTS =
       Map.of(
-          "cas", "downloads, sources and wheels",
-          "ac", "what was built from what",
-          "trees", "build environments",
-          "roots", "root file systems",
-"git", "repositories",
-          "logs", "build logs");
+          "cas",
+          "downloads, sources and wheels",
+          "ac",
+          "what was built from what",
+          "trees",
+          "build environments",
+          "roots",
+          "root file systems",
+          "git",
+          "repositories",
+          "logs",
+          "build logs");
 
   @Option(
       names = "--max-size",

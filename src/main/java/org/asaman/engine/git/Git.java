@@ -1,13 +1,11 @@
 package org.asaman.engine.git;
 
-import java.io.BufferedReader;
-import java.util.function.Consumer;
-import java.io.InputStreamReader;
-
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.InputStreamReader;
 import java.io.OutputStream;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -17,8 +15,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.BooleanSupplier;
 import java.util.concurrent.TimeoutException;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import org.apache.commons.io.input.ProxyInputStream;
 import org.asaman.engine.process.ChildProcess;
 import org.asaman.engine.process.SearchPath;
@@ -31,12 +30,29 @@ import org.asaman.formats.problem.Problem;
 /// @param mostBytes the limit of one command's standard output
 /// @param settings further configuration, each as `name=value`
 /// @param tooLarge asked while git runs; git is ended if it says yes
-public record Git(Path folder, Map<String, String> environment, Duration limit, long mostBytes, List<String> settings, BooleanSupplier tooLarge) {
-public Git(Path folder, Map<String, String> environment, Duration limit, long mostBytes) { this(folder, environment, limit, mostBytes, List.of(), () -> false); }
+public record Git(
+    Path folder,
+    Map<String, String> environment,
+    Duration limit,
+    long mostBytes,
+    List<String> settings,
+    BooleanSupplier tooLarge) {
+  public Git(Path folder, Map<String, String> environment, Duration limit, long mostBytes) {
+    this(folder, environment, limit, mostBytes, List.of(), () -> false);
+  }
 
   /// These need no work tree, so they apply no filter unless an option asks for it.
   private static final Set<String> COMMANDS =
-      Set.of("cat-file", "config", "fetch", "init", "log", "ls-remote", "ls-tree", "merge-base", "rev-parse");
+      Set.of(
+          "cat-file",
+          "config",
+          "fetch",
+          "init",
+          "log",
+          "ls-remote",
+          "ls-tree",
+          "merge-base",
+          "rev-parse");
 
   private static final List<String> SETTINGS =
       List.of(
@@ -110,18 +126,28 @@ public Git(Path folder, Map<String, String> environment, Duration limit, long mo
   }
 
   /// Passes on each line of a command that must succeed.
-void lines(String input, Consumer<String> reader, String... arguments) {
-stream(input, output -> { BufferedReader lines = new BufferedReader(new InputStreamReader(output, UTF_8));
-for (String line = lines.readLine(); line != null; line = lines.readLine()) { reader.accept(line); } }, arguments); }
+  void lines(String input, Consumer<String> reader, String... arguments) {
+    stream(
+        input,
+        output -> {
+          BufferedReader lines = new BufferedReader(new InputStreamReader(output, UTF_8));
+          for (String line = lines.readLine(); line != null; line = lines.readLine()) {
+            reader.accept(line);
+          }
+        },
+        arguments);
+  }
 
-/// Starts a command that answers questions until the caller ends it.
-Process start(String... arguments) throws IOException {
-ChildProcess child = child("", arguments);
-ProcessBuilder builder = new ProcessBuilder(child.command()).directory(folder.toFile());
-builder.environment().clear(); builder.environment().putAll(child.environment());
-return builder.redirectError(ProcessBuilder.Redirect.DISCARD).start(); }
+  /// Starts a command that answers questions until the caller ends it.
+  Process start(String... arguments) throws IOException {
+    ChildProcess child = child("", arguments);
+    ProcessBuilder builder = new ProcessBuilder(child.command()).directory(folder.toFile());
+    builder.environment().clear();
+    builder.environment().putAll(child.environment());
+    return builder.redirectError(ProcessBuilder.Redirect.DISCARD).start();
+  }
 
-private ChildProcess child(String input, String... arguments) {
+  private ChildProcess child(String input, String... arguments) {
     if (!COMMANDS.contains(arguments[0])) {
       throw new IllegalArgumentException("git " + arguments[0] + " may run filters");
     }
@@ -136,14 +162,17 @@ private ChildProcess child(String input, String... arguments) {
             List.of(program.toString(), "--no-replace-objects", "-c", "core.hooksPath=" + program));
     SETTINGS.forEach(setting -> command.addAll(List.of("-c", setting)));
     settings.forEach(setting -> command.addAll(List.of("-c", setting)));
-command.addAll(List.of(arguments));
+    command.addAll(List.of(arguments));
     Map<String, String> variables = new HashMap<>(environment);
     variables.keySet().removeAll(LOCATIONS);
     variables.putAll(UNATTENDED);
-    return new ChildProcess(command, variables, folder, input, limit); }
+    return new ChildProcess(command, variables, folder, input, limit);
+  }
 
-private ChildProcess.Ended run(String input, ChildProcess.Reader reader, String... arguments) {
-try { return child(input, arguments).run(output -> reader.read(new Limited(output, mostBytes)), _ -> tooLarge.getAsBoolean());
+  private ChildProcess.Ended run(String input, ChildProcess.Reader reader, String... arguments) {
+    try {
+      return child(input, arguments)
+          .run(output -> reader.read(new Limited(output, mostBytes)), _ -> tooLarge.getAsBoolean());
     } catch (IOException | TimeoutException e) {
       throw new AsamanException(failure(String.valueOf(e.getMessage())), e);
     }

@@ -1,9 +1,8 @@
 package org.asaman.engine.git;
 
+import java.util.Locale;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
-
-import java.util.Locale;
 
 /// Where a repository is.
 ///
@@ -11,15 +10,26 @@ import java.util.Locale;
 /// @param fromUser whether the user named it. Only then may git ask its credential helpers, since a
 ///   package could name a private repository to have its lines printed.
 public record Remote(String address, boolean fromUser) {
-/// Code hosts ignore case, and a final `.git`.
-public String identity() { String plain = toString();
-return plain.startsWith("https://") ? plain.toLowerCase(Locale.ROOT).replaceFirst("(\\.git)?/?$", "") : plain; }
+  /// Code hosts ignore case, and a final `.git`.
+  public String identity() {
+    String plain = toString();
+    return plain.startsWith("https://")
+        ? plain.toLowerCase(Locale.ROOT).replaceFirst("(\\.git)?/?$", "")
+        : plain;
+  }
 
-/// Without credentials.
-@Override public String toString() { return address.replaceFirst("://[^/]*@", "://"); }
+  /// Without credentials.
+  @Override
+  public String toString() {
+    return address.replaceFirst("://[^/]*@", "://");
+  }
 
-/// Unlike a failed fetch, this will happen again.
-AsamanException overLimit(String what) { return new AsamanException(new Problem.BadArchive(toString(), "", what)); }
+  /// Unlike a failed fetch, this will happen again.
+  AsamanException overLimit(String what) {
+    return new AsamanException(new Problem.BadArchive(toString(), "", what));
+  }
 
-public boolean isOverLimit(Problem problem) { return problem instanceof Problem.BadArchive limit && limit.archive().equals(toString()); }
+  public boolean isOverLimit(Problem problem) {
+    return problem instanceof Problem.BadArchive limit && limit.archive().equals(toString());
+  }
 }

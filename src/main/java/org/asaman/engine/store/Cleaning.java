@@ -43,7 +43,8 @@ public final class Cleaning {
     PARTS.put("ac", 2);
     PARTS.put("logs", 1);
     PARTS.put("trees", 1);
-    PARTS.put("roots", 1); PARTS.put("git", 1);
+    PARTS.put("roots", 1);
+    PARTS.put("git", 1);
   }
 
   private final Path root;
@@ -199,7 +200,8 @@ public final class Cleaning {
       }
     }
     List<Thing> folders = new ArrayList<>(things("trees"));
-    folders.addAll(things("roots")); folders.addAll(things("git"));
+    folders.addAll(things("roots"));
+    folders.addAll(things("git"));
     return new Repaired(damaged, folders.size() - remove(folders, (_, _) -> true).size());
   }
 

@@ -1,95 +1,196 @@
 package org.asaman.proof.check.repository;
 
-import java.util.ArrayList;
-import org.asaman.engine.git.Clone;
-import org.asaman.engine.git.Commit;
-import java.util.Comparator;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import org.asaman.engine.git.Refs;
-import org.asaman.formats.requirements.Release;
 import java.util.Set;
 import java.util.stream.Stream;
-
+import org.asaman.engine.git.Clone;
+import org.asaman.engine.git.Commit;
+import org.asaman.engine.git.CommitTree;
+import org.asaman.engine.git.Refs;
 import org.asaman.engine.git.Refs.Ref;
+import org.asaman.formats.requirements.Release;
 import org.asaman.proof.check.repository.Overlap.Score;
 import org.asaman.proof.check.repository.ReleaseTags.Prefix;
 
 /// Finds the commits that a release may come from, and a branch that holds them.
 final class CommitSearch {
-/// How many commits before the upload are searched: first on the main branch, then on all.
-private static final int NEAR = 100;
-static final int FAR = 2000;
+  /// How many commits before the upload are searched: first on the main branch, then on all.
+  private static final int NEAR = 100;
 
-/// Some maintainers upload first, and commit afterwards.
-private static final Duration LATE = Duration.ofDays(2);
+  static final int FAR = 2000;
 
-/// @param place the folder that corresponds to the top of the release
-/// @param branch holds the commit, or another one with the same tree
-record Candidate(Commit commit, Optional<String> tag, Optional<Ref> branch, String place, Score score) {}
+  /// Some maintainers upload first, and commit afterwards.
+  private static final Duration LATE = Duration.ofDays(2);
 
-private static final Comparator<Candidate> BEST_FIRST = Comparator.comparing(Candidate::score, Score.BEST_FIRST);
+  /// @param place the folder that corresponds to the top of the release
+  /// @param branch holds the commit, or another one with the same tree
+  record Candidate(
+      Commit commit, Optional<String> tag, Optional<Ref> branch, String place, Score score) {}
 
-private final Clone copy; private final Refs refs; private final ReleaseTags tags; private final Overlap overlap; private final Optional<Instant> uploaded;
+  private static final Comparator<Candidate> BEST_FIRST =
+      Comparator.comparing(Candidate::score, Score.BEST_FIRST);
 
-CommitSearch(Clone copy, Refs refs, Release release, Map<String, String> blobIds, Optional<Instant> uploaded) {
-this.copy = copy; this.refs = refs; this.tags = new ReleaseTags(release); this.overlap = new Overlap(copy, blobIds); this.uploaded = uploaded; }
+  private final Clone copy;
+  private final Refs refs;
+  private final ReleaseTags tags;
+  private final Overlap overlap;
+  private final Optional<Instant> uploaded;
 
-String folder(Candidate candidate) { return overlap.project(candidate.commit(), candidate.place()); }
+  CommitSearch(
+      Clone copy,
+      Refs refs,
+      Release release,
+      Map<String, String> blobIds,
+      Optional<Instant> uploaded) {
+    this.copy = copy;
+    this.refs = refs;
+    this.tags = new ReleaseTags(release);
+    this.overlap = new Overlap(copy, blobIds);
+    this.uploaded = uploaded;
+  }
 
-/// Of the tags with the release's version, the one that has most of its files.
-Optional<Candidate> tagged() {
-List<Ref> named = tags.among(refs.tags());
-copy.fetchHistory(Stream.concat(named.stream(), refs.mainBranches().stream()).toList());
-List<Candidate> candidates = new ArrayList<>();
-for (Ref tag : named) { copy.commit(tag.commit()).ifPresent(commit -> { String place = overlap.place(commit);
-candidates.add(new Candidate(commit, Optional.of(tag.name()), Optional.empty(), place, overlap.score(commit, place))); }); }
-// A second tag must not take the place of the one that people read.
-if (candidates.stream().anyMatch(this::hasOwnTag)) { candidates.removeIf(candidate -> !hasOwnTag(candidate)); }
-return candidates.stream().max(Comparator.comparingInt(candidate -> candidate.score().points())).map(best -> new Candidate(best.commit(), best.tag(), branch(best.commit()), best.place(), best.score())); }
+  CommitTree files(Candidate candidate) {
+    return copy.files(candidate.commit(), candidate.tag());
+  }
 
-/// Whether the tag cannot be that of another project in the repository.
-private boolean hasOwnTag(Candidate candidate) {
-return candidate.tag().flatMap(tags::prefix).filter(prefix -> prefix == Prefix.PROJECT || prefix == Prefix.PART_OF_NAME || (prefix == Prefix.NONE && folder(candidate).isEmpty())).isPresent(); }
+  String folder(Candidate candidate) {
+    return overlap.project(candidate.commit(), candidate.place());
+  }
 
-private Optional<Ref> mainBranch(Commit commit) { return refs.mainBranches().stream().filter(branch -> copy.isAncestor(commit.id(), branch.commit())).findFirst(); }
+  /// Of the tags with the release's version, the one that has most of its files.
+  Optional<Candidate> tagged() {
+    List<Ref> named = tags.among(refs.tags());
+    copy.fetchHistory(Stream.concat(named.stream(), refs.mainBranches().stream()).toList());
+    List<Candidate> candidates = new ArrayList<>();
+    for (Ref tag : named) {
+      copy.commit(tag.commit())
+          .ifPresent(commit -> {
+            String place = overlap.place(commit);
+            candidates.add(
+                new Candidate(
+                    commit,
+                    Optional.of(tag.name()),
+                    Optional.empty(),
+                    place,
+                    overlap.score(commit, place)));
+          });
+    }
+    // A second tag must not take the place of the one that people read.
+    if (candidates.stream().anyMatch(this::hasOwnTag)) {
+      candidates.removeIf(candidate -> !hasOwnTag(candidate));
+    }
+    return candidates.stream()
+        .max(Comparator.comparingInt(candidate -> candidate.score().points()))
+        .map(best ->
+            new Candidate(
+                best.commit(), best.tag(), branch(best.commit()), best.place(), best.score()));
+  }
 
-private Optional<Ref> branch(Commit wanted) {
-return mainBranch(wanted).or(() -> withTree(wanted, refs.mainBranches())).or(() -> withTree(wanted, refs.branches())); }
+  /// Whether the tag cannot be that of another project in the repository.
+  private boolean hasOwnTag(Candidate candidate) {
+    return candidate
+        .tag()
+        .flatMap(tags::prefix)
+        .filter(prefix ->
+            prefix == Prefix.PROJECT
+                || prefix == Prefix.PART_OF_NAME
+                || (prefix == Prefix.NONE && folder(candidate).isEmpty()))
+        .isPresent();
+  }
 
-private Optional<Ref> withTree(Commit wanted, List<Ref> branches) {
-Set<Ref> found = new LinkedHashSet<>();
-copy.history(branches, Optional.empty(), Integer.MAX_VALUE, (commit, branch) -> { if (commit.tree().equals(wanted.tree())) { found.add(branch); } });
-return found.stream().findFirst(); }
+  private Optional<Ref> mainBranch(Commit commit) {
+    return refs.mainBranches().stream()
+        .filter(branch -> copy.isAncestor(commit.id(), branch.commit()))
+        .findFirst();
+  }
 
-/// The closest of the main branch's last commits before the upload.
-Optional<Candidate> near() { return closest(refs.mainBranches(), NEAR); }
+  private Optional<Ref> branch(Commit wanted) {
+    return mainBranch(wanted)
+        .or(() -> withTree(wanted, refs.mainBranches()))
+        .or(() -> withTree(wanted, refs.branches()));
+  }
 
-/// The closest of many commits on all branches.
-Optional<Candidate> far() { return closest(refs.branches(), FAR); }
+  private Optional<Ref> withTree(Commit wanted, List<Ref> branches) {
+    Set<Ref> found = new LinkedHashSet<>();
+    copy.history(
+        branches,
+        Optional.empty(),
+        Integer.MAX_VALUE,
+        (commit, branch) -> {
+          if (commit.tree().equals(wanted.tree())) {
+            found.add(branch);
+          }
+        });
+    return found.stream().findFirst();
+  }
 
-/// A commit of the main branch to try when a tag does not explain the release.
-///
-/// A commit from before the project's own tag does not count: it could lack a fix that the tag has.
-Optional<Candidate> insteadOf(Candidate tagged) {
-int least = tagged.score().points() + (tagged.branch().isPresent() ? 1 : 0);
-return near().filter(other -> other.score().points() >= least).filter(other -> !hasOwnTag(tagged) || !copy.isAncestor(other.commit().id(), tagged.commit().id())); }
+  /// The closest of the main branch's last commits before the upload.
+  Optional<Candidate> near() {
+    return closest(refs.mainBranches(), NEAR);
+  }
 
-private Optional<Candidate> closest(List<Ref> branches, int most) {
-LinkedHashMap<Commit, Ref> commits = new LinkedHashMap<>();
-copy.history(branches, uploaded.map(time -> time.plus(LATE)), most, commits::put);
-if (commits.isEmpty()) { copy.history(branches, Optional.empty(), most, commits::put); }
-if (commits.isEmpty()) { return Optional.empty(); }
-List<Commit> all = List.copyOf(commits.keySet());
-copy.fetchObjects(all.stream().map(Commit::tree).toList());
-List<String> places = Stream.of(all.getFirst(), all.get(all.size() / 2), all.getLast()).distinct().map(overlap::place).distinct().toList();
-return all.stream().flatMap(commit -> places.stream().map(place -> new Candidate(commit, Optional.empty(), Optional.ofNullable(commits.get(commit)), place, overlap.score(commit, place))))
-.filter(candidate -> candidate.score().points() > 0)
-.min(BEST_FIRST.thenComparing(candidate -> uploaded.filter(candidate.commit().time()::isAfter).isPresent()))
-.map(best -> new Candidate(best.commit(), best.tag(), mainBranch(best.commit()).or(best::branch), best.place(), best.score())); }
+  /// The closest of many commits on all branches.
+  Optional<Candidate> far() {
+    return closest(refs.branches(), FAR);
+  }
+
+  /// A commit of the main branch to try when a tag does not explain the release.
+  ///
+  /// A commit from before the project's own tag does not count: it could lack a fix that the tag
+  /// has.
+  Optional<Candidate> insteadOf(Candidate tagged) {
+    int least = tagged.score().points() + (tagged.branch().isPresent() ? 1 : 0);
+    return near()
+        .filter(other -> other.score().points() >= least)
+        .filter(other ->
+            !hasOwnTag(tagged) || !copy.isAncestor(other.commit().id(), tagged.commit().id()));
+  }
+
+  private Optional<Candidate> closest(List<Ref> branches, int most) {
+    LinkedHashMap<Commit, Ref> commits = new LinkedHashMap<>();
+    copy.history(branches, uploaded.map(time -> time.plus(LATE)), most, commits::put);
+    if (commits.isEmpty()) {
+      copy.history(branches, Optional.empty(), most, commits::put);
+    }
+    if (commits.isEmpty()) {
+      return Optional.empty();
+    }
+    List<Commit> all = List.copyOf(commits.keySet());
+    copy.fetchObjects(all.stream().map(Commit::tree).toList());
+    List<String> places =
+        Stream.of(all.getFirst(), all.get(all.size() / 2), all.getLast())
+            .distinct()
+            .map(overlap::place)
+            .distinct()
+            .toList();
+    return all.stream()
+        .flatMap(commit ->
+            places.stream()
+                .map(place ->
+                    new Candidate(
+                        commit,
+                        Optional.empty(),
+                        Optional.ofNullable(commits.get(commit)),
+                        place,
+                        overlap.score(commit, place))))
+        .filter(candidate -> candidate.score().points() > 0)
+        .min(
+            BEST_FIRST.thenComparing(
+                candidate -> uploaded.filter(candidate.commit().time()::isAfter).isPresent()))
+        .map(best ->
+            new Candidate(
+                best.commit(),
+                best.tag(),
+                mainBranch(best.commit()).or(best::branch),
+                best.place(),
+                best.score()));
+  }
 }

@@ -1,86 +1,147 @@
 package org.asaman.proof.check.repository;
 
-import org.asaman.formats.problem.AsamanException;
-import org.asaman.engine.git.Clone;
-import java.util.Comparator;
-import java.util.function.Consumer;
-import org.asaman.formats.digest.Digest;
-import org.asaman.engine.index.DistributionFile;
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.net.URI;
 import java.time.Duration;
-import org.asaman.engine.git.GitCache;
-import java.util.HashSet;
 import java.time.Instant;
+import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
-import org.asaman.formats.requirements.MetadataHeaders;
 import java.util.Optional;
-import org.asaman.engine.index.PackageIndex;
-import org.asaman.engine.index.Project;
-import org.asaman.formats.requirements.ProjectName;
-import org.asaman.formats.requirements.Release;
-import org.asaman.engine.git.Remote;
 import java.util.Set;
 import java.util.SortedMap;
-import java.util.stream.Stream;
 import java.util.TreeMap;
-import java.net.URI;
-import static java.nio.charset.StandardCharsets.UTF_8;
-import org.asaman.formats.requirements.Version;
+import java.util.function.BinaryOperator;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+import org.asaman.engine.git.Clone;
+import org.asaman.engine.git.GitCache;
+import org.asaman.engine.git.Refs.Ref;
+import org.asaman.engine.git.Remote;
+import org.asaman.engine.index.DistributionFile;
+import org.asaman.engine.index.PackageIndex;
+import org.asaman.engine.index.Project;
+import org.asaman.formats.digest.Digest;
+import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Wording;
-
+import org.asaman.formats.requirements.MetadataHeaders;
+import org.asaman.formats.requirements.ProjectName;
+import org.asaman.formats.requirements.Release;
+import org.asaman.formats.requirements.Version;
+import org.asaman.proof.check.source.ReleaseFiles;
 import org.asaman.proof.model.RepositoryOutcome.Obstacle;
 import org.asaman.proof.model.RepositoryOutcome.Reason;
-import org.asaman.engine.git.Refs.Ref;
-
-import java.util.function.BinaryOperator;
 
 /// Checks that a project's earlier releases name the same repository.
 ///
 /// A takeover often brings several releases. So it asks the release before, and also the last one
 /// that is 30 days older. Without such a date it takes the fifth before.
 record EarlierReleases(PackageIndex index, GitCache git) {
-private static final Duration SETTLED = Duration.ofDays(30);
-private static final int SETTLED_RELEASES = 5;
-private static final int MOST_METADATA = 8 << 20;
+  private static final Duration SETTLED = Duration.ofDays(30);
+  private static final int SETTLED_RELEASES = 5;
+  private static final int MOST_METADATA = 8 << 20;
 
-/// @param branch holds the release's commit in the claimed repository
-Optional<Obstacle> check(Release release, Optional<Instant> uploaded, Remote claimed, Optional<Ref> branch, Consumer<String> notes) {
-Set<String> same = new HashSet<>(Set.of(claimed.identity()));
-boolean named = false;
-for (DistributionFile file : witnesses(release, uploaded)) {
-List<Remote> earlier = Claim.of(index.publisher(file), links(release.name(), file), git.hosts()).stream().map(Claim::remote).toList();
-named |= !earlier.isEmpty();
-if (earlier.isEmpty() || earlier.stream().map(Remote::identity).anyMatch(same::contains)) { continue; }
-Remote old = earlier.getLast();
-String fact = file.version(release.name()).orElseThrow() + " names " + old;
-// A host forwards the old name of a repository. A fork cannot change the original's branches.
-try (Clone copy = git.open(old)) {
-if (branch.filter(copy.refs().branches()::contains).isEmpty()) { return Optional.of(new Obstacle(Reason.OTHER_REPOSITORY, fact)); }
-} catch (AsamanException e) { return Optional.of(new Obstacle(Reason.UNREACHABLE, "the earlier release " + file.version(release.name()).orElseThrow() + " names another one, " + Wording.oneLine(e.problem()))); }
-same.add(old.identity());
-notes.accept("the repository was renamed or mirrored: " + fact); }
-if (!named) { notes.accept("no earlier release confirms the repository"); }
-return Optional.empty(); }
+  /// @param branch holds the release's commit in the claimed repository
+  Optional<Obstacle> check(
+      Release release,
+      Optional<Instant> uploaded,
+      Remote claimed,
+      Optional<Ref> branch,
+      Consumer<String> notes) {
+    Set<String> same = new HashSet<>(Set.of(claimed.identity()));
+    boolean named = false;
+    for (DistributionFile file : witnesses(release, uploaded)) {
+      List<Remote> earlier =
+          Claim.of(index.publisher(file), links(release.name(), file), git.hosts()).stream()
+              .map(Claim::remote)
+              .toList();
+      named |= !earlier.isEmpty();
+      if (earlier.isEmpty() || earlier.stream().map(Remote::identity).anyMatch(same::contains)) {
+        continue;
+      }
+      Remote old = earlier.getLast();
+      String fact = file.version(release.name()).orElseThrow() + " names " + old;
+      // A host forwards the old name of a repository. A fork cannot change the original's branches.
+      try (Clone copy = git.open(old)) {
+        if (branch.filter(copy.refs().branches()::contains).isEmpty()) {
+          return Optional.of(new Obstacle(Reason.OTHER_REPOSITORY, fact));
+        }
+      } catch (AsamanException e) {
+        return Optional.of(
+            new Obstacle(
+                Reason.UNREACHABLE,
+                "the earlier release "
+                    + file.version(release.name()).orElseThrow()
+                    + " names another one, "
+                    + Wording.oneLine(e.problem())));
+      }
+      same.add(old.identity());
+      notes.accept("the repository was renamed or mirrored: " + fact);
+    }
+    if (!named) {
+      notes.accept("no earlier release confirms the repository");
+    }
+    return Optional.empty();
+  }
 
-private List<DistributionFile> witnesses(Release release, Optional<Instant> uploaded) {
-Comparator<DistributionFile> cheapest = Comparator.comparing((DistributionFile file) -> file.metadata().isEmpty()).thenComparingLong(file -> file.size().orElse(file.isWheel() ? 0 : 1));
-SortedMap<Version, DistributionFile> earlier = new TreeMap<>();
-for (DistributionFile file : index.project(release.name()).map(Project::files).orElse(List.of())) {
-file.version(release.name()).filter(version -> !version.equals(release.version()))
-.filter(version -> uploaded.flatMap(time -> file.uploadTime().map(time::isAfter)).orElseGet(() -> version.compareTo(release.version()) < 0))
-.ifPresent(version -> earlier.merge(version, file, BinaryOperator.minBy(cheapest))); }
-List<DistributionFile> files = earlier.values().stream().sorted(Comparator.comparing(file -> file.uploadTime().orElse(Instant.MIN))).toList().reversed();
-if (files.isEmpty()) { return files; }
-Instant settled = uploaded.map(time -> time.minus(SETTLED)).orElse(Instant.MIN);
-return Stream.of(files.getFirst(), files.stream().filter(file -> file.uploadTime().filter(settled::isAfter).isPresent()).findFirst().orElse(files.get(Math.min(SETTLED_RELEASES, files.size()) - 1))).distinct().toList(); }
+  private List<DistributionFile> witnesses(Release release, Optional<Instant> uploaded) {
+    Comparator<DistributionFile> cheapest =
+        Comparator.comparing((DistributionFile file) -> file.metadata().isEmpty())
+            .thenComparingLong(file -> file.size().orElse(file.isWheel() ? 0 : 1));
+    SortedMap<Version, DistributionFile> earlier = new TreeMap<>();
+    for (DistributionFile file :
+        index.project(release.name()).map(Project::files).orElse(List.of())) {
+      file.version(release.name())
+          .filter(version -> !version.equals(release.version()))
+          .filter(version ->
+              uploaded
+                  .flatMap(time -> file.uploadTime().map(time::isAfter))
+                  .orElseGet(() -> version.compareTo(release.version()) < 0))
+          .ifPresent(version -> earlier.merge(version, file, BinaryOperator.minBy(cheapest)));
+    }
+    List<DistributionFile> files =
+        earlier.values().stream()
+            .sorted(Comparator.comparing(file -> file.uploadTime().orElse(Instant.MIN)))
+            .toList()
+            .reversed();
+    if (files.isEmpty()) {
+      return files;
+    }
+    Instant settled = uploaded.map(time -> time.minus(SETTLED)).orElse(Instant.MIN);
+    return Stream.of(
+            files.getFirst(),
+            files.stream()
+                .filter(file -> file.uploadTime().filter(settled::isAfter).isPresent())
+                .findFirst()
+                .orElse(files.get(Math.min(SETTLED_RELEASES, files.size()) - 1)))
+        .distinct()
+        .toList();
+  }
 
-private List<String> links(ProjectName project, DistributionFile file) {
-Optional<Digest> key = file.sha256().map(hash -> Digest.ofUtf8("links of a release 1 " + hash));
-return key.flatMap(git.store()::cached).map(text -> new String(text, UTF_8).lines().toList()).orElseGet(() -> {
-List<String> links = Claim.links(metadata(project, file));
-key.ifPresent(known -> git.store().cache(known, String.join("\n", links).getBytes(UTF_8)));
-return links; }); }
+  private List<String> links(ProjectName project, DistributionFile file) {
+    Optional<Digest> key = file.sha256().map(hash -> Digest.ofUtf8("links of a release 1 " + hash));
+    return key.flatMap(git.store()::cached)
+        .map(text -> new String(text, UTF_8).lines().toList())
+        .orElseGet(() -> {
+          List<String> links = Claim.links(metadata(project, file));
+          key.ifPresent(
+              known -> git.store().cache(known, String.join("\n", links).getBytes(UTF_8)));
+          return links;
+        });
+  }
 
-private MetadataHeaders metadata(ProjectName project, DistributionFile file) {
-return file.metadata().flatMap(hash -> index.read(URI.create(file.url() + ".metadata"), MOST_METADATA).filter(content -> Digest.of(content).hash().equals(hash.hex()))).map(MetadataHeaders::parse)
-.orElseGet(() -> ReleaseFiles.read(file.filename(), git.store().path(index.downloadKnown(project, file, git.store()))).metadata()); }
+  private MetadataHeaders metadata(ProjectName project, DistributionFile file) {
+    return file.metadata()
+        .flatMap(hash ->
+            index
+                .read(URI.create(file.url() + ".metadata"), MOST_METADATA)
+                .filter(content -> Digest.of(content).hash().equals(hash.hex())))
+        .map(MetadataHeaders::parse)
+        .orElseGet(() ->
+            ReleaseFiles.read(
+                    file.filename(),
+                    git.store().path(index.downloadKnown(project, file, git.store())))
+                .metadata());
+  }
 }

@@ -1,8 +1,6 @@
 package org.asaman.proof.check.repository;
 
-import org.asaman.engine.git.Clone;
 import java.util.Collections;
-import org.asaman.engine.git.Commit;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -10,66 +8,136 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
-
+import org.asaman.engine.git.Clone;
+import org.asaman.engine.git.Commit;
 import org.asaman.engine.git.CommitTree.Entry;
 import org.asaman.engine.git.CommitTree.Mode;
 
 /// Measures how much of a release a commit has, by ids alone. It only chooses what is compared.
 final class Overlap {
-/// A file gets one point for its path, and these with equal content.
-private static final int EQUAL = 3;
-private static final List<String> PROJECT_FILES = List.of("pyproject.toml", "setup.py", "setup.cfg");
+  /// A file gets one point for its path, and these with equal content.
+  private static final int EQUAL = 3;
 
-/// @param extra how many entries only the commit has, in the folders of the release
-record Score(int points, int extra) {
-static final Score NONE = new Score(0, 0);
-static final Comparator<Score> BEST_FIRST = Comparator.comparingInt(Score::points).reversed().thenComparingInt(Score::extra);
-Score plus(Score other) { return new Score(points + other.points, extra + other.extra); } }
+  private static final List<String> PROJECT_FILES =
+      List.of("pyproject.toml", "setup.py", "setup.cfg");
 
-/// A folder of the release. Commits share most trees, so it remembers its score for each.
-private static final class Folder {
-final Map<String, String> files = new HashMap<>(); final Map<String, Folder> folders = new HashMap<>(); final Map<String, Score> scores = new HashMap<>(); }
+  /// @param extra how many entries only the commit has, in the folders of the release
+  record Score(int points, int extra) {
+    static final Score NONE = new Score(0, 0);
+    static final Comparator<Score> BEST_FIRST =
+        Comparator.comparingInt(Score::points).reversed().thenComparingInt(Score::extra);
 
-private final Clone copy; private final Map<String, String> ids; private final Folder top = new Folder(); private int count;
+    Score plus(Score other) {
+      return new Score(points + other.points, extra + other.extra);
+    }
+  }
 
-Overlap(Clone copy, Map<String, String> ids) {
-this.copy = copy; this.ids = ids;
-ids.forEach((path, id) -> {
-if (path.equals("PKG-INFO") || path.contains(".egg-info/") || path.contains(".dist-info/")) { return; }
-List<String> names = List.of(path.split("/", -1)); Folder folder = top;
-for (String name : names.subList(0, names.size() - 1)) { folder = folder.folders.computeIfAbsent(name, _ -> new Folder()); }
-folder.files.put(names.getLast(), id); count++; }); }
+  /// A folder of the release. Commits share most trees, so it remembers its score for each.
+  private static final class Folder {
+    final Map<String, String> files = new HashMap<>();
+    final Map<String, Folder> folders = new HashMap<>();
+    final Map<String, Score> scores = new HashMap<>();
+  }
 
-/// The folder of the commit that best corresponds to the top of the release.
-String place(Commit commit) {
-for (String usual : List.of("", "src")) { if (score(commit, usual).points() >= 0.9 * EQUAL * count) { return usual; } }
-SortedMap<String, Integer> votes = new TreeMap<>(Map.of("", 0));
-copy.files(commit, Optional.empty()).walk("", entry -> {
-String path = entry.path(); int slash = -1;
-do { String id = ids.get(path.substring(slash + 1));
-if (id != null) { votes.merge(path.substring(0, Math.max(0, slash)), id.equals(entry.id()) ? EQUAL : 1, Integer::sum); }
-slash = path.indexOf('/', slash + 1); } while (slash >= 0); });
-return Collections.max(votes.entrySet(), Map.Entry.comparingByValue()).getKey(); }
+  private final Clone copy;
+  private final Map<String, String> ids;
+  private final Folder top = new Folder();
+  private int count;
 
-/// The nearest folder at or above a place that describes a project, or else the place.
-String project(Commit commit, String place) {
-for (String folder = place; ; folder = folder.substring(0, Math.max(0, folder.lastIndexOf('/')))) {
-if (tree(commit, folder).map(copy::folder).filter(entries -> PROJECT_FILES.stream().anyMatch(entries::containsKey)).isPresent()) { return folder; }
-if (folder.isEmpty()) { return place; } } }
+  Overlap(Clone copy, Map<String, String> ids) {
+    this.copy = copy;
+    this.ids = ids;
+    ids.forEach((path, id) -> {
+      if (path.equals("PKG-INFO") || path.contains(".egg-info/") || path.contains(".dist-info/")) {
+        return;
+      }
+      List<String> names = List.of(path.split("/", -1));
+      Folder folder = top;
+      for (String name : names.subList(0, names.size() - 1)) {
+        folder = folder.folders.computeIfAbsent(name, _ -> new Folder());
+      }
+      folder.files.put(names.getLast(), id);
+      count++;
+    });
+  }
 
-Score score(Commit commit, String place) { return tree(commit, place).map(tree -> score(top, tree)).orElse(Score.NONE); }
+  /// The folder of the commit that best corresponds to the top of the release.
+  String place(Commit commit) {
+    for (String usual : List.of("", "src")) {
+      if (score(commit, usual).points() >= 0.9 * EQUAL * count) {
+        return usual;
+      }
+    }
+    SortedMap<String, Integer> votes = new TreeMap<>(Map.of("", 0));
+    copy.files(commit, Optional.empty())
+        .walk(
+            "",
+            entry -> {
+              String path = entry.path();
+              int slash = -1;
+              do {
+                String id = ids.get(path.substring(slash + 1));
+                if (id != null) {
+                  votes.merge(
+                      path.substring(0, Math.max(0, slash)),
+                      id.equals(entry.id()) ? EQUAL : 1,
+                      Integer::sum);
+                }
+                slash = path.indexOf('/', slash + 1);
+              } while (slash >= 0);
+            });
+    return Collections.max(votes.entrySet(), Map.Entry.comparingByValue()).getKey();
+  }
 
-private Score score(Folder folder, String tree) {
-Score score = folder.scores.get(tree);
-if (score == null) { score = Score.NONE;
-for (Entry entry : copy.folder(tree).values()) {
-Folder below = folder.folders.get(entry.path()); String id = folder.files.get(entry.path());
-score = score.plus(below != null && entry.mode() == Mode.FOLDER ? score(below, entry.id()) : id == null ? new Score(0, 1) : new Score(id.equals(entry.id()) ? EQUAL : 1, 0)); }
-folder.scores.put(tree, score); }
-return score; }
+  /// The nearest folder at or above a place that describes a project, or else the place.
+  String project(Commit commit, String place) {
+    for (String folder = place;
+        ;
+        folder = folder.substring(0, Math.max(0, folder.lastIndexOf('/')))) {
+      if (tree(commit, folder)
+          .map(copy::folder)
+          .filter(entries -> PROJECT_FILES.stream().anyMatch(entries::containsKey))
+          .isPresent()) {
+        return folder;
+      }
+      if (folder.isEmpty()) {
+        return place;
+      }
+    }
+  }
 
-private Optional<String> tree(Commit commit, String path) {
-Optional<String> tree = Optional.of(commit.tree());
-for (String name : path.isEmpty() ? new String[0] : path.split("/", -1)) { tree = tree.map(id -> copy.folder(id).get(name)).filter(entry -> entry.mode() == Mode.FOLDER).map(Entry::id); }
-return tree; }
+  Score score(Commit commit, String place) {
+    return tree(commit, place).map(tree -> score(top, tree)).orElse(Score.NONE);
+  }
+
+  private Score score(Folder folder, String tree) {
+    Score score = folder.scores.get(tree);
+    if (score == null) {
+      score = Score.NONE;
+      for (Entry entry : copy.folder(tree).values()) {
+        Folder below = folder.folders.get(entry.path());
+        String id = folder.files.get(entry.path());
+        score =
+            score.plus(
+                below != null && entry.mode() == Mode.FOLDER
+                    ? score(below, entry.id())
+                    : id == null
+                        ? new Score(0, 1)
+                        : new Score(id.equals(entry.id()) ? EQUAL : 1, 0));
+      }
+      folder.scores.put(tree, score);
+    }
+    return score;
+  }
+
+  private Optional<String> tree(Commit commit, String path) {
+    Optional<String> tree = Optional.of(commit.tree());
+    for (String name : path.isEmpty() ? new String[0] : path.split("/", -1)) {
+      tree =
+          tree.map(id -> copy.folder(id).get(name))
+              .filter(entry -> entry.mode() == Mode.FOLDER)
+              .map(Entry::id);
+    }
+    return tree;
+  }
 }

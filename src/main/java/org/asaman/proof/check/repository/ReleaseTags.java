@@ -3,42 +3,75 @@ package org.asaman.proof.check.repository;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
-import java.util.regex.Matcher;
 import java.util.Optional;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.asaman.engine.git.Refs.Ref;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.Version;
 
-import org.asaman.engine.git.Refs.Ref;
-
 /// Recognises the tags that may stand for a release, such as `v1.2`, `rel_1_2_0` or `pool-1.2`.
 record ReleaseTags(Release release) {
-/// In a monorepo, hundreds of projects can have a tag with the same version.
-private static final int MOST = 6;
-private static final Pattern NUMBER = Pattern.compile("(?<!\\d)(?<!\\d\\.)\\d");
-private static final Pattern FILLER = Pattern.compile("(?<![a-z])(v|r|ver|version|rel|releases?|tags?|python|py)(?![a-z])|[^a-z0-9]");
+  /// In a monorepo, hundreds of projects can have a tag with the same version.
+  private static final int MOST = 6;
 
-/// What stands before the version, the best first.
-enum Prefix { PROJECT, NONE, PART_OF_NAME, OTHER }
+  private static final Pattern NUMBER = Pattern.compile("(?<!\\d)(?<!\\d\\.)\\d");
+  private static final Pattern FILLER =
+      Pattern.compile(
+          "(?<![a-z])(v|r|ver|version|rel|releases?|tags?|python|py)(?![a-z])|[^a-z0-9]");
 
-List<Ref> among(List<Ref> tags) { return tags.stream().filter(tag -> prefix(tag.name()).isPresent()).sorted(Comparator.comparing(tag -> prefix(tag.name()).orElseThrow())).limit(MOST).toList(); }
+  /// What stands before the version, the best first.
+  enum Prefix {
+    PROJECT,
+    NONE,
+    PART_OF_NAME,
+    OTHER
+  }
 
-/// Empty if the tag does not have the release's version.
-Optional<Prefix> prefix(String tag) {
-Matcher number = NUMBER.matcher(tag.length() > 200 ? "" : tag);
-boolean first = true;
-while (number.find()) {
-String spelled = tag.substring(number.start()).replace('_', '.');
-if (isVersion(spelled) || (spelled.contains("-") && isVersion(spelled.replaceFirst("-(final|release|py|python)$", "").replace('-', '.')))) {
-String prefix = plain(tag.substring(0, number.start())); String name = plain(release.name().value());
-if (prefix.isEmpty()) { return Optional.of(Prefix.NONE); }
-if (prefix.endsWith(name)) { return Optional.of(Prefix.PROJECT); }
-// In rel_1_2_3, "2_3" is no version of its own.
-return name.contains(prefix) ? Optional.of(Prefix.PART_OF_NAME) : first ? Optional.of(Prefix.OTHER) : Optional.empty(); }
-first = false; }
-return Optional.empty(); }
+  List<Ref> among(List<Ref> tags) {
+    return tags.stream()
+        .filter(tag -> prefix(tag.name()).isPresent())
+        .sorted(Comparator.comparing(tag -> prefix(tag.name()).orElseThrow()))
+        .limit(MOST)
+        .toList();
+  }
 
-private boolean isVersion(String text) { return Version.tryParse(text).filter(version -> version.equals(release.version()) || version.equals(release.version().withoutLocal())).isPresent(); }
+  /// Empty if the tag does not have the release's version.
+  Optional<Prefix> prefix(String tag) {
+    Matcher number = NUMBER.matcher(tag.length() > 200 ? "" : tag);
+    boolean first = true;
+    while (number.find()) {
+      String spelled = tag.substring(number.start()).replace('_', '.');
+      if (isVersion(spelled)
+          || (spelled.contains("-")
+              && isVersion(
+                  spelled.replaceFirst("-(final|release|py|python)$", "").replace('-', '.')))) {
+        String prefix = plain(tag.substring(0, number.start()));
+        String name = plain(release.name().value());
+        if (prefix.isEmpty()) {
+          return Optional.of(Prefix.NONE);
+        }
+        if (prefix.endsWith(name)) {
+          return Optional.of(Prefix.PROJECT);
+        }
+        // In rel_1_2_3, "2_3" is no version of its own.
+        return name.contains(prefix)
+            ? Optional.of(Prefix.PART_OF_NAME)
+            : first ? Optional.of(Prefix.OTHER) : Optional.empty();
+      }
+      first = false;
+    }
+    return Optional.empty();
+  }
 
-private static String plain(String words) { return FILLER.matcher(words.toLowerCase(Locale.ROOT)).replaceAll(""); }
+  private boolean isVersion(String text) {
+    return Version.tryParse(text)
+        .filter(version ->
+            version.equals(release.version()) || version.equals(release.version().withoutLocal()))
+        .isPresent();
+  }
+
+  private static String plain(String words) {
+    return FILLER.matcher(words.toLowerCase(Locale.ROOT)).replaceAll("");
+  }
 }

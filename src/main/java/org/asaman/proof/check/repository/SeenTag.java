@@ -1,28 +1,41 @@
 package org.asaman.proof.check.repository;
 
-import org.asaman.formats.digest.Digest;
-import java.util.Optional;
-import org.asaman.engine.git.Refs;
-import org.asaman.formats.requirements.Release;
-import org.asaman.engine.git.Remote;
-import org.asaman.engine.store.Store;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import java.util.Optional;
+import org.asaman.engine.git.Refs;
+import org.asaman.engine.git.Refs.Ref;
+import org.asaman.engine.git.Remote;
+import org.asaman.engine.store.Store;
+import org.asaman.formats.digest.Digest;
+import org.asaman.formats.requirements.Release;
 import org.asaman.proof.model.RepositoryOutcome.Obstacle;
 import org.asaman.proof.model.RepositoryOutcome.Reason;
-import org.asaman.engine.git.Refs.Ref;
 
 /// Remembers where a release's tag first pointed. A move fails every later run, so that a retry
 /// cannot hide it.
 record SeenTag(Store store, Remote remote, Release release) {
-/// @param tagged the release's tag today
-Optional<Obstacle> check(Refs refs, Optional<CommitSearch.Candidate> tagged) {
-Digest key = Digest.ofUtf8("tag of a release 1 " + remote.identity() + " " + release);
-Optional<byte[]> stored = store.cached(key);
-if (stored.isEmpty()) {
-tagged.ifPresent(one -> store.cache(key, (one.tag().orElseThrow() + " " + one.commit().id()).getBytes(UTF_8)));
-return Optional.empty(); }
-String[] seen = new String(stored.get(), UTF_8).split(" ", 2);
-Optional<String> now = refs.tags().stream().filter(tag -> tag.name().equals(seen[0])).map(Ref::commit).findFirst().or(() -> tagged.map(one -> one.commit().id()));
-return now.equals(Optional.of(seen[1])) ? Optional.empty() : Optional.of(new Obstacle(Reason.TAG_MOVED, "%s was %s, and is now %s".formatted(seen[0], seen[1], now.orElse("deleted")))); }
+  /// @param tagged the release's tag today
+  Optional<Obstacle> check(Refs refs, Optional<CommitSearch.Candidate> tagged) {
+    Digest key = Digest.ofUtf8("tag of a release 1 " + remote.identity() + " " + release);
+    Optional<byte[]> stored = store.cached(key);
+    if (stored.isEmpty()) {
+      tagged.ifPresent(one ->
+          store.cache(key, (one.tag().orElseThrow() + " " + one.commit().id()).getBytes(UTF_8)));
+      return Optional.empty();
+    }
+    String[] seen = new String(stored.get(), UTF_8).split(" ", 2);
+    Optional<String> now =
+        refs.tags().stream()
+            .filter(tag -> tag.name().equals(seen[0]))
+            .map(Ref::commit)
+            .findFirst()
+            .or(() -> tagged.map(one -> one.commit().id()));
+    return now.equals(Optional.of(seen[1]))
+        ? Optional.empty()
+        : Optional.of(
+            new Obstacle(
+                Reason.TAG_MOVED,
+                "%s was %s, and is now %s".formatted(seen[0], seen[1], now.orElse("deleted"))));
+  }
 }

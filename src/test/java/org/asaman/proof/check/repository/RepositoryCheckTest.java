@@ -1,0 +1,291 @@
+package org.asaman.proof.check.repository;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.asaman.engine.git.GitHost;
+import org.asaman.engine.index.DistributionFile;
+import org.asaman.engine.index.IndexConfiguration;
+import org.asaman.engine.index.IndexOptions;
+import org.asaman.engine.index.PackageIndex;
+import org.asaman.engine.store.Store;
+import org.asaman.formats.config.RepositoryConfig;
+import org.asaman.formats.requirements.ProjectName;
+import org.asaman.formats.requirements.Release;
+import org.asaman.proof.check.source.SourceComparison;
+import org.asaman.proof.model.Finding;
+import org.asaman.proof.model.RepositoryOutcome;
+import org.asaman.proof.model.RepositoryOutcome.ClaimedBy;
+import org.asaman.proof.model.RepositoryOutcome.Obstacle;
+import org.asaman.proof.model.RepositoryOutcome.Reason;
+import org.asaman.proof.model.RepositoryOutcome.Source;
+import org.asaman.proof.model.RepositoryOutcome.Status;
+import org.asaman.testing.FakeIndex;
+import org.asaman.testing.SdistBuilder;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class RepositoryCheckTest {
+  private static final String REPO = "o/demo";
+  private static final String URL = "https://github.com/o/demo";
+  private static final String CLEAN = "value = 1\n";
+  private static final String MARKED = CLEAN + "print('marker')\n";
+  @TempDir Path folder;
+  private GitHost host;
+  private Store store;
+  private final FakeIndex served = new FakeIndex();
+  private RepositoryConfig config = RepositoryConfig.NONE;
+
+  @BeforeEach
+  void start() throws Exception {
+    host = new GitHost(folder);
+    store = Store.open(folder.resolve("cache"));
+  }
+
+  @AfterEach
+  void stop() {
+    host.close();
+    store.close();
+    served.close();
+  }
+
+  private static Map<String, String> project(String prefix, String code) {
+    return Map.of(
+        prefix + "pyproject.toml",
+        "[project]\nname = 'demo'\ndynamic = ['version']\n",
+        prefix + "backend/own.py",
+        "# backend\n",
+        prefix + "module.py",
+        code);
+  }
+
+  private String commit(String code) throws Exception {
+    return host.commit(REPO, project("", code));
+  }
+
+  private void git(String words) throws Exception {
+    host.git(REPO, words.split(" ", -1));
+  }
+
+  private void publish(String version, String url, String code) throws Exception {
+    publish(version, "Project-URL: Source, " + url, code, Map.of());
+  }
+
+  private void publish(String version, String metadata, String code, Map<String, Object> listed)
+      throws Exception {
+    SdistBuilder sdist =
+        new SdistBuilder("demo", version)
+            .file(
+                "PKG-INFO",
+                "Metadata-Version: 2.1\nName: demo\nVersion: " + version + "\n" + metadata + "\n");
+    project("", code).forEach(sdist::file);
+    served.add(
+        "demo", "demo-" + version + ".tar.gz", Files.readAllBytes(sdist.write(folder)), listed);
+  }
+
+  private RepositoryOutcome check(String version) throws Exception {
+    Release release = Release.parse("demo==" + version);
+    PackageIndex index =
+        new PackageIndex(IndexOptions.NONE, () -> IndexConfiguration.of(served.index()), Map.of());
+    DistributionFile file =
+        index.project(release.name()).orElseThrow().files().stream()
+            .filter(one -> one.filename().equals("demo-" + version + ".tar.gz"))
+            .findFirst()
+            .orElseThrow();
+    return new RepositoryCheck(store, index, config, host.environment(""))
+        .check(release, file, folder.resolve(file.filename()), SourceComparison::compare);
+  }
+
+  private Source verified(String version) throws Exception {
+    RepositoryOutcome outcome = check(version);
+    assertThat(outcome.status()).as(outcome.toString()).isEqualTo(Status.VERIFIED);
+    return outcome.source().orElseThrow();
+  }
+
+  private RepositoryOutcome fails(String version, Status status, Reason... reasons)
+      throws Exception {
+    RepositoryOutcome outcome = check(version);
+    assertThat(outcome.status()).as(outcome.toString()).isEqualTo(status);
+    assertThat(outcome.obstacles()).extracting(Obstacle::reason).containsExactly(reasons);
+    return outcome;
+  }
+
+  @Test
+  void namesTheCommitAndReportsItsTagOnceMoved() throws Exception {
+    String commit = commit(CLEAN);
+    git("tag -am release v1.0");
+    String later = commit(CLEAN);
+    publish("1.0", URL, CLEAN);
+    assertThat(verified("1.0"))
+        .isEqualTo(
+            new Source(
+                URL,
+                ClaimedBy.METADATA,
+                Optional.of(commit),
+                Optional.of("v1.0"),
+                Optional.of("main"),
+                ""));
+    git("tag -f v1.0");
+    for (int run = 0; run < 2; run++) {
+      assertThat(fails("1.0", Status.DIFFERS, Reason.TAG_MOVED).obstacles().getFirst().detail())
+          .contains(commit, later);
+    }
+  }
+
+  @Test
+  void aReleaseWithoutATagNeedsACommitOnABranch() throws Exception {
+    String commit = commit(CLEAN);
+    commit("value = 2\n");
+    publish("1.0", URL, CLEAN);
+    publish("1.1", URL, MARKED);
+    assertThat(verified("1.0").commit()).contains(commit);
+    git("checkout --detach");
+    commit(MARKED);
+    git("update-ref refs/pull/1/head HEAD");
+    assertThat(fails("1.1", Status.DIFFERS, Reason.NO_COMMIT).findings())
+        .extracting(Finding::member)
+        .containsExactly("module.py");
+    git("branch stable");
+    assertThat(verified("1.1").branch()).contains("stable");
+  }
+
+  @Test
+  void aCleanTagYieldsOnlyToALaterCommitOfTheMainBranch() throws Exception {
+    commit(MARKED);
+    commit(CLEAN);
+    git("tag 1.0");
+    git("checkout -b side");
+    String later = commit(MARKED);
+    git("tag other-1.0");
+    publish("1.0", URL, MARKED);
+    assertThat(fails("1.0", Status.DIFFERS).findings())
+        .extracting(Finding::member)
+        .containsExactly("module.py");
+    git("branch -f main");
+    assertThat(verified("1.0").commit()).contains(later);
+  }
+
+  @Test
+  void aTagCountsOnlyWhileABranchHasItsTree() throws Exception {
+    commit(CLEAN);
+    git("checkout --detach");
+    commit(MARKED);
+    git("tag 1.0");
+    publish("1.0", URL, MARKED);
+    fails("1.0", Status.DIFFERS, Reason.NOT_ON_BRANCH);
+    git("commit --amend -m squashed");
+    git("branch stable");
+    assertThat(verified("1.0").branch()).contains("stable");
+    git("branch -D stable");
+    fails("1.0", Status.DIFFERS, Reason.NOT_ON_BRANCH);
+  }
+
+  @Test
+  void findsTheTagAndFolderInAMonorepo() throws Exception {
+    host.commit(REPO, project("libs/core/", "core = 1\n"));
+    git("tag 1.0");
+    host.commit(REPO, project("libs/demo/", CLEAN));
+    git("tag demo/v1.0");
+    String untagged = host.commit(REPO, project("libs/demo/", MARKED));
+    publish("1.0", URL, CLEAN);
+    publish("1.1", URL, MARKED);
+    assertThat(verified("1.0"))
+        .returns("libs/demo", Source::folder)
+        .returns(Optional.of("demo/v1.0"), Source::tag);
+    assertThat(verified("1.1"))
+        .returns("libs/demo", Source::folder)
+        .returns(Optional.of(untagged), Source::commit);
+  }
+
+  @Test
+  void anotherRepositoryFailsUnlessTheOldNameLeadsToIt() throws Exception {
+    commit(CLEAN);
+    git("clone -q . ../fork");
+    host.commit("o/fork", project("", MARKED));
+    publish("1.0", URL, CLEAN);
+    for (String version : List.of("1.1", "1.2")) {
+      host.git("o/fork", "tag", version);
+      publish(version, "https://github.com/o/fork", MARKED);
+      assertThat(
+              fails(version, Status.DIFFERS, Reason.OTHER_REPOSITORY)
+                  .obstacles()
+                  .getFirst()
+                  .detail())
+          .isEqualTo("1.0 names " + URL);
+    }
+    host.renamed.put("/o/demo", "/o/gone");
+    fails("1.2", Status.UNKNOWN, Reason.UNREACHABLE);
+    host.renamed.put("/o/demo", "/o/fork");
+    assertThat(verified("1.2").repository()).endsWith("/o/fork");
+  }
+
+  @Test
+  void prefersSettingsToTheAttestationAndThatToMetadata() throws Exception {
+    commit(CLEAN);
+    git("tag 1.0");
+    served.page(
+        "/attested",
+        "application/json",
+"""
+{"attestation_bundles": [{"publisher": {"kind": "GitHub", "repository": "o/demo"}}]}
+""");
+    publish(
+        "1.0",
+        "Home-page: https://github.com/o/other",
+        CLEAN,
+        Map.of("provenance", served.url("/attested").toString()));
+    assertThat(verified("1.0").claimedBy()).isEqualTo(ClaimedBy.ATTESTATION);
+    config =
+        new RepositoryConfig(
+            true, Map.of(ProjectName.of("demo"), folder.resolve(REPO).toString()), List.of());
+    assertThat(verified("1.0").claimedBy()).isEqualTo(ClaimedBy.SETTINGS);
+  }
+
+  @Test
+  void followsNoFolderNoFundingLinkAndNoDescription() throws Exception {
+    commit(CLEAN);
+    publish("1.0", folder.resolve(REPO).toUri().toString(), CLEAN);
+    publish("1.1", "Project-URL: Funding, " + URL + "\n\nHome-page: " + URL, CLEAN, Map.of());
+    fails("1.0", Status.UNKNOWN, Reason.HOST_NOT_ALLOWED);
+    fails("1.1", Status.UNKNOWN, Reason.NO_REPOSITORY);
+    assertThat(host.requests).isEmpty();
+  }
+
+  @Test
+  void forgetsThatAHostWasDown() throws Exception {
+    String commit = commit(CLEAN);
+    publish("1.0", URL, CLEAN);
+    host.status = 503;
+    assertThat(fails("1.0", Status.UNKNOWN, Reason.UNREACHABLE).isTemporary()).isTrue();
+    host.status = 200;
+    assertThat(verified("1.0").commit()).contains(commit);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "a==3.0, release_v3.00, NONE",
+    "a==2.0.1, rel_2_0_1, NONE",
+    "a==1.0rc1, v1.0.0-rc.1, NONE",
+    "a==2024.2.2, 2024-02-02, NONE",
+    "h2==4.1, h2-4.1, PROJECT",
+    "psycopg-pool==3.3, pool-3.3, PART_OF_NAME",
+    "psycopg==3.3, pool-3.3, OTHER",
+    "a==1.0, v11.0,",
+    "a==1.0, 2.1.0,",
+    "a==1.0, rel_2_1_0,",
+    "a==1.0, 1.0rc1,"
+  })
+  void recognisesTags(String release, String tag, ReleaseTags.@Nullable Prefix prefix) {
+    assertThat(new ReleaseTags(Release.parse(release)).prefix(tag))
+        .isEqualTo(Optional.ofNullable(prefix));
+  }
+}
