@@ -16,7 +16,6 @@ import org.asaman.engine.fetch.SdistRequest;
 import org.asaman.engine.fetch.SourcePackage;
 import org.asaman.engine.python.Interpreter;
 import org.asaman.engine.store.Store;
-import org.asaman.formats.config.Config;
 import org.asaman.formats.config.PackageConfig;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.requirements.Release;
@@ -79,10 +78,9 @@ public final class RecipeBuilds {
   }
 
   /// Reads a folder as the source of a release. Temporary files go to `work`.
-  public SourcePackage source(Path project, Release release, Config config, Path work) {
-    String name = release.name() + "-" + release.version() + ".tar.gz";
-    return source(
-        new SdistRequest.File(new ProjectSource(parts).pack(project, work, name), config));
+  public SourcePackage source(Path project, Release release, PackageConfig config, Path work) {
+    String name = "repository.tar.gz";
+    return parts.sources.get(new ProjectSource(parts).pack(project, work, name), release, config);
   }
 
   /// Has the backend make a source distribution, and places it in `work`.

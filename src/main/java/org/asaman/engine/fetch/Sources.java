@@ -74,6 +74,12 @@ public record Sources(
     };
   }
 
+  /// Reads an archive of a repository. Its top folder need not hold a project.
+  public SourcePackage get(Path archive, Release release, PackageConfig config) {
+    SdistFile file = local(archive, List.of());
+    return sourcePackage(release, file, unpacked().facts(file, config, ""), config);
+  }
+
   /// An extra source, checked against its hashes.
   public Digest get(ExtraSource source) {
     return source.hashes().stream()
@@ -228,6 +234,11 @@ public record Sources(
     Release release = identity(file, facts, name, version);
     PackageConfig own = config.of(release.name(), release.version()).withConfigSettings(settings);
     SourceFacts built = own.changesSource() ? unpacked().facts(file, own, config.file()) : facts;
+    return sourcePackage(release, file, built, own);
+  }
+
+  private static SourcePackage sourcePackage(
+      Release release, SdistFile file, SourceFacts built, PackageConfig own) {
     return new SourcePackage(
         release.name(),
         release.version(),

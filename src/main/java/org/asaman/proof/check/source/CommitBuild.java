@@ -22,7 +22,6 @@ import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Wording;
 import org.asaman.formats.requirements.Release;
-import org.asaman.formats.requirements.SpecifierSet;
 import org.asaman.formats.requirements.Version;
 import org.asaman.proof.check.content.Content;
 import org.asaman.proof.check.content.CoreMetadata;
@@ -98,28 +97,18 @@ record CommitBuild(
 
   /// Keeps the user's tools and variables for the package. Patches and extra sources are not the
   /// commit's.
-  private Config inFolder(Config config) {
+  private PackageConfig inFolder(Config config) {
     PackageConfig own = config.of(release.name(), release.version());
-    PackageConfig settings =
-        new PackageConfig(
-            own.buildRequires(),
-            own.extraBuildRequires(),
-            own.environment(),
-            own.configSettings(),
-            List.of(),
-            List.of(),
-            FilePaths.normal(project.folder()),
-            own.timeout(),
-            own.network());
-    return new Config(
-        config.file(),
-        List.of(new Config.Entry(release.name(), SpecifierSet.ANY, settings)),
-        config.seeds(),
-        config.binaries(),
-        config.verify(),
-        config.trust(),
-        config.options(),
-        config.remote());
+    return new PackageConfig(
+        own.buildRequires(),
+        own.extraBuildRequires(),
+        own.environment(),
+        own.configSettings(),
+        List.of(),
+        List.of(),
+        FilePaths.normal(project.folder()),
+        own.timeout(),
+        own.network());
   }
 
   private void compare(ReleaseFiles made) {

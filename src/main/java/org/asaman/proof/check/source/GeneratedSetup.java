@@ -18,12 +18,18 @@ record GeneratedSetup(Release release, SdistFiles sdist, GeneratedMetadata metad
   private static final String KEYS =
       "(?:name|version|description|long_description|author|author_email|maintainer|maintainer_email|url|packages|package_data|package_dir|py_modules|modules|install_requires|extras_require|entry_points|python_requires)";
 
+  private static final String LIST = "\\[(?:\\$(?:,|(?=])))*+]";
+
   /// With `$` for each string.
   private static final Pattern SHAPE =
       Pattern.compile(
           "from(?:setuptools|distutils\\.core)importsetup(?:"
               + KEYS
-              + "=[\\[{][$\\[\\]{},:]*+)*+"
+              + "=(?:"
+              + LIST
+              + "|\\{(?:\\$:(?:\\$|"
+              + LIST
+              + "),?)*+}))*+"
               + "(?:setup_kwargs=\\{(?:\\$:(?:\\$|None|"
               + KEYS
               + "),)++}setup\\(\\*\\*setup_kwargs\\)|setup\\((?:"
@@ -34,6 +40,11 @@ record GeneratedSetup(Release release, SdistFiles sdist, GeneratedMetadata metad
 
   private static final Pattern UNSAFE =
       Pattern.compile("\\A(?:.*\n)?.*coding[:=](?! ?utf-8\\s)|\r");
+
+  /// A value that is passed under another name would escape the checks.
+  private static final Pattern INDIRECT =
+      Pattern.compile(
+          "(install_requires|extras_require|entry_points|package_dir)(?:['\"]:|=)(?!\\1,|[\\[{])|install_requires=\\{");
 
   boolean explains(byte[] content) {
     String text = new String(content, UTF_8).replace("\r\n", "\n");
@@ -48,6 +59,7 @@ record GeneratedSetup(Release release, SdistFiles sdist, GeneratedMetadata metad
         && tokens.stream()
             .noneMatch(token -> token.startsWith("'" + "''") || token.startsWith("\"\"\""))
         && hasKnownKeys(tokens)
+        && !INDIRECT.matcher(String.join("", tokens).replaceAll("\\s", "")).find()
         && strings(tokens, "install_requires|extras_require").allMatch(metadata::mayRequire)
         && strings(tokens, "entry_points").allMatch(metadata::mayDefine)
         && strings(tokens, "package_dir")
