@@ -90,7 +90,7 @@ final class EvidenceCommand extends VerifyCommand {
                         wheel.artifact().name(),
                         wheel.artifact().version(),
                         wheel.summary())
-                    .stripTrailing())
+                    .stripTrailing() + wheel.repository().map(outcome -> " (" + outcome.word() + ")").orElse(""))
             .toList();
     archive.write(output, lines, Settings.DEFAULT_EPOCH);
     if (!download.missing().isEmpty()) {
@@ -138,7 +138,7 @@ final class EvidenceCommand extends VerifyCommand {
             results
                 .built(wheel)
                 .map(RecordedWheel::wheel)
-                .or(() -> download.file(name, filename, sha256, Optional.empty())));
+                .or(() -> download.file(name, filename, sha256, Optional.empty())), wheel.repository());
     if (record.isPresent()) {
       BuildRecord.Inputs inputs = record.get().inputs();
       archive.add(

@@ -71,6 +71,8 @@ final class ServeCommand extends ProgramCommand {
               + " refuse it (default: ${DEFAULT-VALUE}).")
   Policy policy = Policy.WARN;
 
+@Option(names = "--repository", description = "Count a wheel as proven only if its release also agrees with its repository.") boolean repository;
+
   @Option(
       names = "--data",
       paramLabel = "DIR",

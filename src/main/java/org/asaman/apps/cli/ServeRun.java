@@ -91,7 +91,7 @@ final class ServeRun implements Jobs {
     this.policy =
         Policy.of(
             Optional.empty(),
-            Owners.settings(ProjectFiles.besideSettings(options.settings())).verify());
+            Owners.settings(ProjectFiles.besideSettings(options.settings())).verify().withRepository(options.repository));
     this.listed = verifier(ServerChoice.NONE).builds();
 
     this.selector =

@@ -35,7 +35,7 @@ public final class VerifyMarkdown {
     new VerifySummary(verification, summary::add).print();
     AdviceText.warnings(verification).forEach(warning -> summary.add("warning: " + warning));
     page.block("text", summary);
-    List<WheelGroup> failures = WheelGroup.of(verification.failures());
+    List<WheelGroup> failures = WheelGroup.failures(verification);
     int shown = 0;
     while (shown < Math.min(failures.size(), MOST_WHEELS) && page.text.length() < BUDGET) {
       page.show(failures.get(shown++));
@@ -44,12 +44,12 @@ public final class VerifyMarkdown {
       page.paragraph("And " + (failures.size() - shown) + " more; `--html FILE` shows all.");
     }
     page.advise(failures.subList(0, shown), hasExceptions, verbose);
-    return page.text.toString();
+    page.listVerified(RepositoryText.verified(verification)); return page.text.toString();
   }
 
   private void show(WheelGroup group) {
     VerificationResult wheel = group.wheel();
-    paragraph("### " + code(wheel.artifact().subject()) + ": " + wheel.word());
+    paragraph("### " + code(wheel.artifact().subject()) + ": " + group.word());
     String place =
         Stream.concat(wheel.listedAt().map(Origin::toString).stream(), Stream.of(group.names()))
             .filter(part -> !part.isEmpty())
@@ -58,7 +58,7 @@ public final class VerifyMarkdown {
     if (!place.isEmpty()) {
       paragraph("In " + place);
     }
-    List<Finding> files = group.files();
+    group.source().ifPresent(source -> paragraph(code(source))); List<Finding> files = group.files();
     if (files.isEmpty()
         || wheel.votes().isPresent()
         || !group.summary().startsWith(CodeText.headline(files.getFirst()))) {
@@ -83,14 +83,18 @@ public final class VerifyMarkdown {
     if (failures.stream().anyMatch(AdviceText::rebuildMayHelp)) {
       paragraph(AdviceText.REBUILD);
     }
-    List<String> lines = AdviceText.exceptions(failures, hasExceptions, verbose);
+    AdviceText.repositoryHints(failures).forEach(this::paragraph); List<String> lines = AdviceText.exceptions(failures, hasExceptions, verbose);
     if (!lines.isEmpty()) {
       paragraph(AdviceText.ALLOW);
       block("toml", lines);
     }
   }
 
-  private void paragraph(String markdown) {
+  private void listVerified(List<String> releases) {
+ if (!releases.isEmpty()) { paragraph("### Verified against their repositories"); block("text", releases.stream().limit(MOST_WHEELS).toList()); }
+ if (releases.size() > MOST_WHEELS) { paragraph("And " + (releases.size() - MOST_WHEELS) + " more; `--html FILE` shows all."); } }
+
+private void paragraph(String markdown) {
     text.append(markdown).append("\n\n");
   }
 

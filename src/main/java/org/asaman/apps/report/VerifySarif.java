@@ -1,5 +1,7 @@
 package org.asaman.apps.report;
 
+import org.asaman.proof.model.RepositoryOutcome;
+
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.net.URI;
@@ -52,7 +54,7 @@ public final class VerifySarif {
                 .filter(path -> Files.exists(path.resolve(".git")))
                 .findFirst()
                 .orElse(here));
-    WheelGroup.of(verification.failures()).forEach(sarif::add);
+    WheelGroup.failures(verification).forEach(sarif::add);
     verification.coverage().since().ifPresent(since -> since.settings().forEach(sarif::review));
     ObjectNode log =
         JSON.createObjectNode()
@@ -82,7 +84,7 @@ public final class VerifySarif {
             .putArray("toolExecutionNotifications");
     new VerifySummary(verification, line -> message(notes.addObject(), "note", List.of(line)))
         .print();
-    AdviceText.warnings(verification)
+    RepositoryText.verified(verification).forEach(line -> message(notes.addObject(), "note", List.of(line))); AdviceText.warnings(verification)
         .forEach(line -> message(notes.addObject(), "warning", List.of(line)));
     run.set("results", sarif.results);
     return JSON.writeValueAsString(log) + "\n";
@@ -98,11 +100,12 @@ public final class VerifySarif {
 
   private void add(WheelGroup group) {
     List<Finding> files = group.files();
-    boolean unconfirmed = group.decision() instanceof Decision.Unconfirmed;
-    if (files.isEmpty() || unconfirmed) {
+    List<RepositoryOutcome.Obstacle> obstacles = group.open().map(RepositoryOutcome::obstacles).orElse(List.of());
+obstacles.forEach(one -> result(group, one.reason().toString(), one.detail(), one.sentence(), List.of())); boolean unconfirmed = group.decision() instanceof Decision.Unconfirmed;
+    if ((files.isEmpty() && obstacles.isEmpty()) || unconfirmed) {
       result(
           group,
-          unconfirmed ? "unconfirmed" : group.wheel().word(),
+          unconfirmed ? "unconfirmed" : group.word(),
           "",
           group.summary(),
           List.of());
@@ -120,7 +123,7 @@ public final class VerifySarif {
     if (files.size() > MOST_FILES) {
       result(
           group,
-          group.wheel().word(),
+          group.word(),
           "",
           CodeText.more(files.subList(MOST_FILES, files.size())),
           List.of());
@@ -133,11 +136,11 @@ public final class VerifySarif {
     rules.add(rule);
     ObjectNode result = results.addObject().put("ruleId", rule);
     List<String> lines = new ArrayList<>();
-    lines.add(artifact.subject() + " (" + group.wheel().word() + "): " + what);
-    if (!artifact.filename().isEmpty()) {
+    lines.add(artifact.subject() + " (" + group.word() + "): " + what);
+    if (!group.names().isEmpty()) {
       lines.add("in " + group.names());
     }
-    code.forEach(line -> lines.add("| " + line));
+    group.source().ifPresent(lines::add); code.forEach(line -> lines.add("| " + line));
     if (AdviceText.rebuildMayHelp(group)) {
       lines.add(AdviceText.REBUILD);
     }
@@ -154,7 +157,7 @@ public final class VerifySarif {
         .put(
             "finding/v1",
             Digest.of(
-                    String.join("\n", artifact.subject(), artifact.sha256(), rule, member)
+                    String.join("\n", artifact.subject(), group.hashes().getFirst(), rule, member)
                         .getBytes(UTF_8))
                 .hash());
   }

@@ -1,5 +1,7 @@
 package org.asaman.apps.report;
 
+import org.asaman.proof.model.RepositoryOutcome;
+
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -22,10 +24,10 @@ public record VerifyText(
     Consumer<String> out, boolean quiet, boolean verbose, boolean hasExceptions) {
   private static final int MOST_WHEELS = 40;
   private static final int MOST_LINES = 3;
-  private static final int MOST_FILES = 10;
+  private static final int MOST_FILES = 10; private static final int MOST_COMMITS = 5;
 
   public void print(Verification verification) {
-    List<WheelGroup> failures = WheelGroup.of(verification.failures());
+    List<WheelGroup> failures = WheelGroup.failures(verification);
     Map<String, Long> wheelsOf =
         verification.results().stream()
             .collect(
@@ -35,7 +37,7 @@ public record VerifyText(
             wheelsOf.getOrDefault(wheel.artifact().subject(), 0L) > 1
                 && !wheel.artifact().filename().isEmpty();
     if (!quiet) {
-      new VerifySummary(verification, out).print();
+      new VerifySummary(verification, out).print(); List<String> verified = RepositoryText.verified(verification); if (!verbose && verified.size() <= MOST_COMMITS) { verified.forEach(out); }
       if (!failures.isEmpty()) {
         out.accept("");
       }
@@ -50,14 +52,14 @@ public record VerifyText(
             40);
     List<WheelGroup> shown = verbose ? failures : failures.stream().limit(MOST_WHEELS).toList();
     int wordWidth =
-        shown.stream().mapToInt(group -> group.wheel().word().length()).reduce(9, Math::max);
+        shown.stream().mapToInt(group -> group.word().length()).reduce(9, Math::max);
     String columns = "%-" + wordWidth + "s %-" + width + "s  %s";
     for (WheelGroup group : shown) {
       out.accept(
           columns.formatted(
-              group.wheel().word(), group.wheel().artifact().subject(), group.summary()));
+              group.word(), group.wheel().artifact().subject(), group.summary()));
       String indent = " ".repeat(wordWidth + 1);
-      if (oneOfSeveral.test(group.wheel())) {
+      group.source().ifPresent(source -> out.accept(indent + source)); if (oneOfSeveral.test(group.wheel()) && !group.names().isEmpty()) {
         out.accept(indent + "in " + group.names());
       }
       showFiles(group, indent);
@@ -73,7 +75,7 @@ public record VerifyText(
       Map<Finding, String> printed = new HashMap<>();
       verification.entries().stream()
           .map(Verification.Entry::wheel)
-          .forEach(wheel -> explain(wheel, oneOfSeveral.test(wheel), printed));
+          .forEach(wheel -> explain(wheel, oneOfSeveral.test(wheel), printed)); WheelGroup.ofRepositories(verification).forEach(group -> explain(group, printed));
     }
   }
 
@@ -82,7 +84,7 @@ public record VerifyText(
       out.accept("");
       out.accept(AdviceText.REBUILD + (verbose ? "" : " -v shows the whole files."));
     }
-    List<String> lines = AdviceText.exceptions(failures, hasExceptions, verbose);
+    for (String hint : AdviceText.repositoryHints(failures)) { out.accept(""); out.accept(hint); } List<String> lines = AdviceText.exceptions(failures, hasExceptions, verbose);
     if (!lines.isEmpty()) {
       out.accept("");
       out.accept(AdviceText.ALLOW);
@@ -132,12 +134,23 @@ public record VerifyText(
                     ? " (- published, + source)"
                     : " (- published, + rebuilt)"));
     lines.forEach(line -> out.accept("  " + line));
-    for (Finding finding : findings) {
+    explain(findings, wheel.artifact().filename(), printed); }
+
+private void explain(WheelGroup release, Map<Finding, String> printed) {
+ RepositoryOutcome outcome = release.wheel().repository().orElseThrow();
+ out.accept("");
+ out.accept(release.wheel().artifact().subject() + ": " + outcome.word() + (outcome.files().isEmpty() ? "" : " (- published, + commit)"));
+ release.source().ifPresent(source -> out.accept("  " + source));
+ outcome.obstacles().forEach(one -> out.accept("  " + one.sentence()));
+ outcome.notes().forEach(note -> out.accept("  note: " + note));
+ explain(outcome.files(), release.names(), printed); }
+
+private void explain(List<Finding> findings, String filename, Map<Finding, String> printed) { for (Finding finding : findings) {
       out.accept("  " + CodeText.name(finding) + ": " + ResultText.what(finding));
       String earlier =
           finding.excerpt().isEmpty()
               ? null
-              : printed.putIfAbsent(finding, wheel.artifact().filename());
+              : printed.putIfAbsent(finding, filename);
       if (earlier != null) {
         out.accept("      see " + earlier + " above");
         continue;

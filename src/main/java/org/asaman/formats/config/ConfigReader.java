@@ -120,7 +120,7 @@ public record ConfigReader(Path folder) {
         packages.keys().stream().map(key -> entry(packages, key)).toList(),
         new TreeSet<>(table.parsedAll("seed", ProjectName::of)),
         new TreeSet<>(table.parsedAll("allow-binary", ProjectName::of)),
-        table.tableIfAny("verify").map(ConfigReader::verify).orElse(VerifyConfig.NONE),
+        table.tableIfAny("verify").map(new VerifyConfigReader(folder)::read).orElse(VerifyConfig.NONE),
         table.tableIfAny("trust").map(this::trust),
         options(table),
         table.tableIfAny("remote").map(this::remote));
@@ -155,29 +155,7 @@ public record ConfigReader(Path folder) {
     return text.contains("://") ? text : folder.resolve(text).toString();
   }
 
-  private static VerifyConfig verify(Table table) {
-    table.allowOnly("require allow all-groups all-extras", "");
-    List<VerifyConfig.Allowed> allowed = new ArrayList<>();
-    for (Table one : table.tables("allow")) {
-      one.allowOnly("package result sha256 reason", "");
-      Optional<Release> release =
-          one.text("package").contains("=") || !one.text("result").equals("unknown")
-              ? Optional.of(one.parsed("package", Release::parse))
-              : Optional.empty();
-      allowed.add(
-          new VerifyConfig.Allowed(
-              release.map(Release::name).orElseGet(() -> one.parsed("package", ProjectName::of)),
-              release.map(Release::version),
-              one.parsed("result", text -> oneOf(text, VerifyConfig.RESULTS)),
-              one.textIfAny("sha256"),
-              one.parsed("reason", ConfigReader::reason)));
-    }
-    return new VerifyConfig(
-        table.parsedIfAny("require", text -> oneOf(text, VerifyConfig.REQUIRED)),
-        allowed,
-        table.isTrue("all-groups"),
-        table.isTrue("all-extras"));
-  }
+
 
   private TrustConfig trust(Table table) {
     table.allowOnly("quorum builder", "");
@@ -258,14 +236,9 @@ public record ConfigReader(Path folder) {
     return text;
   }
 
-  private static String reason(String text) {
-    if (text.isBlank() || text.equals("...")) {
-      throw new IllegalArgumentException("say why you accept it");
-    }
-    return text;
-  }
 
-  private static String oneOf(String text, List<String> words) {
+
+  static String oneOf(String text, List<String> words) {
     if (!words.contains(text)) {
       throw new IllegalArgumentException("'" + text + "' is none of " + String.join(", ", words));
     }

@@ -1,5 +1,7 @@
 package org.asaman.proof.evidence;
 
+import org.asaman.proof.model.RepositoryOutcome;
+
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -62,7 +64,7 @@ final class BillOfMaterials {
           .put("url", sdist.url().map(Object::toString).orElse(sdist.filename()));
       hash(reference.putArray("hashes"), "SHA-256", sdist.sha256());
     });
-    wheels.put(wheel, wheel.file().map(BillOfMaterials::requirements).orElse(List.of()));
+    wheel.repository().ifPresent(outcome -> repository(component, outcome)); wheels.put(wheel, wheel.file().map(BillOfMaterials::requirements).orElse(List.of()));
     if (!tools.isEmpty()) {
       ObjectNode build = builds.addObject().put("bom-ref", "build of " + wheel.id());
       ArrayNode used = build.putArray("components");
@@ -70,7 +72,16 @@ final class BillOfMaterials {
     }
   }
 
-  String text() {
+  /// Only a verified repository becomes a reference: other tools take those as facts.
+private static void repository(ObjectNode component, RepositoryOutcome outcome) {
+ ArrayNode properties = component.putArray("properties");
+ RepositoryFacts.of(outcome).forEach((name, value) -> properties.addObject().put("name", "asaman:repository:" + name).put("value", value));
+ outcome.source().filter(_ -> outcome.status() == RepositoryOutcome.Status.VERIFIED).ifPresent(source -> {
+  if (source.repository().contains("://")) { component.withArray("externalReferences").addObject().put("type", "vcs").put("url", source.repository()); }
+  component.putObject("pedigree").putArray("commits").addObject().put("uid", source.commit().orElseThrow());
+ }); }
+
+String text() {
     ArrayNode dependencies = document.putArray("dependencies");
     wheels.forEach((wheel, requirements) -> {
       ArrayNode needed = dependencies.addObject().put("ref", wheel.id()).putArray("dependsOn");

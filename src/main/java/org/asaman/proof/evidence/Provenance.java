@@ -1,5 +1,7 @@
 package org.asaman.proof.evidence;
 
+import org.asaman.proof.model.RepositoryOutcome;
+
 import static org.asaman.formats.evidence.Refusal.unless;
 import static org.asaman.formats.evidence.Statement.text;
 
@@ -64,7 +66,9 @@ public record Provenance(
   /// A published wheel.
   ///
   /// @param what differs, in one line
-  public record Published(String file, String sha256, Result result, String what) {}
+/// @param repository is signed, but never read: each user compares with the repository
+  public record Published(String file, String sha256, Result result, String what, Optional<RepositoryOutcome> repository) {
+public Published(String file, String sha256, Result result, String what) { this(file, sha256, result, what, Optional.empty()); } }
 
   /// The statement on a wheel of `asaman build`.
   static Statement of(BuildRecord record, Author author) {
@@ -127,7 +131,7 @@ public record Provenance(
     compared
         .putObject("annotations")
         .put("result", published.result().toString())
-        .put("what", published.what());
+        .put("what", published.what()); published.repository().ifPresent(outcome -> RepositoryFacts.of(outcome).forEach(compared.withObject("/annotations/repository")::put));
     return new Statement(rebuilt.filename(), rebuilt.sha256(), TYPE, predicate);
   }
 

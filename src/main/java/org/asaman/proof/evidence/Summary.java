@@ -1,5 +1,7 @@
 package org.asaman.proof.evidence;
 
+import org.asaman.proof.model.RepositoryOutcome;
+
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -28,7 +30,7 @@ final class Summary {
       String sha256,
       Optional<Result> result,
       Optional<Votes.File> own,
-      Optional<Votes> votes,
+      Optional<Votes> votes, Optional<RepositoryOutcome> repository,
       Author author) {
     List<Votes.File> statements = new ArrayList<>(own.stream().toList());
     votes.stream()
@@ -59,7 +61,7 @@ final class Summary {
     if (statements.size() > 1) {
       levels.add(REPRODUCED);
     }
-    predicate.put("slsaVersion", "1.2");
+    repository.ifPresent(outcome -> { levels.add("ASAMAN_REPOSITORY_" + outcome.status().name()); RepositoryFacts.of(outcome).forEach(predicate.putObject("urn:asaman:repository:1")::put); }); predicate.put("slsaVersion", "1.2");
     return new Statement(wheel.fileName(), sha256, TYPE, predicate);
   }
 }

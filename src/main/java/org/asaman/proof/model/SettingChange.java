@@ -15,7 +15,7 @@ public record SettingChange(Kind kind, String file, String subject, String befor
     REQUIRE("weaker require"),
     ALL_GROUPS("all-groups turned off"),
     ALL_EXTRAS("all-extras turned off"),
-    QUORUM("lower quorum"),
+    REPOSITORY_OFF("repository turned off"), REPOSITORY("other repository for"), REPOSITORY_HOST("new code host"), QUORUM("lower quorum"),
     BUILDER("new trusted builder"),
     BUILDER_REMOVED("builder removed"),
     BUILDER_KEY("new key of builder"),

@@ -125,4 +125,7 @@ public record VerificationResult(
     return new VerificationResult(
         artifact, rebuild, attempt, publication, votes, listedAt, contents, Optional.of(other));
   }
+
+/// Whether this very wheel was compared with a commit, for lack of a source distribution.
+public boolean isComparedWithCommit() { return result() == Result.UNKNOWN && !isAltered() && repository.flatMap(RepositoryOutcome::compared).filter(file -> file.sha256().equals(artifact.sha256())).isPresent(); }
 }

@@ -18,8 +18,16 @@ public record Verification(List<Entry> entries, Coverage coverage, List<StaleExc
     this(entries, coverage, List.of());
   }
 
-  /// One result and the decision on it.
-  public record Entry(VerificationResult wheel, Decision decision) {
+  /// One result with the decisions on the wheel and on its repository.
+  public record Entry(VerificationResult wheel, Decision decision, Optional<RepositoryDecision> repository) {
+public Entry(VerificationResult wheel, Decision decision) { this(wheel, decision, Optional.empty()); }
+
+/// The worse of the two decisions.
+public Decision overall() { return repository.map(RepositoryDecision::decision).filter(other -> !decision.isFailure() && (other.isFailure() || decision instanceof Decision.Passes)).orElse(decision); }
+
+private Stream<VerifyConfig.Allowed> exceptions() {
+ return Stream.concat(decision instanceof Decision.Allowed allowed ? Stream.of(allowed.exception()) : Stream.empty(), repository.stream().flatMap(one -> one.exceptions().stream())); }
+
     /// A wheel that fails without a finding, such as one with a wrong hash, may hold any code.
     private Finding worst() {
       return wheel.findings().stream()
@@ -29,7 +37,7 @@ public record Verification(List<Entry> entries, Coverage coverage, List<StaleExc
   }
 
   public boolean passes() {
-    return failures().isEmpty();
+    return entries.stream().noneMatch(entry -> entry.overall().isFailure());
   }
 
   public List<VerificationResult> results() {
@@ -44,7 +52,7 @@ public record Verification(List<Entry> entries, Coverage coverage, List<StaleExc
         .toList();
   }
 
-  /// What needs a look, the worst first.
+  /// The wheels that need a look, whatever their repository holds; the worst first.
   public List<Entry> failures() {
     return entries.stream()
         .filter(entry -> entry.decision().isFailure())
@@ -60,10 +68,7 @@ public record Verification(List<Entry> entries, Coverage coverage, List<StaleExc
   /// The exceptions that accept a result, each once.
   public List<VerifyConfig.Allowed> exceptions() {
     return entries.stream()
-        .flatMap(entry ->
-            entry.decision() instanceof Decision.Allowed allowed
-                ? Stream.of(allowed.exception())
-                : Stream.empty())
+        .flatMap(Entry::exceptions)
         .distinct()
         .toList();
   }

@@ -94,7 +94,7 @@ public record Verifier(BuildService service, VerifyOptions options, Listener lis
               wheel.artifact(),
               wheel.result(),
               wheel.summary(),
-              wheel.isAltered(),
+              wheel.isAltered(), wheel.repository(),
               wheel.votes().map(Votes::suffice),
               members),
           wheel);
