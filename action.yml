@@ -10,6 +10,9 @@ inputs:
   quick:
     description: With "false" the verification rebuilds the wheels, which needs a sandbox
     default: "true"
+  repository:
+    description: With "true" the verification also compares each release with its repository
+    default: "false"
   since:
     description: Verify only what is new since this commit, branch or tag; if empty, verify everything
     default: ${{ github.event.pull_request.base.sha }}
@@ -121,6 +124,7 @@ runs:
       env:
         TARGETS: ${{ inputs.targets }}
         QUICK: ${{ inputs.quick }}
+        REPOSITORY: ${{ inputs.repository }}
         SINCE: ${{ inputs.since }}
         ARGUMENTS: ${{ inputs.arguments }}
       run: |
@@ -130,6 +134,9 @@ runs:
         arguments=(--format markdown --json "$results/asaman.json")
         if [ "$QUICK" != false ]; then
           arguments+=(--quick)
+        fi
+        if [ "$REPOSITORY" = true ]; then
+          arguments+=(--repository)
         fi
         if [ -n "$SINCE" ]; then
           depth=()

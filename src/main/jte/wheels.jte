@@ -11,7 +11,7 @@
 @if(withNames)<th scope="row"><a href="/project/${wheel.project()}">${wheel.project()}</a></th>@endif
 <td class="of">@if(wheel.isDone())<a href="/wheel/${wheel.sha256()}">${wheel.version()}</a>@else${wheel.version()}@endif</td>
 <td class="is"><span class="badge">${wheel.word()}</span></td>
-<td class="why">${wheel.summary()}</td>
+<td class="why">${wheel.why()}</td>
 <td class="number when"><time datetime="${wheel.changed().toString()}">${wheel.when()}</time></td>
 </tr>
 @endfor

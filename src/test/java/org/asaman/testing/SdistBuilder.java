@@ -113,4 +113,7 @@ public final class SdistBuilder {
     }
     return archive;
   }
+
+/// The text of each file, by its path.
+public Map<String, String> files() { return new TreeMap<>(files); }
 }

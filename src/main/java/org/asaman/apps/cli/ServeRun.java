@@ -1,5 +1,8 @@
 package org.asaman.apps.cli;
 
+import org.asaman.formats.requirements.Release;
+import org.asaman.proof.model.RepositoryOutcome;
+
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -323,9 +326,9 @@ final class ServeRun implements Jobs {
   }
 
   private VerificationResult verified(Wheel wheel) throws InterruptedException {
-    VerificationResult result =
+    boolean onlyRepository = policy.requiresRepository() && wheel.repository().map(RepositoryOutcome::isTemporary).orElse(true); VerificationResult result =
         verifier(servers)
-            .verify(WheelName.parse(wheel.filename()), wheel.sha256(), wheel.result().isPresent());
+            .verify(WheelName.parse(wheel.filename()), wheel.sha256(), wheel.result().isPresent() && !onlyRepository);
     synchronized (this) { // the pages of the folder list what is there
       new SignedResults(List.of(result), List.of(), service.store())
           .writeTo(new EvidenceFolder(evidence, EvidenceOptions.author(Optional.of(key))));
@@ -383,4 +386,8 @@ final class ServeRun implements Jobs {
       case Outcome.Failed failed -> throw new AsamanException(failed.problem());
     };
   }
+
+@Override public Optional<RepositoryOutcome> compare(Wheel source) throws InterruptedException {
+ if (!policy.requiresRepository()) { return Optional.empty(); }
+ try (Store _ = inUse()) { return Optional.of(verifier(servers).compareSource(Release.parse(source.project() + "==" + source.version()), source.sha256())); } }
 }

@@ -1,5 +1,8 @@
 package org.asaman.apps.serve;
 
+import java.util.Optional;
+import org.asaman.proof.model.RepositoryOutcome;
+
 import java.nio.file.Path;
 import java.util.List;
 import org.asaman.engine.index.DistributionFile;
@@ -21,4 +24,7 @@ public interface Jobs {
   ///
   /// @param folder where the wheel goes
   Path build(Wheel source, Path folder) throws InterruptedException;
+
+/// Compares a source distribution with its repository, if the policy asks for that.
+default Optional<RepositoryOutcome> compare(Wheel source) throws InterruptedException { return Optional.empty(); }
 }

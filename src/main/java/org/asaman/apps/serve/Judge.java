@@ -1,5 +1,10 @@
 package org.asaman.apps.serve;
 
+import java.util.Collection;
+import java.util.Comparator;
+import org.asaman.formats.requirements.Release;
+import org.asaman.proof.model.VerificationResult;
+
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
@@ -13,7 +18,9 @@ import org.asaman.proof.verify.Policy;
 
 /// Applies the decisions of the policy to the files of a project.
 record Judge(Policy policy) {
-  Judge(Result require, VerifyConfig config) {
+  private static final String NOT_YET = "not verified yet; try again in a few minutes";
+
+Judge(Result require, VerifyConfig config) {
     this(new Policy(require, config));
   }
 
@@ -25,8 +32,7 @@ record Judge(Policy policy) {
     for (DistributionFile file : project.files()) {
       if (file.isWheel()) {
         String why =
-            file.url().equals(Wheels.Built.PLACE)
-                ? ""
+            file.url().equals(Wheels.Built.PLACE) ? objectionToSource(file.version(name), known.values())
                 : objection(
                     file.sha256().flatMap(sha256 -> Optional.ofNullable(known.get(sha256))));
         file.version(name)
@@ -55,8 +61,15 @@ record Judge(Policy policy) {
         .flatMap(Wheel::verified)
         .map(wheel ->
             policy.decide(wheel).isFailure()
-                ? (wheel.result() + ": " + wheel.summary()).strip()
-                : "")
-        .orElse("not verified yet; try again in a few minutes");
+                ? (wheel.result() + ": " + wheel.summary()).strip() : objectionToRepository(wheel)).orElse(NOT_YET);
   }
+
+/// A wheel that was built here is as good as the source distributions of its version.
+private String objectionToSource(Optional<Version> version, Collection<Wheel> known) {
+ if (!policy.requiresRepository()) { return ""; }
+ return known.stream().filter(file -> file.isSource() && file.artifact().release().map(Release::version).equals(version))
+  .map(file -> file.repository().map(VerificationResult.unknown(file.artifact(), "")::with).map(this::objectionToRepository).orElse(NOT_YET)).max(Comparator.naturalOrder()).orElse(NOT_YET); }
+
+private String objectionToRepository(VerificationResult wheel) {
+ return policy.entry(wheel).repository().map(one -> one.decision().isFailure() ? one.open().word() + ": " + one.open().summary() : "").orElse(policy.requiresRepository() ? NOT_YET : ""); }
 }

@@ -116,9 +116,9 @@ record Pages(
   private boolean needsALook(Wheel wheel) {
     return wheel
         .verified()
-        .filter(result -> judge.policy().decide(result).isFailure())
+        .filter(result -> judge.policy().entry(result).overall().isFailure())
         .filter(result ->
-            result.result() != Result.UNKNOWN || wheel.unexplained() || policy != Policy.WARN)
+            result.result() != Result.UNKNOWN || wheel.unexplained() || wheel.unverified().isPresent() || policy != Policy.WARN)
         .isPresent();
   }
 

@@ -22,10 +22,10 @@ record ResultGroup(Jdbi database, boolean requested) {
     return counts;
   }
 
-  /// The worst first.
+  /// Those that do not match their source or their repository, the worst first.
   List<Wheel> withoutMatch() {
     return select(
-        "result not in ('', 'match')"
+        "result <> '' and (result <> 'match' or repository <> '' and repository not like '%\"result\":\"verified\"%')"
             + " order by result = 'differs' desc, unexplained desc, changed desc, filename");
   }
 

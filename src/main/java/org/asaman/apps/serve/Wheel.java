@@ -1,5 +1,9 @@
 package org.asaman.apps.serve;
 
+import java.util.stream.Collectors;
+import org.asaman.proof.model.RepositoryOutcome;
+import java.util.stream.Stream;
+
 import java.time.Instant;
 import java.util.List;
 import java.util.Locale;
@@ -30,7 +34,7 @@ public record Wheel(
     String summary,
     Instant changed,
     boolean requested,
-    boolean unexplained) {
+    boolean unexplained, Optional<RepositoryOutcome> repository) {
 
   /// The result, or where it is on its way to one.
   public String word() {
@@ -45,7 +49,7 @@ public record Wheel(
   Optional<VerificationResult> verified() {
     return result.map(word ->
         VerificationResult.of(
-            artifact(), new RebuildOutcome(word, summary, false, List.of(), List.of(), List.of())));
+            artifact(), new RebuildOutcome(word, summary, false, List.of(), List.of(), List.of()))).map(wheel -> repository.map(wheel::with).orElse(wheel));
   }
 
   /// Whether there is a report.
@@ -85,4 +89,11 @@ public record Wheel(
         ? file.with(new Hash("sha256", sha256))
         : file;
   }
+
+/// The summary, and what the comparison with the repository found.
+public String why() {
+ return Stream.concat(Stream.of(summary), repository.map(outcome -> outcome.word() + ": " + (outcome.status() == RepositoryOutcome.Status.VERIFIED ? outcome.source().orElseThrow().repository() : outcome.summary())).stream()).filter(text -> !text.isEmpty()).collect(Collectors.joining("; ")); }
+
+/// The comparison with the repository, if it did not verify the release.
+Optional<RepositoryOutcome> unverified() { return repository.filter(outcome -> outcome.status() != RepositoryOutcome.Status.VERIFIED); }
 }

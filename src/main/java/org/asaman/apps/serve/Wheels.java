@@ -1,5 +1,7 @@
 package org.asaman.apps.serve;
 
+import org.asaman.proof.verify.RepositoryJson;
+
 import com.zaxxer.hikari.HikariConfig;
 import com.zaxxer.hikari.HikariDataSource;
 import java.io.IOException;
@@ -40,7 +42,7 @@ public final class Wheels implements AutoCloseable {
 
   static final String COLUMNS =
       "sha256, project, version, filename, state, attempts, result, summary, changed,"
-          + " priority, unexplained";
+          + " priority, unexplained, repository";
 
   private static final String QUEUE_AGAIN =
       "update wheel set state = 'queued', attempts = 0, due = 0, changed = :now"
@@ -76,7 +78,7 @@ public final class Wheels implements AutoCloseable {
               .javaMigrations(
                   new Migration(1, "wheels"),
                   new Migration(2, "history"),
-                  new Migration(3, "quick"))
+                  new Migration(3, "quick"), new Migration(4, "repository"))
               .load()
               .migrate();
       Wheels wheels = new Wheels(source, shared ? source : connections(place, 1), shared);
@@ -135,7 +137,7 @@ public final class Wheels implements AutoCloseable {
         row.getString("summary"),
         Instant.ofEpochSecond(row.getLong("changed")),
         row.getInt("priority") > 0,
-        row.getBoolean("unexplained"));
+        row.getBoolean("unexplained"), Optional.of(row.getString("repository")).filter(json -> !json.isEmpty()).map(RepositoryJson::read));
   }
 
   /// Asks for a wheel to be verified, unless that is done or asked for already.
@@ -539,7 +541,9 @@ public final class Wheels implements AutoCloseable {
     return new ResultGroup(database, false);
   }
 
-  History history() {
+  RepositoryResults repositories() { return new RepositoryResults(writing); }
+
+History history() {
     return new History(database);
   }
 

@@ -1,5 +1,7 @@
 package org.asaman.proof.verify;
 
+import java.util.Optional;
+
 import static org.asaman.formats.problem.AsamanException.refuseIf;
 
 import java.util.ArrayList;
@@ -34,19 +36,19 @@ final class PublishedRun {
   private final Interpreter python;
   private final HostedWheels hosted;
   private final SelectionCache selections;
-  private final RebuildCheck rebuilds;
+  private final RebuildCheck rebuilds; private final Optional<RepositoryRun> repositories;
   private final List<Coverage.LeftOut> leftOut = new ArrayList<>();
 
   PublishedRun(
       VerifyTargets targets,
       BuildService.HostedBuilds builds,
-      RebuildCheck rebuilds,
+      RebuildCheck rebuilds, Optional<RepositoryRun> repositories,
       VerifyOptions options,
       Listener listener) {
     this.targets = targets;
     this.options = options;
     this.listener = listener;
-    this.rebuilds = rebuilds;
+    this.rebuilds = rebuilds; this.repositories = repositories;
     this.python = interpreter(builds, targets.environments);
     this.hosted = rebuilds.reproducer().hostedWheels();
     this.selector =
@@ -72,8 +74,8 @@ final class PublishedRun {
             + targets.originals.size()
             + targets.environments.stream().mapToInt(one -> one.releases(false).size()).sum();
     listener.on(new Event.Planned(releases));
-    if (options.quick()) {
-      hosted
+    // The comparison with the repository also reads earlier releases.
+if (options.quick() && repositories.isEmpty()) { hosted
           .index()
           .narrowTo(
               Stream.of(
@@ -123,7 +125,7 @@ final class PublishedRun {
   private List<VerificationResult> check(List<ReleasePlan> plans, Listener progress)
       throws InterruptedException {
     return new ReleaseChecks(
-            new QuickCheck(hosted, options.program()), rebuilds, this::isRebuilt, options, progress)
+            new QuickCheck(hosted, options.program()), rebuilds, repositories, this::isRebuilt, options, progress)
         .run(plans);
   }
 

@@ -1,5 +1,8 @@
 package org.asaman.proof.verify;
 
+import org.asaman.proof.model.Cause;
+import org.asaman.proof.model.RepositoryOutcome;
+
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
@@ -24,7 +27,7 @@ import org.asaman.proof.model.VerificationResult;
 /// @param rebuilt which wheels are to be rebuilt
 record ReleaseChecks(
     QuickCheck quick,
-    RebuildCheck rebuilds,
+    RebuildCheck rebuilds, Optional<RepositoryRun> repositories,
     Predicate<Original> rebuilt,
     VerifyOptions options,
     Listener listener) {
@@ -82,14 +85,16 @@ record ReleaseChecks(
 
   private List<VerificationResult> finish(
       ReleasePlan plan, Map<Original, VerificationResult> compared) throws InterruptedException {
-    List<VerificationResult> results = new ArrayList<>(plan.settled());
+    List<VerificationResult> results = new ArrayList<>();
+for (VerificationResult result : plan.settled()) {
+ // Without a wheel, the installer builds the source distribution.
+ results.add(repositories.isPresent() && result.rebuild().causes().contains(Cause.NO_WHEEL) ? result.with(repositories.get().ofSource(plan.release(), plan.hashes())) : result); }
     Reproducer.Siblings siblings = new Reproducer.Siblings();
     for (Original wheel : plan.wheels()) {
       Optional<VerificationResult> first = Optional.ofNullable(compared.get(wheel));
-      results.add(
-          rebuilt.test(wheel) && first.filter(result -> isWrongDownload(wheel, result)).isEmpty()
+      VerificationResult result = rebuilt.test(wheel) && first.filter(result -> isWrongDownload(wheel, result)).isEmpty()
               ? rebuilds.check(wheel, siblings, first.flatMap(VerificationResult::contents))
-              : withKnownRebuild(wheel, first.orElseThrow()));
+              : withKnownRebuild(wheel, first.orElseThrow()); results.add(repositories.isPresent() ? result.with(repositories.get().ofWheel(wheel)) : result);
     }
     listener.on(finished(plan.release().subject(), results));
     return results.stream().map(result -> result.at(plan.listedAt())).toList();
@@ -125,6 +130,8 @@ record ReleaseChecks(
     if (all.contains(Result.DIFFERS)) {
       return Result.DIFFERS.finished(subject);
     }
+Optional<RepositoryOutcome> unverified = results.stream().flatMap(result -> result.repository().stream()).filter(outcome -> outcome.status() != RepositoryOutcome.Status.VERIFIED).findFirst();
+if (unverified.isPresent()) { return new Event.Finished(subject, Event.Outcome.FAILED, unverified.get().word()); }
     return results.stream()
         .flatMap(result -> result.quick().stream())
         .min(Comparator.comparing(ContentOutcome::isTraced))

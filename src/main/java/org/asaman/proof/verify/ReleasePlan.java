@@ -1,5 +1,7 @@
 package org.asaman.proof.verify;
 
+import org.asaman.formats.requirements.Hash;
+
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -24,9 +26,9 @@ record ReleasePlan(
     List<Original> wheels,
     List<VerificationResult> settled,
     List<Coverage.LeftOut> leftOut,
-    Optional<Origin> listedAt) {
+    Optional<Origin> listedAt, List<Hash> hashes) {
   static ReleasePlan of(Original wheel) {
-    return new ReleasePlan(wheel.release(), List.of(wheel), List.of(), List.of(), Optional.empty());
+    return new ReleasePlan(wheel.release(), List.of(wheel), List.of(), List.of(), Optional.empty(), List.of());
   }
 
   static ReleasePlan of(
@@ -43,14 +45,14 @@ record ReleasePlan(
           List.copyOf(selected.wheels()),
           settled,
           selected.leftOut(),
-          dependency.listedAt());
+          dependency.listedAt(), dependency.hashes());
     } catch (AsamanException e) {
       return new ReleasePlan(
           release,
           List.of(),
           List.of(Failure.of(e.problem()).resultOf(release, Wording.lines(e.problem()))),
           List.of(),
-          dependency.listedAt());
+          dependency.listedAt(), dependency.hashes());
     }
   }
 
@@ -67,7 +69,7 @@ record ReleasePlan(
         fresh.add(wheel);
       }
     }
-    return new ReleasePlan(release, fresh, settled, skipped, listedAt);
+    return new ReleasePlan(release, fresh, settled, skipped, listedAt, hashes);
   }
 
   boolean isEmpty() {
@@ -76,6 +78,6 @@ record ReleasePlan(
 
   ReleasePlan only(Predicate<Original> wanted) {
     return new ReleasePlan(
-        release, wheels.stream().filter(wanted).toList(), settled, leftOut, listedAt);
+        release, wheels.stream().filter(wanted).toList(), settled, leftOut, listedAt, hashes);
   }
 }

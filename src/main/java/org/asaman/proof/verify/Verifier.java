@@ -1,5 +1,11 @@
 package org.asaman.proof.verify;
 
+import org.asaman.formats.requirements.Hash;
+import org.asaman.engine.build.Parallel;
+import org.asaman.engine.build.RecordedWheel;
+import org.asaman.formats.requirements.Release;
+import org.asaman.proof.model.RepositoryOutcome;
+
 import static org.asaman.formats.problem.AsamanException.refuseIf;
 
 import java.util.ArrayList;
@@ -67,7 +73,7 @@ public record Verifier(BuildService service, VerifyOptions options, Listener lis
         }
         // In a full run, a package that now applies here too still needs its rebuild.
         targets.leaveOutUnchanged(builds, options.selection(), service.store(), listener);
-        PublishedRun run = new PublishedRun(targets, builds, rebuilds(builds), options, listener);
+        PublishedRun run = new PublishedRun(targets, builds, rebuilds(builds), repositories(builds), options, listener);
         results.addAll(run.run());
         coverage = run.coverage(builds.inputs(), results).with(targets.diff().map(LockDiff::since));
       }
@@ -78,8 +84,8 @@ public record Verifier(BuildService service, VerifyOptions options, Listener lis
           service.withTrustedPython(request.with(List.of(), request.settings()), listener);
       PackageIndex index = service.index(bare, listener);
       results.addAll(
-          new RecordedRun(service, bare, index, witnesses(index), options.rebuild(), listener)
-              .run(targets.recorded));
+          withRepositories(new RecordedRun(service, bare, index, witnesses(index), options.rebuild(), listener)
+              .run(targets.recorded), targets.recorded));
     }
     return options.policy().decide(onceEach(results), coverage);
   }
@@ -127,18 +133,39 @@ public record Verifier(BuildService service, VerifyOptions options, Listener lis
         VerificationResult unknown =
             VerificationResult.unknown(
                 Artifact.of(name, sha256), "is for another system, which has to verify it");
-        return contents.map(unknown::with).orElse(unknown);
+        return withRepository(contents.map(unknown::with).orElse(unknown), wheel, builds);
       }
       VerificationResult result =
           again
               ? rebuilds.withoutCache(wheel, none, contents)
               : rebuilds.check(wheel, none, contents);
-      listener.on(result.result().finished(name.release().subject()));
-      return result;
+      listener.on(result.result().finished(name.release().subject())); return withRepository(result, wheel, builds);
     }
   }
 
-  /// Reads the input files and finds the interpreters. Index pages are remembered until it is
+  /// Compares one source distribution with its repository, which the policy must ask for.
+public RepositoryOutcome compareSource(Release release, String sha256) throws InterruptedException {
+ try (BuildService.HostedBuilds builds = builds()) { return repositories(builds).orElseThrow().ofSource(release, List.of(new Hash("sha256", sha256))); } }
+
+private VerificationResult withRepository(VerificationResult result, Original wheel, BuildService.HostedBuilds builds) throws InterruptedException {
+ Optional<RepositoryRun> repositories = repositories(builds);
+ return repositories.isPresent() ? result.with(repositories.get().ofWheel(wheel)) : result; }
+
+/// For wheels that asaman built, the record names the source distribution.
+private List<VerificationResult> withRepositories(List<VerificationResult> results, List<RecordedWheel> recorded) throws InterruptedException {
+ if (!options.policy().requiresRepository()) { return results; }
+ try (BuildService.HostedBuilds builds = builds()) {
+  RepositoryRun repositories = repositories(builds).orElseThrow();
+  return Parallel.build(options.request().settings().jobs(), results, result -> {
+   Release release = result.artifact().release().orElseThrow();
+   return result.with(repositories.ofSource(release, recorded.stream().filter(wheel -> wheel.release().equals(release)).map(wheel -> new Hash("sha256", wheel.record().inputs().sdist().sha256())).toList())); }); } }
+
+private Optional<RepositoryRun> repositories(BuildService.HostedBuilds builds) {
+ if (!options.policy().requiresRepository()) { return Optional.empty(); }
+ HostedWheels hosted = new HostedWheels(service.store(), builds.index());
+ return Optional.of(new RepositoryRun(hosted, CHECK)); }
+
+/// Reads the input files and finds the interpreters. Index pages are remembered until it is
   /// closed.
   public BuildService.HostedBuilds builds() throws InterruptedException {
     return builds(true);

@@ -84,7 +84,8 @@ function packages(wheels) {
   const columns = [
     ["Package", "th.name", (wheel) => link("a", anchors.get(wheel), wheel.name || "?")],
     ["Version", "td.version", (wheel) => [wheel.version, " ", platform(wheel)]],
-    ["Result", "td.verdict", (wheel) => [badge(view.result(wheel)), " ", wheel.members && concerns(wheel).slice(0, 1).map(flag)],
+    ["Result", "td.verdict", (wheel) => [badge(view.result(wheel)), " ", wheel.members && concerns(wheel).slice(0, 1).map(flag),
+      wheel.repository && [" ", repositoryBadge(wheel.repository)]],
       (wheel) => 9 - view.results.indexOf(view.result(wheel))],
     ...view.columns,
     ...(view === QUICK ? [] : [["Time", "td.number.time", time, (wheel) => Math.round(wheel.seconds * 1000)]]),

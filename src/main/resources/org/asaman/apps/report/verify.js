@@ -49,13 +49,48 @@ const leftOut = () =>
     return [`${count(all.length, what)} ${why}${names}`, all.map((each) => each.name)];
   });
 
+const finding = (each) =>
+  make(each.grave ? "div.finding.grave" : "div.finding",
+    make("h4", make("span.member", member(each.member)), " ", each.grave ? flag(each.concern) : kind(each.concern)),
+    make("p", each.what),
+    differences(each.differences.filter((difference) => !each.excerpt || difference.kind !== "member")),
+    each.excerpt && excerpt(each.excerpt));
+
+/* The comparison with the repository */
+
+const repositoryBadge = ({ result }) =>
+  badge({ verified: "match", differs: "differs" }[result] ?? "unknown", `repository ${result}`);
+const repositoryFiles = (repository) => [...repository.members, ...repository.unchecked];
+
+const repositoryReason = ({ repository }) => repository && repository.result !== "verified" &&
+  [make("p", repositoryBadge(repository), " ", repository.summary), repositoryFiles(repository).slice(0, 1).map(preview)];
+
+const repositorySection = ({ repository }) => repository &&
+  block(["Repository", "- is the published file, + the commit."],
+    make("p", repositoryBadge(repository), " ", repository.summary),
+    facts(
+      ["Address", code(repository.url)],
+      ["Named by", repository.url && `the ${repository["claimed-by"]}`],
+      ["Commit", code(repository.commit)],
+      ["Tag", code(repository.tag)],
+      ["Branch", code(repository.branch)],
+      ["Folder", code(repository.folder)],
+      ["Compared", code(repository.compared?.filename)]),
+    some(repositoryFiles(repository), 50, "div", finding),
+    some(repository.notes, 10, "div", (text) => make("p.note", text)));
+
 function acceptance(wheel) {
   if (decision(wheel) === "allowed") {
     return block(["Exception"], make("p", "Your settings accept it: ", wheel.exception?.reason));
   }
+  const { decisions, repository } = wheel;
+  const entries = [
+    (decisions?.wheel ?? decision(wheel)) === "fails" && wheel.published !== false && wheel.sha256 && [outcome(wheel).result, wheel.sha256],
+    decisions?.repository === "fails" && repository.compared && [`repository-${repository.result}`, repository.compared.sha256],
+  ].filter(Boolean).map(([result, sha256]) =>
+    `{ package = "${wheel.name}==${wheel.version}", result = "${result}", sha256 = "${sha256}", reason = "..." }`);
   return block(["Accept it", "Add this to [tool.asaman.verify] after a look, with your reason."],
-    decision(wheel) === "fails" && wheel.published !== false && wheel.sha256 &&
-      make("p", code(`allow = [{ package = "${wheel.name}==${wheel.version}", result = "${outcome(wheel).result}", sha256 = "${wheel.sha256}", reason = "..." }]`)));
+    entries.length > 0 && make("p", code(`allow = [${entries.join(", ")}]`)));
 }
 
 const VERIFIED = {
@@ -65,13 +100,14 @@ const VERIFIED = {
   result: (wheel) => outcome(wheel).result,
   isGood: (wheel) => wheel.result === "match",
   fails: (wheel) => ["fails", "unconfirmed"].includes(decision(wheel)),
-  weight: (wheel) => Math.max(0, ...concerns(wheel).map((concern) => 10 - Object.keys(CONCERNS).indexOf(concern))),
+  weight: (wheel) => Math.max(wheel.repository?.result === "differs" ? 10 : 0, ...concerns(wheel).map((concern) => 10 - Object.keys(CONCERNS).indexOf(concern))),
 
   reason: (wheel) => [
     make("p", outcome(wheel).summary),
     decision(wheel) === "unconfirmed" && make("p", "Too few of the builders that you trust confirm it."),
     outcome(wheel).result === "unknown" && wheel.contents && make("p", "Quick check: ", badge(wheel.contents.result), " ", wheel.contents.summary),
     findings(wheel).slice(0, 1).map(preview),
+    repositoryReason(wheel),
   ],
 
   scope(wheels) {
@@ -82,6 +118,8 @@ const VERIFIED = {
       data.since && `Only what is new since ${data.since.reference}. `,
       data.python && `For Python ${data.python}. `,
       wheels.some(isQuick) && `${count(wheels.filter(isQuick).length, "wheel")} compared without a rebuild. `,
+      wheels.some((wheel) => wheel.repository) &&
+        `The repository is verified for ${wheels.filter((wheel) => wheel.repository?.result === "verified").length} of ${count(wheels.length, "wheel")}. `,
       unchecked > 0 && `Machine code in ${count(unchecked, "wheel")} is not checked. `,
       allowed > 0 && `Exceptions accept ${count(allowed, "wheel")}. `,
       omitted.length > 0 && `Left out: ${enumeration(omitted)}.`,
@@ -95,7 +133,7 @@ const VERIFIED = {
   limits: (wheels) => [
     block(["Exceptions used", "These wheels pass only because your settings accept them."],
       wheels.filter((wheel) => decision(wheel) === "allowed").map((wheel) =>
-        card(wheel, make("p", outcome(wheel).summary), make("p", "Your reason: ", wheel.exception?.reason)))),
+        card(wheel, make("p", outcome(wheel).summary), repositoryReason(wheel), make("p", "Your reason: ", wheel.exception?.reason)))),
     block(["Exceptions that no longer apply", "Remove them from your settings."],
       data["stale-exceptions"]?.map((each) => make("p", code(each.package), " ", each.reason))),
     block(["Left out", "This run says nothing about these."],
@@ -132,19 +170,15 @@ const VERIFIED = {
     return [
       make("p.summary", badge(result), " ", RESULTS[result]?.[1]),
       make("p", summary),
-      block(["What differs", sides], some(findings(wheel), 50, "div", (each) =>
-        make(each.grave ? "div.finding.grave" : "div.finding",
-          make("h4", make("span.member", member(each.member)), " ", each.grave ? flag(each.concern) : kind(each.concern)),
-          make("p", each.what),
-          differences(each.differences.filter((difference) => !each.excerpt || difference.kind !== "member")),
-          each.excerpt && excerpt(each.excerpt)))),
+      block(["What differs", sides], some(findings(wheel), 50, "div", finding)),
+      repositorySection(wheel),
       block(["Origins", "The quick check compares each file with the source distribution, without a build."],
         wheel.contents && origins(wheel.contents)),
       block(["Builders", "What those whom you trust say of this wheel."], wheel.votes && facts(
         ...wheel.votes.votes.map(({ builder, result, what }) => [builder, (result === "match" && what ? `match, ${what}` : what) || result || "no evidence"]))),
       block(["Causes"], !isQuick(wheel) && wheel.causes.length > 0 && facts(...wheel.causes.map((cause) => [cause, meaning(cause)]))),
       block(["Notes"], some(wheel.detail, 50, "div", (text) => make("p", text))),
-      block(["Check it yourself"], (wheel.tries > 0 || isQuick(wheel)) && make("p", code(`asaman verify ${wheel.name}==${wheel.version}`))),
+      block(["Check it yourself"], (wheel.tries > 0 || isQuick(wheel)) && make("p", code(`asaman verify ${wheel.name}==${wheel.version}${wheel.repository ? " --repository" : ""}`))),
       acceptance(wheel),
       block(["More"], data.site && [
         data.site.evidence && make("p", page(data.site.evidence, "Signed results")),

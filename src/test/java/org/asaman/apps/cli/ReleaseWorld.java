@@ -1,5 +1,7 @@
 package org.asaman.apps.cli;
 
+import java.util.HashMap;
+
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import java.io.BufferedReader;
@@ -56,12 +58,15 @@ final class ReleaseWorld implements AutoCloseable {
   final Upload sdist;
   final Upload localSdist;
   private final Path folder;
-  private final Commands commands;
+  final Commands commands;
+
+/// More environment variables for the program.
+final Map<String, String> variables = new HashMap<>();
 
   ReleaseWorld(Path folder) throws IOException {
     System.setProperty("asaman.uv", Needed.uv().toString());
     this.folder = folder;
-    commands = new Commands(folder, Optional.of(index), HostedWorld::program);
+    commands = new Commands(folder, Optional.of(index), (environment, out, err, arguments) -> { Map<String, String> all = new HashMap<>(environment); all.putAll(variables); return HostedWorld.program(all, out, err, arguments); });
     String script =
         "import os, sys; print(sys.executable, sys.version_info[1], os.uname()[4], sep='\\n')";
     try (BufferedReader answer =
