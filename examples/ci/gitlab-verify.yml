@@ -11,6 +11,7 @@ verify:
   script:
     - base=${CI_MERGE_REQUEST_DIFF_BASE_SHA-}
     - test -z "$base" || git cat-file -e "$base" || git fetch --depth=1 origin "$base"
+    # Add --repository to also compare each release with its repository.
     - asaman verify --quick ${base:+--since "$base"} --json asaman.json
   artifacts:
     when: always

@@ -27,7 +27,7 @@ final class RepositoryResultsTest {
  private static Collection<String> objections(Wheels wheels, boolean required) {
   Wheel known = wheels.of("tool").getFirst();
   DistributionFile file = new DistributionFile("tool-1.0-py3-none-any.whl", known.isSource() ? Wheels.Built.PLACE : URI.create("file:/tool"), List.of(new Hash("sha256", SHA256)), Optional.empty(), OptionalLong.empty());
-  return new Judge(Result.MATCH, VerifyConfig.NONE.withRepository(required)).objections(new Project(ProjectName.of("tool"), "here", List.of(file)), Map.of(SHA256, known)).values(); }
+  return new Judge(Result.MATCH, VerifyConfig.NONE.withRepository(required)).objections(new Project(ProjectName.of("tool"), "here", List.of(file), Optional.empty()), Map.of(SHA256, known)).values(); }
 
  private static void finish(Wheels wheels, Optional<RepositoryOutcome> outcome) {
   Wheel wheel = wheels.take("a").orElseThrow();
