@@ -114,6 +114,8 @@ public final class SdistBuilder {
     return archive;
   }
 
-/// The text of each file, by its path.
-public Map<String, String> files() { return new TreeMap<>(files); }
+  /// The text of each file, by its path.
+  public Map<String, String> files() {
+    return new TreeMap<>(files);
+  }
 }

@@ -85,12 +85,13 @@ final class EvidenceCommand extends VerifyCommand {
         results.wheels().stream()
             .map(wheel ->
                 "%-9s %s %s  %s"
-                    .formatted(
-                        wheel.result(),
-                        wheel.artifact().name(),
-                        wheel.artifact().version(),
-                        wheel.summary())
-                    .stripTrailing() + wheel.repository().map(outcome -> " (" + outcome.word() + ")").orElse(""))
+                        .formatted(
+                            wheel.result(),
+                            wheel.artifact().name(),
+                            wheel.artifact().version(),
+                            wheel.summary())
+                        .stripTrailing()
+                    + wheel.repository().map(outcome -> " (" + outcome.word() + ")").orElse(""))
             .toList();
     archive.write(output, lines, Settings.DEFAULT_EPOCH);
     if (!download.missing().isEmpty()) {
@@ -138,7 +139,8 @@ final class EvidenceCommand extends VerifyCommand {
             results
                 .built(wheel)
                 .map(RecordedWheel::wheel)
-                .or(() -> download.file(name, filename, sha256, Optional.empty())), wheel.repository());
+                .or(() -> download.file(name, filename, sha256, Optional.empty())),
+            wheel.repository());
     if (record.isPresent()) {
       BuildRecord.Inputs inputs = record.get().inputs();
       archive.add(

@@ -71,7 +71,10 @@ final class ServeCommand extends ProgramCommand {
               + " refuse it (default: ${DEFAULT-VALUE}).")
   Policy policy = Policy.WARN;
 
-@Option(names = "--repository", description = "Count a wheel as proven only if its release also agrees with its repository.") boolean repository;
+  @Option(
+      names = "--repository",
+      description = "Count a wheel as proven only if its release also agrees with its repository.")
+  boolean repository;
 
   @Option(
       names = "--data",

@@ -1,8 +1,5 @@
 package org.asaman.apps.cli;
 
-import org.asaman.formats.requirements.Release;
-import org.asaman.proof.model.RepositoryOutcome;
-
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -37,6 +34,7 @@ import org.asaman.formats.problem.Problem;
 import org.asaman.formats.problem.Wording;
 import org.asaman.formats.project.ProjectFiles;
 import org.asaman.formats.requirements.ProjectName;
+import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.Requirement;
 import org.asaman.formats.requirements.RequirementLine;
 import org.asaman.formats.requirements.Target;
@@ -47,6 +45,7 @@ import org.asaman.proof.input.InputCoverage;
 import org.asaman.proof.input.WheelSelector;
 import org.asaman.proof.model.Coverage;
 import org.asaman.proof.model.Dependency;
+import org.asaman.proof.model.RepositoryOutcome;
 import org.asaman.proof.model.VerificationResult;
 import org.asaman.proof.verify.Policy;
 import org.asaman.proof.verify.ResultJson;
@@ -94,7 +93,9 @@ final class ServeRun implements Jobs {
     this.policy =
         Policy.of(
             Optional.empty(),
-            Owners.settings(ProjectFiles.besideSettings(options.settings())).verify().withRepository(options.repository));
+            Owners.settings(ProjectFiles.besideSettings(options.settings()))
+                .verify()
+                .withRepository(options.repository));
     this.listed = verifier(ServerChoice.NONE).builds();
 
     this.selector =
@@ -326,9 +327,15 @@ final class ServeRun implements Jobs {
   }
 
   private VerificationResult verified(Wheel wheel) throws InterruptedException {
-    boolean onlyRepository = policy.requiresRepository() && wheel.repository().map(RepositoryOutcome::isTemporary).orElse(true); VerificationResult result =
+    boolean onlyRepository =
+        policy.requiresRepository()
+            && wheel.repository().map(RepositoryOutcome::isTemporary).orElse(true);
+    VerificationResult result =
         verifier(servers)
-            .verify(WheelName.parse(wheel.filename()), wheel.sha256(), wheel.result().isPresent() && !onlyRepository);
+            .verify(
+                WheelName.parse(wheel.filename()),
+                wheel.sha256(),
+                wheel.result().isPresent() && !onlyRepository);
     synchronized (this) { // the pages of the folder list what is there
       new SignedResults(List.of(result), List.of(), service.store())
           .writeTo(new EvidenceFolder(evidence, EvidenceOptions.author(Optional.of(key))));
@@ -387,7 +394,16 @@ final class ServeRun implements Jobs {
     };
   }
 
-@Override public Optional<RepositoryOutcome> compare(Wheel source) throws InterruptedException {
- if (!policy.requiresRepository()) { return Optional.empty(); }
- try (Store _ = inUse()) { return Optional.of(verifier(servers).compareSource(Release.parse(source.project() + "==" + source.version()), source.sha256())); } }
+  @Override
+  public Optional<RepositoryOutcome> compare(Wheel source) throws InterruptedException {
+    if (!policy.requiresRepository()) {
+      return Optional.empty();
+    }
+    try (Store _ = inUse()) {
+      return Optional.of(
+          verifier(servers)
+              .compareSource(
+                  Release.parse(source.project() + "==" + source.version()), source.sha256()));
+    }
+  }
 }

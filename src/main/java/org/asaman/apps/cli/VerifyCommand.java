@@ -44,7 +44,8 @@ import picocli.CommandLine.Parameters;
     customSynopsis = "asaman verify [TARGET...] [OPTIONS]",
     header = "Check that the wheels you install match their source distributions.",
     description =
-        "Rebuilds each published wheel from its source distribution and compares the two. With" + " --repository, also compares the source distribution with the project's repository.",
+        "Rebuilds each published wheel from its source distribution and compares the two. With"
+            + " --repository, also compares the source distribution with the project's repository.",
     exitCodeList = {"0:every wheel is as good as --require asks", "1:at least one wheel is worse"},
     footer = {
       "asaman verify                 what your lock or requirements file lists",
@@ -75,7 +76,10 @@ class VerifyCommand extends ProgramCommand {
           "Compare each wheel with its source distribution, and build nothing. Needs no sandbox.")
   boolean quick;
 
-@Option(names = "--repository", description = "Also compare each release with a commit of its repository. Uses git.") boolean repository;
+  @Option(
+      names = "--repository",
+      description = "Also compare each release with a commit of its repository. Uses git.")
+  boolean repository;
 
   @Option(
       names = "--all-platforms",

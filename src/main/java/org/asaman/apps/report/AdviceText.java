@@ -1,17 +1,16 @@
 package org.asaman.apps.report;
 
-import java.util.stream.Collectors;
-import java.util.LinkedHashSet;
-import org.asaman.proof.model.RepositoryOutcome;
-import java.util.Set;
-
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
 import org.asaman.formats.config.VerifyConfig;
 import org.asaman.formats.requirements.Release;
 import org.asaman.proof.model.Artifact;
+import org.asaman.proof.model.RepositoryOutcome;
 import org.asaman.proof.verify.Decision;
 import org.asaman.proof.verify.Verification;
 
@@ -24,7 +23,11 @@ public final class AdviceText {
 
   private AdviceText() {}
 
-  static boolean rebuildMayHelp(WheelGroup group) { if (group.repository().isPresent()) { return group.wheel().quick().isPresent() && group.files().stream().anyMatch(file -> !file.made()); }
+  static boolean rebuildMayHelp(WheelGroup group) {
+    if (group.repository().isPresent()) {
+      return group.wheel().quick().isPresent()
+          && group.files().stream().anyMatch(file -> !file.made());
+    }
     return group.decision().isFailure()
         && group.wheel().quick().filter(contents -> !contents.isTraced()).isPresent();
   }
@@ -91,15 +94,32 @@ public final class AdviceText {
         .toList();
   }
 
-/// The settings that help with what a comparison with the repository left open.
-static List<String> repositoryHints(List<WheelGroup> groups) {
- Set<String> hints = new LinkedHashSet<>();
- for (RepositoryOutcome outcome : groups.stream().flatMap(group -> group.open().stream()).toList()) {
-  Set<RepositoryOutcome.Reason> reasons = outcome.obstacles().stream().map(RepositoryOutcome.Obstacle::reason).collect(Collectors.toSet());
-  if (reasons.contains(RepositoryOutcome.Reason.NO_REPOSITORY) || reasons.contains(RepositoryOutcome.Reason.OTHER_REPOSITORY)) { hints.add("If you know the right repository, add NAME = \"URL\" to [tool.asaman.verify.repositories]."); }
-  if (reasons.contains(RepositoryOutcome.Reason.HOST_NOT_ALLOWED)) { hints.add("If you trust the host, add it to repository-hosts in [tool.asaman.verify]."); }
-  if (outcome.isTemporary()) { hints.add("A failed fetch is not remembered: check that git reaches the host, and run again."); }
-  if (!outcome.unchecked().isEmpty()) { hints.add("To accept generated files in every release, allow { package = \"NAME\", result = \"generated\", paths = [\"PATH\"], reason = \"...\" }."); }
- }
- return List.copyOf(hints); }
+  /// The settings that help with what a comparison with the repository left open.
+  static List<String> repositoryHints(List<WheelGroup> groups) {
+    Set<String> hints = new LinkedHashSet<>();
+    for (RepositoryOutcome outcome :
+        groups.stream().flatMap(group -> group.open().stream()).toList()) {
+      Set<RepositoryOutcome.Reason> reasons =
+          outcome.obstacles().stream()
+              .map(RepositoryOutcome.Obstacle::reason)
+              .collect(Collectors.toSet());
+      if (reasons.contains(RepositoryOutcome.Reason.NO_REPOSITORY)
+          || reasons.contains(RepositoryOutcome.Reason.OTHER_REPOSITORY)) {
+        hints.add(
+            "If you know the right repository, add NAME = \"URL\" to [tool.asaman.verify.repositories].");
+      }
+      if (reasons.contains(RepositoryOutcome.Reason.HOST_NOT_ALLOWED)) {
+        hints.add("If you trust the host, add it to repository-hosts in [tool.asaman.verify].");
+      }
+      if (outcome.isTemporary()) {
+        hints.add(
+            "A failed fetch is not remembered: check that git reaches the host, and run again.");
+      }
+      if (!outcome.unchecked().isEmpty()) {
+        hints.add(
+            "To accept generated files in every release, allow { package = \"NAME\", result = \"generated\", paths = [\"PATH\"], reason = \"...\" }.");
+      }
+    }
+    return List.copyOf(hints);
+  }
 }

@@ -1,14 +1,13 @@
 package org.asaman.apps.report;
 
-import java.util.List;
-import org.asaman.formats.config.PathPattern;
-
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import org.asaman.formats.config.PathPattern;
 import org.asaman.formats.config.VerifyConfig;
 import org.asaman.proof.verify.Decision;
 import org.asaman.proof.verify.ResultJson;
@@ -36,7 +35,11 @@ public final class VerifyJson {
             .map(entry ->
                 new Decided(
                     ResultJson.of(entry.wheel()),
-                    word(entry.overall()), exception(entry.overall()), entry.repository().map(one -> new Decisions(word(entry.decision()), word(one.decision())))))
+                    word(entry.overall()),
+                    exception(entry.overall()),
+                    entry
+                        .repository()
+                        .map(one -> new Decisions(word(entry.decision()), word(one.decision())))))
             .toList());
     document.put("exceptions", verification.exceptions().stream().map(ExceptionJson::of).toList());
     document.put(
@@ -52,21 +55,24 @@ public final class VerifyJson {
   record Decided(
       @JsonUnwrapped ResultJson wheel,
       String decision,
-      @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<ExceptionJson> exception, @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Decisions> decisions) {}
+      @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<ExceptionJson> exception,
+      @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Decisions> decisions) {}
 
-record Decisions(String wheel, String repository) {}
+  record Decisions(String wheel, String repository) {}
 
   record ExceptionJson(
       @JsonProperty("package") String subject,
       String result,
       Optional<String> sha256,
-      String reason, @JsonInclude(JsonInclude.Include.NON_EMPTY) List<String> paths) {
+      String reason,
+      @JsonInclude(JsonInclude.Include.NON_EMPTY) List<String> paths) {
     static ExceptionJson of(VerifyConfig.Allowed exception) {
       return new ExceptionJson(
           AdviceText.subject(exception),
           exception.result(),
           exception.sha256(),
-          exception.reason(), exception.paths().stream().map(PathPattern::text).toList());
+          exception.reason(),
+          exception.paths().stream().map(PathPattern::text).toList());
     }
   }
 

@@ -44,7 +44,8 @@ public final class VerifyMarkdown {
       page.paragraph("And " + (failures.size() - shown) + " more; `--html FILE` shows all.");
     }
     page.advise(failures.subList(0, shown), hasExceptions, verbose);
-    page.listVerified(RepositoryText.verified(verification)); return page.text.toString();
+    page.listVerified(RepositoryText.verified(verification));
+    return page.text.toString();
   }
 
   private void show(WheelGroup group) {
@@ -58,7 +59,8 @@ public final class VerifyMarkdown {
     if (!place.isEmpty()) {
       paragraph("In " + place);
     }
-    group.source().ifPresent(source -> paragraph(code(source))); List<Finding> files = group.files();
+    group.source().ifPresent(source -> paragraph(code(source)));
+    List<Finding> files = group.files();
     if (files.isEmpty()
         || wheel.votes().isPresent()
         || !group.summary().startsWith(CodeText.headline(files.getFirst()))) {
@@ -83,7 +85,8 @@ public final class VerifyMarkdown {
     if (failures.stream().anyMatch(AdviceText::rebuildMayHelp)) {
       paragraph(AdviceText.REBUILD);
     }
-    AdviceText.repositoryHints(failures).forEach(this::paragraph); List<String> lines = AdviceText.exceptions(failures, hasExceptions, verbose);
+    AdviceText.repositoryHints(failures).forEach(this::paragraph);
+    List<String> lines = AdviceText.exceptions(failures, hasExceptions, verbose);
     if (!lines.isEmpty()) {
       paragraph(AdviceText.ALLOW);
       block("toml", lines);
@@ -91,10 +94,16 @@ public final class VerifyMarkdown {
   }
 
   private void listVerified(List<String> releases) {
- if (!releases.isEmpty()) { paragraph("### Verified against their repositories"); block("text", releases.stream().limit(MOST_WHEELS).toList()); }
- if (releases.size() > MOST_WHEELS) { paragraph("And " + (releases.size() - MOST_WHEELS) + " more; `--html FILE` shows all."); } }
+    if (!releases.isEmpty()) {
+      paragraph("### Verified against their repositories");
+      block("text", releases.stream().limit(MOST_WHEELS).toList());
+    }
+    if (releases.size() > MOST_WHEELS) {
+      paragraph("And " + (releases.size() - MOST_WHEELS) + " more; `--html FILE` shows all.");
+    }
+  }
 
-private void paragraph(String markdown) {
+  private void paragraph(String markdown) {
     text.append(markdown).append("\n\n");
   }
 

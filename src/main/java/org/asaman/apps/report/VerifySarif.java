@@ -1,7 +1,5 @@
 package org.asaman.apps.report;
 
-import org.asaman.proof.model.RepositoryOutcome;
-
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.net.URI;
@@ -19,6 +17,7 @@ import org.asaman.formats.problem.Printable;
 import org.asaman.formats.requirements.Origin;
 import org.asaman.proof.model.Artifact;
 import org.asaman.proof.model.Finding;
+import org.asaman.proof.model.RepositoryOutcome;
 import org.asaman.proof.model.SettingChange;
 import org.asaman.proof.verify.Decision;
 import org.asaman.proof.verify.Verification;
@@ -84,7 +83,9 @@ public final class VerifySarif {
             .putArray("toolExecutionNotifications");
     new VerifySummary(verification, line -> message(notes.addObject(), "note", List.of(line)))
         .print();
-    RepositoryText.verified(verification).forEach(line -> message(notes.addObject(), "note", List.of(line))); AdviceText.warnings(verification)
+    RepositoryText.verified(verification)
+        .forEach(line -> message(notes.addObject(), "note", List.of(line)));
+    AdviceText.warnings(verification)
         .forEach(line -> message(notes.addObject(), "warning", List.of(line)));
     run.set("results", sarif.results);
     return JSON.writeValueAsString(log) + "\n";
@@ -100,15 +101,13 @@ public final class VerifySarif {
 
   private void add(WheelGroup group) {
     List<Finding> files = group.files();
-    List<RepositoryOutcome.Obstacle> obstacles = group.open().map(RepositoryOutcome::obstacles).orElse(List.of());
-obstacles.forEach(one -> result(group, one.reason().toString(), one.detail(), one.sentence(), List.of())); boolean unconfirmed = group.decision() instanceof Decision.Unconfirmed;
+    List<RepositoryOutcome.Obstacle> obstacles =
+        group.open().map(RepositoryOutcome::obstacles).orElse(List.of());
+    obstacles.forEach(
+        one -> result(group, one.reason().toString(), one.detail(), one.sentence(), List.of()));
+    boolean unconfirmed = group.decision() instanceof Decision.Unconfirmed;
     if ((files.isEmpty() && obstacles.isEmpty()) || unconfirmed) {
-      result(
-          group,
-          unconfirmed ? "unconfirmed" : group.word(),
-          "",
-          group.summary(),
-          List.of());
+      result(group, unconfirmed ? "unconfirmed" : group.word(), "", group.summary(), List.of());
       return;
     }
     files.stream()
@@ -140,7 +139,8 @@ obstacles.forEach(one -> result(group, one.reason().toString(), one.detail(), on
     if (!group.names().isEmpty()) {
       lines.add("in " + group.names());
     }
-    group.source().ifPresent(lines::add); code.forEach(line -> lines.add("| " + line));
+    group.source().ifPresent(lines::add);
+    code.forEach(line -> lines.add("| " + line));
     if (AdviceText.rebuildMayHelp(group)) {
       lines.add(AdviceText.REBUILD);
     }

@@ -29,7 +29,8 @@ record VerifySummary(Verification verification, Consumer<String> out) {
             .map(Verification.Entry::wheel)
             .toList();
     out.accept(wheels.isEmpty() ? nothing() : total(wheels));
-    machineCode(wheels); RepositoryText.summary(verification).forEach(out);
+    machineCode(wheels);
+    RepositoryText.summary(verification).forEach(out);
     builders();
     new CoverageText(verification.coverage(), out).summarize();
     name(

@@ -1,7 +1,5 @@
 package org.asaman.apps.report;
 
-import org.asaman.proof.model.RepositoryOutcome;
-
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -10,6 +8,7 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.asaman.proof.model.Finding;
+import org.asaman.proof.model.RepositoryOutcome;
 import org.asaman.proof.model.Result;
 import org.asaman.proof.model.ResultText;
 import org.asaman.proof.model.VerificationResult;
@@ -24,7 +23,8 @@ public record VerifyText(
     Consumer<String> out, boolean quiet, boolean verbose, boolean hasExceptions) {
   private static final int MOST_WHEELS = 40;
   private static final int MOST_LINES = 3;
-  private static final int MOST_FILES = 10; private static final int MOST_COMMITS = 5;
+  private static final int MOST_FILES = 10;
+  private static final int MOST_COMMITS = 5;
 
   public void print(Verification verification) {
     List<WheelGroup> failures = WheelGroup.failures(verification);
@@ -37,7 +37,11 @@ public record VerifyText(
             wheelsOf.getOrDefault(wheel.artifact().subject(), 0L) > 1
                 && !wheel.artifact().filename().isEmpty();
     if (!quiet) {
-      new VerifySummary(verification, out).print(); List<String> verified = RepositoryText.verified(verification); if (!verbose && verified.size() <= MOST_COMMITS) { verified.forEach(out); }
+      new VerifySummary(verification, out).print();
+      List<String> verified = RepositoryText.verified(verification);
+      if (!verbose && verified.size() <= MOST_COMMITS) {
+        verified.forEach(out);
+      }
       if (!failures.isEmpty()) {
         out.accept("");
       }
@@ -51,15 +55,14 @@ public record VerifyText(
             1,
             40);
     List<WheelGroup> shown = verbose ? failures : failures.stream().limit(MOST_WHEELS).toList();
-    int wordWidth =
-        shown.stream().mapToInt(group -> group.word().length()).reduce(9, Math::max);
+    int wordWidth = shown.stream().mapToInt(group -> group.word().length()).reduce(9, Math::max);
     String columns = "%-" + wordWidth + "s %-" + width + "s  %s";
     for (WheelGroup group : shown) {
       out.accept(
-          columns.formatted(
-              group.word(), group.wheel().artifact().subject(), group.summary()));
+          columns.formatted(group.word(), group.wheel().artifact().subject(), group.summary()));
       String indent = " ".repeat(wordWidth + 1);
-      group.source().ifPresent(source -> out.accept(indent + source)); if (oneOfSeveral.test(group.wheel()) && !group.names().isEmpty()) {
+      group.source().ifPresent(source -> out.accept(indent + source));
+      if (oneOfSeveral.test(group.wheel()) && !group.names().isEmpty()) {
         out.accept(indent + "in " + group.names());
       }
       showFiles(group, indent);
@@ -75,7 +78,8 @@ public record VerifyText(
       Map<Finding, String> printed = new HashMap<>();
       verification.entries().stream()
           .map(Verification.Entry::wheel)
-          .forEach(wheel -> explain(wheel, oneOfSeveral.test(wheel), printed)); WheelGroup.ofRepositories(verification).forEach(group -> explain(group, printed));
+          .forEach(wheel -> explain(wheel, oneOfSeveral.test(wheel), printed));
+      WheelGroup.ofRepositories(verification).forEach(group -> explain(group, printed));
     }
   }
 
@@ -84,7 +88,11 @@ public record VerifyText(
       out.accept("");
       out.accept(AdviceText.REBUILD + (verbose ? "" : " -v shows the whole files."));
     }
-    for (String hint : AdviceText.repositoryHints(failures)) { out.accept(""); out.accept(hint); } List<String> lines = AdviceText.exceptions(failures, hasExceptions, verbose);
+    for (String hint : AdviceText.repositoryHints(failures)) {
+      out.accept("");
+      out.accept(hint);
+    }
+    List<String> lines = AdviceText.exceptions(failures, hasExceptions, verbose);
     if (!lines.isEmpty()) {
       out.accept("");
       out.accept(AdviceText.ALLOW);
@@ -134,23 +142,27 @@ public record VerifyText(
                     ? " (- published, + source)"
                     : " (- published, + rebuilt)"));
     lines.forEach(line -> out.accept("  " + line));
-    explain(findings, wheel.artifact().filename(), printed); }
+    explain(findings, wheel.artifact().filename(), printed);
+  }
 
-private void explain(WheelGroup release, Map<Finding, String> printed) {
- RepositoryOutcome outcome = release.wheel().repository().orElseThrow();
- out.accept("");
- out.accept(release.wheel().artifact().subject() + ": " + outcome.word() + (outcome.files().isEmpty() ? "" : " (- published, + commit)"));
- release.source().ifPresent(source -> out.accept("  " + source));
- outcome.obstacles().forEach(one -> out.accept("  " + one.sentence()));
- outcome.notes().forEach(note -> out.accept("  note: " + note));
- explain(outcome.files(), release.names(), printed); }
+  private void explain(WheelGroup release, Map<Finding, String> printed) {
+    RepositoryOutcome outcome = release.wheel().repository().orElseThrow();
+    out.accept("");
+    out.accept(
+        release.wheel().artifact().subject()
+            + ": "
+            + outcome.word()
+            + (outcome.files().isEmpty() ? "" : " (- published, + commit)"));
+    release.source().ifPresent(source -> out.accept("  " + source));
+    outcome.obstacles().forEach(one -> out.accept("  " + one.sentence()));
+    outcome.notes().forEach(note -> out.accept("  note: " + note));
+    explain(outcome.files(), release.names(), printed);
+  }
 
-private void explain(List<Finding> findings, String filename, Map<Finding, String> printed) { for (Finding finding : findings) {
+  private void explain(List<Finding> findings, String filename, Map<Finding, String> printed) {
+    for (Finding finding : findings) {
       out.accept("  " + CodeText.name(finding) + ": " + ResultText.what(finding));
-      String earlier =
-          finding.excerpt().isEmpty()
-              ? null
-              : printed.putIfAbsent(finding, filename);
+      String earlier = finding.excerpt().isEmpty() ? null : printed.putIfAbsent(finding, filename);
       if (earlier != null) {
         out.accept("      see " + earlier + " above");
         continue;

@@ -1,10 +1,6 @@
 package org.asaman.apps.report;
 
 import java.util.Comparator;
-import org.asaman.proof.model.FileRole;
-import org.asaman.proof.verify.RepositoryDecision;
-import org.asaman.proof.model.RepositoryOutcome;
-
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Optional;
@@ -12,42 +8,85 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.asaman.formats.requirements.Origin;
 import org.asaman.proof.model.ContentOutcome;
+import org.asaman.proof.model.FileRole;
 import org.asaman.proof.model.Finding;
+import org.asaman.proof.model.RepositoryOutcome;
 import org.asaman.proof.model.Result;
 import org.asaman.proof.model.VerificationResult;
 import org.asaman.proof.model.Votes;
 import org.asaman.proof.verify.Decision;
+import org.asaman.proof.verify.RepositoryDecision;
 import org.asaman.proof.verify.Verification;
 
 /// Wheels of one release with the same result and findings. Reports show them once.
 ///
 /// @param repository present if the group is about the repository, and not about the wheels
 record WheelGroup(List<Verification.Entry> entries, Optional<RepositoryDecision> repository) {
-private WheelGroup(List<Verification.Entry> entries) { this(entries, Optional.empty()); }
+  private WheelGroup(List<Verification.Entry> entries) {
+    this(entries, Optional.empty());
+  }
 
-/// All that needs a look. What was found comes before what could not be checked.
-static List<WheelGroup> failures(Verification verification) {
- return Stream.concat(of(verification.failures()).stream(), ofRepositories(verification).stream().filter(group -> group.decision().isFailure())).sorted(Comparator.comparing(group -> !group.differs())).toList(); }
+  /// All that needs a look. What was found comes before what could not be checked.
+  static List<WheelGroup> failures(Verification verification) {
+    return Stream.concat(
+            of(verification.failures()).stream(),
+            ofRepositories(verification).stream().filter(group -> group.decision().isFailure()))
+        .sorted(Comparator.comparing(group -> !group.differs()))
+        .toList();
+  }
 
-/// A group for each comparison with a repository, the worst first.
-static List<WheelGroup> ofRepositories(Verification verification) {
- return verification.entries().stream().filter(entry -> entry.repository().isPresent())
-  .collect(Collectors.groupingBy(entry -> List.of(entry.wheel().artifact().subject(), entry.repository()), LinkedHashMap::new, Collectors.toList()))
-  .values().stream().map(same -> new WheelGroup(same, same.getFirst().repository()))
-  .sorted(Comparator.comparing(group -> group.files().stream().map(Finding::role).min(Comparator.naturalOrder()).orElse(FileRole.CODE))).toList(); }
+  /// A group for each comparison with a repository, the worst first.
+  static List<WheelGroup> ofRepositories(Verification verification) {
+    return verification.entries().stream()
+        .filter(entry -> entry.repository().isPresent())
+        .collect(
+            Collectors.groupingBy(
+                entry -> List.of(entry.wheel().artifact().subject(), entry.repository()),
+                LinkedHashMap::new,
+                Collectors.toList()))
+        .values()
+        .stream()
+        .map(same -> new WheelGroup(same, same.getFirst().repository()))
+        .sorted(
+            Comparator.comparing(group ->
+                group.files().stream()
+                    .map(Finding::role)
+                    .min(Comparator.naturalOrder())
+                    .orElse(FileRole.CODE)))
+        .toList();
+  }
 
-private boolean differs() { return open().map(outcome -> outcome.status() == RepositoryOutcome.Status.DIFFERS).orElse(wheel().result() == Result.DIFFERS || (wheel().result() == Result.UNKNOWN && !wheel().findings().isEmpty())); }
+  private boolean differs() {
+    return open()
+        .map(outcome -> outcome.status() == RepositoryOutcome.Status.DIFFERS)
+        .orElse(
+            wheel().result() == Result.DIFFERS
+                || (wheel().result() == Result.UNKNOWN && !wheel().findings().isEmpty()));
+  }
 
-/// What the comparison with the repository leaves open.
-Optional<RepositoryOutcome> open() { return repository.map(RepositoryDecision::open); }
+  /// What the comparison with the repository leaves open.
+  Optional<RepositoryOutcome> open() {
+    return repository.map(RepositoryDecision::open);
+  }
 
-String word() { return open().map(RepositoryOutcome::word).orElse(wheel().word()); }
+  String word() {
+    return open().map(RepositoryOutcome::word).orElse(wheel().word());
+  }
 
-/// The repository and commit, in words.
-Optional<String> source() { return open().flatMap(RepositoryOutcome::source).map(source -> "repository: " + source.sentence()); }
+  /// The repository and commit, in words.
+  Optional<String> source() {
+    return open()
+        .flatMap(RepositoryOutcome::source)
+        .map(source -> "repository: " + source.sentence());
+  }
 
-/// The hashes that exceptions name; empty texts for unknown ones.
-List<String> hashes() { return open().map(outcome -> List.of(outcome.compared().map(RepositoryOutcome.Compared::sha256).orElse(""))).orElseGet(() -> entries.stream().map(entry -> entry.wheel().artifact().sha256()).toList()); }
+  /// The hashes that exceptions name; empty texts for unknown ones.
+  List<String> hashes() {
+    return open()
+        .map(outcome ->
+            List.of(outcome.compared().map(RepositoryOutcome.Compared::sha256).orElse("")))
+        .orElseGet(() -> entries.stream().map(entry -> entry.wheel().artifact().sha256()).toList());
+  }
 
   private record Key(
       String subject,
@@ -87,7 +126,10 @@ List<String> hashes() { return open().map(outcome -> List.of(outcome.compared().
     return repository.map(RepositoryDecision::decision).orElse(entries.getFirst().decision());
   }
 
-  String summary() { if (repository.isPresent()) { return repository.get().open().summary(); }
+  String summary() {
+    if (repository.isPresent()) {
+      return repository.get().open().summary();
+    }
     if (decision().isFailure() && wheel().quick().filter(ContentOutcome::isTraced).isPresent()) {
       return "only a rebuild can give the result that you require: run without --quick";
     }
@@ -103,7 +145,10 @@ List<String> hashes() { return open().map(outcome -> List.of(outcome.compared().
   }
 
   /// The findings that an exception would accept, the worst first.
-  List<Finding> files() { if (repository.isPresent()) { return repository.get().open().files(); }
+  List<Finding> files() {
+    if (repository.isPresent()) {
+      return repository.get().open().files();
+    }
     return wheel().findings().stream()
         .filter(finding ->
             wheel().result() != Result.DIFFERS || finding.concern().result() != Result.REPACKED)
@@ -112,7 +157,15 @@ List<String> hashes() { return open().map(outcome -> List.of(outcome.compared().
   }
 
   /// Names the first wheel and counts the others.
-  String names() { if (repository.isPresent()) { return repository.get().open().compared().map(RepositoryOutcome.Compared::filename).orElse(""); }
+  String names() {
+    if (repository.isPresent()) {
+      return repository
+          .get()
+          .open()
+          .compared()
+          .map(RepositoryOutcome.Compared::filename)
+          .orElse("");
+    }
     int more = entries.size() - 1;
     return wheel().artifact().filename()
         + (more == 0 ? "" : " and " + more + (more == 1 ? " more wheel" : " more wheels"));

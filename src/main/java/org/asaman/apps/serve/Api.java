@@ -214,7 +214,8 @@ record Api(Wheels wheels, Catalogue catalogue) {
       one.put("filename", wheel.filename());
       one.put("state", wheel.state().toString());
       wheel.result().ifPresent(result -> one.put("result", result.toString()));
-      one.put("summary", wheel.summary()); wheel.repository().ifPresent(outcome -> one.put("repository", outcome.status().toString()));
+      one.put("summary", wheel.summary());
+      wheel.repository().ifPresent(outcome -> one.put("repository", outcome.status().toString()));
       one.put("changed", wheel.changed().toString());
     }
     return all.toString();

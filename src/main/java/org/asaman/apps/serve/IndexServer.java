@@ -84,7 +84,10 @@ public final class IndexServer implements AutoCloseable {
   /// Listens at once, and verifies what is in the queue.
   public IndexServer(Place place, Rules rules, Parts parts) {
     Log log = new Log(parts.log());
-    Judge judge = new Judge(rules.require(), rules.config()); if (judge.policy().requiresRepository()) { parts.wheels().repositories().queueUnchecked(); }
+    Judge judge = new Judge(rules.require(), rules.config());
+    if (judge.policy().requiresRepository()) {
+      parts.wheels().repositories().queueUnchecked();
+    }
     this.wheels = parts.wheels();
     this.catalogue =
         new Catalogue(

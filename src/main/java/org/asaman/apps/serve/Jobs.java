@@ -1,13 +1,12 @@
 package org.asaman.apps.serve;
 
-import java.util.Optional;
-import org.asaman.proof.model.RepositoryOutcome;
-
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import org.asaman.engine.index.DistributionFile;
 import org.asaman.formats.requirements.Version;
 import org.asaman.proof.model.Dependency;
+import org.asaman.proof.model.RepositoryOutcome;
 import org.asaman.proof.model.VerificationResult;
 
 /// The work that a server hands to the verifier and the build engine.
@@ -25,6 +24,8 @@ public interface Jobs {
   /// @param folder where the wheel goes
   Path build(Wheel source, Path folder) throws InterruptedException;
 
-/// Compares a source distribution with its repository, if the policy asks for that.
-default Optional<RepositoryOutcome> compare(Wheel source) throws InterruptedException { return Optional.empty(); }
+  /// Compares a source distribution with its repository, if the policy asks for that.
+  default Optional<RepositoryOutcome> compare(Wheel source) throws InterruptedException {
+    return Optional.empty();
+  }
 }

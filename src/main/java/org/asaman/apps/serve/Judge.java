@@ -2,9 +2,6 @@ package org.asaman.apps.serve;
 
 import java.util.Collection;
 import java.util.Comparator;
-import org.asaman.formats.requirements.Release;
-import org.asaman.proof.model.VerificationResult;
-
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
@@ -12,15 +9,17 @@ import org.asaman.engine.index.DistributionFile;
 import org.asaman.engine.index.Project;
 import org.asaman.formats.config.VerifyConfig;
 import org.asaman.formats.requirements.ProjectName;
+import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.Version;
 import org.asaman.proof.model.Result;
+import org.asaman.proof.model.VerificationResult;
 import org.asaman.proof.verify.Policy;
 
 /// Applies the decisions of the policy to the files of a project.
 record Judge(Policy policy) {
   private static final String NOT_YET = "not verified yet; try again in a few minutes";
 
-Judge(Result require, VerifyConfig config) {
+  Judge(Result require, VerifyConfig config) {
     this(new Policy(require, config));
   }
 
@@ -32,7 +31,8 @@ Judge(Result require, VerifyConfig config) {
     for (DistributionFile file : project.files()) {
       if (file.isWheel()) {
         String why =
-            file.url().equals(Wheels.Built.PLACE) ? objectionToSource(file.version(name), known.values())
+            file.url().equals(Wheels.Built.PLACE)
+                ? objectionToSource(file.version(name), known.values())
                 : objection(
                     file.sha256().flatMap(sha256 -> Optional.ofNullable(known.get(sha256))));
         file.version(name)
@@ -61,15 +61,34 @@ Judge(Result require, VerifyConfig config) {
         .flatMap(Wheel::verified)
         .map(wheel ->
             policy.decide(wheel).isFailure()
-                ? (wheel.result() + ": " + wheel.summary()).strip() : objectionToRepository(wheel)).orElse(NOT_YET);
+                ? (wheel.result() + ": " + wheel.summary()).strip()
+                : objectionToRepository(wheel))
+        .orElse(NOT_YET);
   }
 
-/// A wheel that was built here is as good as the source distributions of its version.
-private String objectionToSource(Optional<Version> version, Collection<Wheel> known) {
- if (!policy.requiresRepository()) { return ""; }
- return known.stream().filter(file -> file.isSource() && file.artifact().release().map(Release::version).equals(version))
-  .map(file -> file.repository().map(VerificationResult.unknown(file.artifact(), "")::with).map(this::objectionToRepository).orElse(NOT_YET)).max(Comparator.naturalOrder()).orElse(NOT_YET); }
+  /// A wheel that was built here is as good as the source distributions of its version.
+  private String objectionToSource(Optional<Version> version, Collection<Wheel> known) {
+    if (!policy.requiresRepository()) {
+      return "";
+    }
+    return known.stream()
+        .filter(file ->
+            file.isSource() && file.artifact().release().map(Release::version).equals(version))
+        .map(file ->
+            file.repository()
+                .map(VerificationResult.unknown(file.artifact(), "")::with)
+                .map(this::objectionToRepository)
+                .orElse(NOT_YET))
+        .max(Comparator.naturalOrder())
+        .orElse(NOT_YET);
+  }
 
-private String objectionToRepository(VerificationResult wheel) {
- return policy.entry(wheel).repository().map(one -> one.decision().isFailure() ? one.open().word() + ": " + one.open().summary() : "").orElse(policy.requiresRepository() ? NOT_YET : ""); }
+  private String objectionToRepository(VerificationResult wheel) {
+    return policy
+        .entry(wheel)
+        .repository()
+        .map(one ->
+            one.decision().isFailure() ? one.open().word() + ": " + one.open().summary() : "")
+        .orElse(policy.requiresRepository() ? NOT_YET : "");
+  }
 }

@@ -118,7 +118,10 @@ record Pages(
         .verified()
         .filter(result -> judge.policy().entry(result).overall().isFailure())
         .filter(result ->
-            result.result() != Result.UNKNOWN || wheel.unexplained() || wheel.unverified().isPresent() || policy != Policy.WARN)
+            result.result() != Result.UNKNOWN
+                || wheel.unexplained()
+                || wheel.unverified().isPresent()
+                || policy != Policy.WARN)
         .isPresent();
   }
 

@@ -42,11 +42,18 @@ public record ProjectState(String name, List<Wheel> wheels) {
                     Comparator.comparing(result -> result.map(Result::ordinal).orElse(-1))))
             .orElseThrow();
     if (newest.result().equals(Optional.of(Result.MATCH))) {
-      return newest.version() + known.stream().filter(wheel -> wheel.version().equals(newest.version())).flatMap(wheel -> wheel.unverified().stream()).findFirst().map(outcome -> ": " + outcome.word()).orElse(MATCHES);
+      return newest.version()
+          + known.stream()
+              .filter(wheel -> wheel.version().equals(newest.version()))
+              .flatMap(wheel -> wheel.unverified().stream())
+              .findFirst()
+              .map(outcome -> ": " + outcome.word())
+              .orElse(MATCHES);
     }
     Optional<Wheel> last =
         known.stream()
-            .filter(wheel -> wheel.result().equals(Optional.of(Result.MATCH)) && wheel.unverified().isEmpty())
+            .filter(wheel ->
+                wheel.result().equals(Optional.of(Result.MATCH)) && wheel.unverified().isEmpty())
             .findFirst();
     return newest.version()
         + ": "

@@ -1,17 +1,16 @@
 package org.asaman.apps.serve;
 
-import java.util.stream.Collectors;
-import org.asaman.proof.model.RepositoryOutcome;
-import java.util.stream.Stream;
-
 import java.time.Instant;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.asaman.engine.index.DistributionFile;
 import org.asaman.formats.requirements.Hash;
 import org.asaman.proof.model.Artifact;
 import org.asaman.proof.model.RebuildOutcome;
+import org.asaman.proof.model.RepositoryOutcome;
 import org.asaman.proof.model.Result;
 import org.asaman.proof.model.VerificationResult;
 
@@ -34,7 +33,8 @@ public record Wheel(
     String summary,
     Instant changed,
     boolean requested,
-    boolean unexplained, Optional<RepositoryOutcome> repository) {
+    boolean unexplained,
+    Optional<RepositoryOutcome> repository) {
 
   /// The result, or where it is on its way to one.
   public String word() {
@@ -47,9 +47,12 @@ public record Wheel(
 
   /// As much of the result as the policy needs; empty until it was verified.
   Optional<VerificationResult> verified() {
-    return result.map(word ->
-        VerificationResult.of(
-            artifact(), new RebuildOutcome(word, summary, false, List.of(), List.of(), List.of()))).map(wheel -> repository.map(wheel::with).orElse(wheel));
+    return result
+        .map(word ->
+            VerificationResult.of(
+                artifact(),
+                new RebuildOutcome(word, summary, false, List.of(), List.of(), List.of())))
+        .map(wheel -> repository.map(wheel::with).orElse(wheel));
   }
 
   /// Whether there is a report.
@@ -90,10 +93,24 @@ public record Wheel(
         : file;
   }
 
-/// The summary, and what the comparison with the repository found.
-public String why() {
- return Stream.concat(Stream.of(summary), repository.map(outcome -> outcome.word() + ": " + (outcome.status() == RepositoryOutcome.Status.VERIFIED ? outcome.source().orElseThrow().repository() : outcome.summary())).stream()).filter(text -> !text.isEmpty()).collect(Collectors.joining("; ")); }
+  /// The summary, and what the comparison with the repository found.
+  public String why() {
+    return Stream.concat(
+            Stream.of(summary),
+            repository
+                .map(outcome ->
+                    outcome.word()
+                        + ": "
+                        + (outcome.status() == RepositoryOutcome.Status.VERIFIED
+                            ? outcome.source().orElseThrow().repository()
+                            : outcome.summary()))
+                .stream())
+        .filter(text -> !text.isEmpty())
+        .collect(Collectors.joining("; "));
+  }
 
-/// The comparison with the repository, if it did not verify the release.
-Optional<RepositoryOutcome> unverified() { return repository.filter(outcome -> outcome.status() != RepositoryOutcome.Status.VERIFIED); }
+  /// The comparison with the repository, if it did not verify the release.
+  Optional<RepositoryOutcome> unverified() {
+    return repository.filter(outcome -> outcome.status() != RepositoryOutcome.Status.VERIFIED);
+  }
 }

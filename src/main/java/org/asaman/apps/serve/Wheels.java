@@ -1,7 +1,5 @@
 package org.asaman.apps.serve;
 
-import org.asaman.proof.verify.RepositoryJson;
-
 import com.zaxxer.hikari.HikariConfig;
 import com.zaxxer.hikari.HikariDataSource;
 import java.io.IOException;
@@ -26,6 +24,7 @@ import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.requirements.Hash;
 import org.asaman.proof.model.Result;
+import org.asaman.proof.verify.RepositoryJson;
 import org.asaman.proof.verify.Verifier;
 import org.flywaydb.core.Flyway;
 import org.jdbi.v3.core.Jdbi;
@@ -78,7 +77,8 @@ public final class Wheels implements AutoCloseable {
               .javaMigrations(
                   new Migration(1, "wheels"),
                   new Migration(2, "history"),
-                  new Migration(3, "quick"), new Migration(4, "repository"))
+                  new Migration(3, "quick"),
+                  new Migration(4, "repository"))
               .load()
               .migrate();
       Wheels wheels = new Wheels(source, shared ? source : connections(place, 1), shared);
@@ -137,7 +137,10 @@ public final class Wheels implements AutoCloseable {
         row.getString("summary"),
         Instant.ofEpochSecond(row.getLong("changed")),
         row.getInt("priority") > 0,
-        row.getBoolean("unexplained"), Optional.of(row.getString("repository")).filter(json -> !json.isEmpty()).map(RepositoryJson::read));
+        row.getBoolean("unexplained"),
+        Optional.of(row.getString("repository"))
+            .filter(json -> !json.isEmpty())
+            .map(RepositoryJson::read));
   }
 
   /// Asks for a wheel to be verified, unless that is done or asked for already.
@@ -541,9 +544,11 @@ public final class Wheels implements AutoCloseable {
     return new ResultGroup(database, false);
   }
 
-  RepositoryResults repositories() { return new RepositoryResults(writing); }
+  RepositoryResults repositories() {
+    return new RepositoryResults(writing);
+  }
 
-History history() {
+  History history() {
     return new History(database);
   }
 

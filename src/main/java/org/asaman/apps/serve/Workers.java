@@ -1,7 +1,5 @@
 package org.asaman.apps.serve;
 
-import org.asaman.proof.model.RepositoryOutcome;
-
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -15,6 +13,7 @@ import org.asaman.formats.problem.SetupException;
 import org.asaman.formats.problem.Wording;
 import org.asaman.proof.model.Artifact;
 import org.asaman.proof.model.ContentOutcome;
+import org.asaman.proof.model.RepositoryOutcome;
 import org.asaman.proof.model.Result;
 import org.asaman.proof.model.VerificationResult;
 import org.asaman.proof.verify.ResultJson;
@@ -159,7 +158,11 @@ final class Workers implements AutoCloseable {
     try {
       Path wheel = verifier.build(source, folder);
       byte[] content = Wheels.content(wheel);
-      finish(source, name, verifier.compare(source), () -> wheels.built(source, name, String.valueOf(wheel.getFileName()), content));
+      finish(
+          source,
+          name,
+          verifier.compare(source),
+          () -> wheels.built(source, name, String.valueOf(wheel.getFileName()), content));
       log.result(source, Wheel.State.BUILT.toString(), "");
     } finally {
       store.discard(folder);
@@ -172,16 +175,25 @@ final class Workers implements AutoCloseable {
     Optional<ContentOutcome> quick = report.contents().filter(_ -> result == Result.UNKNOWN);
     String summary = report.rebuild().summary() + quick.map(Workers::describe).orElse("");
     boolean unexplained = quick.filter(found -> !found.isTraced()).isPresent();
-    finish(wheel, name, report.repository(), () -> wheels.done(wheel, name, result, summary, unexplained, ResultJson.write(report)));
+    finish(
+        wheel,
+        name,
+        report.repository(),
+        () -> wheels.done(wheel, name, result, summary, unexplained, ResultJson.write(report)));
     log.result(wheel, result.toString(), summary);
   }
 
-  private void finish(Wheel wheel, String name, Optional<RepositoryOutcome> repository, Runnable result) throws InterruptedException {
- write(() -> wheels.repositories().keep(wheel, name, repository));
- write(result);
- if (repository.filter(RepositoryOutcome::isTemporary).isPresent()) { write(() -> wheels.repositories().retry(wheel)); } }
+  private void finish(
+      Wheel wheel, String name, Optional<RepositoryOutcome> repository, Runnable result)
+      throws InterruptedException {
+    write(() -> wheels.repositories().keep(wheel, name, repository));
+    write(result);
+    if (repository.filter(RepositoryOutcome::isTemporary).isPresent()) {
+      write(() -> wheels.repositories().retry(wheel));
+    }
+  }
 
-/// Ends the builds that run, and gives their wheels back to the queue.
+  /// Ends the builds that run, and gives their wheels back to the queue.
   @Override
   public void close() {
     ended = true;

@@ -75,6 +75,11 @@ public final class BuildService implements AutoCloseable {
     return host.store();
   }
 
+  /// The user's environment variables, for programs such as git.
+  public Map<String, String> environment() {
+    return host.environment();
+  }
+
   @Override
   public void close() {
     host.store().close();

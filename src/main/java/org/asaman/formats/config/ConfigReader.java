@@ -27,7 +27,6 @@ import org.asaman.formats.problem.Problem;
 import org.asaman.formats.problem.Wording;
 import org.asaman.formats.requirements.Hash;
 import org.asaman.formats.requirements.ProjectName;
-import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.Requirement;
 import org.asaman.formats.toml.Table;
 
@@ -120,7 +119,10 @@ public record ConfigReader(Path folder) {
         packages.keys().stream().map(key -> entry(packages, key)).toList(),
         new TreeSet<>(table.parsedAll("seed", ProjectName::of)),
         new TreeSet<>(table.parsedAll("allow-binary", ProjectName::of)),
-        table.tableIfAny("verify").map(new VerifyConfigReader(folder)::read).orElse(VerifyConfig.NONE),
+        table
+            .tableIfAny("verify")
+            .map(new VerifyConfigReader(folder)::read)
+            .orElse(VerifyConfig.NONE),
         table.tableIfAny("trust").map(this::trust),
         options(table),
         table.tableIfAny("remote").map(this::remote));
@@ -154,8 +156,6 @@ public record ConfigReader(Path folder) {
   private String place(String text) {
     return text.contains("://") ? text : folder.resolve(text).toString();
   }
-
-
 
   private TrustConfig trust(Table table) {
     table.allowOnly("quorum builder", "");
@@ -235,8 +235,6 @@ public record ConfigReader(Path folder) {
     }
     return text;
   }
-
-
 
   static String oneOf(String text, List<String> words) {
     if (!words.contains(text)) {

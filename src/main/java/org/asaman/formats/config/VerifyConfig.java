@@ -10,31 +10,54 @@ import org.asaman.formats.requirements.Version;
 ///
 /// @param require the weakest result that is good enough, if that is said
 public record VerifyConfig(
-    Optional<String> require, List<Allowed> allow, boolean allGroups, boolean allExtras, RepositoryConfig repository) {
+    Optional<String> require,
+    List<Allowed> allow,
+    boolean allGroups,
+    boolean allExtras,
+    RepositoryConfig repository) {
   public static final VerifyConfig NONE =
       new VerifyConfig(Optional.empty(), List.of(), false, false, RepositoryConfig.NONE);
 
   /// The result of an exception for paths, which holds for every version.
-public static final String GENERATED = "generated";
+  public static final String GENERATED = "generated";
 
-/// The results that `require` may name, and those that an exception may have.
+  /// The results that `require` may name, and those that an exception may have.
   public static final List<String> REQUIRED = List.of("match", "repacked", "compiled");
 
   public static final List<String> RESULTS =
-      List.of("match", "repacked", "compiled", "differs", "unknown", "traced", "unexplained", "repository-differs", "repository-unknown", GENERATED);
+      List.of(
+          "match",
+          "repacked",
+          "compiled",
+          "differs",
+          "unknown",
+          "traced",
+          "unexplained",
+          "repository-differs",
+          "repository-unknown",
+          GENERATED);
 
   /// A result that is known and accepted.
   ///
-  /// @param version if empty, the exception covers only paths, or a dependency that is not from an index
+  /// @param version if empty, the exception covers only paths, or a dependency that is not from an
+  ///   index
   /// @param sha256 of the one wheel that it is accepted of, if it is said
   /// @param paths generated files that need not be in the repository
-public record Allowed(
+  public record Allowed(
       ProjectName name,
       Optional<Version> version,
       String result,
       Optional<String> sha256,
-      String reason, List<PathPattern> paths) {
-public Allowed(ProjectName name, Optional<Version> version, String result, Optional<String> sha256, String reason) { this(name, version, result, sha256, reason, List.of()); }
+      String reason,
+      List<PathPattern> paths) {
+    public Allowed(
+        ProjectName name,
+        Optional<Version> version,
+        String result,
+        Optional<String> sha256,
+        String reason) {
+      this(name, version, result, sha256, reason, List.of());
+    }
 
     private boolean covers(
         ProjectName name, Optional<Version> version, String result, String sha256) {
@@ -59,6 +82,15 @@ public Allowed(ProjectName name, Optional<Version> version, String result, Optio
         .findFirst();
   }
 
-/// These settings, with the comparison with repositories turned on if the command line asks for it.
-public VerifyConfig withRepository(boolean asked) { return new VerifyConfig(require, allow, allGroups, allExtras, new RepositoryConfig(asked || repository.enabled(), repository.repositories(), repository.hosts())); }
+  /// These settings, with the comparison with repositories turned on if the command line asks for
+  /// it.
+  public VerifyConfig withRepository(boolean asked) {
+    return new VerifyConfig(
+        require,
+        allow,
+        allGroups,
+        allExtras,
+        new RepositoryConfig(
+            asked || repository.enabled(), repository.repositories(), repository.hosts()));
+  }
 }

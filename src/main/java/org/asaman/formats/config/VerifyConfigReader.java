@@ -1,62 +1,97 @@
 package org.asaman.formats.config;
 
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
-import java.nio.file.Path;
+import java.util.TreeMap;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.toml.Table;
-import java.util.TreeMap;
 
 /// Reads `[tool.asaman.verify]`.
 ///
 /// @param folder where relative paths start
 record VerifyConfigReader(Path folder) {
- VerifyConfig read(Table table) {
-  table.allowOnly("require allow all-groups all-extras repository repositories repository-hosts", "");
-  return new VerifyConfig(table.parsedIfAny("require", text -> ConfigReader.oneOf(text, VerifyConfig.REQUIRED)),
-    table.tables("allow").stream().map(VerifyConfigReader::exception).toList(), table.isTrue("all-groups"), table.isTrue("all-extras"),
-    new RepositoryConfig(table.isTrue("repository"), repositories(table.tableOrEmpty("repositories")), table.parsedAll("repository-hosts", VerifyConfigReader::host)));
- }
-
- private static VerifyConfig.Allowed exception(Table table) {
-  if (table.textIfAny("result").equals(Optional.of(VerifyConfig.GENERATED))) { return generated(table); }
-  table.allowOnly("package result sha256 reason", "");
-  Optional<Release> release = table.text("package").contains("=") || !table.text("result").equals("unknown") ? Optional.of(table.parsed("package", Release::parse)) : Optional.empty();
-  return new VerifyConfig.Allowed(release.map(Release::name).orElseGet(() -> table.parsed("package", ProjectName::of)), release.map(Release::version),
-   table.parsed("result", text -> ConfigReader.oneOf(text, VerifyConfig.RESULTS)), table.textIfAny("sha256"), table.parsed("reason", VerifyConfigReader::reason));
- }
-
- private static VerifyConfig.Allowed generated(Table table) {
-  table.allowOnly("package result paths reason", "");
-  if (table.text("package").contains("=")) { throw table.refuse("package", "generated paths hold for every version", "write only the name"); }
-  List<PathPattern> paths = table.parsedAll("paths", PathPattern::new);
-  if (paths.isEmpty()) { throw table.refuse("result", "the exception has no 'paths'", "list the generated files"); }
-  return new VerifyConfig.Allowed(table.parsed("package", ProjectName::of), Optional.empty(), VerifyConfig.GENERATED, Optional.empty(), table.parsed("reason", VerifyConfigReader::reason), paths);
- }
-
- private Map<ProjectName, String> repositories(Table table) {
-  Map<ProjectName, String> repositories = new TreeMap<>();
-  for (String key : table.keys()) {
-   ProjectName name = table.parsed(key, _ -> ProjectName.of(key));
-   if (repositories.put(name, table.parsed(key, this::address)) != null) { throw table.refuse(key, name + " has two repositories", "keep one"); }
+  VerifyConfig read(Table table) {
+    table.allowOnly(
+        "require allow all-groups all-extras repository repositories repository-hosts", "");
+    return new VerifyConfig(
+        table.parsedIfAny("require", text -> ConfigReader.oneOf(text, VerifyConfig.REQUIRED)),
+        table.tables("allow").stream().map(VerifyConfigReader::exception).toList(),
+        table.isTrue("all-groups"),
+        table.isTrue("all-extras"),
+        new RepositoryConfig(
+            table.isTrue("repository"),
+            repositories(table.tableOrEmpty("repositories")),
+            table.parsedAll("repository-hosts", VerifyConfigReader::host)));
   }
-  return repositories;
- }
 
- /// The settings may be a stranger's, so they cannot name one of git's remote helpers.
- private String address(String text) {
-  if (text.matches("(https?|ssh|file)://[^-\\s]\\S*|\\w[\\w.-]*@\\w[\\w.-]*:[^-:\\s]\\S*")) { return text; }
-  if (text.isBlank() || text.contains("://") || text.contains("::")) { throw new IllegalArgumentException("use a folder, or an https, http, ssh or file URL"); }
-  return folder.resolve(text).toAbsolutePath().normalize().toString();
- }
+  private static VerifyConfig.Allowed exception(Table table) {
+    if (table.textIfAny("result").equals(Optional.of(VerifyConfig.GENERATED))) {
+      return generated(table);
+    }
+    table.allowOnly("package result sha256 reason", "");
+    Optional<Release> release =
+        table.text("package").contains("=") || !table.text("result").equals("unknown")
+            ? Optional.of(table.parsed("package", Release::parse))
+            : Optional.empty();
+    return new VerifyConfig.Allowed(
+        release.map(Release::name).orElseGet(() -> table.parsed("package", ProjectName::of)),
+        release.map(Release::version),
+        table.parsed("result", text -> ConfigReader.oneOf(text, VerifyConfig.RESULTS)),
+        table.textIfAny("sha256"),
+        table.parsed("reason", VerifyConfigReader::reason));
+  }
 
- private static String host(String text) {
-  if (!text.matches("[A-Za-z0-9][A-Za-z0-9.-]*(:[0-9]{1,5})?")) { throw new IllegalArgumentException("write a host name such as git.example.org"); }
-  return text.toLowerCase(Locale.ROOT);
- }
+  private static VerifyConfig.Allowed generated(Table table) {
+    table.allowOnly("package result paths reason", "");
+    if (table.text("package").contains("=")) {
+      throw table.refuse(
+          "package", "generated paths hold for every version", "write only the name");
+    }
+    List<PathPattern> paths = table.parsedAll("paths", PathPattern::new);
+    if (paths.isEmpty()) {
+      throw table.refuse("result", "the exception has no 'paths'", "list the generated files");
+    }
+    return new VerifyConfig.Allowed(
+        table.parsed("package", ProjectName::of),
+        Optional.empty(),
+        VerifyConfig.GENERATED,
+        Optional.empty(),
+        table.parsed("reason", VerifyConfigReader::reason),
+        paths);
+  }
+
+  private Map<ProjectName, String> repositories(Table table) {
+    Map<ProjectName, String> repositories = new TreeMap<>();
+    for (String key : table.keys()) {
+      ProjectName name = table.parsed(key, _ -> ProjectName.of(key));
+      if (repositories.put(name, table.parsed(key, this::address)) != null) {
+        throw table.refuse(key, name + " has two repositories", "keep one");
+      }
+    }
+    return repositories;
+  }
+
+  /// The settings may be a stranger's, so they cannot name one of git's remote helpers.
+  private String address(String text) {
+    if (text.matches("(https?|ssh|file)://[^-\\s]\\S*|\\w[\\w.-]*@\\w[\\w.-]*:[^-:\\s]\\S*")) {
+      return text;
+    }
+    if (text.isBlank() || text.contains("://") || text.contains("::")) {
+      throw new IllegalArgumentException("use a folder, or an https, http, ssh or file URL");
+    }
+    return folder.resolve(text).toAbsolutePath().normalize().toString();
+  }
+
+  private static String host(String text) {
+    if (!text.matches("[A-Za-z0-9][A-Za-z0-9.-]*(:[0-9]{1,5})?")) {
+      throw new IllegalArgumentException("write a host name such as git.example.org");
+    }
+    return text.toLowerCase(Locale.ROOT);
+  }
 
   private static String reason(String text) {
     if (text.isBlank() || text.equals("...")) {
@@ -64,5 +99,4 @@ record VerifyConfigReader(Path folder) {
     }
     return text;
   }
-
 }

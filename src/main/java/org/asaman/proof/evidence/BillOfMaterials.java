@@ -1,7 +1,5 @@
 package org.asaman.proof.evidence;
 
-import org.asaman.proof.model.RepositoryOutcome;
-
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -23,6 +21,7 @@ import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Requirement;
 import org.asaman.formats.wheel.WheelMetadata;
 import org.asaman.proof.model.Recipe;
+import org.asaman.proof.model.RepositoryOutcome;
 import tools.jackson.databind.SerializationFeature;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ArrayNode;
@@ -64,7 +63,8 @@ final class BillOfMaterials {
           .put("url", sdist.url().map(Object::toString).orElse(sdist.filename()));
       hash(reference.putArray("hashes"), "SHA-256", sdist.sha256());
     });
-    wheel.repository().ifPresent(outcome -> repository(component, outcome)); wheels.put(wheel, wheel.file().map(BillOfMaterials::requirements).orElse(List.of()));
+    wheel.repository().ifPresent(outcome -> repository(component, outcome));
+    wheels.put(wheel, wheel.file().map(BillOfMaterials::requirements).orElse(List.of()));
     if (!tools.isEmpty()) {
       ObjectNode build = builds.addObject().put("bom-ref", "build of " + wheel.id());
       ArrayNode used = build.putArray("components");
@@ -73,15 +73,31 @@ final class BillOfMaterials {
   }
 
   /// Only a verified repository becomes a reference: other tools take those as facts.
-private static void repository(ObjectNode component, RepositoryOutcome outcome) {
- ArrayNode properties = component.putArray("properties");
- RepositoryFacts.of(outcome).forEach((name, value) -> properties.addObject().put("name", "asaman:repository:" + name).put("value", value));
- outcome.source().filter(_ -> outcome.status() == RepositoryOutcome.Status.VERIFIED).ifPresent(source -> {
-  if (source.repository().contains("://")) { component.withArray("externalReferences").addObject().put("type", "vcs").put("url", source.repository()); }
-  component.putObject("pedigree").putArray("commits").addObject().put("uid", source.commit().orElseThrow());
- }); }
+  private static void repository(ObjectNode component, RepositoryOutcome outcome) {
+    ArrayNode properties = component.putArray("properties");
+    RepositoryFacts.of(outcome)
+        .forEach((name, value) ->
+            properties.addObject().put("name", "asaman:repository:" + name).put("value", value));
+    outcome
+        .source()
+        .filter(_ -> outcome.status() == RepositoryOutcome.Status.VERIFIED)
+        .ifPresent(source -> {
+          if (source.repository().contains("://")) {
+            component
+                .withArray("externalReferences")
+                .addObject()
+                .put("type", "vcs")
+                .put("url", source.repository());
+          }
+          component
+              .putObject("pedigree")
+              .putArray("commits")
+              .addObject()
+              .put("uid", source.commit().orElseThrow());
+        });
+  }
 
-String text() {
+  String text() {
     ArrayNode dependencies = document.putArray("dependencies");
     wheels.forEach((wheel, requirements) -> {
       ArrayNode needed = dependencies.addObject().put("ref", wheel.id()).putArray("dependsOn");

@@ -94,7 +94,8 @@ public final class EvidenceArchive {
                     tool.name(),
                     tool.version(),
                     tool.sha256(),
-                    source.file(tool.name(), tool.filename(), tool.sha256(), Optional.empty()), Optional.empty()))
+                    source.file(tool.name(), tool.filename(), tool.sha256(), Optional.empty()),
+                    Optional.empty()))
             .toList());
   }
 

@@ -1,7 +1,5 @@
 package org.asaman.proof.evidence;
 
-import org.asaman.proof.model.RepositoryOutcome;
-
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.io.IOException;
@@ -19,6 +17,7 @@ import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.wheel.WheelName;
 import org.asaman.proof.model.Rebuilt;
 import org.asaman.proof.model.Recipe;
+import org.asaman.proof.model.RepositoryOutcome;
 import org.asaman.proof.model.Result;
 import org.asaman.proof.model.Votes;
 
@@ -63,7 +62,13 @@ public record EvidenceFolder(Path root, Author author) {
     write(path, text);
     Votes.File own = new Votes.File(path, Digest.ofUtf8(text).hash());
     if (published.result().compareTo(Result.REPACKED) <= 0) {
-      add(wheel, published.sha256(), Optional.of(published.result()), Optional.of(own), votes, published.repository());
+      add(
+          wheel,
+          published.sha256(),
+          Optional.of(published.result()),
+          Optional.of(own),
+          votes,
+          published.repository());
     } else {
       withdraw(wheel);
     }
@@ -83,7 +88,7 @@ public record EvidenceFolder(Path root, Author author) {
   }
 
   /// Adds a summary on a published wheel that matches its source, unless its repository was asked
-/// for and is not verified.
+  /// for and is not verified.
   ///
   /// @param result of the rebuild here, if there was one
   /// @param own what was said of that rebuild
@@ -91,7 +96,15 @@ public record EvidenceFolder(Path root, Author author) {
       WheelName wheel,
       String sha256,
       Optional<Result> result,
-      Optional<Votes.File> own, Optional<Votes> votes, Optional<RepositoryOutcome> repository) { if (repository.filter(outcome -> outcome.status() != RepositoryOutcome.Status.VERIFIED).isPresent()) { withdraw(wheel); return; }
+      Optional<Votes.File> own,
+      Optional<Votes> votes,
+      Optional<RepositoryOutcome> repository) {
+    if (repository
+        .filter(outcome -> outcome.status() != RepositoryOutcome.Status.VERIFIED)
+        .isPresent()) {
+      withdraw(wheel);
+      return;
+    }
     Statement summary = Summary.of(wheel, sha256, result, own, votes, repository, author);
     write(path(wheel, Summary.WORD, author.name(), author.suffix()), author.text(summary));
     index(wheel);

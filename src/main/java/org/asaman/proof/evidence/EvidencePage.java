@@ -63,13 +63,16 @@ record EvidencePage(Path folder, List<String> parts, Optional<VerifyingKey> key)
       JsonNode predicate =
           Statement.unverified(Files.readAllBytes(folder.resolve(name))).predicate();
       String result = Statement.text(predicate, "/runDetails/byproducts/0/annotations/result");
-      String repository = Statement.text(predicate, "/runDetails/byproducts/0/annotations/repository/result"); return "<br>"
+      String repository =
+          Statement.text(predicate, "/runDetails/byproducts/0/annotations/repository/result");
+      return "<br>"
           + (name.startsWith(SUMMARY)
               ? "The published wheel matches its source distribution"
               : name.startsWith(BUILD)
                   ? "How the wheel was built"
                   : "How the wheel was rebuilt. Result: <b>" + escaped(result) + "</b>")
-          + (repository.isEmpty() ? "" : ". Repository: <b>" + escaped(repository) + "</b>") + (isOwn(name) ? "" : " (signed by another builder)");
+          + (repository.isEmpty() ? "" : ". Repository: <b>" + escaped(repository) + "</b>")
+          + (isOwn(name) ? "" : " (signed by another builder)");
     } catch (IOException | RefusedException _) {
       return "<br>cannot be read";
     }

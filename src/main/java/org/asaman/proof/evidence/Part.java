@@ -1,15 +1,19 @@
 package org.asaman.proof.evidence;
 
-import org.asaman.proof.model.RepositoryOutcome;
-
 import java.nio.file.Path;
 import java.util.Optional;
+import org.asaman.proof.model.RepositoryOutcome;
 
 /// A wheel, or a build tool.
 ///
 /// @param sha256 empty for what comes from no index
 /// @param file its content, if it could be downloaded
-public record Part(String name, String version, String sha256, Optional<Path> file, Optional<RepositoryOutcome> repository) {
+public record Part(
+    String name,
+    String version,
+    String sha256,
+    Optional<Path> file,
+    Optional<RepositoryOutcome> repository) {
   String reference() {
     return Provenance.purl("pypi", name, version);
   }

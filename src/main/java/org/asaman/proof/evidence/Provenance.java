@@ -1,7 +1,5 @@
 package org.asaman.proof.evidence;
 
-import org.asaman.proof.model.RepositoryOutcome;
-
 import static org.asaman.formats.evidence.Refusal.unless;
 import static org.asaman.formats.evidence.Statement.text;
 
@@ -20,6 +18,7 @@ import org.asaman.formats.evidence.Statement;
 import org.asaman.formats.evidence.VerifyingKey;
 import org.asaman.proof.model.Rebuilt;
 import org.asaman.proof.model.Recipe;
+import org.asaman.proof.model.RepositoryOutcome;
 import org.asaman.proof.model.Result;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
@@ -66,9 +65,17 @@ public record Provenance(
   /// A published wheel.
   ///
   /// @param what differs, in one line
-/// @param repository is signed, but never read: each user compares with the repository
-  public record Published(String file, String sha256, Result result, String what, Optional<RepositoryOutcome> repository) {
-public Published(String file, String sha256, Result result, String what) { this(file, sha256, result, what, Optional.empty()); } }
+  /// @param repository is signed, but never read: each user compares with the repository
+  public record Published(
+      String file,
+      String sha256,
+      Result result,
+      String what,
+      Optional<RepositoryOutcome> repository) {
+    public Published(String file, String sha256, Result result, String what) {
+      this(file, sha256, result, what, Optional.empty());
+    }
+  }
 
   /// The statement on a wheel of `asaman build`.
   static Statement of(BuildRecord record, Author author) {
@@ -131,7 +138,12 @@ public Published(String file, String sha256, Result result, String what) { this(
     compared
         .putObject("annotations")
         .put("result", published.result().toString())
-        .put("what", published.what()); published.repository().ifPresent(outcome -> RepositoryFacts.of(outcome).forEach(compared.withObject("/annotations/repository")::put));
+        .put("what", published.what());
+    published
+        .repository()
+        .ifPresent(outcome ->
+            RepositoryFacts.of(outcome)
+                .forEach(compared.withObject("/annotations/repository")::put));
     return new Statement(rebuilt.filename(), rebuilt.sha256(), TYPE, predicate);
   }
 

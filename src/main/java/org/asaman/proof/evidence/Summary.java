@@ -1,13 +1,12 @@
 package org.asaman.proof.evidence;
 
-import org.asaman.proof.model.RepositoryOutcome;
-
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import org.asaman.formats.evidence.Statement;
 import org.asaman.formats.wheel.WheelName;
+import org.asaman.proof.model.RepositoryOutcome;
 import org.asaman.proof.model.Result;
 import org.asaman.proof.model.Votes;
 import tools.jackson.databind.json.JsonMapper;
@@ -30,7 +29,8 @@ final class Summary {
       String sha256,
       Optional<Result> result,
       Optional<Votes.File> own,
-      Optional<Votes> votes, Optional<RepositoryOutcome> repository,
+      Optional<Votes> votes,
+      Optional<RepositoryOutcome> repository,
       Author author) {
     List<Votes.File> statements = new ArrayList<>(own.stream().toList());
     votes.stream()
@@ -61,7 +61,11 @@ final class Summary {
     if (statements.size() > 1) {
       levels.add(REPRODUCED);
     }
-    repository.ifPresent(outcome -> { levels.add("ASAMAN_REPOSITORY_" + outcome.status().name()); RepositoryFacts.of(outcome).forEach(predicate.putObject("urn:asaman:repository:1")::put); }); predicate.put("slsaVersion", "1.2");
+    repository.ifPresent(outcome -> {
+      levels.add("ASAMAN_REPOSITORY_" + outcome.status().name());
+      RepositoryFacts.of(outcome).forEach(predicate.putObject("urn:asaman:repository:1")::put);
+    });
+    predicate.put("slsaVersion", "1.2");
     return new Statement(wheel.fileName(), sha256, TYPE, predicate);
   }
 }

@@ -78,13 +78,23 @@ public record HostedWheels(Store store, PackageIndex index) {
   }
 
   /// The source distribution of a wheel, or the published wheel itself if its release has none.
-public DistributionFile sdistOrWheel(Original original) {
- if (original instanceof Original.Published wheel && wheel.source().isEmpty()) { return file(wheel); }
- try { return find(original).sdist(); } catch (AsamanException e) {
-  if (original instanceof Original.OnDisk wheel && e.problem() instanceof Problem.NotFound) { return file(new Original.Published(wheel.name().fileName(), wheel.digest().hash(), Optional.empty())); }
-  throw e; } }
+  public DistributionFile sdistOrWheel(Original original) {
+    if (original instanceof Original.Published wheel && wheel.source().isEmpty()) {
+      return file(wheel);
+    }
+    try {
+      return find(original).sdist();
+    } catch (AsamanException e) {
+      if (original instanceof Original.OnDisk wheel && e.problem() instanceof Problem.NotFound) {
+        return file(
+            new Original.Published(
+                wheel.name().fileName(), wheel.digest().hash(), Optional.empty()));
+      }
+      throw e;
+    }
+  }
 
-private Files listed(Original.Published wheel) {
+  private Files listed(Original.Published wheel) {
     ProjectName name = wheel.release().name();
     Hash source =
         new Hash(

@@ -1,19 +1,18 @@
 package org.asaman.proof.input;
 
-import org.asaman.formats.config.RepositoryConfig;
-import java.util.Set;
-import java.util.TreeSet;
-
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.asaman.formats.config.Config;
+import org.asaman.formats.config.RepositoryConfig;
 import org.asaman.formats.config.TrustConfig;
 import org.asaman.formats.config.VerifyConfig;
 import org.asaman.formats.requirements.ProjectName;
@@ -40,7 +39,8 @@ final class SettingsDiff {
     this.file = file;
     this.relocate = relocate;
     compareVerify(before.verify(), after.verify());
-    compareRepositories(before.verify().repository(), after.verify().repository()); compareTrust();
+    compareRepositories(before.verify().repository(), after.verify().repository());
+    compareTrust();
     after.entries().forEach(this::compareBuild);
     List<String> known = before.options().stream().map(relocate).toList();
     after.options().stream()
@@ -55,7 +55,9 @@ final class SettingsDiff {
   /// Whether any wheel that passed before may fail now.
   boolean affectsAll() {
     return require(after).compareTo(require(before)) < 0
-        || quorum(after) > quorum(before) || (after.verify().repository().enabled() && !before.verify().repository().enabled()) || !after.verify().repository().hosts().containsAll(before.verify().repository().hosts())
+        || quorum(after) > quorum(before)
+        || (after.verify().repository().enabled() && !before.verify().repository().enabled())
+        || !after.verify().repository().hosts().containsAll(before.verify().repository().hosts())
         || !builders(after).containsAll(earlierBuilders())
         || !selecting(before).map(relocate).toList().equals(selecting(after).toList());
   }
@@ -63,7 +65,10 @@ final class SettingsDiff {
   /// Whether the release lost an exception, has another repository, or is built differently.
   boolean affects(Release release) {
     return uncovered(before.verify(), after.verify())
-            .anyMatch(gone -> gone.name().equals(release.name())) || !relocate.apply(repository(before, release.name())).equals(repository(after, release.name()))
+            .anyMatch(gone -> gone.name().equals(release.name()))
+        || !relocate
+            .apply(repository(before, release.name()))
+            .equals(repository(after, release.name()))
         || !before
             .of(release.name(), release.version())
             .facts()
@@ -84,7 +89,9 @@ final class SettingsDiff {
                 "%s, %s (%s)"
                     .formatted(
                         one.result(),
-                        one.sha256().map(hash -> "sha256 " + hash).orElse(one.paths().isEmpty() ? "any file" : one.paths().toString()),
+                        one.sha256()
+                            .map(hash -> "sha256 " + hash)
+                            .orElse(one.paths().isEmpty() ? "any file" : one.paths().toString()),
                         one.reason())));
     if (require(after).compareTo(require(before)) > 0) {
       add(Kind.REQUIRE, "", require(before), require(after));
@@ -108,25 +115,48 @@ final class SettingsDiff {
                             new Release(one.name(), version),
                             one.result(),
                             one.sha256().orElse("any")))
-                    .orElseGet(() -> one.paths().isEmpty() ? others.exceptionWithoutVersion(one.name()) : others.allow().stream().filter(other -> other.name().equals(one.name()) && other.paths().containsAll(one.paths())).findFirst())
+                    .orElseGet(() ->
+                        one.paths().isEmpty()
+                            ? others.exceptionWithoutVersion(one.name())
+                            : others.allow().stream()
+                                .filter(other ->
+                                    other.name().equals(one.name())
+                                        && other.paths().containsAll(one.paths()))
+                                .findFirst())
                     .isEmpty()
                 && !others.allow().contains(one));
   }
 
   private void compareRepositories(RepositoryConfig old, RepositoryConfig now) {
- if (old.enabled() && !now.enabled()) { add(Kind.REPOSITORY_OFF, "", "", ""); }
- now.hosts().stream().filter(host -> !old.hosts().contains(host)).forEach(host -> add(Kind.REPOSITORY_HOST, "", "", host));
- Set<ProjectName> names = new TreeSet<>(old.repositories().keySet());
- names.addAll(now.repositories().keySet());
- for (ProjectName name : names) {
-  String earlier = relocate.apply(repository(before, name));
-  if (!earlier.equals(repository(after, name))) { add(Kind.REPOSITORY, name.value(), withoutLogin(earlier), withoutLogin(repository(after, name))); }
- }
-}
+    if (old.enabled() && !now.enabled()) {
+      add(Kind.REPOSITORY_OFF, "", "", "");
+    }
+    now.hosts().stream()
+        .filter(host -> !old.hosts().contains(host))
+        .forEach(host -> add(Kind.REPOSITORY_HOST, "", "", host));
+    Set<ProjectName> names = new TreeSet<>(old.repositories().keySet());
+    names.addAll(now.repositories().keySet());
+    for (ProjectName name : names) {
+      String earlier = relocate.apply(repository(before, name));
+      if (!earlier.equals(repository(after, name))) {
+        add(
+            Kind.REPOSITORY,
+            name.value(),
+            withoutLogin(earlier),
+            withoutLogin(repository(after, name)));
+      }
+    }
+  }
 
-private static String repository(Config config, ProjectName name) { return config.verify().repository().repositories().getOrDefault(name, "the one that the release names"); }
+  private static String repository(Config config, ProjectName name) {
+    return config
+        .verify()
+        .repository()
+        .repositories()
+        .getOrDefault(name, "the one that the release names");
+  }
 
-private void compareTrust() {
+  private void compareTrust() {
     if (quorum(after) < quorum(before)) {
       add(Kind.QUORUM, "", quorum(before), quorum(after));
     }

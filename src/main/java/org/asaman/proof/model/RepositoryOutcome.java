@@ -1,12 +1,11 @@
 package org.asaman.proof.model;
 
-import java.util.stream.Collectors;
-import java.util.function.Predicate;
-import java.util.stream.Stream;
-
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /// What a comparison of a release with its repository found.
 ///
@@ -16,11 +15,24 @@ import java.util.Optional;
 /// @param unchecked generated files that could not be checked
 /// @param notes what is worth knowing and fails nothing
 /// @param compared the source distribution, or the wheel if there is none
-public record RepositoryOutcome(Optional<Source> source, List<Obstacle> obstacles, List<Finding> findings, List<Finding> unchecked, List<String> notes, Optional<Compared> compared) {
-public RepositoryOutcome(Optional<Source> source, List<Obstacle> obstacles, List<Finding> findings, List<Finding> unchecked, List<String> notes) { this(source, obstacles, findings, unchecked, notes, Optional.empty()); }
+public record RepositoryOutcome(
+    Optional<Source> source,
+    List<Obstacle> obstacles,
+    List<Finding> findings,
+    List<Finding> unchecked,
+    List<String> notes,
+    Optional<Compared> compared) {
+  public RepositoryOutcome(
+      Optional<Source> source,
+      List<Obstacle> obstacles,
+      List<Finding> findings,
+      List<Finding> unchecked,
+      List<String> notes) {
+    this(source, obstacles, findings, unchecked, notes, Optional.empty());
+  }
 
-/// A file of the release.
-public record Compared(String filename, String sha256) {}
+  /// A file of the release.
+  public record Compared(String filename, String sha256) {}
 
   /// The outcome, the best first.
   public enum Status {
@@ -58,12 +70,22 @@ public record Compared(String filename, String sha256) {}
       Optional<String> branch,
       String folder) {
     /// Such as `URL at COMMIT (tag v1, branch main), from the metadata`.
-public String sentence() {
- String place = Stream.of(tag.map("tag "::concat), branch.map("branch "::concat), Optional.of(folder).filter(name -> !name.isEmpty()).map("folder "::concat)).flatMap(Optional::stream).collect(Collectors.joining(", "));
- return repository + commit.map(" at "::concat).orElse("") + (place.isEmpty() ? "" : " (" + place + ")") + ", named by the " + claimedBy;
-}
+    public String sentence() {
+      String place =
+          Stream.of(
+                  tag.map("tag "::concat),
+                  branch.map("branch "::concat),
+                  Optional.of(folder).filter(name -> !name.isEmpty()).map("folder "::concat))
+              .flatMap(Optional::stream)
+              .collect(Collectors.joining(", "));
+      return repository
+          + commit.map(" at "::concat).orElse("")
+          + (place.isEmpty() ? "" : " (" + place + ")")
+          + ", named by the "
+          + claimedBy;
+    }
 
-public static Source of(String repository, ClaimedBy claimedBy) {
+    public static Source of(String repository, ClaimedBy claimedBy) {
       return new Source(
           repository, claimedBy, Optional.empty(), Optional.empty(), Optional.empty(), "");
     }
@@ -126,21 +148,42 @@ public static Source of(String repository, ClaimedBy claimedBy) {
         .anyMatch(one -> one.reason() == Reason.UNREACHABLE || one.reason() == Reason.SUBMODULE);
   }
 
+  public RepositoryOutcome about(Compared file) {
+    return new RepositoryOutcome(source, obstacles, findings, unchecked, notes, Optional.of(file));
+  }
 
-public RepositoryOutcome about(Compared file) { return new RepositoryOutcome(source, obstacles, findings, unchecked, notes, Optional.of(file)); }
+  public RepositoryOutcome without(Predicate<Finding> accepted) {
+    return new RepositoryOutcome(
+        source,
+        obstacles,
+        findings.stream().filter(accepted.negate()).toList(),
+        unchecked.stream().filter(accepted.negate()).toList(),
+        notes,
+        compared);
+  }
 
-public RepositoryOutcome without(Predicate<Finding> accepted) {
- return new RepositoryOutcome(source, obstacles, findings.stream().filter(accepted.negate()).toList(), unchecked.stream().filter(accepted.negate()).toList(), notes, compared); }
+  /// Every file that keeps the release from being verified, the worst first.
+  public List<Finding> files() {
+    return Stream.concat(findings.stream(), unchecked.stream()).toList();
+  }
 
-/// Every file that keeps the release from being verified, the worst first.
-public List<Finding> files() { return Stream.concat(findings.stream(), unchecked.stream()).toList(); }
+  /// The outcome as reports and exceptions name it, such as `repository-differs`.
+  public String word() {
+    return "repository-" + status();
+  }
 
-/// The outcome as reports and exceptions name it, such as `repository-differs`.
-public String word() { return "repository-" + status(); }
-
-/// What to look at, in one line.
-public String summary() {
- List<Finding> files = files();
- return Stream.concat(obstacles.stream().map(Obstacle::sentence), files.stream().limit(1).map(file -> file.member() + " " + ResultText.what(file) + ResultText.andMore(files.size() - 1))).collect(Collectors.joining("; ")); }
-
+  /// What to look at, in one line.
+  public String summary() {
+    List<Finding> files = files();
+    return Stream.concat(
+            obstacles.stream().map(Obstacle::sentence),
+            files.stream()
+                .limit(1)
+                .map(file ->
+                    file.member()
+                        + " "
+                        + ResultText.what(file)
+                        + ResultText.andMore(files.size() - 1)))
+        .collect(Collectors.joining("; "));
+  }
 }

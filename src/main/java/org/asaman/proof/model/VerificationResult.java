@@ -126,6 +126,13 @@ public record VerificationResult(
         artifact, rebuild, attempt, publication, votes, listedAt, contents, Optional.of(other));
   }
 
-/// Whether this very wheel was compared with a commit, for lack of a source distribution.
-public boolean isComparedWithCommit() { return result() == Result.UNKNOWN && !isAltered() && repository.flatMap(RepositoryOutcome::compared).filter(file -> file.sha256().equals(artifact.sha256())).isPresent(); }
+  /// Whether this very wheel was compared with a commit, for lack of a source distribution.
+  public boolean isComparedWithCommit() {
+    return result() == Result.UNKNOWN
+        && !isAltered()
+        && repository
+            .flatMap(RepositoryOutcome::compared)
+            .filter(file -> file.sha256().equals(artifact.sha256()))
+            .isPresent();
+  }
 }

@@ -1,8 +1,5 @@
 package org.asaman.proof.verify;
 
-import org.asaman.proof.model.RepositoryOutcome;
-import org.asaman.proof.model.Votes;
-
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -13,8 +10,10 @@ import org.asaman.proof.model.Artifact;
 import org.asaman.proof.model.Cause;
 import org.asaman.proof.model.ContentOutcome;
 import org.asaman.proof.model.Coverage;
+import org.asaman.proof.model.RepositoryOutcome;
 import org.asaman.proof.model.Result;
 import org.asaman.proof.model.VerificationResult;
+import org.asaman.proof.model.Votes;
 
 /// Decides which results are good enough, for exit codes and for what a server offers. It reads and
 /// writes nothing.
@@ -27,28 +26,49 @@ public record Policy(Result require, VerifyConfig config) {
   }
 
   public Verification decide(List<VerificationResult> results, Coverage coverage) {
-    return new Verification(
-        results.stream().map(this::entry).toList(),
-        coverage);
+    return new Verification(results.stream().map(this::entry).toList(), coverage);
   }
 
   /// Whether releases must also agree with their repositories.
-public boolean requiresRepository() { return config.repository().enabled(); }
+  public boolean requiresRepository() {
+    return config.repository().enabled();
+  }
 
-/// Decides on the wheel and on its repository.
-public Verification.Entry entry(VerificationResult wheel) { return new Verification.Entry(wheel, decide(wheel), decideRepository(wheel)); }
+  /// Decides on the wheel and on its repository.
+  public Verification.Entry entry(VerificationResult wheel) {
+    return new Verification.Entry(wheel, decide(wheel), decideRepository(wheel));
+  }
 
-private Optional<RepositoryDecision> decideRepository(VerificationResult wheel) {
- return wheel.repository().filter(_ -> requiresRepository()).flatMap(outcome -> wheel.artifact().release().map(release -> RepositoryDecision.of(release, outcome, config))); }
+  private Optional<RepositoryDecision> decideRepository(VerificationResult wheel) {
+    return wheel
+        .repository()
+        .filter(_ -> requiresRepository())
+        .flatMap(outcome ->
+            wheel
+                .artifact()
+                .release()
+                .map(release -> RepositoryDecision.of(release, outcome, config)));
+  }
 
-/// A wheel without a source distribution that the commit explains ranks like a traced one.
-private boolean passesByCommit(VerificationResult wheel) {
- return wheel.isComparedWithCommit() && wheel.votes().map(Votes::suffice).orElse(true)
-  && (wheel.artifact().filename().endsWith("-none-any.whl") ? Result.REPACKED : Result.COMPILED).compareTo(require) <= 0
-  && decideRepository(wheel).filter(one -> one.open().status() == RepositoryOutcome.Status.VERIFIED).isPresent(); }
+  /// A wheel without a source distribution that the commit explains ranks like a traced one.
+  private boolean passesByCommit(VerificationResult wheel) {
+    return wheel.isComparedWithCommit()
+        && wheel.votes().map(Votes::suffice).orElse(true)
+        && (wheel.artifact().filename().endsWith("-none-any.whl")
+                    ? Result.REPACKED
+                    : Result.COMPILED)
+                .compareTo(require)
+            <= 0
+        && decideRepository(wheel)
+            .filter(one -> one.open().status() == RepositoryOutcome.Status.VERIFIED)
+            .isPresent();
+  }
 
-/// Decides on the link between the wheel and its source alone.
-public Decision decide(VerificationResult wheel) { if (passesByCommit(wheel)) { return new Decision.Passes(); }
+  /// Decides on the link between the wheel and its source alone.
+  public Decision decide(VerificationResult wheel) {
+    if (passesByCommit(wheel)) {
+      return new Decision.Passes();
+    }
     if (wheel.rebuild().causes().contains(Cause.NO_WHEEL)) {
       return new Decision.NotCounted();
     }

@@ -1,11 +1,10 @@
 package org.asaman.proof.verify;
 
-import java.util.Optional;
-
 import static org.asaman.formats.problem.AsamanException.refuseIf;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
 import org.asaman.engine.build.Parallel;
 import org.asaman.engine.build.RecipeBuilds;
@@ -36,19 +35,22 @@ final class PublishedRun {
   private final Interpreter python;
   private final HostedWheels hosted;
   private final SelectionCache selections;
-  private final RebuildCheck rebuilds; private final Optional<RepositoryRun> repositories;
+  private final RebuildCheck rebuilds;
+  private final Optional<RepositoryRun> repositories;
   private final List<Coverage.LeftOut> leftOut = new ArrayList<>();
 
   PublishedRun(
       VerifyTargets targets,
       BuildService.HostedBuilds builds,
-      RebuildCheck rebuilds, Optional<RepositoryRun> repositories,
+      RebuildCheck rebuilds,
+      Optional<RepositoryRun> repositories,
       VerifyOptions options,
       Listener listener) {
     this.targets = targets;
     this.options = options;
     this.listener = listener;
-    this.rebuilds = rebuilds; this.repositories = repositories;
+    this.rebuilds = rebuilds;
+    this.repositories = repositories;
     this.python = interpreter(builds, targets.environments);
     this.hosted = rebuilds.reproducer().hostedWheels();
     this.selector =
@@ -75,7 +77,8 @@ final class PublishedRun {
             + targets.environments.stream().mapToInt(one -> one.releases(false).size()).sum();
     listener.on(new Event.Planned(releases));
     // The comparison with the repository also reads earlier releases.
-if (options.quick() && repositories.isEmpty()) { hosted
+    if (options.quick() && repositories.isEmpty()) {
+      hosted
           .index()
           .narrowTo(
               Stream.of(
@@ -125,7 +128,12 @@ if (options.quick() && repositories.isEmpty()) { hosted
   private List<VerificationResult> check(List<ReleasePlan> plans, Listener progress)
       throws InterruptedException {
     return new ReleaseChecks(
-            new QuickCheck(hosted, options.program()), rebuilds, repositories, this::isRebuilt, options, progress)
+            new QuickCheck(hosted, options.program()),
+            rebuilds,
+            repositories,
+            this::isRebuilt,
+            options,
+            progress)
         .run(plans);
   }
 

@@ -1,8 +1,5 @@
 package org.asaman.proof.verify;
 
-import org.asaman.proof.model.Cause;
-import org.asaman.proof.model.RepositoryOutcome;
-
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
@@ -17,8 +14,10 @@ import org.asaman.engine.build.Parallel;
 import org.asaman.engine.event.Event;
 import org.asaman.engine.event.Listener;
 import org.asaman.proof.check.rebuild.Reproducer;
+import org.asaman.proof.model.Cause;
 import org.asaman.proof.model.ContentOutcome;
 import org.asaman.proof.model.Original;
+import org.asaman.proof.model.RepositoryOutcome;
 import org.asaman.proof.model.Result;
 import org.asaman.proof.model.VerificationResult;
 
@@ -27,7 +26,8 @@ import org.asaman.proof.model.VerificationResult;
 /// @param rebuilt which wheels are to be rebuilt
 record ReleaseChecks(
     QuickCheck quick,
-    RebuildCheck rebuilds, Optional<RepositoryRun> repositories,
+    RebuildCheck rebuilds,
+    Optional<RepositoryRun> repositories,
     Predicate<Original> rebuilt,
     VerifyOptions options,
     Listener listener) {
@@ -86,15 +86,22 @@ record ReleaseChecks(
   private List<VerificationResult> finish(
       ReleasePlan plan, Map<Original, VerificationResult> compared) throws InterruptedException {
     List<VerificationResult> results = new ArrayList<>();
-for (VerificationResult result : plan.settled()) {
- // Without a wheel, the installer builds the source distribution.
- results.add(repositories.isPresent() && result.rebuild().causes().contains(Cause.NO_WHEEL) ? result.with(repositories.get().ofSource(plan.release(), plan.hashes())) : result); }
+    for (VerificationResult result : plan.settled()) {
+      // Without a wheel, the installer builds the source distribution.
+      results.add(
+          repositories.isPresent() && result.rebuild().causes().contains(Cause.NO_WHEEL)
+              ? result.with(repositories.get().ofSource(plan.release(), plan.hashes()))
+              : result);
+    }
     Reproducer.Siblings siblings = new Reproducer.Siblings();
     for (Original wheel : plan.wheels()) {
       Optional<VerificationResult> first = Optional.ofNullable(compared.get(wheel));
-      VerificationResult result = rebuilt.test(wheel) && first.filter(result -> isWrongDownload(wheel, result)).isEmpty()
+      VerificationResult result =
+          rebuilt.test(wheel) && first.filter(one -> isWrongDownload(wheel, one)).isEmpty()
               ? rebuilds.check(wheel, siblings, first.flatMap(VerificationResult::contents))
-              : withKnownRebuild(wheel, first.orElseThrow()); results.add(repositories.isPresent() ? result.with(repositories.get().ofWheel(wheel)) : result);
+              : withKnownRebuild(wheel, first.orElseThrow());
+      results.add(
+          repositories.isPresent() ? result.with(repositories.get().ofWheel(wheel)) : result);
     }
     listener.on(finished(plan.release().subject(), results));
     return results.stream().map(result -> result.at(plan.listedAt())).toList();
@@ -130,8 +137,14 @@ for (VerificationResult result : plan.settled()) {
     if (all.contains(Result.DIFFERS)) {
       return Result.DIFFERS.finished(subject);
     }
-Optional<RepositoryOutcome> unverified = results.stream().flatMap(result -> result.repository().stream()).filter(outcome -> outcome.status() != RepositoryOutcome.Status.VERIFIED).findFirst();
-if (unverified.isPresent()) { return new Event.Finished(subject, Event.Outcome.FAILED, unverified.get().word()); }
+    Optional<RepositoryOutcome> unverified =
+        results.stream()
+            .flatMap(result -> result.repository().stream())
+            .filter(outcome -> outcome.status() != RepositoryOutcome.Status.VERIFIED)
+            .findFirst();
+    if (unverified.isPresent()) {
+      return new Event.Finished(subject, Event.Outcome.FAILED, unverified.get().word());
+    }
     return results.stream()
         .flatMap(result -> result.quick().stream())
         .min(Comparator.comparing(ContentOutcome::isTraced))

@@ -1,7 +1,5 @@
 package org.asaman.proof.verify;
 
-import org.asaman.formats.requirements.Hash;
-
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -9,6 +7,7 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Wording;
+import org.asaman.formats.requirements.Hash;
 import org.asaman.formats.requirements.Origin;
 import org.asaman.formats.requirements.Release;
 import org.asaman.proof.input.LockDiff;
@@ -26,9 +25,11 @@ record ReleasePlan(
     List<Original> wheels,
     List<VerificationResult> settled,
     List<Coverage.LeftOut> leftOut,
-    Optional<Origin> listedAt, List<Hash> hashes) {
+    Optional<Origin> listedAt,
+    List<Hash> hashes) {
   static ReleasePlan of(Original wheel) {
-    return new ReleasePlan(wheel.release(), List.of(wheel), List.of(), List.of(), Optional.empty(), List.of());
+    return new ReleasePlan(
+        wheel.release(), List.of(wheel), List.of(), List.of(), Optional.empty(), List.of());
   }
 
   static ReleasePlan of(
@@ -45,14 +46,16 @@ record ReleasePlan(
           List.copyOf(selected.wheels()),
           settled,
           selected.leftOut(),
-          dependency.listedAt(), dependency.hashes());
+          dependency.listedAt(),
+          dependency.hashes());
     } catch (AsamanException e) {
       return new ReleasePlan(
           release,
           List.of(),
           List.of(Failure.of(e.problem()).resultOf(release, Wording.lines(e.problem()))),
           List.of(),
-          dependency.listedAt(), dependency.hashes());
+          dependency.listedAt(),
+          dependency.hashes());
     }
   }
 

@@ -1,64 +1,103 @@
 package org.asaman.proof.verify;
 
 import java.util.ArrayList;
-import org.asaman.formats.problem.AsamanException;
-import org.asaman.proof.model.Cause;
 import java.util.Collections;
 import java.util.Comparator;
-import java.util.concurrent.ConcurrentHashMap;
-import org.asaman.formats.digest.Digest;
-import org.asaman.engine.index.DistributionFile;
-import org.asaman.proof.model.Failure;
-import org.asaman.formats.requirements.Hash;
-import org.asaman.proof.input.HostedWheels;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import org.asaman.proof.model.Original;
-import org.asaman.formats.requirements.Release;
-import org.asaman.proof.model.RepositoryOutcome;
+import java.util.concurrent.ConcurrentHashMap;
+import org.asaman.engine.index.DistributionFile;
 import org.asaman.engine.index.Sdist;
 import org.asaman.engine.index.SdistFinder;
+import org.asaman.engine.service.BuildService;
+import org.asaman.engine.service.RequirementsInput;
+import org.asaman.formats.config.Config;
+import org.asaman.formats.digest.Digest;
+import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Wording;
+import org.asaman.formats.requirements.Hash;
+import org.asaman.formats.requirements.Release;
+import org.asaman.proof.check.repository.RepositoryCheck;
+import org.asaman.proof.check.source.SourceComparison;
+import org.asaman.proof.input.HostedWheels;
+import org.asaman.proof.model.Cause;
+import org.asaman.proof.model.Failure;
+import org.asaman.proof.model.Original;
+import org.asaman.proof.model.RepositoryOutcome;
 
-/// Chooses the file that stands for a release, and compares each such file with its repository once.
+/// Chooses the file that stands for a release, and compares each such file with its repository
+/// once.
 final class RepositoryRun {
- private final HostedWheels hosted;
- private final RepositoryCheck check;
- private final Map<RepositoryOutcome.Compared, RepositoryOutcome> done = new ConcurrentHashMap<>();
+  private final HostedWheels hosted;
+  private final RepositoryCheck check;
+  private final RepositoryCheck.FileComparison comparison;
+  private final Map<RepositoryOutcome.Compared, RepositoryOutcome> done = new ConcurrentHashMap<>();
 
- RepositoryRun(HostedWheels hosted, RepositoryCheck check) { this.hosted = hosted; this.check = check; }
-
- /// Compares the source distribution that the wheel must come from, or else the wheel.
- RepositoryOutcome ofWheel(Original wheel) throws InterruptedException {
-  try { return compare(wheel.release(), hosted.sdistOrWheel(wheel)); } catch (AsamanException e) { return unreadable(e); }
- }
-
- /// The worst outcome of the source distributions that the hashes permit.
- RepositoryOutcome ofSource(Release release, List<Hash> hashes) throws InterruptedException {
-  try {
-   List<RepositoryOutcome> outcomes = new ArrayList<>();
-   for (Sdist sdist : new SdistFinder(hosted.index()).pinned(release.name(), release.version(), hashes)) {
-    Digest content = hosted.index().download(sdist.file(), hashes, hosted.store());
-    outcomes.add(compare(release, sdist.file().with(new Hash("sha256", content.hash()))));
-   }
-   return Collections.max(outcomes, Comparator.comparing(RepositoryOutcome::status));
-  } catch (AsamanException e) { return unreadable(e); }
- }
-
- private RepositoryOutcome compare(Release release, DistributionFile file) throws InterruptedException {
-  Digest content = file.sha256().flatMap(hosted.store()::named).orElseGet(() -> hosted.fetch(release.name(), file));
-  RepositoryOutcome.Compared compared = new RepositoryOutcome.Compared(file.filename(), content.hash());
-  RepositoryOutcome outcome = done.get(compared);
-  if (outcome == null) {
-   outcome = check.check(release, file, content).about(compared);
-   done.put(compared, outcome);
+  RepositoryRun(BuildService service, BuildService.HostedBuilds builds, VerifyOptions options) {
+    this.hosted = new HostedWheels(service.store(), builds.index());
+    this.check =
+        new RepositoryCheck(
+            service.store(),
+            builds.index(),
+            options.policy().config().repository(),
+            service.environment());
+    Config config =
+        builds.inputs().stream().map(RequirementsInput::config).findFirst().orElse(Config.NONE);
+    this.comparison =
+        options.quick() || options.rebuild() == Rebuild.NEVER
+            ? SourceComparison::compare
+            : (release, files, commit, folder) ->
+                SourceComparison.compare(
+                    release, files, commit, folder, builds.builds().getFirst(), config);
   }
-  return outcome;
- }
 
- private static RepositoryOutcome unreadable(AsamanException failure) {
-  boolean temporary = Failure.of(failure.problem()).cause() == Cause.NO_ANSWER;
-  return RepositoryOutcome.stopped(Optional.empty(), temporary ? RepositoryOutcome.Reason.UNREACHABLE : RepositoryOutcome.Reason.UNREADABLE, Wording.oneLine(failure.problem()));
- }
+  /// Compares the source distribution that the wheel must come from, or else the wheel.
+  RepositoryOutcome ofWheel(Original wheel) throws InterruptedException {
+    try {
+      return compare(wheel.release(), hosted.sdistOrWheel(wheel));
+    } catch (AsamanException e) {
+      return unreadable(e);
+    }
+  }
+
+  /// The worst outcome of the source distributions that the hashes permit.
+  RepositoryOutcome ofSource(Release release, List<Hash> hashes) throws InterruptedException {
+    try {
+      List<RepositoryOutcome> outcomes = new ArrayList<>();
+      for (Sdist sdist :
+          new SdistFinder(hosted.index()).pinned(release.name(), release.version(), hashes)) {
+        Digest content = hosted.index().download(sdist.file(), hashes, hosted.store());
+        outcomes.add(compare(release, sdist.file().with(new Hash("sha256", content.hash()))));
+      }
+      return Collections.max(outcomes, Comparator.comparing(RepositoryOutcome::status));
+    } catch (AsamanException e) {
+      return unreadable(e);
+    }
+  }
+
+  private RepositoryOutcome compare(Release release, DistributionFile file)
+      throws InterruptedException {
+    Digest content =
+        file.sha256()
+            .flatMap(hosted.store()::named)
+            .orElseGet(() -> hosted.fetch(release.name(), file));
+    RepositoryOutcome.Compared compared =
+        new RepositoryOutcome.Compared(file.filename(), content.hash());
+    RepositoryOutcome outcome = done.get(compared);
+    if (outcome == null) {
+      outcome =
+          check.check(release, file, hosted.store().path(content), comparison).about(compared);
+      done.put(compared, outcome);
+    }
+    return outcome;
+  }
+
+  private static RepositoryOutcome unreadable(AsamanException failure) {
+    boolean temporary = Failure.of(failure.problem()).cause() == Cause.NO_ANSWER;
+    return RepositoryOutcome.stopped(
+        Optional.empty(),
+        temporary ? RepositoryOutcome.Reason.UNREACHABLE : RepositoryOutcome.Reason.UNREADABLE,
+        Wording.oneLine(failure.problem()));
+  }
 }

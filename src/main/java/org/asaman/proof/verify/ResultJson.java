@@ -57,7 +57,8 @@ public record ResultJson(
     @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Votes> votes,
     @JsonInclude(JsonInclude.Include.NON_ABSENT) @JsonProperty("listed-at")
         Optional<Origin> listedAt,
-    @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Contents> contents, @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<RepositoryJson> repository) {
+    @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Contents> contents,
+    @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<RepositoryJson> repository) {
   private static final JsonMapper JSON =
       JsonMapper.builder()
           .disable(MapperFeature.SORT_PROPERTIES_ALPHABETICALLY)
@@ -156,7 +157,8 @@ public record ResultJson(
         publication.uploaded(),
         wheel.votes(),
         wheel.listedAt(),
-        wheel.contents().map(Contents::of), wheel.repository().map(RepositoryJson::of));
+        wheel.contents().map(Contents::of),
+        wheel.repository().map(RepositoryJson::of));
   }
 
   public static String write(VerificationResult wheel) {
@@ -191,6 +193,7 @@ public record ResultJson(
             uploaded),
         votes,
         listedAt,
-        contents.map(Contents::outcome), repository.map(RepositoryJson::outcome));
+        contents.map(Contents::outcome),
+        repository.map(RepositoryJson::outcome));
   }
 }

@@ -38,7 +38,11 @@ public record SignedResults(
           attempt.recipe().orElseThrow(),
           attempt.rebuilt().get(),
           new Provenance.Published(
-              artifact.filename(), artifact.sha256(), wheel.result(), wheel.summary(), wheel.repository()),
+              artifact.filename(),
+              artifact.sha256(),
+              wheel.result(),
+              wheel.summary(),
+              wheel.repository()),
           votes);
     } else if (built.isPresent()) {
       if (wheel.result() == Result.MATCH && attempt.tries() > 0) {
@@ -50,7 +54,8 @@ public record SignedResults(
           artifact.sha256(),
           Optional.empty(),
           Optional.empty(),
-          votes, wheel.repository());
+          votes,
+          wheel.repository());
     } else {
       artifact.wheel().ifPresent(folder::withdraw);
     }

@@ -1,7 +1,5 @@
 package org.asaman.proof.verify;
 
-import org.asaman.proof.model.RepositoryOutcome;
-
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -11,6 +9,7 @@ import org.asaman.formats.requirements.Release;
 import org.asaman.formats.wheel.WheelName;
 import org.asaman.proof.model.ContentOutcome;
 import org.asaman.proof.model.Coverage;
+import org.asaman.proof.model.RepositoryOutcome;
 import org.asaman.proof.model.Result;
 import org.asaman.proof.model.VerificationResult;
 
@@ -81,8 +80,14 @@ public record StaleException(VerifyConfig.Allowed exception, Why why) {
   /// Whether the check that the exception is for ran, and gave another result.
   private static boolean contradicts(VerificationResult wheel, VerifyConfig.Allowed exception) {
     // A build from the commit may explain what a quick run still needs the exception for.
-if (exception.result().startsWith("repository-") || !exception.paths().isEmpty()) { return wheel.quick().isPresent() && wheel.repository().filter(outcome -> outcome.status() == RepositoryOutcome.Status.VERIFIED).isPresent(); }
-if (exception.result().equals("unexplained")) {
+    if (exception.result().startsWith("repository-") || !exception.paths().isEmpty()) {
+      return wheel.quick().isPresent()
+          && wheel
+              .repository()
+              .filter(outcome -> outcome.status() == RepositoryOutcome.Status.VERIFIED)
+              .isPresent();
+    }
+    if (exception.result().equals("unexplained")) {
       return wheel.contents().filter(ContentOutcome::isTraced).isPresent();
     }
     // A quick run may still need the exception, even if the rebuild passes.

@@ -19,14 +19,28 @@ public record Verification(List<Entry> entries, Coverage coverage, List<StaleExc
   }
 
   /// One result with the decisions on the wheel and on its repository.
-  public record Entry(VerificationResult wheel, Decision decision, Optional<RepositoryDecision> repository) {
-public Entry(VerificationResult wheel, Decision decision) { this(wheel, decision, Optional.empty()); }
+  public record Entry(
+      VerificationResult wheel, Decision decision, Optional<RepositoryDecision> repository) {
+    public Entry(VerificationResult wheel, Decision decision) {
+      this(wheel, decision, Optional.empty());
+    }
 
-/// The worse of the two decisions.
-public Decision overall() { return repository.map(RepositoryDecision::decision).filter(other -> !decision.isFailure() && (other.isFailure() || decision instanceof Decision.Passes)).orElse(decision); }
+    /// The worse of the two decisions.
+    public Decision overall() {
+      return repository
+          .map(RepositoryDecision::decision)
+          .filter(other ->
+              !decision.isFailure() && (other.isFailure() || decision instanceof Decision.Passes))
+          .orElse(decision);
+    }
 
-private Stream<VerifyConfig.Allowed> exceptions() {
- return Stream.concat(decision instanceof Decision.Allowed allowed ? Stream.of(allowed.exception()) : Stream.empty(), repository.stream().flatMap(one -> one.exceptions().stream())); }
+    private Stream<VerifyConfig.Allowed> exceptions() {
+      return Stream.concat(
+          decision instanceof Decision.Allowed allowed
+              ? Stream.of(allowed.exception())
+              : Stream.empty(),
+          repository.stream().flatMap(one -> one.exceptions().stream()));
+    }
 
     /// A wheel that fails without a finding, such as one with a wrong hash, may hold any code.
     private Finding worst() {
@@ -67,10 +81,7 @@ private Stream<VerifyConfig.Allowed> exceptions() {
 
   /// The exceptions that accept a result, each once.
   public List<VerifyConfig.Allowed> exceptions() {
-    return entries.stream()
-        .flatMap(Entry::exceptions)
-        .distinct()
-        .toList();
+    return entries.stream().flatMap(Entry::exceptions).distinct().toList();
   }
 
   /// Notes the exceptions of the settings that no longer apply.

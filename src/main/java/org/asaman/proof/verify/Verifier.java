@@ -1,11 +1,5 @@
 package org.asaman.proof.verify;
 
-import org.asaman.formats.requirements.Hash;
-import org.asaman.engine.build.Parallel;
-import org.asaman.engine.build.RecordedWheel;
-import org.asaman.formats.requirements.Release;
-import org.asaman.proof.model.RepositoryOutcome;
-
 import static org.asaman.formats.problem.AsamanException.refuseIf;
 
 import java.util.ArrayList;
@@ -13,6 +7,8 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import org.asaman.engine.build.Parallel;
+import org.asaman.engine.build.RecordedWheel;
 import org.asaman.engine.event.Listener;
 import org.asaman.engine.index.PackageIndex;
 import org.asaman.engine.service.BuildRequest;
@@ -21,6 +17,8 @@ import org.asaman.engine.store.Store;
 import org.asaman.formats.config.VerifyConfig;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.otherlocks.Selection;
+import org.asaman.formats.requirements.Hash;
+import org.asaman.formats.requirements.Release;
 import org.asaman.formats.wheel.Tag;
 import org.asaman.formats.wheel.WheelName;
 import org.asaman.proof.check.rebuild.Reproducer;
@@ -33,6 +31,7 @@ import org.asaman.proof.model.ContentOutcome;
 import org.asaman.proof.model.Coverage;
 import org.asaman.proof.model.Finding;
 import org.asaman.proof.model.Original;
+import org.asaman.proof.model.RepositoryOutcome;
 import org.asaman.proof.model.VerificationResult;
 import org.asaman.proof.model.Votes;
 
@@ -73,7 +72,9 @@ public record Verifier(BuildService service, VerifyOptions options, Listener lis
         }
         // In a full run, a package that now applies here too still needs its rebuild.
         targets.leaveOutUnchanged(builds, options.selection(), service.store(), listener);
-        PublishedRun run = new PublishedRun(targets, builds, rebuilds(builds), repositories(builds), options, listener);
+        PublishedRun run =
+            new PublishedRun(
+                targets, builds, rebuilds(builds), repositories(builds), options, listener);
         results.addAll(run.run());
         coverage = run.coverage(builds.inputs(), results).with(targets.diff().map(LockDiff::since));
       }
@@ -84,8 +85,10 @@ public record Verifier(BuildService service, VerifyOptions options, Listener lis
           service.withTrustedPython(request.with(List.of(), request.settings()), listener);
       PackageIndex index = service.index(bare, listener);
       results.addAll(
-          withRepositories(new RecordedRun(service, bare, index, witnesses(index), options.rebuild(), listener)
-              .run(targets.recorded), targets.recorded));
+          withRepositories(
+              new RecordedRun(service, bare, index, witnesses(index), options.rebuild(), listener)
+                  .run(targets.recorded),
+              targets.recorded));
     }
     return options.policy().decide(onceEach(results), coverage);
   }
@@ -100,7 +103,8 @@ public record Verifier(BuildService service, VerifyOptions options, Listener lis
               wheel.artifact(),
               wheel.result(),
               wheel.summary(),
-              wheel.isAltered(), wheel.repository(),
+              wheel.isAltered(),
+              wheel.repository(),
               wheel.votes().map(Votes::suffice),
               members),
           wheel);
@@ -139,33 +143,59 @@ public record Verifier(BuildService service, VerifyOptions options, Listener lis
           again
               ? rebuilds.withoutCache(wheel, none, contents)
               : rebuilds.check(wheel, none, contents);
-      listener.on(result.result().finished(name.release().subject())); return withRepository(result, wheel, builds);
+      listener.on(result.result().finished(name.release().subject()));
+      return withRepository(result, wheel, builds);
     }
   }
 
   /// Compares one source distribution with its repository, which the policy must ask for.
-public RepositoryOutcome compareSource(Release release, String sha256) throws InterruptedException {
- try (BuildService.HostedBuilds builds = builds()) { return repositories(builds).orElseThrow().ofSource(release, List.of(new Hash("sha256", sha256))); } }
+  public RepositoryOutcome compareSource(Release release, String sha256)
+      throws InterruptedException {
+    try (BuildService.HostedBuilds builds = builds()) {
+      return repositories(builds)
+          .orElseThrow()
+          .ofSource(release, List.of(new Hash("sha256", sha256)));
+    }
+  }
 
-private VerificationResult withRepository(VerificationResult result, Original wheel, BuildService.HostedBuilds builds) throws InterruptedException {
- Optional<RepositoryRun> repositories = repositories(builds);
- return repositories.isPresent() ? result.with(repositories.get().ofWheel(wheel)) : result; }
+  private VerificationResult withRepository(
+      VerificationResult result, Original wheel, BuildService.HostedBuilds builds)
+      throws InterruptedException {
+    Optional<RepositoryRun> repositories = repositories(builds);
+    return repositories.isPresent() ? result.with(repositories.get().ofWheel(wheel)) : result;
+  }
 
-/// For wheels that asaman built, the record names the source distribution.
-private List<VerificationResult> withRepositories(List<VerificationResult> results, List<RecordedWheel> recorded) throws InterruptedException {
- if (!options.policy().requiresRepository()) { return results; }
- try (BuildService.HostedBuilds builds = builds()) {
-  RepositoryRun repositories = repositories(builds).orElseThrow();
-  return Parallel.build(options.request().settings().jobs(), results, result -> {
-   Release release = result.artifact().release().orElseThrow();
-   return result.with(repositories.ofSource(release, recorded.stream().filter(wheel -> wheel.release().equals(release)).map(wheel -> new Hash("sha256", wheel.record().inputs().sdist().sha256())).toList())); }); } }
+  /// For wheels that asaman built, the record names the source distribution.
+  private List<VerificationResult> withRepositories(
+      List<VerificationResult> results, List<RecordedWheel> recorded) throws InterruptedException {
+    if (!options.policy().requiresRepository()) {
+      return results;
+    }
+    try (BuildService.HostedBuilds builds = builds()) {
+      RepositoryRun repositories = repositories(builds).orElseThrow();
+      return Parallel.build(
+          options.request().settings().jobs(),
+          results,
+          result -> {
+            Release release = result.artifact().release().orElseThrow();
+            return result.with(
+                repositories.ofSource(
+                    release,
+                    recorded.stream()
+                        .filter(wheel -> wheel.release().equals(release))
+                        .map(wheel -> new Hash("sha256", wheel.record().inputs().sdist().sha256()))
+                        .toList()));
+          });
+    }
+  }
 
-private Optional<RepositoryRun> repositories(BuildService.HostedBuilds builds) {
- if (!options.policy().requiresRepository()) { return Optional.empty(); }
- HostedWheels hosted = new HostedWheels(service.store(), builds.index());
- return Optional.of(new RepositoryRun(hosted, CHECK)); }
+  private Optional<RepositoryRun> repositories(BuildService.HostedBuilds builds) {
+    return options.policy().requiresRepository()
+        ? Optional.of(new RepositoryRun(service, builds, options))
+        : Optional.empty();
+  }
 
-/// Reads the input files and finds the interpreters. Index pages are remembered until it is
+  /// Reads the input files and finds the interpreters. Index pages are remembered until it is
   /// closed.
   public BuildService.HostedBuilds builds() throws InterruptedException {
     return builds(true);

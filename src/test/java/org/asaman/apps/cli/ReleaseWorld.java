@@ -1,7 +1,5 @@
 package org.asaman.apps.cli;
 
-import java.util.HashMap;
-
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import java.io.BufferedReader;
@@ -9,6 +7,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Base64;
+import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -60,13 +59,21 @@ final class ReleaseWorld implements AutoCloseable {
   private final Path folder;
   final Commands commands;
 
-/// More environment variables for the program.
-final Map<String, String> variables = new HashMap<>();
+  /// More environment variables for the program.
+  final Map<String, String> variables = new HashMap<>();
 
   ReleaseWorld(Path folder) throws IOException {
     System.setProperty("asaman.uv", Needed.uv().toString());
     this.folder = folder;
-    commands = new Commands(folder, Optional.of(index), (environment, out, err, arguments) -> { Map<String, String> all = new HashMap<>(environment); all.putAll(variables); return HostedWorld.program(all, out, err, arguments); });
+    commands =
+        new Commands(
+            folder,
+            Optional.of(index),
+            (environment, out, err, arguments) -> {
+              Map<String, String> all = new HashMap<>(environment);
+              all.putAll(variables);
+              return HostedWorld.program(all, out, err, arguments);
+            });
     String script =
         "import os, sys; print(sys.executable, sys.version_info[1], os.uname()[4], sep='\\n')";
     try (BufferedReader answer =

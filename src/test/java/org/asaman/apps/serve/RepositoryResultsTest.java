@@ -1,61 +1,91 @@
 package org.asaman.apps.serve;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.net.URI;
+import java.nio.file.Path;
 import java.util.Collection;
-import org.asaman.engine.index.DistributionFile;
-import org.asaman.formats.requirements.Hash;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
-import org.junit.jupiter.params.ParameterizedTest;
-import java.nio.file.Path;
+import org.asaman.engine.index.DistributionFile;
 import org.asaman.engine.index.Project;
+import org.asaman.formats.config.VerifyConfig;
+import org.asaman.formats.requirements.Hash;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.proof.model.RepositoryOutcome;
 import org.asaman.proof.model.Result;
 import org.junit.jupiter.api.io.TempDir;
-import java.net.URI;
+import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
-import org.asaman.formats.config.VerifyConfig;
-import static org.assertj.core.api.Assertions.assertThat;
 
 final class RepositoryResultsTest {
- private static final String SHA256 = "%064x".formatted(1);
- private static final Optional<RepositoryOutcome.Source> SOURCE = Optional.of(new RepositoryOutcome.Source("https://code.test/tool", RepositoryOutcome.ClaimedBy.METADATA, Optional.of("a".repeat(40)), Optional.empty(), Optional.of("main"), ""));
- @TempDir Path folder;
+  private static final String SHA256 = "%064x".formatted(1);
+  private static final Optional<RepositoryOutcome.Source> SOURCE =
+      Optional.of(
+          new RepositoryOutcome.Source(
+              "https://code.test/tool",
+              RepositoryOutcome.ClaimedBy.METADATA,
+              Optional.of("a".repeat(40)),
+              Optional.empty(),
+              Optional.of("main"),
+              ""));
+  @TempDir Path folder;
 
- private static Collection<String> objections(Wheels wheels, boolean required) {
-  Wheel known = wheels.of("tool").getFirst();
-  DistributionFile file = new DistributionFile("tool-1.0-py3-none-any.whl", known.isSource() ? Wheels.Built.PLACE : URI.create("file:/tool"), List.of(new Hash("sha256", SHA256)), Optional.empty(), OptionalLong.empty());
-  return new Judge(Result.MATCH, VerifyConfig.NONE.withRepository(required)).objections(new Project(ProjectName.of("tool"), "here", List.of(file), Optional.empty()), Map.of(SHA256, known)).values(); }
+  private static Collection<String> objections(Wheels wheels, boolean required) {
+    Wheel known = wheels.of("tool").getFirst();
+    DistributionFile file =
+        new DistributionFile(
+            "tool-1.0-py3-none-any.whl",
+            known.isSource() ? Wheels.Built.PLACE : URI.create("file:/tool"),
+            List.of(new Hash("sha256", SHA256)),
+            Optional.empty(),
+            OptionalLong.empty());
+    return new Judge(Result.MATCH, VerifyConfig.NONE.withRepository(required))
+        .objections(
+            new Project(ProjectName.of("tool"), "here", List.of(file), Optional.empty()),
+            Map.of(SHA256, known))
+        .values();
+  }
 
- private static void finish(Wheels wheels, Optional<RepositoryOutcome> outcome) {
-  Wheel wheel = wheels.take("a").orElseThrow();
-  wheels.repositories().keep(wheel, "a", outcome);
-  wheels.done(wheel, "a", Result.MATCH, "", false, "{}"); }
+  private static void finish(Wheels wheels, Optional<RepositoryOutcome> outcome) {
+    Wheel wheel = wheels.take("a").orElseThrow();
+    wheels.repositories().keep(wheel, "a", outcome);
+    wheels.done(wheel, "a", Result.MATCH, "", false, "{}");
+  }
 
- @ParameterizedTest @ValueSource(strings = {"tool-1.0-py3-none-any.whl", "tool-1.0.tar.gz"})
- void aMatchIsNotEnoughOnceTheRepositoryIsRequired(String filename) {
-  try (Wheels wheels = Wheels.open(folder.resolve("asaman.db").toString())) {
-   wheels.ask(SHA256, "tool", "1.0", filename, 1);
-   finish(wheels, Optional.empty());
-   assertThat(objections(wheels, true)).singleElement().asString().contains("not verified yet");
+  @ParameterizedTest
+  @ValueSource(strings = {"tool-1.0-py3-none-any.whl", "tool-1.0.tar.gz"})
+  void aMatchIsNotEnoughOnceTheRepositoryIsRequired(String filename) {
+    try (Wheels wheels = Wheels.open(folder.resolve("asaman.db").toString())) {
+      wheels.ask(SHA256, "tool", "1.0", filename, 1);
+      finish(wheels, Optional.empty());
+      assertThat(objections(wheels, true)).singleElement().asString().contains("not verified yet");
 
-   wheels.repositories().queueUnchecked();
-   finish(wheels, Optional.of(RepositoryOutcome.stopped(SOURCE, RepositoryOutcome.Reason.NOT_ON_BRANCH, "")));
-   assertThat(objections(wheels, true)).containsExactly("repository-differs: the commit is on no branch");
-   assertThat(objections(wheels, false)).isEmpty();
-   assertThat(wheels.requested().withoutMatch()).hasSize(1);
-   assertThat(ProjectState.of("tool", wheels.of("tool")).isGood()).isFalse();
+      wheels.repositories().queueUnchecked();
+      finish(
+          wheels,
+          Optional.of(
+              RepositoryOutcome.stopped(SOURCE, RepositoryOutcome.Reason.NOT_ON_BRANCH, "")));
+      assertThat(objections(wheels, true))
+          .containsExactly("repository-differs: the commit is on no branch");
+      assertThat(objections(wheels, false)).isEmpty();
+      assertThat(wheels.requested().withoutMatch()).hasSize(1);
+      assertThat(ProjectState.of("tool", wheels.of("tool")).isGood()).isFalse();
 
-   assertThat(wheels.again(SHA256)).isTrue();
-   finish(wheels, Optional.of(new RepositoryOutcome(SOURCE, List.of(), List.of(), List.of(), List.of())));
-   wheels.repositories().queueUnchecked();
-   assertThat(wheels.waiting()).isZero();
-   assertThat(objections(wheels, true)).isEmpty();
-   assertThat(wheels.requested().withoutMatch()).isEmpty();
+      assertThat(wheels.again(SHA256)).isTrue();
+      finish(
+          wheels,
+          Optional.of(new RepositoryOutcome(SOURCE, List.of(), List.of(), List.of(), List.of())));
+      wheels.repositories().queueUnchecked();
+      assertThat(wheels.waiting()).isZero();
+      assertThat(objections(wheels, true)).isEmpty();
+      assertThat(wheels.requested().withoutMatch()).isEmpty();
 
-   wheels.repositories().retry(wheels.of("tool").getFirst());
-   assertThat(wheels.waiting()).isOne();
-   assertThat(wheels.take("a")).isEmpty();
-  } } }
+      wheels.repositories().retry(wheels.of("tool").getFirst());
+      assertThat(wheels.waiting()).isOne();
+      assertThat(wheels.take("a")).isEmpty();
+    }
+  }
+}
