@@ -99,15 +99,16 @@ public final class RepositoryCheck {
           link.orElse(""));
     }
     RepositoryOutcome first = follow(claims.getFirst(), subject);
-    if (claims.size() == 1
-        || first.obstacles().stream()
-            .noneMatch(
-                one -> one.reason() == Reason.NO_COMMIT || one.reason() == Reason.UNREACHABLE)) {
+    if (claims.size() == 1 || first.status() == Status.VERIFIED || has(first, Reason.TAG_MOVED)) {
       return first;
     }
     // Some projects publish from a second repository, which holds only the workflow.
     RepositoryOutcome second = follow(claims.getLast(), subject);
-    return second.status() == Status.VERIFIED || !first.isTemporary() ? second : first;
+    return second.status() == Status.VERIFIED || has(first, Reason.NO_COMMIT) ? second : first;
+  }
+
+  private static boolean has(RepositoryOutcome outcome, Reason reason) {
+    return outcome.obstacles().stream().anyMatch(one -> one.reason() == reason);
   }
 
   private RepositoryOutcome follow(Claim claim, Subject subject) throws InterruptedException {

@@ -229,6 +229,21 @@ class RepositoryCheckTest {
   }
 
   @Test
+  void manyUploadsInARowDoNotConfirmAnotherRepository() throws Exception {
+    commit(CLEAN);
+    host.commit("o/fork", project("", MARKED));
+    publish("1.0", "Home-page: " + URL, CLEAN, Map.of("upload-time", "2024-01-01T00:00:00Z"));
+    for (int day = 1; day <= 8; day++) {
+      publish(
+          "1." + day,
+          "Home-page: https://github.com/o/fork",
+          MARKED,
+          Map.of("upload-time", "2024-06-0" + day + "T00:00:00Z"));
+    }
+    fails("1.8", Status.DIFFERS, Reason.OTHER_REPOSITORY);
+  }
+
+  @Test
   void prefersSettingsToTheAttestationAndThatToMetadata() throws Exception {
     commit(CLEAN);
     git("tag 1.0");
@@ -244,6 +259,16 @@ class RepositoryCheckTest {
         CLEAN,
         Map.of("provenance", served.url("/attested").toString()));
     assertThat(verified("1.0").claimedBy()).isEqualTo(ClaimedBy.ATTESTATION);
+    host.commit("o/other", project("", MARKED));
+    git("tag 1.1");
+    publish(
+        "1.1",
+        "Home-page: https://github.com/o/other",
+        MARKED,
+        Map.of("provenance", served.url("/attested").toString()));
+    assertThat(verified("1.1").claimedBy())
+        .as("published from a second repository")
+        .isEqualTo(ClaimedBy.METADATA);
     config =
         new RepositoryConfig(
             true, Map.of(ProjectName.of("demo"), folder.resolve(REPO).toString()), List.of());
