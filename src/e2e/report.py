@@ -371,6 +371,36 @@ def check_quick(filled, data):
                 "No new wheels … since main … Settings to review … require … match → unknown in asaman.toml")
 
 
+def make_repository(folder):
+    """A real run against a repository whose six.py lacks one line of the release."""
+    folder.mkdir()
+    (folder / "requirements.txt").write_text("six==1.16.0\n")
+    (folder / "asaman.toml").write_text('[verify.repositories]\nsix = "six"\n')
+    subprocess.run([sys.executable, "-m", "pip", "install", "--quiet", "--no-compile", "--target", "six", "six==1.16.0"],
+                   cwd=folder, check=True)
+    module = folder / "six/six.py"
+    module.write_text(module.read_text().replace("import functools\n", ""))
+    (folder / "six/LICENSE").write_bytes((folder / "six/six-1.16.0.dist-info/LICENSE").read_bytes())
+    for command in ("init -qb main", "add six.py LICENSE", "commit -qm Release", "tag 1.16.0"):
+        subprocess.run(["git", "-c", "user.name=test", "-c", "user.email=test@example.invalid", *command.split()],
+                       cwd=folder / "six", check=True)
+    subprocess.run([CHECKOUT / "asaman", "verify", "--quick", "--repository", "requirements.txt", "--json", "result.json",
+                    "--store", folder.parent / "store", "--quiet"], cwd=folder, stdout=subprocess.DEVNULL)
+    return json.loads((folder / "result.json").read_text())
+
+
+def check_repository(filled, data):
+    repository = data["wheels"][0]["repository"]
+    filled.open(data)
+    filled.says("a traced wheel needs a look if its repository differs", "#overview",
+                "1 of 1 wheel needs a look … verified for 0 of 1 wheel … traced … repository differs")
+    check_fit(filled.page, None, "a run with repositories")
+    filled.package("its page has the commit, the line and the exception", "six-1.16.0",
+                   f"Repository … the settings … {repository['commit']} … main … import functools … "
+                   f'result = "repository-differs", sha256 = "{repository["compared"]["sha256"]}"')
+    check_fit(filled.page, None, "a repository")
+
+
 def check_comparison(filled, data):
     filled.open(data)
     filled.says("inputs come before differences", "#overview",
@@ -460,6 +490,7 @@ def check_contents(page, template, folder):
     check_verdicts(filled, verdicts)
     check_survey(filled, survey)
     check_quick(filled, make_quick(folder / "quick"))
+    check_repository(filled, make_repository(folder / "repository"))
     check_comparison(filled, comparison)
     for data in (verdicts, survey, comparison):
         check_hostile(filled, data)

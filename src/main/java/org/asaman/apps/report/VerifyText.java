@@ -61,11 +61,12 @@ public record VerifyText(
       out.accept(
           columns.formatted(group.word(), group.wheel().artifact().subject(), group.summary()));
       String indent = " ".repeat(wordWidth + 1);
-      group.source().ifPresent(source -> out.accept(indent + source));
+
       if (oneOfSeveral.test(group.wheel()) && !group.names().isEmpty()) {
         out.accept(indent + "in " + group.names());
       }
       showFiles(group, indent);
+      group.source().ifPresent(source -> out.accept(indent + source));
     }
     if (failures.size() > shown.size()) {
       out.accept("and " + (failures.size() - MOST_WHEELS) + " more; --html FILE shows all");

@@ -49,7 +49,7 @@ const leftOut = () =>
     return [`${count(all.length, what)} ${why}${names}`, all.map((each) => each.name)];
   });
 
-const finding = (each) =>
+const fileFinding = (each) =>
   make(each.grave ? "div.finding.grave" : "div.finding",
     make("h4", make("span.member", member(each.member)), " ", each.grave ? flag(each.concern) : kind(each.concern)),
     make("p", each.what),
@@ -76,7 +76,7 @@ const repositorySection = ({ repository }) => repository &&
       ["Branch", code(repository.branch)],
       ["Folder", code(repository.folder)],
       ["Compared", code(repository.compared?.filename)]),
-    some(repositoryFiles(repository), 50, "div", finding),
+    some(repositoryFiles(repository), 50, "div", fileFinding),
     some(repository.notes, 10, "div", (text) => make("p.note", text)));
 
 function acceptance(wheel) {
@@ -170,7 +170,7 @@ const VERIFIED = {
     return [
       make("p.summary", badge(result), " ", RESULTS[result]?.[1]),
       make("p", summary),
-      block(["What differs", sides], some(findings(wheel), 50, "div", finding)),
+      block(["What differs", sides], some(findings(wheel), 50, "div", fileFinding)),
       repositorySection(wheel),
       block(["Origins", "The quick check compares each file with the source distribution, without a build."],
         wheel.contents && origins(wheel.contents)),
