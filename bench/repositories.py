@@ -18,7 +18,7 @@ class Outcome:
     result: str
     summary: str
     has_leftovers: bool
-    pure: bool
+    sha256: str
 
 
 def git_environment(copies: Path, work: Path) -> dict[str, str]:
@@ -41,8 +41,8 @@ def verify(options: argparse.Namespace, name: str, arguments: list[str]) -> dict
     outcomes: dict[str, Outcome] = {}
     for wheel in json.loads(report.read_text())["wheels"]:
         pin, found = f"{wheel['name']}=={wheel['version']}", wheel["repository"]
-        pure = wheel["filename"].endswith("-any.whl") and (pin not in outcomes or outcomes[pin].pure)
-        outcomes[pin] = Outcome(found["result"], found["summary"], bool(found["members"] or found["unchecked"]), pure)
+        sha256 = (found.get("compared") or {}).get("sha256", "")
+        outcomes[pin] = Outcome(found["result"], found["summary"], bool(found["members"] or found["unchecked"]), sha256)
     return outcomes
 
 
@@ -61,14 +61,17 @@ def main() -> None:
     parser.add_argument("--asaman", default=HERE.parent / "asaman")
     parser.add_argument("--python", default="python3.12")
     parser.add_argument("--quick", action="store_true", help="build nothing")
-    parser.add_argument("--compile", nargs="*", default=[], metavar="NAME", help="also build these packages with machine code")
+    parser.add_argument("--skip", nargs="*", default=["lxml", "numpy", "protobuf"], metavar="NAME", help="do not build these large packages")
     options = parser.parse_args()
     options.work.mkdir(parents=True, exist_ok=True)
     outcomes = verify(options, "quick", ["--quick", "-r", str(HERE / "repositories.txt")])
     show(outcomes)
-    left = [pin for pin, outcome in outcomes.items() if outcome.has_leftovers and (outcome.pure or pin.split("==")[0] in options.compile)]
+    left = [pin for pin, outcome in outcomes.items() if outcome.has_leftovers and pin.split("==")[0] not in options.skip]
     if left and not options.quick:
-        show(outcomes | verify(options, "full", left))
+        # With only the sdist's hash, asaman builds the commit and compiles no wheel.
+        pins = options.work / "left.txt"
+        pins.write_text("".join(f"{pin} --hash=sha256:{outcomes[pin].sha256}\n" for pin in left))
+        show(outcomes | verify(options, "full", ["-r", str(pins)]))
 
 
 if __name__ == "__main__":

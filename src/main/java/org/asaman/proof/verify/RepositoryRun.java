@@ -48,8 +48,7 @@ final class RepositoryRun {
         options.quick() || options.rebuild() == Rebuild.NEVER
             ? SourceComparison::compare
             : (release, files, commit, folder) ->
-                SourceComparison.compare(
-                    release, files, commit, folder, builds.builds().getFirst(), config);
+                SourceComparison.compare(release, files, commit, folder, builds.builds(), config);
   }
 
   /// Compares the source distribution that the wheel must come from, or else the wheel.

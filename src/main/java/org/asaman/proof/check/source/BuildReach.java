@@ -20,11 +20,15 @@ import org.asaman.proof.model.FileRole;
 final class BuildReach {
   private static final Pattern DOCUMENT =
       Pattern.compile(
-          "(?i)(LICEN[CS]E|COPYING|NOTICE|AUTHORS|README|CHANGE(S|LOG)|NEWS)[\\w-]*(\\.(txt|md|rst))?|\\.gitignore");
+          "(?i)(LICEN[CS]E|COPYING|NOTICE|AUTHORS|README|CHANGE(S|LOG)|NEWS|HISTORY)[\\w-]*(\\.(txt|md|rst))?|\\.gitignore");
   private static final Pattern DEVELOPMENT =
       Pattern.compile(
           "_?tests?|testing|docs?|examples?|benchmarks?|\\.(\\w+_cache|idea|vscode|tox|nox|github|hypothesis)");
   private static final List<String> SETTINGS = List.of("pyproject.toml", "setup.py", "setup.cfg");
+  private static final Set<String> LOCKS = Set.of("uv.lock", "poetry.lock", "pdm.lock");
+  private static final Pattern PLAIN_TOOLS =
+      Pattern.compile(
+          "(hatchling|hatch.vcs|hatch.fancy.pypi.readme|flit.core|poetry.core|pdm.backend|uv.build|setuptools(.scm)?|wheel)(?![\\w.-]).*");
   private final SdistFiles sdist;
   private final ProjectTree project;
   private final BuildFiles build;
@@ -94,6 +98,13 @@ final class BuildReach {
     if (build.mentions(path) || path.endsWith(".pth")) {
       return false;
     }
+    if (LOCKS.contains(path)) {
+      // Only plug-ins read a lock, and they must be build requirements.
+      return Content.isPlainText(content)
+          && words.isEmpty()
+          && build.isStatic("dependencies", "optional-dependencies")
+          && build.texts("build-system.requires").allMatch(PLAIN_TOOLS.asMatchPredicate());
+    }
     boolean fixedPackages = build.uses("hatchling|flit|poetry|uv_build");
     if (fixedPackages
         && words.isEmpty()
@@ -107,8 +118,17 @@ final class BuildReach {
         && (fixedPackages
             || top.startsWith(".")
             || (!installed.isEmpty()
-                && installed.stream().allMatch(source -> source.startsWith("src/")))
+                && installed.stream().allMatch(source -> source.matches("(src|lib)/.*")))
             || (FileRole.of(path) == FileRole.DATA && !sdist.has(top + "/__init__.py")));
+  }
+
+  /// Whether a change to a file of the commit is as harmless as a stray file. Changed code never
+  /// is, not even a test.
+  boolean isIdleText(String path, byte[] content) {
+    return (LOCKS.contains(path) || path.endsWith(".md") || path.endsWith(".rst"))
+        && Content.isPlainText(content)
+        && !build.mentions(path)
+        && isStray(path, content);
   }
 
   /// The build settings and modules that only the commit has. Without a module, an import can fall

@@ -56,7 +56,7 @@ record CommitBuild(
         if (e.problem().mayPass()) {
           throw e;
         }
-        left.note("could not build the commit: " + Wording.lines(e.problem()).getFirst());
+        left.buildFailed(Wording.lines(e.problem()).getFirst());
       }
     } catch (IOException e) {
       throw AsamanException.badFile(work, "cannot be written", e, "");

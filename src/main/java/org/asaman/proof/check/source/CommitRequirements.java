@@ -82,9 +82,11 @@ final class CommitRequirements {
     return parse(line).map(CommitRequirements::identity).filter(declared::containsKey).isPresent();
   }
 
-  /// Whether `setup.py` names the package, so that running it may give this requirement.
+  /// Whether `setup.py` names the package or edits the list, so that running it may give this
+  /// requirement.
   boolean mayCompute(String line) {
-    return parse(line).filter(found -> code.indexOf(found.name().value()) >= 0).isPresent();
+    return (lists(line) && code.indexOf("install-requires") >= 0)
+        || parse(line).filter(found -> code.indexOf(found.name().value()) >= 0).isPresent();
   }
 
   private void addScript(String script) {

@@ -9,7 +9,10 @@ import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.apache.commons.io.FilenameUtils;
+import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
+import org.asaman.formats.requirements.Requirement;
 import org.asaman.proof.check.content.CoreMetadata;
 import org.asaman.proof.check.content.DeclaredEntryPoints;
 import org.asaman.proof.check.content.DeclaredRequirements;
@@ -68,7 +71,9 @@ final class GeneratedMetadata {
               text.lines()
                   .filter(line ->
                       !line.isEmpty()
-                          && !source.has(line)
+                          && !source.has(
+                              String.valueOf(
+                                  FilenameUtils.normalize(line.replace('\0', '?'), true)))
                           && !line.matches("(?!/|.*\\.\\./)[\\w./ +@-]+")));
       case "top_level.txt" ->
           refuse(
@@ -109,6 +114,18 @@ final class GeneratedMetadata {
         .ifPresent(line ->
             left.add(
                 Rule.NOT_CHECKED, path, "only a build can confirm that setup.py requires " + line));
+    if (!lines.isEmpty()) { // Older backends list none.
+      Set<ProjectName> listed = names(lines.stream()).collect(Collectors.toSet());
+      refuse(
+          path,
+          names(
+                  source
+                      .buildFiles()
+                      .texts("project.dependencies")
+                      .filter(line -> !line.contains(";")))
+              .filter(name -> !listed.contains(name))
+              .map(name -> "without " + name));
+    }
     refuse(path, others.stream().filter(line -> !requirements.mayCompute(line)));
   }
 
@@ -139,5 +156,9 @@ final class GeneratedMetadata {
 
   private void refuse(String path, Stream<String> undeclared) {
     undeclared.findFirst().ifPresent(fact -> left.add(Rule.NOT_DECLARED_IN_COMMIT, path, fact));
+  }
+
+  private static Stream<ProjectName> names(Stream<String> lines) {
+    return lines.flatMap(line -> CommitRequirements.parse(line).stream()).map(Requirement::name);
   }
 }

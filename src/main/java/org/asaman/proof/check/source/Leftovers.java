@@ -33,6 +33,7 @@ final class Leftovers {
   private final Set<RepositoryOutcome.Obstacle> obstacles = new LinkedHashSet<>();
   private int textLeft = Excerpt.WHEEL_KIB << 10;
   private int diffs;
+  private Optional<String> failure = Optional.empty();
 
   void add(Finding finding) {
     findings.put(finding.member(), finding);
@@ -73,10 +74,6 @@ final class Leftovers {
     strays.add(path);
   }
 
-  void note(String text) {
-    notes.add(text);
-  }
-
   void unavailable(CommitTree.Submodule submodule) {
     obstacles.add(
         new RepositoryOutcome.Obstacle(
@@ -88,10 +85,15 @@ final class Leftovers {
     return findings.values().stream().sorted(Finding.WORST_FIRST).toList();
   }
 
+  void buildFailed(String why) {
+    failure = failure.or(() -> Optional.of("could not build the commit: " + why));
+  }
+
   SourceComparison.Outcome outcome() {
+    failure.filter(_ -> !findings.isEmpty()).ifPresent(notes::add);
     if (!strays.isEmpty()) {
-      note(
-          "not in the commit, but neither built nor installed as code: "
+      notes.add(
+          "added or changed, but neither built nor installed as code: "
               + strays.stream()
                   .limit(MOST_NAMED)
                   .map(Leftovers::shown)

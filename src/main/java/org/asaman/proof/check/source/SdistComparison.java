@@ -5,6 +5,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Predicate;
+import org.asaman.engine.git.CommitTree;
 import org.asaman.engine.git.CommitTree.Entry;
 import org.asaman.formats.requirements.Release;
 import org.asaman.proof.check.content.Content;
@@ -95,6 +96,8 @@ final class SdistComparison {
       left.explained(path);
     } else if (GeneratedMetadata.covers(path)) {
       metadata.check(path, content);
+    } else if (original.isPresent() && reach.isIdleText(path, content)) {
+      left.stray(path);
     } else if (original.isPresent()) {
       left.changed(path, content, original.get());
     } else if (reach.isStray(path, content)) {
@@ -128,7 +131,7 @@ final class SdistComparison {
                   .flatMap(project::content)
                   .filter(po -> MessageCatalog.isCompiledFrom(content, po))
                   .isPresent()
-              : isVersionFile(path, content);
+              : isVersionFile(path, content) || isSubmodulePointer(path, content);
     };
   }
 
@@ -139,6 +142,17 @@ final class SdistComparison {
         && (path.contains("/") || path.toLowerCase(Locale.ROOT).contains("version"))
         && (sdist.buildFiles().mentions(path)
             || sdist.buildFiles().mentions(path.replaceFirst("^src/", "")));
+  }
+
+  /// Git writes this file into each submodule. It must lead to nothing in the release.
+  private boolean isSubmodulePointer(String path, byte[] content) {
+    return path.endsWith("/.git")
+        && project
+            .entry(FilePaths.normal(FilePaths.folder(path)))
+            .filter(entry -> entry.mode() == CommitTree.Mode.SUBMODULE)
+            .isPresent()
+        && Content.text(content).matches("gitdir: (\\.\\./)++\\.git/modules(/\\w[\\w.-]*+)++\r?\n?")
+        && sdist.below("").noneMatch(other -> ("/" + other).contains("/.git/"));
   }
 
   private void checkLink(String path, String target) {

@@ -35,18 +35,26 @@ public final class SourceComparison {
   }
 
   /// Compares, and builds the commit in the sandbox if any file remains.
+  ///
+  /// @param builds one for each Python, the preferred one first
   public static Outcome compare(
       Release release,
       ReleaseFiles files,
       CommitTree tree,
       String folder,
-      RecipeBuilds builds,
+      List<RecipeBuilds> builds,
       Config config)
       throws InterruptedException {
     ProjectTree project = new ProjectTree(tree, FilePaths.asFolder(folder));
     Leftovers left = leftovers(release, files, project);
-    if (!left.all().isEmpty()) {
-      new CommitBuild(release, files, project, builds, left).run(config);
+    for (RecipeBuilds python : builds) {
+      if (left.all().isEmpty()) {
+        break;
+      }
+      new CommitBuild(release, files, project, python, left).run(config);
+      if (!dependsOnPython(project, left)) {
+        break;
+      }
     }
     return left.outcome();
   }
@@ -59,5 +67,13 @@ public final class SourceComparison {
       new SdistComparison(release, files, project, left).run();
     }
     return left;
+  }
+
+  /// `setup.py` can compute requirements and commands from the version of the publisher's Python.
+  private static boolean dependsOnPython(ProjectTree project, Leftovers left) {
+    return left.all().stream()
+            .map(Finding::member)
+            .allMatch(path -> GeneratedMetadata.covers(path) || Finding.isInfo(path))
+        && project.text("setup.py").contains("version_info");
   }
 }

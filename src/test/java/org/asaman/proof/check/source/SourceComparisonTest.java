@@ -58,10 +58,17 @@ class SourceComparisonTest {
   @BeforeEach
   void open() throws IOException {
     repository = folder.resolve("repository");
+    Path config =
+        Files.writeString(
+            folder.resolve("gitconfig"),
+            "[url \"file://%s/\"]\ninsteadOf = https://github.com/\ninsteadOf = https://\n"
+                .formatted(repository));
     service = new BuildService(folder.resolve("store"), "a test", Needed.uv(), System.getenv());
     copy =
         new GitCache(
-                service.store(), Map.of("PATH", System.getenv("PATH")), new CodeHosts(List.of()))
+                service.store(),
+                Map.of("PATH", System.getenv("PATH"), "GIT_CONFIG_GLOBAL", config.toString()),
+                new CodeHosts(List.of()))
             .open(new Remote(repository.toString(), true));
     both("src/tool/__init__.py", "# one = 1\n");
   }
@@ -159,6 +166,7 @@ class SourceComparisonTest {
             "b; extra == 'x' or os_name != ''")) {
       finds("PKG-INFO", release.get("PKG-INFO") + "Requires-Dist: " + line + "\n");
     }
+    finds("PKG-INFO", HEAD + "Requires-Dist: b; extra == 'x'\n");
     accepts(EGG + "requires.txt", "a>=2\n[x]\nb\n");
     finds(EGG + "requires.txt", "a>=2\nb\n");
     accepts(EGG + "entry_points.txt", "[console_scripts]\nrun = tool:main\n");
@@ -299,6 +307,38 @@ class SourceComparisonTest {
     finds(INFO + "entry_points.txt", "[console_scripts]\npip = tool:main\n");
   }
 
+  @Test
+  void notesChangedProseAndLocksThatNoBuildReads() throws Exception {
+    both("pyproject.toml", PROJECT + "readme = 'README.md'\n");
+    for (String path : List.of("uv.lock", "docs/news.rst", "docs/conf.py", "README.md")) {
+      both(path, "old\n");
+    }
+    assertThat(accepts("uv.lock", "new\n").notes()).hasSize(1);
+    assertThat(accepts("docs/news.rst", "new\n").notes()).hasSize(1);
+    finds("docs/conf.py", CODE);
+    finds("README.md", CODE);
+    both("pyproject.toml", PROJECT + "[build-system]\nrequires = ['hatchling-locked']\n");
+    finds("uv.lock", CODE);
+    both("setup.py", "exec(read('docs/news.rst'))\n");
+    finds("docs/news.rst", CODE);
+  }
+
+  @Test
+  void comparesSubmodulesAtTheirPinnedCommit() throws Exception {
+    Path module = repository.resolve("project/vendor");
+    both("vendor/a.c", "int a;\n");
+    Repositories.commit(module);
+    committed(
+        "../.gitmodules",
+        "[submodule \"v\"]\npath = project/vendor\nurl = https://github.com/project/vendor\n");
+    accepts("vendor/.git", "gitdir: ../.git/modules/vendor\n");
+    finds("vendor/.git", "gitdir: ../.git/modules/../../tests/hooks\n");
+    finds("vendor/a.c", CODE);
+    finds("vendor/configure", CODE);
+    committed("../.gitmodules", "");
+    assertThat(compare(release).obstacles()).hasSize(1);
+  }
+
   private void withBuilds() throws Exception {
     both(
         "pyproject.toml",
@@ -384,7 +424,7 @@ class SourceComparisonTest {
         ReleaseFiles.read(wheel ? "tool-1.0-py3-none-any.whl" : "tool-1.0.zip", archive);
     return builds.isPresent()
         ? SourceComparison.compare(
-            RELEASE, files, tree.orElseThrow(), "project", builds.get(), Config.NONE)
+            RELEASE, files, tree.orElseThrow(), "project", List.of(builds.get()), Config.NONE)
         : SourceComparison.compare(RELEASE, files, tree.orElseThrow(), "project");
   }
 }
