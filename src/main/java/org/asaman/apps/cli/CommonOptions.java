@@ -19,6 +19,7 @@ import org.asaman.engine.process.OperatingSystem;
 import org.asaman.engine.service.BuildRequest;
 import org.asaman.engine.service.IndexChoice;
 import org.asaman.engine.service.ServerChoice;
+import org.asaman.engine.toolchain.ToolchainChoice;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.requirements.ProjectName;
@@ -135,6 +136,13 @@ final class CommonOptions {
       order = Help.INDEX,
       description = "Use no index, only --find-links.")
   boolean noIndex;
+
+  @Option(
+      names = "--toolchain-mirror",
+      paramLabel = "URL",
+      order = Help.RARE,
+      description = "Get toolchains from this mirror of conda-forge: an address or a folder.")
+  Optional<String> toolchainMirror = Optional.empty();
 
   @Option(
       names = {"--cache-dir", "--store"},
@@ -263,7 +271,8 @@ final class CommonOptions {
             !what.noIsolation,
             what.buildDeps,
             keepSources,
-            repair),
+            repair,
+            new ToolchainChoice(what.toolchain.spec, Optional.empty(), toolchainMirror)),
         pythons,
         sandbox,
         root,

@@ -14,6 +14,7 @@ import org.asaman.engine.service.NamedFiles;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.project.ProjectFiles;
 import org.asaman.formats.requirements.PipedInput;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -84,6 +85,8 @@ final class SourceOptions {
 
   @Option(names = "--skip-build-deps", hidden = true)
   boolean skipBuildDeps;
+
+  @Mixin ToolchainOption toolchain = new ToolchainOption();
 
   /// What makes a lock necessary, if anything does.
   Optional<String> lockOption() {

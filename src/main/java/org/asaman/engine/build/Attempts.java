@@ -293,6 +293,7 @@ record Attempts(RunParts parts) {
       throws InterruptedException {
     restore(source, environment);
     Executor executor = parts.executor.get();
+    parts.toolchain.installed().ifPresent(tools -> tools.offer(executor));
     environment.ifPresent(laid -> parts.environments.offer(executor, laid));
     return executor.execute(action, phases);
   }

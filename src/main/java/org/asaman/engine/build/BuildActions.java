@@ -45,7 +45,10 @@ final class BuildActions {
   /// A result that came about without a sandbox has a key of its own: no run with one takes it.
   private final String salt;
 
-  BuildActions(BuildSetup setup) {
+  private final RunToolchain toolchain;
+
+  BuildActions(BuildSetup setup, RunToolchain toolchain) {
+    this.toolchain = toolchain;
     this.store = setup.host().store();
     this.interpreter = setup.interpreter();
     Path python = setup.settings().isolation() ? interpreter.binary() : interpreter.executable();
@@ -57,7 +60,8 @@ final class BuildActions {
         new BuildVariables(
             setup.settings().epoch(),
             String.valueOf(python.getParent()),
-            setup.root().map(system -> system.root().variables()).orElseGet(TreeMap::new));
+            setup.root().map(system -> system.root().variables()).orElseGet(TreeMap::new),
+            setup.settings().toolchain().spec().isPresent());
     this.timeout = setup.settings().timeout();
     this.root = setup.root().map(system -> system.root().digest());
     this.runner = runner(interpreter.platform());
@@ -69,7 +73,7 @@ final class BuildActions {
             + (setup.sandbox() == SandboxChoice.NONE ? "\nwithout a sandbox\n" : "");
   }
 
-  /// The action of one attempt, as it is for pure wheels: no toolchain has a say in them.
+  /// The action of one attempt, as it is for pure wheels: the system's compilers are left out.
   ///
   /// @param environment the build environment's directory; empty when the interpreter's own
   ///   packages are used
@@ -85,6 +89,7 @@ final class BuildActions {
       BuildVariant variant) {
     String work = BuildVariables.workingDirectory(source, variant);
     Tree root = new Tree();
+    toolchain.installed().ifPresent(tools -> tools.addTo(root, work));
     root.directory(work + "/input", input(source, crates));
     crates.ifPresent(vendored -> {
       root.directory(work + "/crates", vendored.tree());

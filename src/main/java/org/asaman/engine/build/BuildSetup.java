@@ -14,6 +14,7 @@ import org.asaman.engine.index.PackageIndex;
 import org.asaman.engine.lockfile.BuildLock;
 import org.asaman.engine.python.Interpreter;
 import org.asaman.engine.remote.Cluster;
+import org.asaman.engine.toolchain.PinnedToolchain;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.requirements.ProjectName;
 
@@ -136,5 +137,20 @@ public record BuildSetup(
   public SortedMap<String, Digest> bundle(List<Job> jobs, Listener listener)
       throws InterruptedException {
     return new BundleRun(new RunParts(this, listener, false)).run(jobs);
+  }
+
+  /// The same with these compilers.
+  BuildSetup with(PinnedToolchain toolchain) {
+    return new BuildSetup(
+        host,
+        interpreter,
+        settings.with(toolchain),
+        sandbox,
+        root,
+        cluster,
+        sdistIndex,
+        buildIndex,
+        offline,
+        prereleases);
   }
 }

@@ -7,11 +7,13 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import org.asaman.engine.exec.Toolchains;
 import org.asaman.engine.fetch.SourcePackage;
+import org.asaman.engine.toolchain.InstalledToolchain;
 
 /// What is the same in every build: its path, and its environment variables.
 ///
 /// @param interpreterFolder where the interpreter's programs are, for PATH
-record BuildVariables(long epoch, String interpreterFolder, SortedMap<String, String> root) {
+record BuildVariables(
+    long epoch, String interpreterFolder, SortedMap<String, String> root, boolean pinnedToolchain) {
   /// Below it each build has a folder of its own, the same on every machine.
   static final String FOLDER = "tmp/pip-wheel-build";
 
@@ -45,6 +47,10 @@ record BuildVariables(long epoch, String interpreterFolder, SortedMap<String, St
     variables.put("CARGO_INCREMENTAL", "0");
     variables.put("CARGO_NET_OFFLINE", "true");
     variables.put("CONST_RANDOM_SEED", "0");
+    if (pinnedToolchain) {
+      variables.put("CC", "gcc");
+      variables.put("CXX", "g++");
+    }
     Map<String, String> own = source.config().environment();
     if (own.containsKey("RUSTFLAGS")) {
       variables.put("RUSTFLAGS", String.join(" ", rustFlags(source)));
@@ -59,6 +65,8 @@ record BuildVariables(long epoch, String interpreterFolder, SortedMap<String, St
   /// What every program gets that works on a package, whatever the package's settings say.
   SortedMap<String, String> usual(SourcePackage source, BuildVariant variant) {
     String work = "/" + workingDirectory(source);
+    String compilers =
+        pinnedToolchain ? InstalledToolchain.programs(workingDirectory(source, variant)) + ":" : "";
     SortedMap<String, String> variables = new TreeMap<>(root);
     variables.putAll(
         Map.ofEntries(
@@ -71,7 +79,8 @@ record BuildVariables(long epoch, String interpreterFolder, SortedMap<String, St
             Map.entry("LC_ALL", "C.UTF-8"),
             Map.entry("TZ", "UTC"),
             Map.entry(
-                "PATH", "/%s/env/bin:%s".formatted(workingDirectory(source, variant), path())),
+                "PATH",
+                "/%s/env/bin:%s".formatted(workingDirectory(source, variant), compilers + path())),
             Map.entry("PYTHONHASHSEED", "0"),
             Map.entry("PYTHONDONTWRITEBYTECODE", "1"),
             Map.entry("PYTHONNOUSERSITE", "1"),

@@ -16,6 +16,8 @@ import org.asaman.engine.fetch.SdistRequest;
 import org.asaman.engine.fetch.SourcePackage;
 import org.asaman.engine.python.Interpreter;
 import org.asaman.engine.store.Store;
+import org.asaman.engine.toolchain.CondaForge;
+import org.asaman.engine.toolchain.PinnedToolchain;
 import org.asaman.formats.config.PackageConfig;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.requirements.Release;
@@ -65,6 +67,16 @@ public final class RecipeBuilds {
   /// What identifies the compilers and libraries that builds use.
   public String toolchain() {
     return parts.toolchains.get().fingerprint();
+  }
+
+  /// The toolchains on offer, with their versions and download sizes.
+  public CondaForge condaForge() {
+    return parts.toolchain.channel();
+  }
+
+  /// Builds that use this toolchain. The first one downloads it.
+  public RecipeBuilds with(PinnedToolchain toolchain) {
+    return parts.setup.with(toolchain).recipeBuilds(parts.listener);
   }
 
   /// Where a build has its source.

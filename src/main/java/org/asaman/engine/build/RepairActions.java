@@ -81,6 +81,7 @@ record RepairActions(RunParts parts) {
     byte[] json = JSON.writeValueAsString(request).getBytes(StandardCharsets.UTF_8);
     String work = BuildVariables.workingDirectory(source, variant);
     Tree root = new Tree();
+    parts.toolchain.installed().ifPresent(tools -> tools.addTo(root, work));
     root.file(work + "/" + wheel.fileName(), wheel.wheel(), false);
     root.file(work + "/repair.py", parts.store.put(SCRIPT), false);
     root.file(work + "/request.json", parts.store.put(json), false);

@@ -38,6 +38,8 @@ import org.asaman.engine.remote.ActionCache;
 import org.asaman.engine.remote.Cluster;
 import org.asaman.engine.store.HostFiles;
 import org.asaman.engine.store.Store;
+import org.asaman.engine.toolchain.CondaForge;
+import org.asaman.engine.toolchain.Rattler;
 import org.asaman.formats.buildrecord.BuildRecord;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
@@ -64,6 +66,7 @@ final class RunParts {
   final ActionCache cache;
   final Supplier<Toolchains> toolchains;
   final Supplier<Executor> executor;
+  final RunToolchain toolchain;
   final BuildActions actions;
   final BuildLogs logs;
   final CanonicalForms forms;
@@ -108,6 +111,7 @@ final class RunParts {
             : tools;
     this.executor = new Lazy<>(() -> executesElsewhere() ? split(here) : here.get());
     this.cache = new ActionCache(store, setup.cluster().map(Cluster::results));
+    this.toolchain = new RunToolchain(settings.toolchain(), new Lazy<>(this::condaForge), anew);
     this.crates =
         new PackageCrates(
             store,
@@ -119,9 +123,10 @@ final class RunParts {
                 interpreter.fingerprint(),
                 environment,
                 () -> configuration.get().trust().file(environment),
-                setup.offline()),
+                setup.offline(),
+                toolchain::rust),
             listener);
-    this.actions = new BuildActions(setup);
+    this.actions = new BuildActions(setup, toolchain);
     this.logs =
         new BuildLogs(
             store,
@@ -147,7 +152,9 @@ final class RunParts {
         buildIndex.places(),
         String.valueOf(settings.epoch()),
         settings.asOf().toString(),
-        settings.buildDeps() + (settings.raw() ? " raw" : ""));
+        settings.buildDeps()
+            + (settings.raw() ? " raw" : "")
+            + toolchain.pinned().map(pinned -> " " + pinned).orElse(""));
   }
 
   /// Refuses a source that says it is for other interpreters, as pip does.
@@ -271,5 +278,12 @@ final class RunParts {
     } catch (AsamanException e) {
       throw new SetupException(e);
     }
+  }
+
+  private CondaForge condaForge() {
+    Rattler client =
+        new Rattler(
+            store, buildIndex, interpreter, uv::networkVariables, settings.toolchain().mirror());
+    return new CondaForge(store, client, setup.offline(), listener);
   }
 }

@@ -4,6 +4,8 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
 import org.asaman.engine.environment.AsOf;
+import org.asaman.engine.toolchain.PinnedToolchain;
+import org.asaman.engine.toolchain.ToolchainChoice;
 
 /// What the user asked for, for every package of a run.
 ///
@@ -20,7 +22,8 @@ public record Settings(
     boolean isolation,
     BuildDeps buildDeps,
     boolean keepSources,
-    Repair repair) {
+    Repair repair,
+    ToolchainChoice toolchain) {
   /// The SOURCE_DATE_EPOCH of builds that name no other: 29 June 2011.
   public static final long DEFAULT_EPOCH = 1309379017L;
 
@@ -40,18 +43,55 @@ public record Settings(
         isolation,
         buildDeps,
         keepSources,
-        repair);
+        repair,
+        toolchain);
   }
 
   /// The same, with so many builds at once.
   public Settings withJobs(int other) {
     return new Settings(
-        epoch, output, other, asOf, timeout, raw, isolation, buildDeps, keepSources, repair);
+        epoch,
+        output,
+        other,
+        asOf,
+        timeout,
+        raw,
+        isolation,
+        buildDeps,
+        keepSources,
+        repair,
+        toolchain);
   }
 
   /// The same, with another SOURCE_DATE_EPOCH.
   public Settings withEpoch(long other) {
     return new Settings(
-        other, output, jobs, asOf, timeout, raw, isolation, buildDeps, keepSources, repair);
+        other,
+        output,
+        jobs,
+        asOf,
+        timeout,
+        raw,
+        isolation,
+        buildDeps,
+        keepSources,
+        repair,
+        toolchain);
+  }
+
+  /// The same, with these compilers.
+  public Settings with(PinnedToolchain pinned) {
+    return new Settings(
+        epoch,
+        output,
+        jobs,
+        asOf,
+        timeout,
+        raw,
+        isolation,
+        buildDeps,
+        keepSources,
+        repair,
+        toolchain.with(pinned));
   }
 }

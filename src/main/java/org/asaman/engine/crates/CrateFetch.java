@@ -24,6 +24,7 @@ import org.asaman.engine.exec.Tree;
 import org.asaman.engine.python.LibraryPath;
 import org.asaman.engine.store.Resource;
 import org.asaman.engine.store.Store;
+import org.asaman.engine.toolchain.InstalledToolchain;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
@@ -39,7 +40,8 @@ record CrateFetch(
     String python,
     LibraryPath libraryPath,
     Map<String, String> environment,
-    Supplier<Optional<Path>> certificates) {
+    Supplier<Optional<Path>> certificates,
+    Optional<InstalledToolchain> rust) {
   private static final String WORK = "tmp/asaman-crates";
   private static final String OUTPUT = "out";
   private static final Duration LIMIT = Duration.ofMinutes(30);
@@ -73,6 +75,11 @@ record CrateFetch(
             new TreeMap<>(Map.of("manifests", manifests, "without_lock", withoutLock)));
     root.file(WORK + "/request.json", store.put(request), false);
     SortedMap<String, String> variables = libraryPath.addTo(variables());
+    rust.ifPresent(tools -> {
+      tools.addTo(root, WORK);
+      tools.offer(executor);
+      variables.put("PATH", InstalledToolchain.programs(WORK) + ":" + variables.get("PATH"));
+    });
     certificates
         .get()
         .filter(Files::isRegularFile)
@@ -107,7 +114,8 @@ record CrateFetch(
 
   /// What tells the registries from others; no password goes into a key.
   String identity() {
-    return registries().map(text -> LOGIN.matcher(text).replaceAll("://")).toString();
+    return registries().map(text -> LOGIN.matcher(text).replaceAll("://"))
+        + rust.map(tools -> " " + tools.directory()).orElse("");
   }
 
   /// What the caller's own configuration of Cargo says of registries and of the way to them.

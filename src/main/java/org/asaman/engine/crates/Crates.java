@@ -23,6 +23,7 @@ import org.asaman.engine.source.CargoFiles;
 import org.asaman.engine.source.SdistReader;
 import org.asaman.engine.source.SourceTree;
 import org.asaman.engine.store.Store;
+import org.asaman.engine.toolchain.InstalledToolchain;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
@@ -45,7 +46,8 @@ public record Crates(
     String salt,
     Map<String, String> environment,
     Supplier<Optional<Path>> certificates,
-    Optional<String> offline) {
+    Optional<String> offline,
+    Supplier<Optional<InstalledToolchain>> rust) {
 
   /// What Cargo is asked for.
   ///
@@ -192,7 +194,7 @@ public record Crates(
   }
 
   private CrateFetch cargo() {
-    return new CrateFetch(store, python, libraryPath, environment, certificates);
+    return new CrateFetch(store, python, libraryPath, environment, certificates, rust.get());
   }
 
   private AsamanException missing(Order order, String what) {

@@ -100,4 +100,11 @@ record UvEnvironment(IndexConfiguration configuration, Map<String, String> calle
                   }
                 }));
   }
+
+  SortedMap<String, String> network() {
+    SortedMap<String, String> variables = new TreeMap<>();
+    certificates(variables);
+    proxies(variables);
+    return variables;
+  }
 }

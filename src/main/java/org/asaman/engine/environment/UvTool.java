@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.SortedMap;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
@@ -201,5 +202,10 @@ public record UvTool(
             .map(link -> "--find-links " + link + "\n")
             .collect(Collectors.joining());
     return findLinks + requirements.stream().map(r -> r + "\n").collect(Collectors.joining());
+  }
+
+  /// The variables that give uv the user's proxies and certificates. Other clients read them too.
+  public SortedMap<String, String> networkVariables() {
+    return new UvEnvironment(indexes.get(), environment).network();
   }
 }

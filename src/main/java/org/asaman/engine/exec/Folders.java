@@ -77,7 +77,7 @@ public record Folders(Store store) {
   ///
   /// Plain files are hard links into the store where the file system has them: what is made here is
   /// to be read, never written.
-  void write(Digest folder, Path target) throws IOException {
+  public void write(Digest folder, Path target) throws IOException {
     Permissions.folder(target);
     for (var node : read(folder).entrySet()) {
       Path path = target.resolve(node.getKey());
@@ -96,5 +96,18 @@ public record Folders(Store store) {
     } catch (IOException e) {
       throw new IllegalStateException("no folder: " + folder, e);
     }
+  }
+
+  /// Whether a folder on disk has every file in its full length. A power cut may leave empty ones.
+  public boolean isIn(Digest folder, Path target) {
+    return read(folder).entrySet().stream()
+        .allMatch(node -> {
+          Path path = target.resolve(node.getKey());
+          return switch (node.getValue()) {
+            case Node.File(Digest content, boolean _) -> path.toFile().length() == content.size();
+            case Node.Folder(Digest inner) -> isIn(inner, path);
+            case Node.Link _ -> Files.isSymbolicLink(path);
+          };
+        });
   }
 }

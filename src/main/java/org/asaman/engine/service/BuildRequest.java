@@ -9,6 +9,7 @@ import org.asaman.engine.build.Repair;
 import org.asaman.engine.build.Settings;
 import org.asaman.engine.environment.AsOf;
 import org.asaman.engine.exec.SandboxChoice;
+import org.asaman.engine.toolchain.ToolchainChoice;
 
 /// All that is asked of a run.
 ///
@@ -77,7 +78,8 @@ public record BuildRequest(
             true,
             BuildDeps.BINARY,
             false,
-            Repair.NONE),
+            Repair.NONE,
+            ToolchainChoice.SYSTEM),
         List.of(),
         SandboxChoice.AUTO,
         Optional.empty(),

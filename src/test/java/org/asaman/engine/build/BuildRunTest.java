@@ -14,6 +14,7 @@ import org.asaman.engine.fetch.SdistRequest;
 import org.asaman.engine.index.IndexOptions;
 import org.asaman.engine.python.Interpreter;
 import org.asaman.engine.store.Store;
+import org.asaman.engine.toolchain.ToolchainChoice;
 import org.asaman.formats.config.Config;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.problem.Wording;
@@ -94,7 +95,8 @@ final class BuildRunTest {
             true,
             BuildDeps.BINARY,
             false,
-            Repair.NONE);
+            Repair.NONE,
+            ToolchainChoice.SYSTEM);
     return new BuildSetup(
         new BuildHost("asaman", Needed.uv(), store, environment),
         Interpreter.probe("python3", environment),

@@ -316,7 +316,8 @@ class CratesTest {
             "",
             environment,
             () -> Optional.of(Path.of("/etc/ssl/certs/ca-certificates.crt")),
-            Optional.empty());
+            Optional.empty(),
+            Optional::empty);
     return Optional.ofNullable(
         catchThrowableOfType(
             AsamanException.class,

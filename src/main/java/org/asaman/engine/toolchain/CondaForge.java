@@ -1,0 +1,208 @@
+package org.asaman.engine.toolchain;
+
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.time.LocalDate;
+import java.time.ZoneOffset;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.Function;
+import java.util.stream.Stream;
+import org.asaman.engine.event.Event;
+import org.asaman.engine.event.Listener;
+import org.asaman.engine.index.Once;
+import org.asaman.engine.process.OperatingSystem;
+import org.asaman.engine.store.Store;
+import org.asaman.formats.digest.Digest;
+import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.Problem;
+import org.asaman.formats.requirements.Version;
+
+/// The toolchains that conda-forge or its mirror offers. Downloads are checked against their
+/// hashes.
+public final class CondaForge {
+  private final Store store;
+  private final Rattler client;
+  private final Optional<String> offline;
+  private final Listener listener;
+  private final Once<PinnedToolchain, InstalledToolchain> installed = new Once<>();
+
+  /// @param offline where everything comes from, if no network is used
+  public CondaForge(Store store, Rattler client, Optional<String> offline, Listener listener) {
+    if (!isSupported()) {
+      throw new AsamanException(
+          new Problem.Usage(
+              "pinned toolchains work on x86-64 Linux only",
+              "build without --toolchain, or use --root"));
+    }
+    this.store = store;
+    this.client = client;
+    this.offline = offline;
+    this.listener = listener;
+  }
+
+  public static boolean isSupported() {
+    return OperatingSystem.current() == OperatingSystem.LINUX
+        && "amd64".equals(System.getProperty("os.arch"));
+  }
+
+  /// The versions on offer, oldest first. The list is cached for a day.
+  public List<Version> versions(ToolchainSpec.Component component) {
+    List<String> names =
+        Stream.of(ToolchainSpec.Component.values()).map(one -> one.packageName).toList();
+    String prefix = component.packageName + " ";
+    return ask(
+        Rattler.Task.VERSIONS,
+        names,
+        LocalDate.now(ZoneOffset.UTC).toString(),
+        false,
+        lines ->
+            lines.stream()
+                .filter(line -> line.startsWith(prefix))
+                .map(line -> line.substring(prefix.length()))
+                .filter(ToolchainSpec::isVersion)
+                .map(Version::parse)
+                .sorted()
+                .toList());
+  }
+
+  /// Chooses the packages, and downloads none. The cache keeps the choice.
+  public PinnedToolchain resolve(ToolchainSpec spec) {
+    return resolve(spec, false);
+  }
+
+  /// The same; with `refresh` it ignores an earlier choice.
+  public PinnedToolchain resolve(ToolchainSpec spec, boolean refresh) {
+    return ask(
+        Rattler.Task.SOLVE,
+        spec.requirements(),
+        "",
+        refresh,
+        lines -> new PinnedToolchain(spec, lines.stream().map(CondaPackage::parse).toList()));
+  }
+
+  /// The bytes that are not in the cache yet.
+  public long downloadSize(PinnedToolchain toolchain) {
+    return size(missing(toolchain.packages()));
+  }
+
+  /// The files that an offline build needs, by name.
+  public Map<String, Digest> files(PinnedToolchain toolchain) {
+    download(toolchain.spec(), toolchain.packages());
+    Map<String, Digest> files = new TreeMap<>(Map.of(Rattler.FILE, client.wheel()));
+    toolchain.packages().forEach(one -> files.put(one.fileName(), one.content()));
+    return files;
+  }
+
+  /// Downloads and unpacks what the cache lacks.
+  public InstalledToolchain install(PinnedToolchain toolchain) {
+    return installed.get(
+        toolchain,
+        () -> {
+          PackageTrees trees = new PackageTrees(store, client);
+          Map<CondaPackage, Digest> ready = new HashMap<>();
+          toolchain
+              .packages()
+              .forEach(one -> trees.cached(one).ifPresent(tree -> ready.put(one, tree)));
+          download(
+              toolchain.spec(),
+              toolchain.packages().stream().filter(one -> !ready.containsKey(one)).toList());
+          return new InstalledToolchain(
+              store,
+              new ToolchainLayout(store)
+                  .of(
+                      toolchain.packages().stream()
+                          .map(one -> ready.computeIfAbsent(one, trees::unpack))
+                          .toList()));
+        });
+  }
+
+  private List<CondaPackage> missing(List<CondaPackage> packages) {
+    return packages.stream().filter(one -> !store.has(one.content())).toList();
+  }
+
+  private static long size(List<CondaPackage> packages) {
+    return packages.stream().mapToLong(one -> one.content().size()).sum();
+  }
+
+  private void download(ToolchainSpec spec, List<CondaPackage> packages) {
+    List<CondaPackage> missing = missing(packages);
+    if (missing.isEmpty()) {
+      return;
+    }
+    requireNetwork(missing.getFirst().fileName());
+    listener.on(
+        new Event.Note(
+            "downloading the toolchain "
+                + spec
+                + " ("
+                + Math.ceilDiv(size(missing), 1_000_000)
+                + " MB)"));
+    Path folder = store.temporaryFolder("toolchain");
+    try {
+      var _ =
+          client.run(
+              Rattler.Task.DOWNLOAD, missing.stream().map(CondaPackage::path).toList(), folder);
+      for (int i = 0; i < missing.size(); i++) {
+        CondaPackage one = missing.get(i);
+        Digest got = store.putFile(folder.resolve(Integer.toString(i)));
+        if (!got.hash().equals(one.content().hash())) {
+          throw new AsamanException(
+              new Problem.HashMismatch(
+                  one.fileName(),
+                  List.of("sha256:" + one.content().hash()),
+                  "sha256:" + got.hash()));
+        }
+        if (got.size() != one.content().size()) {
+          throw AsamanException.badFile(
+              one.fileName(), "does not have the pinned size", "run asaman lock --upgrade");
+        }
+      }
+    } finally {
+      store.discard(folder);
+    }
+  }
+
+  /// Caches an answer only if `reader` accepts it.
+  private <T> T ask(
+      Rattler.Task task,
+      List<String> items,
+      String day,
+      boolean refresh,
+      Function<List<String>, T> reader) {
+    Digest key =
+        Digest.ofUtf8(
+            String.join("\n", "conda 1", client.source(), task.name(), items.toString(), day));
+    Optional<byte[]> known = refresh ? Optional.empty() : store.cached(key);
+    if (known.isPresent()) {
+      return reader.apply(new String(known.get(), StandardCharsets.UTF_8).lines().toList());
+    }
+    requireNetwork("the toolchain");
+    Path folder = store.temporaryFolder("toolchain");
+    try {
+      List<String> lines = client.run(task, items, folder);
+      T answer = reader.apply(lines);
+      store.cache(key, String.join("\n", lines).getBytes(StandardCharsets.UTF_8));
+      return answer;
+    } catch (IllegalArgumentException e) {
+      throw new AsamanException(
+          new Problem.IndexFailed(
+              client.source(),
+              "lists an unusable package: " + e.getMessage(),
+              "choose other versions, or another --toolchain-mirror"),
+          e);
+    } finally {
+      store.discard(folder);
+    }
+  }
+
+  private void requireNetwork(String what) {
+    if (offline.isPresent()) {
+      throw new AsamanException(
+          new Problem.NotFound(what, offline.get(), "run asaman bundle again"));
+    }
+  }
+}

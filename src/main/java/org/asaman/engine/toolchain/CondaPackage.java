@@ -1,0 +1,38 @@
+package org.asaman.engine.toolchain;
+
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.asaman.formats.digest.Digest;
+
+/// One file of conda-forge.
+///
+/// @param path below the address of the channel, so that it holds for every mirror
+public record CondaPackage(String path, Digest content) {
+  private static final Pattern LINE =
+      Pattern.compile(
+          "((?:linux-64|noarch)/\\w[\\w.+!-]{0,200}\\.(?:conda|tar\\.bz2)) ([0-9]{1,9}) sha256:([0-9a-f]{64})");
+
+  /// Reads what [#toString] gives.
+  public static CondaPackage parse(String line) {
+    Matcher parts = LINE.matcher(line);
+    if (!parts.matches()) {
+      throw new IllegalArgumentException(
+          "a toolchain package must have the form PLATFORM/FILE SIZE sha256:HASH");
+    }
+    return new CondaPackage(
+        parts.group(1), new Digest(parts.group(3), Long.parseLong(parts.group(2))));
+  }
+
+  public String fileName() {
+    return path.substring(path.indexOf('/') + 1);
+  }
+
+  boolean is(String name, String version) {
+    return fileName().matches(Pattern.quote(name + "-" + version) + "[.-].*");
+  }
+
+  @Override
+  public String toString() {
+    return path + " " + content.size() + " sha256:" + content.hash();
+  }
+}

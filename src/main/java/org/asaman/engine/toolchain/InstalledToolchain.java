@@ -1,0 +1,62 @@
+package org.asaman.engine.toolchain;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.Optional;
+import org.asaman.engine.exec.Executor;
+import org.asaman.engine.exec.Folders;
+import org.asaman.engine.exec.Tree;
+import org.asaman.engine.index.Lazy;
+import org.asaman.engine.store.Store;
+import org.asaman.formats.digest.Digest;
+import org.asaman.formats.problem.AsamanException;
+
+/// A toolchain in the store, ready to be an input of actions.
+public final class InstalledToolchain {
+  private static final String FOLDER = "/toolchain";
+  private final Store store;
+  private final Digest directory;
+  private final Lazy<Path> folder = new Lazy<>(this::layOut);
+
+  InstalledToolchain(Store store, Digest directory) {
+    this.store = store;
+    this.directory = directory;
+  }
+
+  /// The entry of PATH for an action with this working directory.
+  public static String programs(String work) {
+    return "/" + work + FOLDER + "/" + ToolchainLayout.PROGRAMS;
+  }
+
+  public Digest directory() {
+    return directory;
+  }
+
+  public void addTo(Tree inputs, String work) {
+    inputs.directory(work + FOLDER, directory);
+  }
+
+  /// Lets all actions share one copy on disk.
+  public void offer(Executor executor) {
+    executor.offer(directory, folder);
+  }
+
+  private Path layOut() {
+    Folders folders = new Folders(store);
+    Optional<Path> there = store.folder("trees", directory.hash());
+    if (there.filter(path -> folders.isIn(directory, path)).isPresent()) {
+      return there.get();
+    }
+    there.ifPresent(store::removeFolder);
+    Path work = store.temporaryFolder("toolchain");
+    try {
+      folders.write(directory, work.resolve("tree"));
+      return store.keepFolder(work.resolve("tree"), "trees", directory.hash());
+    } catch (IOException e) {
+      throw AsamanException.badFile(
+          store.root(), "cannot hold the toolchain", e, "choose another folder with --cache-dir");
+    } finally {
+      store.discard(work);
+    }
+  }
+}

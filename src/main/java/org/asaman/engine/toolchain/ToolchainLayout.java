@@ -1,0 +1,70 @@
+package org.asaman.engine.toolchain;
+
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.SortedMap;
+import org.asaman.engine.exec.Directory;
+import org.asaman.engine.exec.Directory.Node;
+import org.asaman.engine.exec.Folders;
+import org.asaman.engine.exec.Tree;
+import org.asaman.engine.store.Resource;
+import org.asaman.engine.store.Store;
+import org.asaman.formats.digest.Digest;
+
+/// Merges unpacked packages into one folder, and gives their programs the usual names.
+record ToolchainLayout(Store store) {
+  /// The folder that builds have on their PATH.
+  static final String PROGRAMS = "path";
+
+  private static final String TARGET = "x86_64-conda-linux-gnu";
+  private static final List<String> PREFIXES =
+      List.of("", "x86_64-linux-gnu-", "x86_64-pc-linux-gnu-");
+  private static final List<String> COMPILERS = List.of("cc", "gcc", "c++", "g++");
+  private static final List<String> RUST = List.of("cargo", "rustc", "rustdoc");
+
+  Digest of(List<Digest> packages) {
+    Digest merged = packages.stream().reduce(this::merge).orElseThrow();
+    Folders folders = new Folders(store);
+    Tree added = new Tree();
+    if (folders.read(merged).get("bin") instanceof Node.Folder(Digest bin)) {
+      for (String name : folders.read(bin).keySet()) {
+        if (RUST.contains(name)) {
+          added.symlink(PROGRAMS + "/" + name, "../bin/" + name);
+        } else if (name.matches(TARGET + "-\\w.*")) {
+          PREFIXES.forEach(prefix ->
+              added.symlink(
+                  PROGRAMS + "/" + prefix + name.substring(TARGET.length() + 1), "../bin/" + name));
+        }
+      }
+    }
+    Digest script = put(Resource.text(ToolchainLayout.class, "compiler.sh"));
+    PREFIXES.forEach(prefix ->
+        COMPILERS.forEach(name -> added.file(PROGRAMS + "/" + prefix + name, script, true)));
+    // Debian keeps one of Python's headers among those of the system, where this compiler does not
+    // look.
+    for (int minor = 8; minor < 30; minor++) {
+      String header = "/usr/include/x86_64-linux-gnu/python3." + minor + "/pyconfig.h";
+      added.file(TARGET + "/sysroot" + header, put("#include \"" + header + "\"\n"), false);
+    }
+    return merge(merged, added.store(store));
+  }
+
+  private Digest put(String text) {
+    return store.put(text.getBytes(StandardCharsets.UTF_8));
+  }
+
+  private Digest merge(Digest lower, Digest upper) {
+    Folders folders = new Folders(store);
+    SortedMap<String, Node> nodes = folders.read(lower);
+    folders
+        .read(upper)
+        .forEach((name, node) ->
+            nodes.put(
+                name,
+                nodes.get(name) instanceof Node.Folder(Digest first)
+                        && node instanceof Node.Folder(Digest second)
+                    ? new Node.Folder(merge(first, second))
+                    : node));
+    return store.put(new Directory(nodes).toBytes());
+  }
+}

@@ -1,0 +1,108 @@
+package org.asaman.engine.toolchain;
+
+import java.util.Collections;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/// The compilers that a user asks for, such as `gcc=14.2,rust=1.89`.
+///
+/// Every toolchain has GCC for C and C++, a linker and a sysroot. A version is a prefix: `14`
+/// allows 14.2.0.
+public record ToolchainSpec(SortedMap<Component, String> versions) {
+  private static final Pattern VERSION = Pattern.compile("[0-9]{1,4}(\\.[0-9]{1,4}){0,2}");
+  public static final ToolchainSpec DEFAULT =
+      new ToolchainSpec(new TreeMap<>(Map.of(Component.GCC, "14.2", Component.SYSROOT, "2.28")));
+
+  /// A part of a toolchain whose version can be chosen.
+  public enum Component {
+    GCC("gxx_impl_linux-64"),
+    BINUTILS("binutils_impl_linux-64"),
+    /// The headers and libraries of glibc.
+    SYSROOT("sysroot_linux-64"),
+    RUST("rust");
+    final String packageName;
+
+    Component(String packageName) {
+      this.packageName = packageName;
+    }
+
+    @Override
+    public String toString() {
+      return name().toLowerCase(Locale.ROOT);
+    }
+  }
+
+  /// @throws IllegalArgumentException if a version is malformed
+  public ToolchainSpec {
+    versions = Collections.unmodifiableSortedMap(new TreeMap<>(versions));
+    versions.forEach((component, version) -> {
+      if (!isVersion(version)) {
+        throw new IllegalArgumentException(
+            "'"
+                + version
+                + "' is not a version of "
+                + component
+                + "; write numbers, as in gcc=14.2");
+      }
+    });
+  }
+
+  static boolean isVersion(String text) {
+    return VERSION.matcher(text).matches();
+  }
+
+  /// Reads the value of `--toolchain`. What it leaves out comes from [#DEFAULT].
+  public static ToolchainSpec parse(String text) {
+    ToolchainSpec spec = DEFAULT;
+    Set<Component> named = new HashSet<>();
+    for (String item : text.split(",", -1)) {
+      String[] sides = item.split("=", 2);
+      Component component =
+          Stream.of(Component.values())
+              .filter(one -> sides.length == 2 && one.toString().equals(sides[0].strip()))
+              .findFirst()
+              .orElseThrow(() ->
+                  new IllegalArgumentException(
+                      "'"
+                          + item
+                          + "' is not part of a toolchain; write NAME=VERSION with gcc, binutils, sysroot or rust"));
+      if (!named.add(component)) {
+        throw new IllegalArgumentException(component + " is named twice; name one version");
+      }
+      spec = spec.with(component, sides[1].strip());
+    }
+    return spec;
+  }
+
+  public ToolchainSpec with(Component component, String version) {
+    SortedMap<Component, String> all = new TreeMap<>(versions);
+    all.put(component, version);
+    return new ToolchainSpec(all);
+  }
+
+  public boolean hasRust() {
+    return versions.containsKey(Component.RUST);
+  }
+
+  /// The requirements in conda's syntax.
+  List<String> requirements() {
+    return versions.entrySet().stream()
+        .map(one -> one.getKey().packageName + " " + one.getValue() + ".*")
+        .toList();
+  }
+
+  @Override
+  public String toString() {
+    return versions.entrySet().stream()
+        .map(one -> one.getKey() + "=" + one.getValue())
+        .collect(Collectors.joining(","));
+  }
+}

@@ -1,0 +1,75 @@
+"""Resolves, downloads and unpacks conda packages with py-rattler. Runs no code of a package.
+
+The request comes on standard input, because a mirror's address may hold a password. The answer is a list of lines.
+"""
+
+import asyncio
+import importlib
+import json
+import os
+import re
+import resource
+import shutil
+import sys
+from typing import Any
+from urllib.parse import unquote, urlsplit
+
+PLATFORMS = ["linux-64", "noarch"]
+# The oldest system that asaman builds on. The answer must not depend on this machine.
+SYSTEM = {"__glibc": "2.17", "__linux": "4.18", "__unix": "0"}
+LARGEST_FILE = 1 << 30
+NO_SOLUTION = 3
+
+sys.path.insert(0, sys.argv[1])
+rattler: Any = importlib.import_module("rattler")
+archives: Any = importlib.import_module("rattler.package_streaming")
+
+
+async def versions(channel: Any, gateway: Any, names: list[str]) -> set[str]:
+    found = await gateway.query([channel], PLATFORMS, names, recursive=False)
+    return {f"{one.name.normalized} {one.version}" for part in found for one in part}
+
+
+async def solve(channel: Any, gateway: Any, specs: list[str]) -> set[str]:
+    system = [
+        rattler.GenericVirtualPackage(rattler.PackageName(name), rattler.Version(version), rattler.BuildString("0"))
+        for name, version in SYSTEM.items()
+    ]
+    found = await rattler.solve([channel], specs, gateway=gateway, platforms=PLATFORMS, virtual_packages=system)
+    return {f"{one.subdir}/{one.file_name} {one.size} sha256:{(one.sha256 or b'').hex()}" for one in found}
+
+
+async def download(client: Any, url: str, target: str) -> None:
+    if url.startswith("file:"):
+        shutil.copyfile(unquote(urlsplit(url).path), target)
+    else:
+        await archives.download_to_path(client, url, target)
+
+
+async def answer(task: str, items: list[str], source: str) -> set[str]:
+    if task == "unpack":
+        archives.extract(*items)
+        return set()
+    channel = rattler.Channel(source)
+    client = rattler.Client.default_client()
+    if task == "download":
+        await asyncio.gather(*(download(client, channel.base_url + path, str(n)) for n, path in enumerate(items)))
+        return set()
+    gateway = rattler.Gateway(cache_dir="index", client=client)
+    return await (solve if task == "solve" else versions)(channel, gateway, items)
+
+
+def main() -> int:
+    request = json.load(sys.stdin)
+    resource.setrlimit(resource.RLIMIT_FSIZE, (LARGEST_FILE, LARGEST_FILE))
+    try:
+        lines = asyncio.new_event_loop().run_until_complete(answer(**request))
+    except Exception as error:
+        print(re.sub(r"(?<=://)[^\s/]*@|/t/[^\s/]+", "", str(error)), file=sys.stderr, flush=True)
+        return NO_SOLUTION if type(error).__name__ == "SolverError" else 1
+    print("\n".join(sorted(lines)), flush=True)
+    return 0
+
+
+if __name__ == "__main__":
+    os._exit(main())  # do not wait for the client's threads

@@ -1,0 +1,16 @@
+#!/bin/sh
+# Starts the pinned compiler. Its C library comes before the system's, also when a build names the system's folders.
+top=${0%/path/*}
+target=$top/x86_64-conda-linux-gnu
+for word; do
+  shift
+  case $word in
+    -I/usr/include | -I/usr/include/ | -I/usr/include/x86_64-linux-gnu) word=-idirafter${word#-I} ;;
+  esac
+  set -- "$@" "$word"
+done
+case $0 in
+  *++) program=g++ ;;
+  *) program=gcc ;;
+esac
+exec "$top/bin/x86_64-conda-linux-gnu-$program" -L"$target/lib" -L"$target/sysroot/usr/lib64" -L"$target/sysroot/lib64" "$@"
