@@ -27,6 +27,7 @@
     <version.jzlib>1.1.5</version.jzlib>
     <version.commons-compress>1.28.0</version.commons-compress>
     <version.xz>1.10</version.xz>
+    <version.iced-x86>1.21.0</version.iced-x86>
     <version.java-diff-utils>4.18</version.java-diff-utils>
     <version.protobuf>4.36.2</version.protobuf>
     <version.grpc>1.83.0</version.grpc>
@@ -92,6 +93,11 @@
       <groupId>org.tukaani</groupId>
       <artifactId>xz</artifactId>
       <version>${version.xz}</version>
+    </dependency>
+    <dependency>
+      <groupId>io.github.icedland.iced</groupId>
+      <artifactId>iced-x86</artifactId>
+      <version>${version.iced-x86}</version>
     </dependency>
     <dependency>
       <groupId>io.github.java-diff-utils</groupId>

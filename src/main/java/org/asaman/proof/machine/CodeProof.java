@@ -1,0 +1,178 @@
+package org.asaman.proof.machine;
+
+import static org.asaman.proof.machine.CodeComparison.Cause.FUNCTIONS;
+import static org.asaman.proof.machine.CodeComparison.Cause.LINKING;
+import static org.asaman.proof.machine.NoProof.require;
+
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import org.asaman.proof.machine.Code.Reference;
+import org.asaman.proof.machine.Structure.Block;
+import org.jspecify.annotations.Nullable;
+
+/// Proves that a published x86-64 library is the rebuilt one at other addresses.
+///
+/// The rebuilt file gives the structure: it must keep its symbols and be linked with
+/// `--emit-relocs`. Each step explains bytes of the published file, and only padding may be left.
+/// docs/machine-code.md says what this covers.
+public final class CodeProof {
+  private static final int MAX_LISTINGS = 50;
+  private static final int MAX_NAMES = 10_000;
+
+  private final Correspondence pair;
+  private final Image published;
+  private final Image rebuilt;
+  private final Set<Block> differentData = new HashSet<>();
+  private final List<CodeComparison.Function> different = new ArrayList<>();
+  private @Nullable NoProof failure;
+  private int equal;
+
+  private CodeProof(Correspondence pair) {
+    this.pair = pair;
+    published = pair.published.image();
+    rebuilt = pair.rebuilt.image();
+  }
+
+  /// Compares two files. Bad input is a cause in the result, never an exception.
+  public static CodeComparison compare(byte[] published, byte[] rebuilt) {
+    try {
+      return new CodeProof(new Correspondence(Library.read(published), Library.read(rebuilt)))
+          .run();
+    } catch (NoProof e) {
+      return new CodeComparison(e.reason, e.where, 0, 0, List.of(), List.of());
+    }
+  }
+
+  private CodeComparison run() {
+    List<Code> functions = pair.functions;
+    step(() -> HeaderCheck.explain(pair));
+    var hints = Sections.hints(published);
+    var placement = new Placement(pair, functions, hints);
+    var data = new DataCheck(pair, functions);
+    for (Block block : pair.structure.data.values()) {
+      differentData.add(block);
+      step(() -> {
+        data.check(block);
+        differentData.remove(block);
+      });
+    }
+    functions.forEach(code -> step(() -> checkFunction(code, placement)));
+    step(() -> checkLayout(functions));
+    step(() -> LinkCheck.dynamic(pair));
+    step(() -> LinkCheck.symbols(pair));
+    step(() -> LinkCheck.frames(pair));
+    step(() -> HeaderCheck.check(pair));
+    step(() -> pair.published.relocations().checkAllUsed());
+    step(() -> Padding.checkRest(published));
+    return failure == null
+        ? new CodeComparison(null, "", equal, functions.size(), List.of(), List.of())
+        : new CodeComparison(
+            failure.reason,
+            failure.where,
+            equal,
+            functions.size(),
+            List.copyOf(different),
+            onlyPublished(hints));
+  }
+
+  /// Goes on after a failure, to count the equal functions and to report the most telling cause.
+  private void step(Runnable check) {
+    try {
+      check.run();
+    } catch (NoProof e) {
+      if (failure == null || e.reason.compareTo(failure.reason) < 0) {
+        failure = e;
+      }
+    }
+  }
+
+  private void checkFunction(Code code, Placement placement) {
+    Block block = code.block();
+    long shift = pair.shifts.getOrDefault(block, -block.end());
+    long start = block.start() + shift;
+    boolean fits = code.fits(rebuilt, published, start);
+    Set<Integer> wrong = new HashSet<>();
+    if (fits) {
+      for (Reference reference : code.references()) {
+        // Data that differs has failed the proof already. Its users are not listed as well.
+        if (!pair.same(reference.field(), reference.target(), pair.follow(reference, shift))
+            && !differentData.contains(pair.target(reference.field(), reference.target()))) {
+          wrong.add(reference.field());
+        }
+      }
+    }
+    if (!fits || !wrong.isEmpty()) {
+      if (different.size() < MAX_LISTINGS) {
+        long size = fits ? block.size() : placement.sizes.getOrDefault(start, block.size());
+        different.add(
+            new CodeComparison.Function(
+                block.name(), Listing.rows(pair, block, start, size, wrong)));
+      }
+      throw new NoProof(FUNCTIONS, block.name());
+    }
+    equal++;
+    published.explain(start, block.size());
+  }
+
+  /// Functions keep their order and alignment, and every distance that the assembler fixed.
+  private void checkLayout(List<Code> functions) {
+    long end = 0;
+    for (Code code : functions) {
+      Block block = code.block();
+      long shift = pair.shifts.getOrDefault(block, -block.end());
+      String where = "position of " + block.name();
+      require(
+          block.start() + shift >= end
+              && shift % block.align() == 0
+              && published.has(block.start() + shift, block.size(), Image.EXECUTE),
+          LINKING,
+          where);
+      end = block.end() + shift;
+      for (Reference reference : code.references()) {
+        require(
+            pair.structure.links.containsKey((long) reference.field())
+                || pair.follow(reference, shift) == reference.target() + shift,
+            LINKING,
+            where);
+      }
+      if (code.runsOn()) {
+        long ours = afterNoOperations(rebuilt, block.end());
+        long theirs = afterNoOperations(published, end);
+        require(
+            pair.structure.functions.containsKey(ours)
+                ? pair.same(0, ours, theirs)
+                : rebuilt.read(ours, 1) == 0xcc && published.read(theirs, 1) == 0xcc,
+            LINKING,
+            "end of " + block.name());
+      }
+    }
+  }
+
+  private static long afterNoOperations(Image image, long address) {
+    long end = image.load(address - 1, 1).end();
+    long at = address;
+    int step;
+    do {
+      step = Padding.noOperation(image, at, end);
+      at += step;
+    } while (step > 0);
+    return at;
+  }
+
+  private List<String> onlyPublished(List<Sections.Label> hints) {
+    Set<String> ours = new HashSet<>();
+    pair.structure.sections.labels().stream()
+        .filter(Sections.Label::function)
+        .forEach(label -> ours.add(Placement.stem(label.name())));
+    return hints.stream()
+        .filter(label -> !published.explained.get((int) label.start()))
+        .map(Sections.Label::name)
+        .filter(name -> !ours.contains(Placement.stem(name)))
+        .distinct()
+        .sorted()
+        .limit(MAX_NAMES)
+        .toList();
+  }
+}

@@ -1,0 +1,111 @@
+package org.asaman.proof.machine;
+
+import java.util.BitSet;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import org.asaman.proof.machine.Code.Reference;
+import org.asaman.proof.machine.Relocations.Relocation;
+import org.asaman.proof.machine.Structure.Block;
+import org.jspecify.annotations.Nullable;
+
+/// Says whether an address of the published file means the same as one of the rebuilt file.
+final class Correspondence {
+  final Library published;
+  final Library rebuilt;
+  final Structure structure;
+  final List<Code> functions;
+  private final BitSet insideFiller = new BitSet();
+
+  /// How far each block moved. These are guesses until the blocks have been compared.
+  final Map<Block, Long> shifts = new HashMap<>();
+
+  Correspondence(Library published, Library rebuilt) {
+    this.published = published;
+    this.rebuilt = rebuilt;
+    structure = new Structure(rebuilt);
+    functions =
+        structure.functions.values().stream()
+            .map(block -> Code.decode(rebuilt.image(), structure, block))
+            .toList();
+    functions.forEach(code ->
+        code.fillers()
+            .forEach(filler -> insideFiller.set((int) filler.start() + 1, (int) filler.end())));
+  }
+
+  /// Where a reference leads in the published file, if its own block moved by `shift`.
+  long follow(Reference reference, long shift) {
+    return reference.target()
+        + shift
+        + published.image().signed(reference.field() + shift, reference.width())
+        - rebuilt.image().signed(reference.field(), reference.width());
+  }
+
+  /// The block that the address in a field of the rebuilt file belongs to.
+  @Nullable Block target(long field, long ours) {
+    Block named = structure.namedData(structure.links.get(field));
+    if (named != null) {
+      return named;
+    }
+    return structure.isSlot(ours)
+            || structure.isStub(ours)
+            || rebuilt.startUp().roles.containsKey(ours)
+        ? null
+        : structure.blockAt(ours);
+  }
+
+  /// @param field where the rebuilt file holds the address, or 0 in a table of the loader
+  boolean same(long field, long ours, long theirs) {
+    Block block = target(field, ours);
+    if (block != null) {
+      return Objects.equals(shifts.get(block), theirs - ours)
+          && (!block.code() || sameRestOfFiller(ours, theirs));
+    }
+    if (structure.isStub(ours)) {
+      String symbol = rebuilt.plt().symbol(ours);
+      return symbol != null && symbol.equals(published.plt().symbol(theirs));
+    }
+    if (structure.isSlot(ours)) {
+      return !structure.isSlot(field) && sameSlot(ours, theirs);
+    }
+    StartUp.Role role = rebuilt.startUp().roles.get(ours);
+    return role != null && role == published.startUp().roles.get(theirs);
+  }
+
+  /// A jump into reordered no-operations could land in the middle of one.
+  private boolean sameRestOfFiller(long ours, long theirs) {
+    long rest = insideFiller.nextClearBit((int) ours) - ours;
+    return rest == 0 || rebuilt.image().hex(ours, rest).equals(published.image().hex(theirs, rest));
+  }
+
+  private boolean sameSlot(long ours, long theirs) {
+    Relocation entry = rebuilt.relocations().all.get(ours);
+    if (entry == null
+        || !sameRelocation(entry, theirs)
+        || rebuilt.image().staysWritable(ours) != published.image().staysWritable(theirs)) {
+      return false;
+    }
+    published.relocations().useSlot(theirs);
+    if (entry.type() == Relocations.TLS_MODULE) {
+      // The next word is the variable's offset.
+      Relocation offset = rebuilt.relocations().all.get(ours + 8);
+      published.relocations().useSlot(theirs + 8);
+      return offset != null
+          ? sameRelocation(offset, theirs + 8)
+          : !published.relocations().touches(theirs + 8, 8)
+              && rebuilt.image().read(ours + 8, 8) == published.image().read(theirs + 8, 8);
+    }
+    return true;
+  }
+
+  boolean sameRelocation(Relocation ours, long address) {
+    Relocation theirs = published.relocations().all.get(address);
+    return theirs != null
+        && ours.type() == theirs.type()
+        && ours.symbol().key().equals(theirs.symbol().key())
+        && (ours.type() == Relocations.RELATIVE
+            ? same(ours.address(), ours.addend(), theirs.addend())
+            : ours.addend() == theirs.addend());
+  }
+}

@@ -1,0 +1,97 @@
+package org.asaman.proof.machine;
+
+import static org.asaman.proof.machine.CodeComparison.Cause.DATA;
+import static org.asaman.proof.machine.NoProof.require;
+
+import java.util.BitSet;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import org.asaman.proof.machine.Relocations.Relocation;
+import org.asaman.proof.machine.Structure.Block;
+
+/// Compares sections of data, with their pointers and jump tables.
+final class DataCheck {
+  private final Correspondence pair;
+  private final Image published;
+  private final Image rebuilt;
+  private final Set<Long> referenced = new HashSet<>();
+
+  DataCheck(Correspondence pair, List<Code> functions) {
+    this.pair = pair;
+    published = pair.published.image();
+    rebuilt = pair.rebuilt.image();
+    functions.forEach(code ->
+        code.references().stream()
+            .filter(reference -> !reference.branch())
+            .forEach(reference -> referenced.add(reference.target())));
+  }
+
+  void check(Block block) {
+    Long shift = pair.shifts.get(block);
+    if (shift == null) {
+      // Every reference to a block without a place fails.
+      require(pair.structure.blank(block.start(), block.end()), DATA, block.name());
+      return;
+    }
+    long start = block.start() + shift;
+    require(
+        published.has(start, block.size(), Image.READ)
+            && shift % block.align() == 0
+            && published.load(start, block.size()).flags()
+                == rebuilt.load(block.start(), block.size()).flags()
+            && published.staysWritable(start) == rebuilt.staysWritable(block.start())
+            && published.staysWritable(start + block.size() - 1)
+                == rebuilt.staysWritable(block.end() - 1),
+        DATA,
+        block.name());
+    var addresses = new BitSet();
+    for (Relocation entry :
+        pair.rebuilt.relocations().all.subMap(block.start(), block.end()).values()) {
+      expect(
+          entry.address() + 8 <= block.end() && pair.sameRelocation(entry, entry.address() + shift),
+          block,
+          entry.address());
+      pair.published.relocations().use(entry.address() + shift);
+      int offset = (int) (entry.address() - block.start());
+      addresses.set(offset, offset + 8);
+    }
+    checkDistances(block, shift, addresses);
+    for (int i = addresses.nextClearBit(0); i < block.size(); i = addresses.nextClearBit(i + 1)) {
+      expect(
+          rebuilt.read(block.start() + i, 1) == published.read(start + i, 1),
+          block,
+          block.start() + i);
+    }
+    published.explain(start, block.size());
+  }
+
+  /// An entry of a jump table counts from the start of the table, which code refers to.
+  private void checkDistances(Block block, long shift, BitSet addresses) {
+    long table = -1;
+    long previous = -1;
+    for (var entry : pair.structure.links.subMap(block.start(), block.end()).entrySet()) {
+      if (!entry.getValue().relative()) {
+        continue;
+      }
+      long at = entry.getKey();
+      table = referenced.contains(at) ? at : at == previous + 4 ? table : -1;
+      previous = at;
+      long base = table < 0 ? at : table;
+      expect(
+          at + 4 <= block.end()
+              && pair.same(
+                  at, base + rebuilt.signed(at, 4), base + shift + published.signed(at + shift, 4)),
+          block,
+          at);
+      int offset = (int) (at - block.start());
+      addresses.set(offset, offset + 4);
+    }
+  }
+
+  private static void expect(boolean holds, Block block, long address) {
+    if (!holds) {
+      throw new NoProof(DATA, block.name() + "+0x" + Long.toHexString(address - block.start()));
+    }
+  }
+}

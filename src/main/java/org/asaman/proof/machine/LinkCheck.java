@@ -1,0 +1,147 @@
+package org.asaman.proof.machine;
+
+import static org.asaman.proof.machine.CodeComparison.Cause.LINKING;
+import static org.asaman.proof.machine.CodeComparison.Cause.START_UP_CODE;
+import static org.asaman.proof.machine.CodeComparison.Cause.UNSUPPORTED;
+import static org.asaman.proof.machine.CodeComparison.Cause.UNWIND_TABLES;
+import static org.asaman.proof.machine.NoProof.require;
+
+import java.util.List;
+import java.util.NavigableMap;
+import java.util.Set;
+import java.util.TreeMap;
+import org.asaman.proof.machine.Structure.Block;
+import org.asaman.proof.machine.Symbols.Symbol;
+import org.asaman.proof.machine.Unwind.Frame;
+
+/// Compares what the files ask of the loader and the unwinder.
+final class LinkCheck {
+  /// Linkers differ in which parts of glibc they name. Each import keeps its version.
+  private static final Set<String> GLIBC =
+      Set.of(
+          "libc.so.6",
+          "libm.so.6",
+          "libpthread.so.0",
+          "libdl.so.2",
+          "librt.so.1",
+          "libutil.so.1",
+          "ld-linux-x86-64.so.2");
+
+  private static final long DF_BIND_NOW = 8;
+
+  private LinkCheck() {}
+
+  static void dynamic(Correspondence pair) {
+    Dynamic theirs = pair.published.dynamic();
+    Dynamic ours = pair.rebuilt.dynamic();
+    require(
+        libraries(theirs).equals(libraries(ours)),
+        LINKING,
+        "needed libraries: " + String.join(", ", theirs.needed));
+    for (var tag :
+        List.of(
+            Dynamic.Tag.INIT, Dynamic.Tag.FINI, Dynamic.Tag.INIT_ARRAY, Dynamic.Tag.FINI_ARRAY)) {
+      require(
+          ours.has(tag) == theirs.has(tag)
+              && (!ours.has(tag) || pair.same(0, ours.get(tag), theirs.get(tag))),
+          START_UP_CODE,
+          "DT_" + tag);
+    }
+    for (var tag :
+        List.of(
+            Dynamic.Tag.INIT_ARRAYSZ,
+            Dynamic.Tag.FINI_ARRAYSZ,
+            Dynamic.Tag.SYMBOLIC,
+            Dynamic.Tag.FLAGS_1)) {
+      require(
+          ours.has(tag) == theirs.has(tag) && ours.get(tag) == theirs.get(tag),
+          LINKING,
+          "DT_" + tag);
+    }
+    require(flags(ours) == flags(theirs), LINKING, "DT_FLAGS");
+    require(
+        ours.has(Dynamic.Tag.SONAME) == theirs.has(Dynamic.Tag.SONAME)
+            && ours.text(Dynamic.Tag.SONAME).equals(theirs.text(Dynamic.Tag.SONAME)),
+        LINKING,
+        "DT_SONAME");
+    for (var tag : List.of(Dynamic.Tag.RPATH, Dynamic.Tag.RUNPATH)) {
+      // The rebuild's compiler and Python add their own folders.
+      List<String> own = folders(ours, tag);
+      List<String> other = folders(theirs, tag);
+      require(
+          other.equals(own)
+              || other.equals(own.stream().filter(folder -> !folder.startsWith("/")).toList()),
+          LINKING,
+          "DT_" + tag);
+    }
+    theirs.checkAllTextUsed();
+  }
+
+  private static List<String> folders(Dynamic dynamic, Dynamic.Tag tag) {
+    return dynamic.has(tag) ? List.of(dynamic.text(tag).split(":", -1)) : List.of();
+  }
+
+  private static long flags(Dynamic dynamic) {
+    return dynamic.get(Dynamic.Tag.FLAGS) | (dynamic.has(Dynamic.Tag.BIND_NOW) ? DF_BIND_NOW : 0);
+  }
+
+  private static List<String> libraries(Dynamic dynamic) {
+    return dynamic.needed.stream().filter(name -> !GLIBC.contains(name)).toList();
+  }
+
+  static void symbols(Correspondence pair) {
+    NavigableMap<String, Symbol> left = new TreeMap<>();
+    pair.rebuilt
+        .symbols()
+        .forEach(
+            symbol -> require(left.put(symbol.key(), symbol) == null, UNSUPPORTED, symbol.key()));
+    for (Symbol theirs : pair.published.symbols()) {
+      Symbol ours = left.remove(theirs.key());
+      require(
+          ours != null
+              && ours.attributes() == theirs.attributes()
+              && ours.defined() == theirs.defined()
+              && ours.size() == theirs.size()
+              && ((ours.defined() && !ours.threadLocal())
+                  ? pair.same(0, ours.value(), theirs.value())
+                  : ours.value() == theirs.value()),
+          LINKING,
+          theirs.key());
+    }
+    if (!left.isEmpty()) {
+      throw new NoProof(LINKING, left.firstKey());
+    }
+  }
+
+  static void frames(Correspondence pair) {
+    var theirs =
+        pair.published.frames().stream()
+            .filter(frame -> !pair.published.plt().owns(frame))
+            .iterator();
+    for (Frame ours : pair.rebuilt.frames()) {
+      if (!pair.structure.isStub(ours.start())) {
+        Block block = pair.structure.blockAt(ours.start());
+        require(
+            theirs.hasNext() && same(pair, ours, theirs.next()),
+            UNWIND_TABLES,
+            block == null ? ".eh_frame" : block.name());
+      }
+    }
+    require(!theirs.hasNext(), UNWIND_TABLES, ".eh_frame");
+  }
+
+  private static boolean same(Correspondence pair, Frame ours, Frame theirs) {
+    long last = Math.max(0, ours.size() - 1);
+    return ours.size() == theirs.size()
+        && ours.rules().equals(theirs.rules())
+        && ours.common().rules().equals(theirs.common().rules())
+        && pair.same(0, ours.start(), theirs.start())
+        && pair.same(0, ours.start() + last, theirs.start() + last)
+        && optional(pair, ours.handlers(), theirs.handlers())
+        && optional(pair, ours.common().personality(), theirs.common().personality());
+  }
+
+  private static boolean optional(Correspondence pair, long ours, long theirs) {
+    return ours == 0 ? theirs == 0 : pair.same(0, ours, theirs);
+  }
+}

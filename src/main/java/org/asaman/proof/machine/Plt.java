@@ -1,0 +1,117 @@
+package org.asaman.proof.machine;
+
+import static org.asaman.proof.machine.CodeComparison.Cause.LINKING;
+import static org.asaman.proof.machine.NoProof.require;
+
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Objects;
+import org.asaman.proof.machine.Relocations.Relocation;
+import org.asaman.proof.machine.Unwind.Frame;
+import org.jspecify.annotations.Nullable;
+
+/// The procedure linkage table: the stubs through which code calls a symbol.
+final class Plt {
+  static final Template STUB = new Template("f30f1efa? f2? ff25 @slot");
+  private static final Template LAZY = new Template("f30f1efa? 68 #index f2? e9 @head");
+  private static final Template HEAD = new Template("ff35 @module f2? ff25 @resolver");
+
+  private final Image image;
+  private final Relocations relocations;
+  private final Map<Long, String> stubs = new HashMap<>();
+  private long head = -1;
+
+  Plt(Image image, Dynamic dynamic, Relocations relocations) {
+    this.image = image;
+    this.relocations = relocations;
+    long got = dynamic.get(Dynamic.Tag.PLTGOT);
+    if (dynamic.has(Dynamic.Tag.PLTGOT) || dynamic.has(Dynamic.Tag.JMPREL)) {
+      require(
+          image.has(got, 24, Image.WRITE)
+              && image.read(got, 8) == Objects.requireNonNull(image.segment(Image.DYNAMIC)).start()
+              && image.read(got + 8, 8) == 0
+              && image.read(got + 16, 8) == 0,
+          LINKING,
+          "DT_PLTGOT");
+      image.explain(got, 24);
+    }
+    for (int i = 0; i < relocations.lazy.size(); i++) {
+      long slot = relocations.lazy.get(i).address();
+      var entry = explain(LAZY, image.read(slot, 8));
+      require(entry.get("index") == i && (i == 0 || entry.get("head") == head), LINKING, "PLT");
+      head = entry.get("head");
+      relocations.useSlot(slot);
+      var stub = STUB.at(image, entry.start() - 6);
+      require(
+          stub == null || (stub.get("slot") == slot && symbol(stub.start()) != null),
+          LINKING,
+          "PLT");
+    }
+    if (!relocations.lazy.isEmpty()) {
+      explainHead(got);
+    } else {
+      // GNU ld writes the head after the initialiser even if no stub needs it.
+      long unused = dynamic.get(Dynamic.Tag.INIT) + 32;
+      if (HEAD.at(image, unused) != null) {
+        head = unused;
+        explainHead(got);
+      }
+    }
+  }
+
+  private void explainHead(long got) {
+    var match = explain(HEAD, head);
+    require(match.get("module") == got + 8 && match.get("resolver") == got + 16, LINKING, "PLT");
+  }
+
+  private Template.Match explain(Template template, long address) {
+    var match = template.at(image, address);
+    if (match == null) {
+      throw new NoProof(LINKING, "PLT");
+    }
+    image.explain(address, match.end() - address);
+    return match;
+  }
+
+  /// Explains the stub at this address and gives its symbol, or null if there is no stub.
+  @Nullable String symbol(long address) {
+    return stubs.computeIfAbsent(
+        address,
+        _ -> {
+          var stub = STUB.at(image, address);
+          Relocation slot = stub == null ? null : relocations.all.get(stub.get("slot"));
+          if (stub == null
+              || slot == null
+              || (slot.type() != Relocations.JUMP_SLOT && slot.type() != Relocations.GLOB_DAT)) {
+            return null;
+          }
+          image.explain(address, stub.end() - address);
+          relocations.useSlot(slot.address());
+          return slot.symbol().key();
+        });
+  }
+
+  @Nullable String knownStub(long address) {
+    return stubs.get(address);
+  }
+
+  /// Whether this is the unwind entry that GNU ld writes for its stubs.
+  boolean owns(Frame frame) {
+    if (!frame.common().rules().equals("zR 017810 0c07089001")) {
+      return false;
+    }
+    if (frame.start() == head) {
+      return frame.size() == 16L * (relocations.lazy.size() + 1)
+          && frame.rules().matches("0e10460e184a0f0b770880003f1a3[9ab]2a332422");
+    }
+    if (!stubs.containsKey(frame.start()) || !frame.rules().isEmpty()) {
+      return false;
+    }
+    int step = image.read(frame.start(), 1) == 0xf3 ? 16 : 8;
+    long at = frame.start();
+    while (at < frame.start() + frame.size() && stubs.containsKey(at)) {
+      at += step;
+    }
+    return frame.size() > 0 && at == frame.start() + frame.size();
+  }
+}
