@@ -4,6 +4,7 @@
 import argparse
 import json
 import os
+import shutil
 import subprocess
 import time
 from collections import Counter
@@ -18,6 +19,7 @@ class Outcome:
     result: str
     summary: str
     has_leftovers: bool
+    filename: str
     sha256: str
 
 
@@ -31,7 +33,7 @@ def git_environment(copies: Path, work: Path) -> dict[str, str]:
 def verify(options: argparse.Namespace, name: str, arguments: list[str]) -> dict[str, Outcome]:
     report = options.work / f"{name}.json"
     report.unlink(missing_ok=True)
-    command = [options.asaman, "verify", "--repository", "--python", options.python, "--cache-dir", options.work / "cache", "--json", report]
+    command = [options.asaman, "verify", "--repository", "--cache-dir", options.work / "cache", "--json", report]
     start = time.monotonic()
     with (options.work / f"{name}.log").open("w") as log:
         subprocess.run([*command, *arguments], env=git_environment(options.copies, options.work), stdout=log, stderr=log, check=False)
@@ -41,8 +43,9 @@ def verify(options: argparse.Namespace, name: str, arguments: list[str]) -> dict
     outcomes: dict[str, Outcome] = {}
     for wheel in json.loads(report.read_text())["wheels"]:
         pin, found = f"{wheel['name']}=={wheel['version']}", wheel["repository"]
-        sha256 = (found.get("compared") or {}).get("sha256", "")
-        outcomes[pin] = Outcome(found["result"], found["summary"], bool(found["members"] or found["unchecked"]), sha256)
+        file = found.get("compared") or {"filename": "", "sha256": ""}
+        outcomes[pin] = Outcome(found["result"], found["summary"], bool(found["members"] or found["unchecked"]) and not found["causes"],
+                                file["filename"], file["sha256"])
     return outcomes
 
 
@@ -59,19 +62,22 @@ def main() -> None:
     parser.add_argument("copies", type=Path, help="a folder with each repository as HOST/OWNER/NAME, and a link for each former name")
     parser.add_argument("work", type=Path, help="a folder for the cache and the reports")
     parser.add_argument("--asaman", default=HERE.parent / "asaman")
-    parser.add_argument("--python", default="python3.12")
-    parser.add_argument("--quick", action="store_true", help="build nothing")
-    parser.add_argument("--skip", nargs="*", default=["lxml", "numpy", "protobuf"], metavar="NAME", help="do not build these large packages")
+    parser.add_argument("--build-index", metavar="URL", help="also build the commits, with tools from this index")
+    parser.add_argument("--skip", nargs="*", default=["lxml"], metavar="NAME", help="do not build these large packages")
     options = parser.parse_args()
     options.work.mkdir(parents=True, exist_ok=True)
     outcomes = verify(options, "quick", ["--quick", "-r", str(HERE / "repositories.txt")])
     show(outcomes)
     left = [pin for pin, outcome in outcomes.items() if outcome.has_leftovers and pin.split("==")[0] not in options.skip]
-    if left and not options.quick:
-        # With only the sdist's hash, asaman builds the commit and compiles no wheel.
-        pins = options.work / "left.txt"
-        pins.write_text("".join(f"{pin} --hash=sha256:{outcomes[pin].sha256}\n" for pin in left))
-        show(outcomes | verify(options, "full", ["-r", str(pins)]))
+    if left and options.build_index:
+        # With an index of sdists only, asaman builds the commit and compiles no wheel.
+        index = options.work.resolve() / "sdists"
+        for pin in left:
+            file, folder = outcomes[pin], index / pin.split("==")[0]
+            folder.mkdir(parents=True, exist_ok=True)
+            shutil.copyfile(options.work / "cache/cas" / file.sha256[:2] / file.sha256, folder / file.filename)
+            (folder / "index.html").write_text(f'<a href="{file.filename}#sha256={file.sha256}">{file.filename}</a>')
+        show(outcomes | verify(options, "full", ["--index-url", index.as_uri(), "--with-index", options.build_index, *left]))
 
 
 if __name__ == "__main__":
