@@ -1,5 +1,7 @@
 package org.asaman.engine.git;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.channels.FileLock;
@@ -13,9 +15,11 @@ import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.asaman.engine.store.FileLocks;
 import org.asaman.formats.problem.AsamanException;
@@ -28,6 +32,7 @@ final class Fetcher {
   private static final String REMOTE = "asaman";
   private static final Duration LISTING_TIME = Duration.ofMinutes(1);
   private static final long LISTING_BYTES = 32 << 20;
+  private static final int MOST_REDIRECTS = 3;
 
   /// A file lock keeps out other processes only.
   private static final Map<Path, ReentrantLock> LOCKS = new ConcurrentHashMap<>();
@@ -35,17 +40,19 @@ final class Fetcher {
   private final GitCache cache;
   private final Remote remote;
   private final Path folder;
+  private String address;
+  private List<String> rewriting = List.of();
 
   Fetcher(GitCache cache, Remote remote, Path folder) {
     this.cache = cache;
     this.remote = remote;
     this.folder = folder;
+    this.address = remote.address();
   }
 
   Refs refs() {
     try {
-      return Refs.read(
-          git(Collections.min(List.of(LISTING_TIME, cache.limit())), List.of()), REMOTE);
+      return following(() -> Refs.read(listing(Map.of()), REMOTE));
     } catch (AsamanException e) {
       throw failure(e);
     }
@@ -72,7 +79,7 @@ final class Fetcher {
     if (wanted.isEmpty()) {
       return;
     }
-    Git git = git(cache.limit(), List.of("fetch.negotiationAlgorithm=" + negotiation));
+    List<String> settings = List.of("fetch.negotiationAlgorithm=" + negotiation);
     List<String> command =
         new ArrayList<>(
             List.of(
@@ -84,7 +91,7 @@ final class Fetcher {
                 "--no-auto-gc",
                 "--stdin"));
     command.addAll(List.of(options));
-    if (git.text("ls-remote", "--get-url", REMOTE).matches("(file://|/).*")) {
+    if (listing(Map.of()).text("ls-remote", "--get-url", REMOTE).matches("(file://|/).*")) {
       // By default, a repository on this machine would send every version of every file.
       command.add("--upload-pack=git -c uploadpack.allowFilter=true upload-pack");
     }
@@ -92,7 +99,12 @@ final class Fetcher {
     alone(() -> {
       try {
         if (!tooLarge()) {
-          git.stream(String.join("\n", wanted) + "\n", _ -> {}, command.toArray(String[]::new));
+          var _ =
+              following(() -> {
+                git(cache.limit(), settings, Map.of()).stream(
+                    String.join("\n", wanted) + "\n", _ -> {}, command.toArray(String[]::new));
+                return wanted;
+              });
         }
       } catch (AsamanException e) {
         if (!tooLarge()) {
@@ -149,13 +161,64 @@ final class Fetcher {
     }
   }
 
-  private Git git(Duration limit, List<String> more) {
+  /// Repeats a request at the address that the host forwards to.
+  private <T> T following(Supplier<T> request) {
+    for (int left = MOST_REDIRECTS; ; left--) {
+      try {
+        return request.get();
+      } catch (AsamanException e) {
+        Optional<String> server = Redirect.server(e);
+        if (server.isEmpty() || left == 0) {
+          throw e;
+        }
+        String target = Redirect.target(remote, server.get(), trace(), cache.hosts());
+        // On the same server, keep the login, and keep git from rewriting the address twice.
+        String login =
+            listing(Map.of())
+                .text("ls-remote", "--get-url", REMOTE)
+                .replaceFirst("(://[^/]*/).*", "$1");
+        address =
+            target.startsWith(server.get())
+                ? login + target.substring(server.get().length())
+                : target;
+        rewriting = List.of("url.%1$s.insteadOf=%1$s".formatted(server.get()));
+      }
+    }
+  }
+
+  /// Asks again, and returns the headers. Git shows a redirect's target nowhere else.
+  private String trace() {
+    Path work = cache.store().temporaryFolder("redirect");
+    try {
+      Path file = Files.createTempFile(work, "trace", "").toAbsolutePath();
+      try {
+        var _ =
+            listing(Map.of("GIT_TRACE_CURL", file.toString(), "GIT_TRACE_CURL_NO_DATA", "1"))
+                .text("ls-remote", "--heads", REMOTE);
+      } catch (AsamanException _) {
+        // It fails at the redirect again.
+      }
+      return Files.readString(file, ISO_8859_1);
+    } catch (IOException e) {
+      throw AsamanException.badFile(work, "cannot be written", e, "");
+    } finally {
+      cache.store().discard(work);
+    }
+  }
+
+  private Git listing(Map<String, String> variables) {
+    return git(Collections.min(List.of(LISTING_TIME, cache.limit())), List.of(), variables);
+  }
+
+  private Git git(Duration limit, List<String> more, Map<String, String> variables) {
     List<String> settings = new ArrayList<>(more);
-    Stream.of("url=" + remote.address(), "promisor=true", "partialCloneFilter=blob:none")
+    settings.addAll(rewriting);
+    Stream.of("url=" + address, "promisor=true", "partialCloneFilter=blob:none")
         .forEach(setting -> settings.add("remote." + REMOTE + "." + setting));
     settings.addAll(
         List.of(
             "protocol.version=2",
+            "http.followRedirects=false",
             "fetch.unpackLimit=1",
             "fetch.writeCommitGraph=false",
             "http.lowSpeedLimit=1",
@@ -164,6 +227,7 @@ final class Fetcher {
       settings.add("credential.helper=");
     }
     Map<String, String> environment = new HashMap<>(cache.environment());
+    environment.putAll(variables);
     // A small pack can hold a huge object.
     environment.put("GIT_ALLOC_LIMIT", "1g");
     return new Git(folder, environment, limit, LISTING_BYTES, settings, this::tooLarge);

@@ -193,4 +193,20 @@ url = %s
   void followsOnlyHttpsToKnownHosts(String link, @Nullable String address) {
     assertThat(HOSTS.repository(link)).isEqualTo(Optional.ofNullable(address));
   }
+
+  @Test
+  void followsARedirectOnlyToAKnownHost() throws Exception {
+    host.commit("o/new", Map.of("a", "moved"));
+    try (GitHost other = new GitHost(folder);
+        Clone copy =
+            cache("[url \"%1$s\"]\ninsteadOf = %1$s\n".formatted(other.address())).open(REMOTE)) {
+      host.renamed.put("/o/demo", other.address() + "o/new");
+      assertThatThrownBy(copy::refs).hasMessageContaining("not on a known code host");
+      assertThat(other.requests).isEmpty();
+      host.renamed.put("/o/demo", "/o/demo");
+      assertThatThrownBy(copy::refs).hasMessageContaining("301");
+      host.renamed.put("/o/demo", host.address() + "o/new");
+      assertThat(text(tip(copy), "a")).isEqualTo("moved");
+    }
+  }
 }

@@ -36,6 +36,10 @@ public final class GitHost implements AutoCloseable {
     server.start();
   }
 
+  String address() {
+    return "http://127.0.0.1:" + server.getAddress().getPort() + "/";
+  }
+
   /// With this, git takes the server for github.com, and reaches no other host.
   public Map<String, String> environment(String more) throws IOException {
     Path config =
