@@ -99,6 +99,7 @@ public record RepositoryOutcome(
     TAG_MOVED(Status.DIFFERS, "the tag has moved"),
     NO_COMMIT(Status.UNKNOWN, "no tag or commit has this release"),
     NO_REPOSITORY(Status.UNKNOWN, "the release names no repository"),
+    NEW_REPOSITORY(Status.UNKNOWN, "earlier releases do not confirm the repository"),
     HOST_NOT_ALLOWED(Status.UNKNOWN, "the address is not https on a known code host"),
     UNREACHABLE(Status.UNKNOWN, "could not fetch the repository"),
     SUBMODULE(Status.UNKNOWN, "could not fetch a submodule"),
@@ -150,6 +151,16 @@ public record RepositoryOutcome(
 
   public RepositoryOutcome about(Compared file) {
     return new RepositoryOutcome(source, obstacles, findings, unchecked, notes, Optional.of(file));
+  }
+
+  public RepositoryOutcome with(List<Finding> more) {
+    return new RepositoryOutcome(
+        source,
+        obstacles,
+        Stream.concat(findings.stream(), more.stream()).sorted(Finding.WORST_FIRST).toList(),
+        unchecked,
+        notes,
+        compared);
   }
 
   public RepositoryOutcome without(Predicate<Finding> accepted) {

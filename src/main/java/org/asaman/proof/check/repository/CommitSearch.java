@@ -134,12 +134,12 @@ final class CommitSearch {
 
   /// The closest of the main branch's last commits before the upload.
   Optional<Candidate> near() {
-    return closest(refs.mainBranches(), NEAR);
+    return closest(refs.mainBranches(), NEAR).map(this::notBeforeLastRelease);
   }
 
   /// The closest of many commits on all branches.
   Optional<Candidate> far() {
-    return closest(refs.branches(), FAR);
+    return closest(refs.branches(), FAR).map(this::notBeforeLastRelease);
   }
 
   /// A commit of the main branch to try when a tag does not explain the release.
@@ -192,5 +192,24 @@ final class CommitSearch {
                 mainBranch(best.commit()).or(best::branch),
                 best.place(),
                 best.score()));
+  }
+
+  /// A commit from before the previous release could lack its fixes, so that release's commit takes
+  /// its place.
+  private Candidate notBeforeLastRelease(Candidate found) {
+    Optional<Ref> previous = tags.previous(refs.tags(), folder(found).isEmpty());
+    copy.fetchHistory(previous.stream().toList());
+    return previous
+        .flatMap(tag -> copy.commit(tag.commit()))
+        .filter(commit -> copy.isAncestor(found.commit().id(), commit.id()))
+        .map(commit ->
+            new Candidate(
+                commit,
+                Optional.empty(),
+                branch(commit),
+                found.place(),
+                overlap.score(commit, found.place())))
+        .filter(later -> later.branch().isPresent())
+        .orElse(found);
   }
 }

@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import java.net.URI;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
@@ -14,6 +15,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.BinaryOperator;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.asaman.engine.git.Clone;
 import org.asaman.engine.git.GitCache;
@@ -36,7 +38,8 @@ import org.asaman.proof.model.RepositoryOutcome.Reason;
 /// Checks that a project's earlier releases name the same repository.
 ///
 /// A takeover often brings several releases. So it asks the release before, and also the last one
-/// that is 30 days older. Without such a date it takes the fifth before.
+/// that is 30 days older. Of a younger project it takes the first, and without dates the fifth
+/// before.
 record EarlierReleases(PackageIndex index, GitCache git) {
   private static final Duration SETTLED = Duration.ofDays(30);
   private static final int SETTLED_RELEASES = 5;
@@ -50,18 +53,36 @@ record EarlierReleases(PackageIndex index, GitCache git) {
       Optional<Ref> branch,
       Consumer<String> notes) {
     Set<String> same = new HashSet<>(Set.of(claimed.identity()));
-    boolean named = false;
-    for (DistributionFile file : witnesses(release, uploaded)) {
+    List<DistributionFile> witnesses = witnesses(release, uploaded);
+    Optional<Obstacle> unconfirmed = Optional.empty();
+    for (DistributionFile file : witnesses) {
+      MetadataHeaders links = links(release.name(), file);
+      Version version = file.version(release.name()).orElseThrow();
       List<Remote> earlier =
-          Claim.of(index.publisher(file), links(release.name(), file), git.hosts()).stream()
+          Claim.of(index.publisher(file), Claim.links(links), git.hosts()).stream()
               .map(Claim::remote)
               .toList();
-      named |= !earlier.isEmpty();
-      if (earlier.isEmpty() || earlier.stream().map(Remote::identity).anyMatch(same::contains)) {
+      if (earlier.isEmpty()) {
+        Optional<String> elsewhere = Claim.sourceLink(links);
+        if (elsewhere.isPresent()) {
+          return Optional.of(
+              new Obstacle(
+                  Reason.OTHER_REPOSITORY,
+                  version + " names " + new Remote(elsewhere.get(), false)));
+        }
+        unconfirmed =
+            Optional.of(
+                new Obstacle(
+                    Reason.NEW_REPOSITORY,
+                    version
+                        + " names none; if it is the right one, add it to [tool.asaman.verify.repositories]"));
+        continue;
+      }
+      if (earlier.stream().map(Remote::identity).anyMatch(same::contains)) {
         continue;
       }
       Remote old = earlier.getLast();
-      String fact = file.version(release.name()).orElseThrow() + " names " + old;
+      String fact = version + " names " + old;
       // A host forwards the old name of a repository. A fork cannot change the original's branches.
       try (Clone copy = git.open(old)) {
         if (branch.filter(copy.refs().branches()::contains).isEmpty()) {
@@ -72,22 +93,25 @@ record EarlierReleases(PackageIndex index, GitCache git) {
             new Obstacle(
                 Reason.UNREACHABLE,
                 "the earlier release "
-                    + file.version(release.name()).orElseThrow()
+                    + version
                     + " names another one, "
                     + Wording.oneLine(e.problem())));
       }
       same.add(old.identity());
       notes.accept("the repository was renamed or mirrored: " + fact);
     }
-    if (!named) {
+    if (witnesses.isEmpty()) {
       notes.accept("no earlier release confirms the repository");
     }
-    return Optional.empty();
+    return unconfirmed;
   }
 
   private List<DistributionFile> witnesses(Release release, Optional<Instant> uploaded) {
+    // A file that was added on a later day does not speak for its release.
     Comparator<DistributionFile> cheapest =
-        Comparator.comparing((DistributionFile file) -> file.metadata().isEmpty())
+        Comparator.comparing((DistributionFile file) ->
+                file.uploadTime().orElse(Instant.EPOCH).truncatedTo(ChronoUnit.DAYS))
+            .thenComparing(file -> file.metadata().isEmpty())
             .thenComparingLong(file -> file.size().orElse(file.isWheel() ? 0 : 1));
     SortedMap<Version, DistributionFile> earlier = new TreeMap<>();
     for (DistributionFile file :
@@ -114,21 +138,32 @@ record EarlierReleases(PackageIndex index, GitCache git) {
             files.stream()
                 .filter(file -> file.uploadTime().filter(settled::isAfter).isPresent())
                 .findFirst()
-                .orElse(files.get(Math.min(SETTLED_RELEASES, files.size()) - 1)))
+                .orElse(
+                    uploaded.isPresent()
+                        ? files.getLast()
+                        : files.get(Math.min(SETTLED_RELEASES, files.size()) - 1)))
         .distinct()
         .toList();
   }
 
-  private List<String> links(ProjectName project, DistributionFile file) {
-    Optional<Digest> key = file.sha256().map(hash -> Digest.ofUtf8("links of a release 1 " + hash));
-    return key.flatMap(git.store()::cached)
-        .map(text -> new String(text, UTF_8).lines().toList())
-        .orElseGet(() -> {
-          List<String> links = Claim.links(metadata(project, file));
-          key.ifPresent(
-              known -> git.store().cache(known, String.join("\n", links).getBytes(UTF_8)));
-          return links;
-        });
+  /// The URL fields alone.
+  private MetadataHeaders links(ProjectName project, DistributionFile file) {
+    Optional<Digest> key = file.sha256().map(hash -> Digest.ofUtf8("links of a release 2 " + hash));
+    return MetadataHeaders.parse(
+        key.flatMap(git.store()::cached)
+            .orElseGet(() -> {
+              MetadataHeaders all = metadata(project, file);
+              byte[] fields =
+                  Stream.of("Project-URL", "Home-page", "Download-URL")
+                      .flatMap(field ->
+                          all.all(field).stream()
+                              .filter(value -> !value.contains("\n"))
+                              .map(value -> field + ": " + value + "\n"))
+                      .collect(Collectors.joining())
+                      .getBytes(UTF_8);
+              key.ifPresent(known -> git.store().cache(known, fields));
+              return fields;
+            }));
   }
 
   private MetadataHeaders metadata(ProjectName project, DistributionFile file) {

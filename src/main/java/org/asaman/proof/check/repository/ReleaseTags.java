@@ -3,7 +3,10 @@ package org.asaman.proof.check.repository;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.asaman.engine.git.Refs.Ref;
@@ -34,6 +37,25 @@ record ReleaseTags(Release release) {
         .sorted(Comparator.comparing(tag -> prefix(tag.name()).orElseThrow()))
         .limit(MOST)
         .toList();
+  }
+
+  /// The project's tag with the highest version below the release's.
+  ///
+  /// @param alone whether the project is at the top, so that a tag needs no name
+  Optional<Ref> previous(List<Ref> tags, boolean alone) {
+    NavigableMap<Version, Ref> own = new TreeMap<>();
+    String name = plain(release.name().value());
+    for (Ref tag : tags) {
+      Matcher number = NUMBER.matcher(tag.name().length() > 200 ? "" : tag.name());
+      while (number.find()) {
+        String prefix = plain(tag.name().substring(0, number.start()));
+        if (prefix.isEmpty() ? alone : prefix.equals(name)) {
+          Version.tryParse(tag.name().substring(number.start()).replace('_', '.'))
+              .ifPresent(version -> own.put(version, tag));
+        }
+      }
+    }
+    return Optional.ofNullable(own.lowerEntry(release.version())).map(Map.Entry::getValue);
   }
 
   /// Empty if the tag does not have the release's version.

@@ -1,12 +1,16 @@
 package org.asaman.proof.check.repository;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.io.ByteArrayOutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.zip.ZipEntry;
+import java.util.zip.ZipOutputStream;
 import org.asaman.engine.git.GitHost;
 import org.asaman.engine.index.DistributionFile;
 import org.asaman.engine.index.IndexConfiguration;
@@ -312,5 +316,69 @@ class RepositoryCheckTest {
   void recognisesTags(String release, String tag, ReleaseTags.@Nullable Prefix prefix) {
     assertThat(new ReleaseTags(Release.parse(release)).prefix(tag))
         .isEqualTo(Optional.ofNullable(prefix));
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "'Project-URL: Source, https://git.example/o/demo', DIFFERS",
+    "Summary: no link, UNKNOWN"
+  })
+  void aTakeoverCannotSupplyTheFirstUsableRepository(String earlier, Status status)
+      throws Exception {
+    commit(MARKED);
+    publish("1.0", earlier, CLEAN, Map.of());
+    for (String version : List.of("1.1", "1.2")) {
+      publish(version, URL, MARKED);
+      assertThat(check(version).status()).isEqualTo(status);
+    }
+  }
+
+  @Test
+  void uploadsCannotPushOutTheWitnessOfAYoungProject() throws Exception {
+    commit(CLEAN);
+    host.commit("o/fork", project("", MARKED));
+    for (int day = 1; day <= 8; day++) {
+      publish(
+          "1." + day,
+          "Home-page: " + (day == 1 ? URL : "https://github.com/o/fork"),
+          MARKED,
+          Map.of("upload-time", "2024-06-0" + day + "T00:00:00Z"));
+    }
+    fails("1.8", Status.DIFFERS, Reason.OTHER_REPOSITORY);
+  }
+
+  @Test
+  void aNewWheelDoesNotSpeakForAnOldRelease() throws Exception {
+    commit(CLEAN);
+    host.commit("o/fork", project("", MARKED));
+    String fork = "Home-page: https://github.com/o/fork";
+    publish("1.0", "Home-page: " + URL, CLEAN, Map.of("upload-time", "2024-01-01T00:00:00Z"));
+    ByteArrayOutputStream wheel = new ByteArrayOutputStream();
+    try (ZipOutputStream zip = new ZipOutputStream(wheel)) {
+      zip.putNextEntry(new ZipEntry("demo-1.0.dist-info/METADATA"));
+      zip.write(fork.getBytes(UTF_8));
+    }
+    served.add(
+        "demo",
+        "demo-1.0-py3-none-any.whl",
+        wheel.toByteArray(),
+        Map.of("upload-time", "2024-06-01T00:00:00Z"));
+    publish("1.1", fork, MARKED, Map.of("upload-time", "2024-06-02T00:00:00Z"));
+    fails("1.1", Status.DIFFERS, Reason.OTHER_REPOSITORY);
+  }
+
+  @Test
+  void aReleaseWithoutATagCannotGoBackBehindAnEarlierRelease() throws Exception {
+    commit(MARKED);
+    commit(CLEAN);
+    git("tag v1.0");
+    publish("0.9", URL, MARKED);
+    publish("1.1", URL, MARKED);
+    publish("1.2", URL, CLEAN);
+    verified("0.9");
+    assertThat(fails("1.1", Status.DIFFERS, Reason.NO_COMMIT).findings())
+        .extracting(Finding::member)
+        .containsExactly("module.py");
+    verified("1.2");
   }
 }
