@@ -1,11 +1,15 @@
 package org.asaman.proof.verify;
 
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import org.asaman.engine.index.DistributionFile;
 import org.asaman.engine.index.Sdist;
@@ -18,11 +22,15 @@ import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Wording;
 import org.asaman.formats.requirements.Hash;
 import org.asaman.formats.requirements.Release;
+import org.asaman.formats.wheel.WheelName;
+import org.asaman.proof.check.content.SdistFiles;
 import org.asaman.proof.check.repository.RepositoryCheck;
+import org.asaman.proof.check.source.InstalledStrays;
 import org.asaman.proof.check.source.SourceComparison;
 import org.asaman.proof.input.HostedWheels;
 import org.asaman.proof.model.Cause;
 import org.asaman.proof.model.Failure;
+import org.asaman.proof.model.Finding;
 import org.asaman.proof.model.Original;
 import org.asaman.proof.model.RepositoryOutcome;
 
@@ -32,7 +40,9 @@ final class RepositoryRun {
   private final HostedWheels hosted;
   private final RepositoryCheck check;
   private final RepositoryCheck.FileComparison comparison;
-  private final Map<RepositoryOutcome.Compared, RepositoryOutcome> done = new ConcurrentHashMap<>();
+  private final Map<RepositoryOutcome.Compared, Checked> done = new ConcurrentHashMap<>();
+
+  private record Checked(RepositoryOutcome outcome, Path archive, Set<String> strays) {}
 
   RepositoryRun(BuildService service, BuildService.HostedBuilds builds, VerifyOptions options) {
     this.hosted = new HostedWheels(service.store(), builds.index());
@@ -54,7 +64,15 @@ final class RepositoryRun {
   /// Compares the source distribution that the wheel must come from, or else the wheel.
   RepositoryOutcome ofWheel(Original wheel) throws InterruptedException {
     try {
-      return compare(wheel.release(), hosted.sdistOrWheel(wheel));
+      DistributionFile file = hosted.sdistOrWheel(wheel);
+      Checked source = compare(wheel.release(), file);
+      return source.strays().isEmpty()
+          ? source.outcome()
+          : source
+              .outcome()
+              .with(
+                  installed(
+                      source.strays(), SdistFiles.read(file.filename(), source.archive()), wheel));
     } catch (AsamanException e) {
       return unreadable(e);
     }
@@ -67,7 +85,8 @@ final class RepositoryRun {
       for (Sdist sdist :
           new SdistFinder(hosted.index()).pinned(release.name(), release.version(), hashes)) {
         Digest content = hosted.index().download(sdist.file(), hashes, hosted.store());
-        outcomes.add(compare(release, sdist.file().with(new Hash("sha256", content.hash()))));
+        outcomes.add(
+            compare(release, sdist.file().with(new Hash("sha256", content.hash()))).outcome());
       }
       return Collections.max(outcomes, Comparator.comparing(RepositoryOutcome::status));
     } catch (AsamanException e) {
@@ -75,21 +94,53 @@ final class RepositoryRun {
     }
   }
 
-  private RepositoryOutcome compare(Release release, DistributionFile file)
-      throws InterruptedException {
+  private List<Finding> installed(Set<String> strays, SdistFiles sdist, Original wheel) {
+    if (wheel instanceof Original.OnDisk file) {
+      return InstalledStrays.find(strays, sdist, file.name(), file.path());
+    }
+    DistributionFile file = hosted.find(wheel).wheel().orElseThrow();
+    return InstalledStrays.find(
+        strays,
+        sdist,
+        WheelName.parse(file.filename()),
+        hosted.store().path(hosted.fetch(wheel.release().name(), file)));
+  }
+
+  private Checked compare(Release release, DistributionFile file) throws InterruptedException {
     Digest content =
         file.sha256()
             .flatMap(hosted.store()::named)
             .orElseGet(() -> hosted.fetch(release.name(), file));
     RepositoryOutcome.Compared compared =
         new RepositoryOutcome.Compared(file.filename(), content.hash());
-    RepositoryOutcome outcome = done.get(compared);
-    if (outcome == null) {
-      outcome =
-          check.check(release, file, hosted.store().path(content), comparison).about(compared);
-      done.put(compared, outcome);
+    Checked checked = done.get(compared);
+    if (checked == null) {
+      Path archive = hosted.store().path(content);
+      Map<String, Set<String>> strays = new HashMap<>();
+      RepositoryOutcome outcome =
+          check.check(
+              release,
+              file,
+              archive,
+              (_, files, commit, folder) -> {
+                SourceComparison.Outcome found = comparison.compare(release, files, commit, folder);
+                strays
+                    .computeIfAbsent(commit.commit(), _ -> new HashSet<>())
+                    .addAll(found.strays());
+                return found;
+              });
+      checked =
+          new Checked(
+              outcome.about(compared),
+              archive,
+              outcome
+                  .source()
+                  .flatMap(RepositoryOutcome.Source::commit)
+                  .map(strays::get)
+                  .orElse(Set.of()));
+      done.put(compared, checked);
     }
-    return outcome;
+    return checked;
   }
 
   private static RepositoryOutcome unreadable(AsamanException failure) {

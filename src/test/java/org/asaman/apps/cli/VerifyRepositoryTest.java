@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import org.asaman.formats.evidence.SigningKey;
 import org.asaman.formats.evidence.Statement;
 import org.asaman.testing.Commands;
@@ -201,5 +202,19 @@ final class VerifyRepositoryTest {
     Commands.Result run = world.releases.verify(world.requirements(), "--quick");
     assertThat(run.exitCode()).isEqualTo(2);
     assertThat(run.err()).contains("pyproject.toml:3", message);
+  }
+
+  @Test
+  void aStrayFileFailsOnceTheWheelInstallsIt() throws Exception {
+    world.commit(URL, release, "v1.0");
+    world.publish(release.file("tests/table.json", "marker\n"));
+    check(0);
+    world.releases.publish(
+        List.of(
+            world.releases.sdist(release),
+            world.releases.wheel(
+                "1.0-py3-none-any",
+                Map.of("tool.py", ReleaseWorld.HONEST, "data.json", "marker\n"))));
+    assertThat(check(1)).contains("repository-differs", "tests/table.json");
   }
 }

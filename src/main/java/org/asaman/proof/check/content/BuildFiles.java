@@ -48,9 +48,7 @@ public final class BuildFiles {
         Stream.of("pyproject.toml", "setup.py", "setup.cfg", "meson.build", "Cargo.toml")
             .map(sdist::settings)
             .map(text -> text.replaceAll("(?m)^[ \t]*#.*", ""))
-            .flatMap(Pattern.compile("[^\\w./*+-]+")::splitAsStream)
-            .map(FilePaths::normal)
-            .filter(word -> !word.isEmpty())
+            .flatMap(BuildFiles::words)
             .collect(Collectors.toSet());
   }
 
@@ -63,6 +61,19 @@ public final class BuildFiles {
   /// Whether the settings hold this name or path as a whole word.
   public boolean mentions(String word) {
     return words.contains(FilePaths.normal(word));
+  }
+
+  /// Whether `pyproject.toml` itself does.
+  public boolean projectMentions(String word) {
+    return words(sdist.settings("pyproject.toml")).anyMatch(FilePaths.normal(word)::equals);
+  }
+
+  /// The names and paths in a text.
+  public static Stream<String> words(String text) {
+    return Pattern.compile("[^\\w./*+-]+")
+        .splitAsStream(text)
+        .map(FilePaths::normal)
+        .filter(word -> !word.isEmpty());
   }
 
   /// The folder that holds the project's `.egg-info`. setuptools takes the packages from there.
@@ -120,7 +131,7 @@ public final class BuildFiles {
   }
 
   /// The values of an option of `setup.cfg`, and the strings of the same argument in `setup.py`.
-  List<String> setupValues(String option) {
+  public List<String> setupValues(String option) {
     Stream<String> config =
         groups("(?ms)^" + option + " *=(.*?)(?=\n\\S|\\z)", sdist.settings("setup.cfg"))
             .flatMap(Pattern.compile("[,\n]")::splitAsStream)

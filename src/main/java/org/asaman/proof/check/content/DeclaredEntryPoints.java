@@ -37,6 +37,20 @@ public final class DeclaredEntryPoints {
   }
 
   public static Set<String> declared(BuildFiles build) {
+    Set<String> lines = ofProject(build);
+    if (lines.isEmpty() && build.eggBase().isEmpty()) {
+      for (String group : List.of("console_scripts", "gui_scripts")) {
+        build.setupValues(group).stream()
+            .map(entry -> entry.split("=", 2))
+            .filter(parts -> parts.length == 2)
+            .forEach(parts -> lines.add(line(group, parts[0].strip(), parts[1])));
+      }
+    }
+    return lines;
+  }
+
+  /// Those of `pyproject.toml` alone.
+  public static Set<String> ofProject(BuildFiles build) {
     Set<String> lines = new TreeSet<>();
     build
         .pairs("project.scripts", "tool.poetry.scripts", "tool.flit.scripts")
@@ -53,14 +67,6 @@ public final class DeclaredEntryPoints {
         entries.keys().stream()
             .filter(entries::isText)
             .forEach(name -> lines.add(line(group, name, entries.text(name))));
-      }
-    }
-    if (lines.isEmpty() && build.eggBase().isEmpty()) {
-      for (String group : List.of("console_scripts", "gui_scripts")) {
-        build.setupValues(group).stream()
-            .map(entry -> entry.split("=", 2))
-            .filter(parts -> parts.length == 2)
-            .forEach(parts -> lines.add(line(group, parts[0].strip(), parts[1])));
       }
     }
     return lines;

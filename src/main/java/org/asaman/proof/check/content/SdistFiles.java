@@ -114,7 +114,7 @@ public final class SdistFiles {
   }
 
   /// The files with this content, apart from line ends.
-  List<String> copiesOf(Fingerprint content) {
+  public List<String> copiesOf(Fingerprint content) {
     return pathsByLines.getOrDefault(content.lines(), List.of());
   }
 

@@ -1,7 +1,6 @@
 package org.asaman.proof.check.source;
 
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Function;
@@ -41,43 +40,15 @@ final class BuildReach {
     this.sdist = sdist;
     this.project = project;
     build = sdist.buildFiles();
-    installed = new Layout(release.name(), sdist).installedSources();
-    Set<String> code =
-        new HashSet<>(
-            List.of(
-                "setup.py",
-                "meson.build",
-                "CMakeLists.txt",
-                "hatch_build.py",
-                "pdm_build.py",
-                "build.py",
-                "build.rs"));
-    build
-        .texts("build-system.backend-path")
-        .map(FilePaths::asFolder)
-        .flatMap(sdist::below)
-        .filter(path -> path.endsWith(".py"))
-        .forEach(code::add);
-    build
-        .texts(
-            "tool.poetry.build",
-            "tool.poetry.build.script",
-            "tool.hatch.build.hooks.custom.path",
-            "tool.hatch.build.targets.wheel.hooks.custom.path")
-        .forEach(code::add);
-    BuildFiles.groups("(?m)^[ \t]*(?:import|from) ([\\w.]+)", sdist.settings("setup.py"))
-        .forEach(module -> code.add(module.replace('.', '/') + ".py"));
-    Set<String> found = new HashSet<>();
-    sdist.visit(
-        code,
-        (_, content) ->
-            BuildFiles.groups(
-                    "([\\w.-]+)",
-                    Content.text(content)
-                        .replaceAll(
-                            "(?m)^[ \t]*#.*|https?://[^\\s'\"]+|exclude ?= ?[\\[(][^\\])]*", ""))
-                .forEach(found::add));
-    words = found;
+    // The uploader's egg-info could leave out the project's own package.
+    installed =
+        Stream.concat(
+                new Layout(release.name(), sdist).installedSources().stream(),
+                Stream.of("", "src/", "lib/")
+                    .map(root -> root + release.name().value().replace('-', '_'))
+                    .filter(folder -> sdist.has(folder + "/__init__.py")))
+            .toList();
+    words = BuildCode.words(sdist, this::isInstalled);
   }
 
   /// Whether a path is that of a licence or the like in the top folder.
@@ -87,15 +58,14 @@ final class BuildReach {
 
   boolean isStray(String path, byte[] content) {
     String top = path.split("/", 2)[0];
-    if (installed.stream().anyMatch(source -> (path + "/").startsWith(FilePaths.asFolder(source)))
-        || words.contains(top)) {
+    if (isInstalled(path) || words.contains(top)) {
       return false;
     }
     if (isDocument(path)) {
       // Backends leave out what .gitignore lists.
       return Content.isPlainText(content) && !path.equals(".gitignore");
     }
-    if (build.mentions(path) || path.endsWith(".pth")) {
+    if (build.mentions(path) || path.endsWith(".pth") || isIncluded(path)) {
       return false;
     }
     if (LOCKS.contains(path)) {
@@ -103,11 +73,12 @@ final class BuildReach {
       return Content.isPlainText(content)
           && words.isEmpty()
           && build.isStatic("dependencies", "optional-dependencies")
-          && build.texts("build-system.requires").allMatch(PLAIN_TOOLS.asMatchPredicate());
+          && hasNoPlugIns();
     }
     boolean fixedPackages = build.uses("hatchling|flit|poetry|uv_build");
     if (fixedPackages
         && words.isEmpty()
+        && hasNoPlugIns()
         && !installed.isEmpty()
         && top.startsWith(".")
         && !top.matches("(?i)\\.(git|hg)(ignore)?")) {
@@ -120,6 +91,31 @@ final class BuildReach {
             || (!installed.isEmpty()
                 && installed.stream().allMatch(source -> source.matches("(src|lib)/.*")))
             || (FileRole.of(path) == FileRole.DATA && !sdist.has(top + "/__init__.py")));
+  }
+
+  private boolean isInstalled(String path) {
+    return installed.stream()
+        .anyMatch(source -> (path + "/").startsWith(FilePaths.asFolder(source)));
+  }
+
+  private boolean hasNoPlugIns() {
+    return build.texts("build-system.requires").allMatch(PLAIN_TOOLS.asMatchPredicate());
+  }
+
+  /// As in `.gitignore`, a pattern of hatch can match at any depth.
+  private boolean isIncluded(String path) {
+    return build
+        .texts(
+            "tool.hatch.build.include",
+            "tool.hatch.build.artifacts",
+            "tool.hatch.build.targets.wheel.include",
+            "tool.hatch.build.targets.wheel.artifacts")
+        .anyMatch(glob ->
+            FilenameUtils.wildcardMatch(
+                "/" + path + "/",
+                (glob.startsWith("/") ? "/" : "*/")
+                    + FilePaths.normal(glob).replace("**/", "*")
+                    + "/*"));
   }
 
   /// Whether a change to a file of the commit is as harmless as a stray file. Changed code never

@@ -103,7 +103,7 @@ final class GeneratedMetadata {
 
   /// Whether `pyproject.toml` declares `name = target` in any group.
   boolean mayDefine(String entry) {
-    return DeclaredEntryPoints.declared(source.buildFiles()).stream()
+    return DeclaredEntryPoints.ofProject(source.buildFiles()).stream()
         .anyMatch(line -> line.endsWith("] " + entry));
   }
 

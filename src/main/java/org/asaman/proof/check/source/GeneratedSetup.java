@@ -10,6 +10,9 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.Version;
+import org.asaman.proof.check.content.BuildFiles;
+import org.asaman.proof.check.content.DeclaredEntryPoints;
+import org.asaman.proof.check.content.FilePaths;
 import org.asaman.proof.check.content.SdistFiles;
 
 /// Checks the `setup.py` that older versions of Poetry and flit add. It may only pass constants to
@@ -62,10 +65,29 @@ record GeneratedSetup(Release release, SdistFiles sdist, GeneratedMetadata metad
         && !INDIRECT.matcher(String.join("", tokens).replaceAll("\\s", "")).find()
         && strings(tokens, "install_requires|extras_require").allMatch(metadata::mayRequire)
         && strings(tokens, "entry_points").allMatch(metadata::mayDefine)
-        && strings(tokens, "package_dir")
-            .allMatch(folder -> folder.equals("src") || sdist.buildFiles().mentions(folder))
+        && strings(tokens, "package_dir").allMatch(this::isDeclaredFolder)
+        && declaresNothingNew(sdist.buildFiles())
         && strings(tokens, "version")
             .allMatch(version -> Version.tryParse(version).equals(Optional.of(release.version())));
+  }
+
+  /// The comparison with the wheel searches this file's text for settings, also in strings and
+  /// comments.
+  private boolean declaresNothingNew(BuildFiles build) {
+    List<String> folders = build.setupValues("package_dir");
+    return DeclaredEntryPoints.declared(build).equals(DeclaredEntryPoints.ofProject(build))
+        && build.setupValues("scripts").isEmpty()
+        && build.setupValues("data_files").isEmpty()
+        && IntStream.range(0, folders.size() / 2)
+            .allMatch(i -> isDeclaredFolder(folders.get(2 * i + 1)));
+  }
+
+  private boolean isDeclaredFolder(String folder) {
+    String top = FilePaths.normal(folder).split("/", 2)[0];
+    return top.isEmpty()
+        || top.equals("src")
+        || sdist.buildFiles().projectMentions(top)
+        || sdist.buildFiles().projectMentions(folder);
   }
 
   private static boolean hasKnownKeys(List<String> tokens) {

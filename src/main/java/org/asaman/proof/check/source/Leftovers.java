@@ -93,7 +93,7 @@ final class Leftovers {
     failure.filter(_ -> !findings.isEmpty()).ifPresent(notes::add);
     if (!strays.isEmpty()) {
       notes.add(
-          "added or changed, but neither built nor installed as code: "
+          "added or changed, but outside what the settings build or install: "
               + strays.stream()
                   .limit(MOST_NAMED)
                   .map(Leftovers::shown)
@@ -104,7 +104,8 @@ final class Leftovers {
         List.copyOf(obstacles),
         all().stream().filter(found -> found.rule() != Rule.NOT_CHECKED).toList(),
         all().stream().filter(found -> found.rule() == Rule.NOT_CHECKED).toList(),
-        List.copyOf(notes));
+        List.copyOf(notes),
+        Set.copyOf(strays));
   }
 
   /// Data files leave half of the room to code.

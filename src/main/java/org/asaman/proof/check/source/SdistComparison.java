@@ -1,5 +1,6 @@
 package org.asaman.proof.check.source;
 
+import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
@@ -76,7 +77,8 @@ final class SdistComparison {
   /// What holds for a file unless its content explains it. Files above 4 MiB are not read.
   private void suspect(String path) {
     if (project.file(path).isPresent()) {
-      left.add(Finding.of(Rule.CHANGED_SINCE_COMMIT, path, Optional.empty()));
+      left.add(
+          new Finding(Rule.CHANGED_SINCE_COMMIT, path, Optional.empty(), true, true, List.of()));
     } else if (CythonOutput.hasSource(path, project)) {
       left.add(Rule.NOT_CHECKED, path, "it may be Cython's output, which only a build can confirm");
     } else {
@@ -140,8 +142,14 @@ final class SdistComparison {
     return VersionFile.states(content, release.version())
         && !FileRole.runsAtStart(FilePaths.name(path))
         && (path.contains("/") || path.toLowerCase(Locale.ROOT).contains("version"))
-        && (sdist.buildFiles().mentions(path)
-            || sdist.buildFiles().mentions(path.replaceFirst("^src/", "")));
+        && (isNamed(path) || isNamed(path.replaceFirst("^src/", "")));
+  }
+
+  /// The uploader writes the text of a generated `setup.py`.
+  private boolean isNamed(String path) {
+    return (sdist.has("setup.py") && project.file("setup.py").isEmpty())
+        ? sdist.buildFiles().projectMentions(path)
+        : sdist.buildFiles().mentions(path);
   }
 
   /// Git writes this file into each submodule. It must lead to nothing in the release.

@@ -7,8 +7,10 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import org.asaman.formats.requirements.Version;
 
 /// Reads `setup.cfg` as Python's configparser does. setuptools rewrites the file in each source
@@ -24,7 +26,9 @@ final class SetupConfig {
   static boolean isRewritten(byte[] content, byte[] original, Version version) {
     Optional<Map<String, String>> found = options(new String(content, UTF_8));
     Optional<Map<String, String>> expected = options(new String(original, UTF_8));
-    if (found.isEmpty() || expected.isEmpty()) {
+    if (found.isEmpty()
+        || expected.isEmpty()
+        || !comments(original).containsAll(comments(content))) {
       return false;
     }
     for (String key :
@@ -73,5 +77,13 @@ final class SetupConfig {
     Map<String, String> joined = new TreeMap<>();
     options.forEach((key, lines) -> joined.put(key, String.join("\n", lines)));
     return Optional.of(joined);
+  }
+
+  /// Other checks search the file's text, so it may gain no comment.
+  private static Set<String> comments(byte[] file) {
+    return new String(file, UTF_8)
+        .lines()
+        .filter(line -> line.stripLeading().startsWith("#") || line.stripLeading().startsWith(";"))
+        .collect(Collectors.toSet());
   }
 }

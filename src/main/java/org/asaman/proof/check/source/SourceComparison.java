@@ -1,6 +1,7 @@
 package org.asaman.proof.check.source;
 
 import java.util.List;
+import java.util.Set;
 import org.asaman.engine.build.RecipeBuilds;
 import org.asaman.engine.git.CommitTree;
 import org.asaman.formats.config.Config;
@@ -16,11 +17,13 @@ public final class SourceComparison {
   /// The parts of a [RepositoryOutcome] that the files decide.
   ///
   /// @param obstacles submodules that the release has files of, and that could not be fetched
+  /// @param strays files that pass only as long as no wheel installs them
   public record Outcome(
       List<RepositoryOutcome.Obstacle> obstacles,
       List<Finding> findings,
       List<Finding> unchecked,
-      List<String> notes) {
+      List<String> notes,
+      Set<String> strays) {
     public boolean isExplained() {
       return obstacles.isEmpty() && findings.isEmpty() && unchecked.isEmpty();
     }

@@ -427,4 +427,69 @@ class SourceComparisonTest {
             RELEASE, files, tree.orElseThrow(), "project", List.of(builds.get()), Config.NONE)
         : SourceComparison.compare(RELEASE, files, tree.orElseThrow(), "project");
   }
+
+  @Test
+  void aGeneratedSetupPyVouchesForNothing() throws Exception {
+    String project = "[build-system]\nbuild-backend = 'poetry.core.masonry.api'\n";
+    both("pyproject.toml", project);
+    String script = "from setuptools import setup\n%s\nsetup(name='tool', description=\"%s\",)\n";
+    String command = "entry_points = {'console_scripts': ['pip = tool:marker']}";
+    accepts("setup.py", script.formatted("package_dir = {'': 'src'}", ""));
+    finds("setup.py", script.formatted(command, ""));
+    for (String text : List.of(command, "scripts=['tests/pip']", "package_dir={'tool': 'tests'}")) {
+      finds("setup.py", script.formatted("", text));
+    }
+    release.put("setup.py", script.formatted("", "src/ssl.py"));
+    finds("src/ssl.py", "__version__ = '1.0'\n");
+    both("pyproject.toml", project + "[tool.poetry.scripts]\npip = 'tool:marker'\n");
+    accepts("setup.py", script.formatted(command, ""));
+  }
+
+  @Test
+  void rewrittenSettingsGainNoComments() throws Exception {
+    both("pyproject.toml", PROJECT + "urls.a = 'page#top' # why\n");
+    both("setup.cfg", "[options]\nscripts =\n  bin/run\n");
+    accepts("pyproject.toml", PROJECT + "[project.urls]\na = \"page#top\"\n");
+    finds("pyproject.toml", PROJECT + "urls.a = 'page#top' # src/ssl.py\n");
+    finds("setup.cfg", release.get("setup.cfg") + "  # ,tests/pip\n");
+  }
+
+  @Test
+  void whatBuildCodeImportsIsNoStray() throws Exception {
+    both("setup.py", "import os, examples.table\nfrom builder import steps\n");
+    both("setup.cfg", "[metadata]\nversion = attr: docs.conf.version\n");
+    both("builder/__init__.py", "");
+    both("builder/steps.py", "run_all('benchmarks')\n");
+    accepts("tests/old.py", CODE);
+    for (String path : List.of("examples/__init__.py", "docs/__init__.py", "benchmarks/a.py")) {
+      finds(path, CODE);
+    }
+  }
+
+  @Test
+  void whatAPatternOrAPlugInMayTakeIsNoStray() throws Exception {
+    String hatch = "[build-system]\nbuild-backend = 'hatchling.build'\n";
+    both("pyproject.toml", hatch + "[tool.hatch.build]\ninclude = ['tool', '*.pyi']\n");
+    accepts(".yarnrc", CODE);
+    accepts("tests/a.py", CODE);
+    finds("tests/tool/a.py", CODE);
+    finds("tests/a.pyi", CODE);
+    both("pyproject.toml", hatch + "requires = ['hatch-jupyter-builder']\n");
+    finds(".yarnrc", CODE);
+  }
+
+  @Test
+  void eggInfoCannotHideAMissingModule() throws Exception {
+    committed("src/tool/safe.py", "");
+    release.put(EGG + "PKG-INFO", HEAD);
+    assertThat(with(EGG + "top_level.txt", "other\n").findings())
+        .extracting(Finding::member)
+        .containsExactly("src/tool/safe.py");
+  }
+
+  @Test
+  void aLargeChangedFileIsStillTheCommits() throws Exception {
+    assertThat(finds("src/tool/__init__.py", CODE + "#".repeat(SdistFiles.MOST_TEXT)).made())
+        .isTrue();
+  }
 }
