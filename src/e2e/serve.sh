@@ -105,6 +105,7 @@ end
 printf '%s\n' six==1.16.0 'six[extra]==1.16.0' 'six>999' > repeated.txt
 serve -r repeated.txt
 await 'pip install -i'
+check 'it does not ask itself, although the project names it as its index' sh -c "! grep 'with packages in $url' server.log"
 check 'a wheel counts once' grep ' of 1 wheel ' server.log
 check 'a line without a release gets a warning' grep 'repeated.txt:3: .* is not verified' server.log
 end

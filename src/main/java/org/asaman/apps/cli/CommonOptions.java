@@ -7,6 +7,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
@@ -164,6 +165,9 @@ final class CommonOptions {
       description = "Show errors only.")
   boolean quiet;
 
+  /// Set by `asaman serve`.
+  OptionalInt ownPort = OptionalInt.empty();
+
   void checkUsage() {
     OperatingSystem system = OperatingSystem.current();
     refuseIf(
@@ -276,7 +280,8 @@ final class CommonOptions {
         pythons,
         sandbox,
         root,
-        new IndexChoice(indexUrl, extraIndexUrls, withIndex, trustedHosts, findLinks, noIndex),
+        new IndexChoice(
+            indexUrl, extraIndexUrls, withIndex, trustedHosts, findLinks, noIndex, ownPort),
         servers);
   }
 }

@@ -6,6 +6,7 @@ import java.time.Instant;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
@@ -83,6 +84,7 @@ final class ServeRun implements Jobs {
       Progress progress)
       throws InterruptedException {
     this.options = options;
+    options.common.ownPort = OptionalInt.of(options.port);
     this.wheels = wheels;
     this.evidence = evidence;
     this.key = key;

@@ -42,6 +42,11 @@ public record IndexSource(
     return new IndexSource(name, index, role, all, excluded);
   }
 
+  /// The same packages, from the index of pip's configuration.
+  public IndexSource withoutAddress() {
+    return new IndexSource(name, Optional.empty(), role, pinned, excluded);
+  }
+
   /// Keeps the login, and serves no package.
   public IndexSource loginOnly() {
     return new IndexSource(name, index, Role.EXPLICIT);

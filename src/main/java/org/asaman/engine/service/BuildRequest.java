@@ -4,6 +4,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalInt;
 import org.asaman.engine.build.BuildDeps;
 import org.asaman.engine.build.Repair;
 import org.asaman.engine.build.Settings;
@@ -83,7 +84,14 @@ public record BuildRequest(
         List.of(),
         SandboxChoice.AUTO,
         Optional.empty(),
-        new IndexChoice(Optional.empty(), List.of(), Optional.empty(), List.of(), List.of(), false),
+        new IndexChoice(
+            Optional.empty(),
+            List.of(),
+            Optional.empty(),
+            List.of(),
+            List.of(),
+            false,
+            OptionalInt.empty()),
         ServerChoice.NONE);
   }
 

@@ -3,6 +3,7 @@ package org.asaman.engine.service;
 import java.net.URI;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.asaman.engine.index.Index;
@@ -16,13 +17,15 @@ import org.asaman.formats.requirements.RequirementsFile;
 ///
 /// @param index where sdists and build requirements are looked for, instead of what files say
 /// @param buildRequirements the index of the build requirements, if it is another one
+/// @param ownPort where this program serves an index itself
 public record IndexChoice(
     Optional<String> index,
     List<String> extraIndexes,
     Optional<String> buildRequirements,
     List<String> trustedHosts,
     List<String> findLinks,
-    boolean noIndex) {
+    boolean noIndex,
+    OptionalInt ownPort) {
 
   /// Where sdists are looked for; of several indexes the last named wins, as in pip.
   IndexOptions sdists(List<RequirementsFile> files, List<IndexSource> configured) {

@@ -1,11 +1,17 @@
 package org.asaman.engine.service;
 
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.NetworkInterface;
+import java.net.URI;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalInt;
 import org.asaman.engine.build.BuildHost;
 import org.asaman.engine.environment.PublicIndex;
+import org.asaman.engine.index.Index;
 import org.asaman.engine.index.IndexSource;
 import org.asaman.engine.index.LockedPins;
 import org.asaman.engine.index.ToolSettings;
@@ -38,8 +44,40 @@ final class ProjectIndexes {
         files.stream()
             .flatMap(file ->
                 ToolSettings.indexes(file, host.environment(), markers, publicIndex).stream())
+            .map(source ->
+                isThisServer(source, request.index().ownPort()) ? source.withoutAddress() : source)
             .distinct()
             .toList(),
         inputs.stream().flatMap(input -> input.lines().stream()).toList());
+  }
+
+  /// A project that installs from `asaman serve` names it as its index. The server must not ask
+  /// itself.
+  private static boolean isThisServer(IndexSource source, OptionalInt port) {
+    return source
+        .index()
+        .map(Index::url)
+        .filter(url ->
+            url.getHost() != null
+                && port.equals(OptionalInt.of(port(url)))
+                && isThisMachine(url.getHost()))
+        .isPresent();
+  }
+
+  private static int port(URI url) {
+    return url.getPort() >= 0 ? url.getPort() : "https".equals(url.getScheme()) ? 443 : 80;
+  }
+
+  private static boolean isThisMachine(String host) {
+    try {
+      for (InetAddress address : InetAddress.getAllByName(host)) {
+        if (address.isLoopbackAddress() || NetworkInterface.getByInetAddress(address) != null) {
+          return true;
+        }
+      }
+      return false;
+    } catch (IOException _) {
+      return false;
+    }
   }
 }
