@@ -9,7 +9,7 @@ from sphinx.transforms import SphinxTransform
 
 NAVIGATION = {
     "Start": ["quick-start"],
-    "Guides": ["verify", "repository", "reproducible", "offline", "native", "ci", "evidence", "serve", "clusters"],
+    "Guides": ["verify", "machine-code", "repository", "reproducible", "offline", "native", "ci", "evidence", "serve", "clusters"],
     "Background": ["how-it-works", "threat-model", "promises", "comparison", "survey"],
     "Reference": ["commands", "configuration", "input-files", "origins", "output", "platforms"],
 }

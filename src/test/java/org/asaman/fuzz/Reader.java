@@ -26,6 +26,7 @@ import org.asaman.formats.toml.Table;
 import org.asaman.formats.wheel.RecordFuzz;
 import org.asaman.formats.wheel.Wheel;
 import org.asaman.proof.compare.ElfFuzz;
+import org.asaman.proof.machine.MachineFuzz;
 
 /// The readers of what strangers write. Whatever they get, they read it as others do, or refuse it
 /// with a problem.
@@ -66,6 +67,7 @@ enum Reader {
     var _ = Statement.unverified(data);
   }),
   ELF(ElfFuzz::read),
+  MACHINE_CODE(MachineFuzz::read),
   INDEX_JSON(data -> PageFuzz.read("application/vnd.pypi.simple.v1+json", data)),
   INDEX_HTML(data -> PageFuzz.read("text/html", data)),
   TAR(data -> ArchiveFuzz.tar(data, Folder.PATH)),

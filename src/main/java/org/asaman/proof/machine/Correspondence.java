@@ -57,6 +57,12 @@ final class Correspondence {
 
   /// @param field where the rebuilt file holds the address, or 0 in a table of the loader
   boolean same(long field, long ours, long theirs) {
+    Block ended = structure.namedEnds.get(ours);
+    if (ended != null
+        && !structure.links.containsKey(field)
+        && !Objects.equals(shifts.get(ended), theirs - ours)) {
+      return false;
+    }
     Block block = target(field, ours);
     if (block != null) {
       return Objects.equals(shifts.get(block), theirs - ours)

@@ -8,6 +8,7 @@ import static org.asaman.proof.machine.NoProof.require;
 
 import java.util.List;
 import java.util.NavigableMap;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import org.asaman.proof.machine.Structure.Block;
@@ -74,6 +75,13 @@ final class LinkCheck {
           LINKING,
           "DT_" + tag);
     }
+    Image image = pair.published.image();
+    require(
+        !theirs.has(Dynamic.Tag.PLTGOT)
+            || image.read(theirs.get(Dynamic.Tag.PLTGOT), 8)
+                == Objects.requireNonNull(image.segment(Image.DYNAMIC)).start(),
+        LINKING,
+        "DT_PLTGOT");
     theirs.checkAllTextUsed();
   }
 

@@ -5,7 +5,6 @@ import static org.asaman.proof.machine.NoProof.require;
 
 import java.util.HashMap;
 import java.util.Map;
-import java.util.Objects;
 import org.asaman.proof.machine.Relocations.Relocation;
 import org.asaman.proof.machine.Unwind.Frame;
 import org.jspecify.annotations.Nullable;
@@ -28,7 +27,6 @@ final class Plt {
     if (dynamic.has(Dynamic.Tag.PLTGOT) || dynamic.has(Dynamic.Tag.JMPREL)) {
       require(
           image.has(got, 24, Image.WRITE)
-              && image.read(got, 8) == Objects.requireNonNull(image.segment(Image.DYNAMIC)).start()
               && image.read(got + 8, 8) == 0
               && image.read(got + 16, 8) == 0,
           LINKING,
@@ -101,8 +99,11 @@ final class Plt {
       return false;
     }
     if (frame.start() == head) {
+      // The rule names the offset in a stub at which the stack has grown.
+      String afterPush =
+          !relocations.lazy.isEmpty() && image.read(head + 16, 1) == 0xf3 ? "9" : "b";
       return frame.size() == 16L * (relocations.lazy.size() + 1)
-          && frame.rules().matches("0e10460e184a0f0b770880003f1a3[9ab]2a332422");
+          && frame.rules().equals("0e10460e184a0f0b770880003f1a3" + afterPush + "2a332422");
     }
     if (!stubs.containsKey(frame.start()) || !frame.rules().isEmpty()) {
       return false;

@@ -46,6 +46,10 @@ final class Structure {
   final NavigableMap<Long, Block> functions = new TreeMap<>();
   final NavigableMap<Long, Block> data = new TreeMap<>();
   final NavigableMap<Long, Link> links = new TreeMap<>();
+
+  /// Data whose end has a symbol, such as `__stop_hooks`. The next section can start there too.
+  final Map<Long, Block> namedEnds = new HashMap<>();
+
   final Sections sections;
   private final Map<Integer, Block> dataOfSection = new HashMap<>();
   private final BitSet stubs = new BitSet();
@@ -174,6 +178,10 @@ final class Structure {
       var block = new Block(header.name(), start, header.end() - start, header.align(), false);
       data.put(start, block);
       dataOfSection.put(index, block);
+      if (sections.labels().stream()
+          .anyMatch(label -> label.section() == index && label.start() == block.end())) {
+        namedEnds.put(block.end(), block);
+      }
     }
   }
 

@@ -1,0 +1,153 @@
+package org.asaman.proof.machine;
+
+import static org.asaman.proof.machine.CodeComparison.Cause.FUNCTIONS;
+import static org.asaman.proof.machine.CodeComparison.Cause.MALFORMED;
+import static org.asaman.proof.machine.CodeComparison.Cause.NOT_X86_64;
+import static org.asaman.proof.machine.CodeComparison.Cause.REBUILT_WITHOUT_STRUCTURE;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.nio.file.Path;
+import java.util.Arrays;
+import org.asaman.proof.machine.CodeComparison.Cause;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+final class CodeProofTest {
+  @TempDir static Path folder;
+  private static byte[] published;
+  private static byte[] rebuilt;
+
+  @BeforeAll
+  static void compile() throws Exception {
+    published = Samples.published(folder, Samples.SOURCE);
+    rebuilt = Samples.rebuilt(folder, Samples.SOURCE);
+  }
+
+  private static CodeComparison changed(String old, String replacement) throws Exception {
+    assertThat(Samples.SOURCE).contains(old);
+    return CodeProof.compare(
+        Samples.published(folder, Samples.SOURCE.replace(old, replacement)), rebuilt);
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {"-O0", "-O3", "-fno-plt", "-Wl,-z,now", "-Wl,-z,ibtplt", "-ffunction-sections"})
+  void provesTheSameCodeAtOtherAddresses(String option) throws Exception {
+    byte[] stripped = Samples.published(folder, Samples.SOURCE, option, "-s");
+    byte[] moved = Samples.rebuilt(folder, Samples.SOURCE, option);
+    assertThat(Samples.section(stripped, ".text").start())
+        .isNotEqualTo(Samples.section(moved, ".text").start());
+    var result = CodeProof.compare(stripped, moved);
+    assertThat(result.proven()).as("%s", result).isTrue();
+    assertThat(result.equalFunctions()).isEqualTo(result.totalFunctions()).isGreaterThan(5);
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "system(text);",
+        "remove(text);",
+        "fopen(text, text);",
+        "puts(\"http://evil.example/collect\");",
+        "amount *= 3;",
+        "if (amount == 1234567) return 0;",
+        "if (text && !strcmp(text, \"granted\")) exit(0);"
+      })
+  void namesAFunctionWithAnotherStatement(String statement) throws Exception {
+    var result = changed("/* more */", statement);
+    assertThat(result.cause()).isEqualTo(FUNCTIONS);
+    assertThat(result.different())
+        .anyMatch(function -> function.name().equals("pay") && !function.rows().isEmpty());
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          thrice(twice(amount)) | twice(thrice(amount))                       | FUNCTIONS
+          srand(n); putchar(n); | putchar(n); srand(n);                       | FUNCTIONS
+          text, "granted"       | text, "refused"                             | FUNCTIONS
+          {twice, thrice}       | {thrice, twice}                             | DATA
+          20, 30                | 21, 30                                      | DATA
+          calls = 5             | calls = 6                                   | DATA
+          /* end */             | asm(".section .own,\\"awx\\"; nop; .text"); | UNSUPPORTED
+          /* end */             | asm(".section .own,\\"ax\\"; ret; .text");  | UNEXPLAINED_BYTES
+          /* end */             | asm(".section .init; syscall; .text");      | START_UP_CODE
+          """)
+  void refusesAChange(String old, String replacement, Cause cause) throws Exception {
+    assertThat(changed(old, replacement).cause()).isEqualTo(cause);
+  }
+
+  @Test
+  void showsWhereAMovedReferenceLeads() throws Exception {
+    var result = changed("text, \"granted\"", "text, \"refused\"");
+    assertThat(result.equalFunctions()).isEqualTo(result.totalFunctions() - 1);
+    assertThat(result.different().getFirst().rows())
+        .anyMatch(row ->
+            !row.equal()
+                && row.published().contains("refused")
+                && row.rebuilt().contains("granted"));
+  }
+
+  @Test
+  void namesANewFunction() throws Exception {
+    var result = changed("/* end */", "int steal(void) { return 1; }");
+    assertThat(result.proven()).isFalse();
+    assertThat(result.onlyPublished()).containsExactly("steal");
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "--no-as-needed,-lz",
+        "-rpath,/tmp",
+        "-z,execstack",
+        "-z,norelro",
+        "-init,pay",
+        "-soname,libc.so.6",
+        "--audit,x.so",
+        "-f,x.so"
+      })
+  void refusesOtherOrdersToTheLoader(String option) throws Exception {
+    assertThat(
+            CodeProof.compare(Samples.published(folder, Samples.SOURCE, "-Wl," + option), rebuilt)
+                .proven())
+        .isFalse();
+  }
+
+  @Test
+  void needsNoSectionHeadersInThePublishedFile() {
+    byte[] forged = published.clone();
+    Arrays.fill(
+        forged, (int) Samples.section(published, ".symtab").offset(), forged.length, (byte) 0x41);
+    assertThat(CodeProof.compare(forged, rebuilt).proven()).isTrue();
+  }
+
+  @Test
+  void allowsReorderedNoOperationsUnlessAJumpEntersThem() throws Exception {
+    for (int jump : new int[] {0, 1}) {
+      String source = "void f(void) { asm(\".byte 0x74, " + jump + ", FILLER\"); }";
+      var result =
+          CodeProof.compare(
+              Samples.published(folder, source.replace("FILLER", "15, 31, 0, 144")),
+              Samples.rebuilt(folder, source.replace("FILLER", "144, 15, 31, 0")));
+      assertThat(result.proven()).as("%s", result).isEqualTo(jump == 0);
+    }
+  }
+
+  @Test
+  void saysWhatItCannotCompare() {
+    byte[] arm = published.clone();
+    arm[18] = (byte) 183;
+    assertThat(CodeProof.compare(arm, rebuilt).cause()).isEqualTo(NOT_X86_64);
+    assertThat(CodeProof.compare(Arrays.copyOf(published, 5000), rebuilt).cause())
+        .isEqualTo(MALFORMED);
+    assertThat(CodeProof.compare(published, published).cause())
+        .isEqualTo(REBUILT_WITHOUT_STRUCTURE);
+  }
+}
