@@ -124,7 +124,8 @@ final class ServeCommand extends ProgramCommand {
               + " invalid.")
   boolean newToken;
 
-  @Mixin LockScopeOptions scope = new LockScopeOptions();
+  @Mixin MachineCodeOption machineCode = new MachineCodeOption();
+@Mixin LockScopeOptions scope = new LockScopeOptions();
 
   @Mixin RemoteOptions remote = new RemoteOptions();
 

@@ -98,7 +98,8 @@ final class ServeRun implements Jobs {
             Owners.settings(ProjectFiles.besideSettings(options.settings()))
                 .verify()
                 .withRepository(options.repository));
-    this.listed = verifier(ServerChoice.NONE).builds();
+    options.machineCode.check(policy);
+this.listed = verifier(ServerChoice.NONE).builds();
 
     this.selector =
         new WheelSelector(
@@ -121,7 +122,7 @@ final class ServeRun implements Jobs {
         VerifyOptions.ofServer(
             Version.text(),
             options.common.request(what, Repair.NONE, where),
-            options.scope.selection(List.of(), List.of()),
+            options.scope.selection(List.of(), List.of()), options.machineCode.enabled,
             policy),
         once());
   }

@@ -89,7 +89,7 @@ class VerifyCommand extends ProgramCommand {
   @Option(
       names = "--require",
       paramLabel = "RESULT",
-      description = "The worst result that passes: match, repacked or compiled (the default).")
+      description = "The worst result that passes: match, repacked, equivalent or compiled (the default).")
   Optional<String> require = Optional.empty();
 
   @Option(
@@ -104,7 +104,8 @@ class VerifyCommand extends ProgramCommand {
       description = "Also verify this extra of the locked project.")
   List<String> extras = List.of();
 
-  @Mixin LockScopeOptions scope = new LockScopeOptions();
+  @Mixin MachineCodeOption machineCode = new MachineCodeOption();
+@Mixin LockScopeOptions scope = new LockScopeOptions();
 
   @Mixin SinceOption since = new SinceOption();
 
@@ -211,7 +212,8 @@ class VerifyCommand extends ProgramCommand {
         allPlatforms && (noRebuild || evidence.key.isPresent()),
         "--all-platforms cannot be combined with --no-rebuild or --sign",
         "run it separately, with --quick");
-    report.checkUsage(files);
+    refuseIf(quick && machineCode.enabled, "--machine-code needs a rebuild, and --quick builds nothing", "use one");
+report.checkUsage(files);
     files.prepare(console);
     refuseIf(tries < 1, "--tries " + tries + " is too few", "use 1 or more");
     refuseIf(
@@ -262,12 +264,12 @@ class VerifyCommand extends ProgramCommand {
             scope.selection(groups, extras),
             kind,
             quick,
-            allPlatforms,
-            tries,
+            allPlatforms, machineCode.enabled, tries,
             when(),
             trust,
             Policy.of(require, config.verify().withRepository(repository)));
-    Verification verification =
+    if (!quick) { machineCode.check(options.policy()); }
+Verification verification =
         engine(
             common,
             (service, progress) -> {

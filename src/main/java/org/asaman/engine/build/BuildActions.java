@@ -102,7 +102,10 @@ final class BuildActions {
           store.put(Resource.text(BuildActions.class, "variant.py").getBytes(UTF_8)),
           false);
     }
-    root.file(work + "/request.json", store.put(request(source, known, onlyAsk, variant)), false);
+    if (variant.runner().containsKey("compiler")) {
+root.file(work + "/compiler.py", store.put(Resource.text(BuildActions.class, "compiler.py").getBytes(UTF_8)), false);
+}
+root.file(work + "/request.json", store.put(request(source, known, onlyAsk, variant)), false);
     environment.ifPresent(tree -> root.directory(work + "/" + ENVIRONMENT, tree));
     String python =
         environment.isPresent()

@@ -61,7 +61,7 @@ public record EvidenceFolder(Path root, Author author) {
     String text = author.text(Provenance.of(recipe, rebuilt, published, author));
     write(path, text);
     Votes.File own = new Votes.File(path, Digest.ofUtf8(text).hash());
-    if (published.result().compareTo(Result.REPACKED) <= 0) {
+    if (published.result().compareTo(Result.EQUIVALENT) <= 0) {
       add(
           wheel,
           published.sha256(),

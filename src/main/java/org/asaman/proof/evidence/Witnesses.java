@@ -1,5 +1,7 @@
 package org.asaman.proof.evidence;
 
+import org.asaman.proof.model.ResultText;
+
 import static org.asaman.formats.evidence.Refusal.unless;
 
 import java.time.Instant;
@@ -38,13 +40,14 @@ import tools.jackson.databind.node.MissingNode;
 /// Asks the builders that a project trusts what they say of a wheel.
 ///
 /// @param require the worst result with which a builder agrees
+/// @param machineCode whether `equivalent` counts as such, and not as `compiled`
 /// @param index fetches their evidence
 /// @param keep takes the statements that count, for those who pass them on
 /// @param silent builders whose evidence cannot be fetched: they are not asked again
 /// @param useful builders who had something on a wheel
 public record Witnesses(
     TrustConfig trust,
-    Result require,
+    Result require, boolean machineCode,
     PackageIndex index,
     Consumer<byte[]> keep,
     Set<String> silent,
@@ -58,7 +61,7 @@ public record Witnesses(
       Listener listener) {
     this(
         trust,
-        require,
+        require, false,
         index,
         keep,
         ConcurrentHashMap.newKeySet(),
@@ -66,7 +69,9 @@ public record Witnesses(
         listener);
   }
 
-  /// Names the builders who had nothing on any wheel: their address or key may be wrong.
+  public Witnesses withMachineCode(boolean asked) { return new Witnesses(trust, require, asked, index, keep, silent, useful, listener); }
+
+/// Names the builders who had nothing on any wheel: their address or key may be wrong.
   public void warnOfUseless() {
     trust.builders().stream()
         .filter(builder -> !silent.contains(builder.name()) && !useful.contains(builder.name()))
@@ -206,7 +211,7 @@ public record Witnesses(
   }
 
   /// What a statement says of the wheel, once every field is found to be about it.
-  private static Vote judged(
+  private Vote judged(
       TrustConfig.Builder builder, Provenance said, Question asked, Votes.File statement)
       throws RefusedException {
     unless(builder.isTrustedAt(said.time()), Refusal.NOT_VALID_THEN);
@@ -219,8 +224,9 @@ public record Witnesses(
     if (said.published().isPresent()) {
       Provenance.Published published = said.published().get();
       unless(published.sha256().equals(asked.sha256()), Refusal.OTHER_CONTENT);
-      result = published.result();
-      what = result == Result.MATCH ? published.what() : result + ": " + published.what();
+      result = machineCode ? published.result() : published.result().withoutProof();
+String summary = result == published.result() ? published.what() : ResultText.OTHER_COMPILER;
+what = result == Result.MATCH ? summary : result + ": " + summary;
     } else if (!said.sha256().equals(asked.sha256())) {
       result = Result.DIFFERS;
       what = "built other bytes from the same source";

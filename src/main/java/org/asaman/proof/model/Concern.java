@@ -25,6 +25,8 @@ public enum Concern {
   LESS,
   /// The hosted wheel has machine code of another compiler; all that can be seen of it agrees.
   COMPILED,
+/// The hosted wheel has machine code with other bytes, and the same instructions and data.
+EQUIVALENT,
   /// The hosted wheel has a file packed with gzip, or has it not, and the same is in it.
   COMPRESSED,
   /// What the hosted wheel tells of itself is worded otherwise.
@@ -43,7 +45,8 @@ public enum Concern {
   public Result result() {
     return switch (this) {
       case COMPRESSED, METADATA, RECORD, ARCHIVE -> Result.REPACKED;
-      case COMPILED -> Result.COMPILED;
+      case EQUIVALENT -> Result.EQUIVALENT;
+case COMPILED -> Result.COMPILED;
       default -> Result.DIFFERS;
     };
   }

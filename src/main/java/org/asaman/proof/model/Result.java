@@ -9,6 +9,8 @@ public enum Result {
   MATCH,
   /// All that is installed is the same, with the same dependencies and entry points.
   REPACKED,
+/// The same but for machine code that is proven to have the same instructions and data.
+EQUIVALENT,
   /// The same but for machine code from another compiler, of which all that can be seen agrees.
   COMPILED,
   /// Something that is installed is not what the source gives.
@@ -20,14 +22,17 @@ public enum Result {
   public Event.Finished finished(String subject) {
     Event.Outcome outcome =
         switch (this) {
-          case MATCH, REPACKED, COMPILED -> Event.Outcome.REPRODUCIBLE;
+          case MATCH, REPACKED, EQUIVALENT, COMPILED -> Event.Outcome.REPRODUCIBLE;
           case DIFFERS -> Event.Outcome.DIFFERENT;
           case UNKNOWN -> Event.Outcome.FAILED;
         };
     return new Event.Finished(subject, outcome, this == DIFFERS ? "" : toString());
   }
 
-  /// Reads what [#toString] gives.
+  /// What those get who did not ask for a proof of machine code.
+public Result withoutProof() { return this == EQUIVALENT ? COMPILED : this; }
+
+/// Reads what [#toString] gives.
   public static Result of(String word) {
     return valueOf(word.toUpperCase(Locale.ROOT));
   }

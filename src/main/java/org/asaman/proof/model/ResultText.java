@@ -23,7 +23,9 @@ public final class ResultText {
   /// Said of a match that has the published files' own times.
   static final String COPIED = "except for timestamps";
 
-  /// What to look at, in one line.
+  public static final String OTHER_COMPILER = "only machine code differs, as it does with another compiler";
+
+/// What to look at, in one line.
   static String summary(
       Release release,
       Result result,
@@ -33,7 +35,8 @@ public final class ResultText {
     return switch (result) {
       case MATCH -> "";
       case REPACKED -> "only the archive or the package's description differs";
-      case COMPILED -> "only machine code differs, as it does with another compiler";
+      case EQUIVALENT -> "its machine code has the same instructions and data as a rebuild";
+case COMPILED -> OTHER_COMPILER;
       case DIFFERS, UNKNOWN ->
           !findings.isEmpty()
               ? worst(findings)
@@ -81,7 +84,8 @@ public final class ResultText {
               .map(what -> what + ", and the rebuilt file does not")
               .orElse("contains different machine code");
       case OTHER_COMPILER -> machineCode(member.differences());
-      case BUNDLED_LIBRARY -> "is a library of another system, added after the build";
+      case EQUIVALENT_CODE -> "has other bytes than the rebuilt file";
+case BUNDLED_LIBRARY -> "is a library of another system, added after the build";
       case ENTRY_POINTS -> "defines other commands or plug-ins" + detail(member);
       case REQUIREMENTS -> "requires other packages or another Python" + detail(member);
       case SOURCE_FILE ->

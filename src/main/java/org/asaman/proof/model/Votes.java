@@ -91,7 +91,7 @@ public record Votes(int quorum, Result require, List<Vote> votes) {
     return !fromHere()
         && votes.stream()
                 .filter(vote ->
-                    vote.result().filter(one -> one.compareTo(Result.REPACKED) <= 0).isPresent())
+                    vote.result().filter(one -> one.compareTo(Result.EQUIVALENT) <= 0).isPresent())
                 .filter(vote -> vote.statement().isPresent())
                 .count()
             >= quorum;

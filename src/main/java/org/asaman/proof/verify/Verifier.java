@@ -229,7 +229,7 @@ public record Verifier(BuildService service, VerifyOptions options, Listener lis
                 options.policy().require(),
                 index,
                 statement -> store.makeFindable(store.put(statement)),
-                listener));
+                listener).withMachineCode(options.machineCode()));
   }
 
   /// Whether a build on this system can give such a wheel.

@@ -12,6 +12,7 @@ import org.asaman.proof.input.HostedWheels;
 /// @param request the input files, indexes, interpreters and sandbox
 /// @param quick whether wheels are only compared with their source distributions, and not rebuilt
 /// @param allPlatforms whether wheels for other systems and Pythons are compared too
+/// @param machineCode whether to prove machine code with the publisher's compiler
 /// @param tries how many recipes are tried for one wheel
 public record VerifyOptions(
     String program,
@@ -19,7 +20,7 @@ public record VerifyOptions(
     Selection selection,
     HostedWheels.Kind kind,
     boolean quick,
-    boolean allPlatforms,
+    boolean allPlatforms, boolean machineCode,
     int tries,
     Rebuild rebuild,
     Optional<TrustConfig> trust,
@@ -29,15 +30,14 @@ public record VerifyOptions(
   /// A server rebuilds everything itself: its users need not trust the builders that its checkout
   /// trusts.
   public static VerifyOptions ofServer(
-      String program, BuildRequest request, Selection selection, Policy policy) {
+      String program, BuildRequest request, Selection selection, boolean machineCode, Policy policy) {
     return new VerifyOptions(
         program,
         request,
         selection,
         HostedWheels.Kind.BEST,
         false,
-        false,
-        TRIES,
+        false, machineCode, TRIES,
         Rebuild.ALWAYS,
         Optional.empty(),
         policy);

@@ -48,6 +48,12 @@ class Variant(Build):  # noqa: F821
             write_files_as_on_windows()
         if not self.variant.get("extensions", True):
             leave_extensions_out()
+        if "compiler" in self.variant:
+            import pathlib
+            import runpy
+
+            work = pathlib.Path(self.out).parent
+            runpy.run_path(str(work / "compiler.py"))["imitate"](work, **self.variant["compiler"])
 
     def run(self):
         if "sdist" in self.variant:

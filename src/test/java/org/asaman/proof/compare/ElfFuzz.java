@@ -7,6 +7,8 @@ public final class ElfFuzz {
   private ElfFuzz() {}
 
   public static void read(byte[] data) throws IOException {
-    var _ = ElfFile.sections(data);
+    var _ = BuildTraces.of(data).flatMap(BuildTraces::python);
+var _ = MachineCode.librariesIn(data);
+var _ = ElfFile.sections(data);
   }
 }

@@ -71,7 +71,7 @@ record Causes(WheelFacts hosted, WheelFacts made, SdistContent sdist, WheelPair 
               isVersionFile(member)
                   ? Cause.VERSION_FILE
                   : sdist.has(made.sha256(member)) ? Cause.CHECKOUT : Cause.GENERATED);
-      case MACHINE_CODE, COMPILED -> causes.add(Cause.COMPILER);
+      case MACHINE_CODE, COMPILED, EQUIVALENT -> causes.add(Cause.COMPILER);
       case GRAFTED -> causes.add(Cause.GRAFTED);
       case ENTRY_POINTS, REQUIREMENTS -> causes.add(Cause.CHECKOUT);
       case METADATA ->

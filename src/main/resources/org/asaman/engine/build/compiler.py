@@ -1,0 +1,49 @@
+"""Compiles with a publisher's options, paths and version of Python's headers. `variant.py` runs this file."""
+
+import os
+import re
+import shlex
+import shutil
+import sysconfig
+from pathlib import Path
+
+
+def imitate(work: Path, options: "list[str]", link_options: "list[str]", facts: "dict[str, str]") -> None:
+    replace_python_options(options, link_options)
+    flags = []
+    if "source" in facts:
+        flags.append(f"-ffile-prefix-map={work / 'src'}={facts['source']}")
+    headers = Path(sysconfig.get_path("include"))
+    if "python" in facts:
+        headers = renumbered(headers, work / "tmp" / "python-headers", facts["python"])
+        flags.append(f"-I{headers}")
+    if "headers" in facts:
+        flags.append(f"-ffile-prefix-map={headers}={facts['headers']}")
+    os.environ["CPPFLAGS"] = " ".join([os.environ.get("CPPFLAGS", ""), *map(shlex.quote, flags)])
+    if "crates" in facts:
+        # RUSTFLAGS would replace the project's own flags.
+        remap = shlex.quote(f"--remap-path-prefix={work / 'crates'}={facts['crates']}")
+        wrapper = work / "tmp" / "rustc-wrapper"
+        wrapper.write_text(f'#!/bin/sh\nexec "$@" {remap}\n')
+        wrapper.chmod(0o755)
+        os.environ["RUSTC_WRAPPER"] = str(wrapper)
+
+
+def replace_python_options(options: "list[str]", link_options: "list[str]") -> None:
+    """setuptools passes on the options that this Python was built with. The publisher's Python had others."""
+    variables = sysconfig.get_config_vars()
+    variables.update(CC="gcc", CXX="g++", CFLAGS=" ".join(options), OPT="", Py_ENABLE_SHARED=0)
+    for name, compiler in (("LDSHARED", "CC"), ("LDCXXSHARED", "CXX")):
+        os.environ[name] = " ".join([os.environ.get(compiler, variables[compiler]), "-shared", *link_options])
+
+
+def renumbered(headers: Path, copy: Path, version: str) -> Path:
+    """Copies the headers, with the number of another patch release of the same Python."""
+    minor, micro = version.rsplit(".", 1)
+    if minor != sysconfig.get_python_version():
+        return headers
+    shutil.copytree(headers, copy, copy_function=shutil.copyfile)
+    numbers = copy / "patchlevel.h"
+    text = re.sub(r"(#define PY_MICRO_VERSION\s+)\d+", rf"\g<1>{micro}", numbers.read_text())
+    numbers.write_text(re.sub(r'(#define PY_VERSION\s+)".*"', rf'\1"{version}"', text))
+    return copy
