@@ -41,7 +41,7 @@ final class DiffCommand extends ProgramCommand {
   @Override
   public Integer call() {
     files.prepare(console);
-    Comparison comparison = new Comparer().compare(left, right);
+    Comparison comparison = Comparer.ofFunctions().compare(left, right);
     List<InputDifference> inputs = inputs();
     print(comparison, inputs);
     files.write(console, ReportJson.comparison(Version.text(), comparison, inputs));

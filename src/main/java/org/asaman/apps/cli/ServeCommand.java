@@ -174,8 +174,7 @@ final class ServeCommand extends ProgramCommand {
     return engine(
         common,
         (service, progress) -> {
-          try (Wheels wheels = Wheels.open(place)) {
-            new ServeRun(this, wheels, folder.resolve("evidence"), key, service, progress).serve();
+          try (Wheels wheels = Wheels.open(place, machineCode.enabled)) { new ServeRun(this, wheels, folder.resolve("evidence"), key, service, progress).serve();
             return ExitCode.OK;
           }
         });

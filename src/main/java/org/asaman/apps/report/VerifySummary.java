@@ -1,5 +1,7 @@
 package org.asaman.apps.report;
 
+import org.asaman.proof.model.Cause;
+
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -42,6 +44,9 @@ record VerifySummary(Verification verification, Consumer<String> out) {
             .filter(entry -> !entry.decision().isFailure())
             .map(Verification.Entry::wheel)
             .filter(wheel -> wheel.result() == Result.COMPILED));
+verification.entries().stream().filter(entry -> !entry.decision().isFailure()).map(Verification.Entry::wheel)
+.filter(wheel -> wheel.result() == Result.COMPILED && wheel.rebuild().causes().contains(Cause.NOT_PROVEN))
+.map(wheel -> "  " + wheel.artifact().subject() + ": " + wheel.summary() + "; -v shows more").distinct().forEach(out);
     wheels.stream()
         .flatMap(wheel ->
             wheel

@@ -1,5 +1,7 @@
 package org.asaman.apps.report;
 
+import org.asaman.proof.compare.Difference;
+
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -168,7 +170,11 @@ public record VerifyText(
         out.accept("      see " + earlier + " above");
         continue;
       }
-      CodeText.changes(finding)
+      for (Difference listing : finding.listings()) {
+out.accept("    " + listing.place() + " (published | rebuilt)");
+listing.lines().forEach(line -> out.accept("      " + line));
+}
+CodeText.changes(finding)
           .limit(finding.concern().result() == Result.DIFFERS ? Long.MAX_VALUE : 10)
           .forEach(line -> out.accept("      " + line));
       finding

@@ -6,7 +6,7 @@ import org.asaman.proof.model.Result;
 import org.jdbi.v3.core.Jdbi;
 
 /// Results that passed under older rules. They are kept here, and their wheels are verified again.
-record History(Jdbi database) {
+record History(Jdbi database, ResultView view) {
   private static final String OUTDATED =
       " where rules < :rules and result not in ('', 'differs', 'unknown')";
 
@@ -52,10 +52,10 @@ record History(Jdbi database) {
             .map((row, _) ->
                 new Entry(
                     row.getInt("rules"),
-                    Result.of(row.getString("result")),
-                    row.getString("summary"),
+                    view.result(row.getString("result")),
+                    view.summary(row),
                     Instant.ofEpochSecond(row.getLong("changed")),
-                    row.getString("report")))
+                    view.report(row)))
             .list());
   }
 }

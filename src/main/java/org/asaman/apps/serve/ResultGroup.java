@@ -7,7 +7,7 @@ import org.asaman.proof.model.Result;
 import org.jdbi.v3.core.Jdbi;
 
 /// The results of the wheels that somebody asked for, or of all others.
-record ResultGroup(Jdbi database, boolean requested) {
+record ResultGroup(Jdbi database, ResultView view, boolean requested) {
   private static final String FROM = " from wheel where (priority > 0) = :requested and ";
 
   Map<Result, Long> results() {
@@ -17,7 +17,7 @@ record ResultGroup(Jdbi database, boolean requested) {
             .createQuery(
                 "select result, count(*) as wheels" + FROM + "result <> '' group by result")
             .bind("requested", requested)
-            .map((row, _) -> counts.put(Result.of(row.getString("result")), row.getLong("wheels")))
+            .map((row, _) -> counts.merge(view.result(row.getString("result")), row.getLong("wheels"), Long::sum))
             .list());
     return counts;
   }
@@ -38,7 +38,7 @@ record ResultGroup(Jdbi database, boolean requested) {
         handle
             .createQuery("select " + Wheels.COLUMNS + FROM + condition)
             .bind("requested", requested)
-            .map(Wheels::wheel)
+            .map(view::wheel)
             .list());
   }
 }

@@ -51,11 +51,11 @@ public final class Wheels implements AutoCloseable {
   private final HikariDataSource writers;
   private final Jdbi database;
   private final Jdbi writing;
-  private final boolean shared;
+  private final boolean shared; private final ResultView view;
 
   /// @param writers has one connection where only one may write at a time: SQLite would let threads
   ///   wait inside itself, and keep the one that it waits for from running
-  private Wheels(HikariDataSource source, HikariDataSource writers, boolean shared) {
+  private Wheels(HikariDataSource source, HikariDataSource writers, boolean shared, ResultView view) { this.view = view;
     this.source = source;
     this.writers = writers;
     this.database = Jdbi.create(source);
@@ -66,7 +66,10 @@ public final class Wheels implements AutoCloseable {
   /// Opens a database, and makes its tables.
   ///
   /// @param place the address of a PostgreSQL database, or the path of a file, which is made
-  public static Wheels open(String place) {
+  public static Wheels open(String place) { return open(place, false); }
+
+/// The same for a server that may prove machine code. Such a server queues the wheels that lack that try.
+public static Wheels open(String place, boolean machineCode) {
     boolean shared = place.startsWith("jdbc:");
     try {
       HikariDataSource source = connections(place, 8);
@@ -81,14 +84,15 @@ public final class Wheels implements AutoCloseable {
                   new Migration(4, "repository"))
               .load()
               .migrate();
-      Wheels wheels = new Wheels(source, shared ? source : connections(place, 1), shared);
+      Wheels wheels = new Wheels(source, shared ? source : connections(place, 1), shared, new ResultView(machineCode));
       if (!shared) {
         // The file has one server, and this one has no workers yet.
         wheels.writing.useHandle(handle -> {
           int _ = handle.execute("update wheel set alive = 0");
         });
       }
-      new History(wheels.writing).retireBefore(Verifier.RULES);
+      new History(wheels.writing, wheels.view).retireBefore(Verifier.RULES);
+if (machineCode) { wheels.queueForProof(); }
       return wheels;
     } catch (RuntimeException e) {
       String why = String.valueOf(e.getMessage()).lines().findFirst().orElse("");
@@ -100,7 +104,15 @@ public final class Wheels implements AutoCloseable {
     }
   }
 
-  private static HikariDataSource connections(String place, int most) {
+  private void queueForProof() {
+writing.useHandle(handle -> { int _ = handle.execute("""
+update wheel set state = 'queued', attempts = 0, due = 0
+where state = 'done' and report not like '%"not-proven"%'
+  and (result = 'compiled' or report like '%"rule":"machine-code"%')
+"""); });
+}
+
+private static HikariDataSource connections(String place, int most) {
     HikariConfig config = new HikariConfig();
     if (place.startsWith("jdbc:")) {
       config.setDriverClassName("org.postgresql.Driver");
@@ -124,24 +136,7 @@ public final class Wheels implements AutoCloseable {
     source.close();
   }
 
-  static Wheel wheel(ResultSet row, StatementContext context) throws SQLException {
-    String result = row.getString("result");
-    return new Wheel(
-        row.getString("sha256"),
-        row.getString("project"),
-        row.getString("version"),
-        row.getString("filename"),
-        Wheel.State.valueOf(row.getString("state").toUpperCase(Locale.ROOT)),
-        row.getInt("attempts"),
-        result.isEmpty() ? Optional.empty() : Optional.of(Result.of(result)),
-        row.getString("summary"),
-        Instant.ofEpochSecond(row.getLong("changed")),
-        row.getInt("priority") > 0,
-        row.getBoolean("unexplained"),
-        Optional.of(row.getString("repository"))
-            .filter(json -> !json.isEmpty())
-            .map(RepositoryJson::read));
-  }
+
 
   /// Asks for a wheel to be verified, unless that is done or asked for already.
   ///
@@ -188,7 +183,7 @@ public final class Wheels implements AutoCloseable {
             .bind("worker", worker)
             .bind("now", now())
             .bind("gone", now() - PATIENCE.toSeconds())
-            .map(Wheels::wheel)
+            .map(view::wheel)
             .findOne());
   }
 
@@ -327,7 +322,7 @@ public final class Wheels implements AutoCloseable {
             .createQuery(
                 "select " + COLUMNS + " from wheel where sha256 = :sha256 and state = 'built'")
             .bind("sha256", sha256)
-            .map(Wheels::wheel)
+            .map(view::wheel)
             .findFirst());
   }
 
@@ -464,7 +459,7 @@ public final class Wheels implements AutoCloseable {
         handle
             .createQuery("select " + COLUMNS + " from wheel where project = :project")
             .bind("project", project)
-            .map(Wheels::wheel)
+            .map(view::wheel)
             .list());
   }
 
@@ -478,7 +473,7 @@ public final class Wheels implements AutoCloseable {
                     + " from wheel where state in ('done', 'built')"
                     + " order by changed desc, filename limit :most")
             .bind("most", most)
-            .map(Wheels::wheel)
+            .map(view::wheel)
             .list());
   }
 
@@ -489,11 +484,11 @@ public final class Wheels implements AutoCloseable {
             .createQuery(
                 "select "
                     + COLUMNS
-                    + " from wheel where result = :result"
+                    + " from wheel where " + view.column() + " = :result"
                     + " order by changed desc, filename limit :most")
             .bind("result", result.toString())
             .bind("most", most)
-            .map(Wheels::wheel)
+            .map(view::wheel)
             .list());
   }
 
@@ -507,7 +502,7 @@ public final class Wheels implements AutoCloseable {
                     + " from wheel where state in ('queued', 'running')"
                     + " order by state desc, priority desc, due, changed, filename limit :most")
             .bind("most", most)
-            .map(Wheels::wheel)
+            .map(view::wheel)
             .list());
   }
 
@@ -530,18 +525,16 @@ public final class Wheels implements AutoCloseable {
   public Optional<String> report(String sha256) {
     return database.withHandle(handle ->
         handle
-            .createQuery("select report from wheel where sha256 = :sha256 and report <> ''")
-            .bind("sha256", sha256)
-            .mapTo(String.class)
+            .createQuery("select result, report from wheel where sha256 = :sha256 and report <> ''").bind("sha256", sha256).map((row, _) -> view.report(row))
             .findFirst());
   }
 
   ResultGroup requested() {
-    return new ResultGroup(database, true);
+    return new ResultGroup(database, view, true);
   }
 
   ResultGroup verifiedInAdvance() {
-    return new ResultGroup(database, false);
+    return new ResultGroup(database, view, false);
   }
 
   RepositoryResults repositories() {
@@ -549,7 +542,7 @@ public final class Wheels implements AutoCloseable {
   }
 
   History history() {
-    return new History(database);
+    return new History(database, view);
   }
 
   /// How many wheels came to each result.
@@ -559,7 +552,7 @@ public final class Wheels implements AutoCloseable {
         handle
             .createQuery(
                 "select result, count(*) as wheels from wheel where result <> '' group by result")
-            .map((row, _) -> counts.put(Result.of(row.getString("result")), row.getLong("wheels")))
+            .map((row, _) -> counts.merge(view.result(row.getString("result")), row.getLong("wheels"), Long::sum))
             .list());
     return counts;
   }

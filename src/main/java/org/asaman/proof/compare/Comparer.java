@@ -15,6 +15,15 @@ import org.asaman.formats.requirements.ArchiveName;
 /// Archives are untrusted: all that is read of them is bounded, and what cannot be read as what it
 /// seems to be is compared as bytes.
 public final class Comparer {
+private final boolean functions;
+
+public Comparer() { this(false); }
+
+private Comparer(boolean functions) { this.functions = functions; }
+
+/// One that also compares the functions of machine code.
+public static Comparer ofFunctions() { return new Comparer(true); }
+
 
   /// How alike the two archives are, and where and in what they differ.
   public Comparison compare(Path left, Path right) {
@@ -28,11 +37,11 @@ public final class Comparer {
         left.toString(), right.toString(), leftDigest, rightDigest, likeness, budget.differences());
   }
 
-  private static Likeness compare(Path left, Path right, boolean wheels, Budget budget) {
+  private Likeness compare(Path left, Path right, boolean wheels, Budget budget) {
     try (OpenArchive leftArchive = open(left);
         OpenArchive rightArchive = open(right)) {
       Likeness likeness =
-          new ArchivePair(leftArchive, rightArchive, "", 0, new Explainer(budget)).compare(wheels);
+          new ArchivePair(leftArchive, rightArchive, "", 0, new Explainer(budget, functions)).compare(wheels);
       if (budget.size() == 0) {
         budget.add(encoding(left, right));
       }

@@ -1,5 +1,7 @@
 package org.asaman.proof.compare;
 
+import java.util.stream.Stream;
+
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -13,7 +15,7 @@ import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Printable;
 
 /// Explains in what two contents differ: by what they are, else as text, else as bytes.
-record Explainer(Budget budget) {
+record Explainer(Budget budget, boolean functions) {
   private static final int MOST_DEPTH = 4;
 
   /// One way to explain; it gives nothing where it finds nothing, and fails where a content is not
@@ -48,7 +50,7 @@ record Explainer(Budget budget) {
     }
   }
 
-  private static List<Difference> known(String told, String path, byte[] left, byte[] right)
+  private List<Difference> known(String told, String path, byte[] left, byte[] right)
       throws IOException {
     if (path.matches("(.*/)?PKG-INFO|" + Names.DIST_INFO + "METADATA")) {
       return HeaderFields.compare(told, Difference.Kind.METADATA, left, right);
@@ -56,9 +58,9 @@ record Explainer(Budget budget) {
     if (path.matches(Names.DIST_INFO + "WHEEL")) {
       return HeaderFields.compare(told, Difference.Kind.WHEEL, left, right);
     }
-    return Names.endsWith(path, ".json")
-        ? JsonFields.compare(told, left, right)
-        : Elf.compare(told, left, right);
+    if (Names.endsWith(path, ".json")) { return JsonFields.compare(told, left, right); }
+List<Difference> sections = Elf.compare(told, left, right);
+return functions ? Stream.concat(CodeReport.differences(told, left, right).stream(), sections.stream()).toList() : sections;
   }
 
   /// Looks into two nested archives; false if they are none, one of them cannot be read, or nothing

@@ -1,5 +1,7 @@
 package org.asaman.proof.model;
 
+import org.asaman.proof.compare.CodeReport;
+
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -16,6 +18,7 @@ import org.asaman.proof.compare.Difference.Kind;
 /// @param hosted whether the published wheel has the file
 /// @param made whether the rebuilt wheel has it
 /// @param differences between the published wheel (left) and the rebuilt one (right)
+/// @param code what `--machine-code` found
 public record Finding(
     Rule rule,
     Concern concern,
@@ -24,7 +27,7 @@ public record Finding(
     boolean hosted,
     boolean made,
     List<Difference> differences,
-    Optional<Excerpt> excerpt) {
+    Optional<Excerpt> excerpt, Optional<CodeReport> code) {
   /// What makes a wheel differ comes first, and of that, code that runs.
   public static final Comparator<Finding> WORST_FIRST =
       Comparator.comparing((Finding finding) -> finding.concern().result())
@@ -41,7 +44,7 @@ public record Finding(
       boolean hosted,
       boolean made,
       List<Difference> differences) {
-    this(rule, concern, member, fact, hosted, made, differences, Optional.empty());
+    this(rule, concern, member, fact, hosted, made, differences, Optional.empty(), Optional.empty());
   }
 
   public Finding(
@@ -60,8 +63,14 @@ public record Finding(
   }
 
   public Finding showing(Optional<Excerpt> text) {
-    return new Finding(rule, concern, member, fact, hosted, made, differences, text);
-  }
+    return new Finding(rule, concern, member, fact, hosted, made, differences, text, code); }
+
+/// Adds what the comparison of functions found.
+public Finding with(CodeReport report, List<Difference> listings) {
+return new Finding(rule, concern, member, fact, hosted, made, Stream.concat(listings.stream(), differences.stream()).toList(), excerpt, Optional.of(report));
+}
+
+public List<Difference> listings() { return differences.stream().filter(CodeReport::isListing).toList(); }
 
   /// What the difference can do. Missing files and harmless differences run nothing.
   public FileRole role() {

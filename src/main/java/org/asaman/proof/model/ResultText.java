@@ -36,7 +36,7 @@ public final class ResultText {
       case MATCH -> "";
       case REPACKED -> "only the archive or the package's description differs";
       case EQUIVALENT -> "its machine code has the same instructions and data as a rebuild";
-case COMPILED -> OTHER_COMPILER;
+case COMPILED -> causes.contains(Cause.NOT_PROVEN) ? remarks.getFirst() : OTHER_COMPILER;
       case DIFFERS, UNKNOWN ->
           !findings.isEmpty()
               ? worst(findings)
@@ -65,6 +65,10 @@ case COMPILED -> OTHER_COMPILER;
 
   /// What differs in a member, in one line.
   public static String what(Finding member) {
+return byRule(member) + member.code().map(code -> "; " + code.sentence()).orElse("");
+}
+
+private static String byRule(Finding member) {
     return switch (member.rule()) {
       case ADDED_FILE ->
           MACHINE_CODE.matcher(member.member()).matches()

@@ -1,5 +1,7 @@
 package org.asaman.proof.verify;
 
+import org.asaman.proof.compare.CodeReport;
+
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import java.time.Duration;
@@ -76,7 +78,7 @@ public record ResultJson(
       Optional<String> fact,
       boolean hosted,
       boolean made,
-      @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Excerpt> excerpt) {
+      @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Excerpt> excerpt, @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<CodeReport> code) {
     static Member of(Finding finding) {
       return new Member(
           finding.member(),
@@ -90,7 +92,7 @@ public record ResultJson(
           finding.fact(),
           finding.hosted(),
           finding.made(),
-          finding.excerpt());
+          finding.excerpt(), finding.code());
     }
 
     Finding finding() {
@@ -106,7 +108,7 @@ public record ResultJson(
                   new Difference(
                       member, one.kind(), one.place(), one.hosted(), one.made(), one.lines()))
               .toList(),
-          excerpt);
+          excerpt, code);
     }
   }
 

@@ -1,5 +1,7 @@
 package org.asaman.proof.verify;
 
+import org.asaman.proof.compare.CodeReport;
+
 import static org.asaman.formats.problem.AsamanException.refuseIf;
 
 import java.util.ArrayList;
@@ -136,7 +138,7 @@ public record Verifier(BuildService service, VerifyOptions options, Listener lis
         // It stays unknown: a server offers as proven only what was rebuilt.
         VerificationResult unknown =
             VerificationResult.unknown(
-                Artifact.of(name, sha256), "is for another system, which has to verify it");
+                Artifact.of(name, sha256), "is for another system, which has to verify it" + (options.machineCode() ? "; " + CodeReport.ONLY_X86_64 : ""));
         return withRepository(contents.map(unknown::with).orElse(unknown), wheel, builds);
       }
       VerificationResult result =

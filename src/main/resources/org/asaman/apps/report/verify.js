@@ -96,7 +96,7 @@ function acceptance(wheel) {
 const VERIFIED = {
   title: "Wheels and their sources",
   are: ["matches its source", "match their source"],
-  results: Object.keys(RESULTS).slice(0, 5),
+  results: Object.keys(RESULTS).slice(0, 6),
   result: (wheel) => outcome(wheel).result,
   isGood: (wheel) => wheel.result === "match",
   fails: (wheel) => ["fails", "unconfirmed"].includes(decision(wheel)),
@@ -210,7 +210,7 @@ const VERIFIED = {
 const QUICK = {
   ...VERIFIED,
   are: ["passes", "pass"],
-  results: ["match", "repacked", "compiled", "traced", "unexplained", "differs", "unknown"],
+  results: ["match", "repacked", "equivalent", "compiled", "traced", "unexplained", "differs", "unknown"],
   isGood: (wheel) => ["passes", "allowed"].includes(decision(wheel)),
   columns: [
     ["Notes", "td.backend", (wheel) => outcome(wheel).summary || (hasUncheckedCode(wheel) && "machine code not checked")],

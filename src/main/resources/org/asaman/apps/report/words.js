@@ -8,6 +8,9 @@ const data = JSON.parse(document.getElementById("data").textContent);
 const RESULTS = {
   match: ["=", "The same bytes, or the same except for timestamps."],
   repacked: ["≈", "Only the archive or the description of the package differs."],
+  equivalent: ["≈", data.schema === "asaman/verify/1"
+    ? "Machine code with the same instructions and data as a rebuild."
+    : "Packed differently, but every file is the same."],
   compiled: ["~", "Machine code from another compiler, which agrees as far as can be seen. This is no proof."],
   differs: ["!", "Something that gets installed is not what the source gives."],
   unknown: ["?", "Nothing could be rebuilt."],
@@ -15,7 +18,6 @@ const RESULTS = {
   unexplained: ["!", "The source distribution does not explain everything. A rebuild may explain it."],
   reproducible: ["="],
   identical: ["≡", "The same bytes."],
-  equivalent: ["≈", "Packed differently, but every file is the same."],
   "metadata-only": ["~", "Only metadata differs. What gets installed is the same."],
   different: ["≠", "Something that gets installed differs."],
   unbuildable: ["×", "No wheel could be built."],
