@@ -36,7 +36,7 @@ private static final Pattern CRATES = Pattern.compile(
 
 /// A name in the table of imports.
 public enum Link {
-THREADS("libpthread.so.0"), CXX("libstdc++.so.6"), ASSERTIONS("__assert_fail");
+THREADS("libpthread.so.0"),  ASSERTIONS("__assert_fail");
 
 private final String symbol;
 

@@ -32,6 +32,13 @@ return new CodeReport(Optional.ofNullable(comparison.cause()), ShortTexts.text(c
 comparison.totalFunctions(), comparison.onlyPublished().size(), List.copyOf(libraries));
 }
 
+/// One report for several files, with the first cause.
+public static CodeReport sum(List<CodeReport> reports) {
+CodeReport first = reports.stream().filter(one -> one.cause.isPresent()).findFirst().orElse(reports.getFirst());
+return new CodeReport(first.cause, first.where, reports.stream().mapToInt(CodeReport::equal).sum(), reports.stream().mapToInt(CodeReport::functions).sum(),
+reports.stream().mapToInt(CodeReport::additional).sum(), reports.stream().flatMap(one -> one.libraries.stream()).distinct().toList());
+}
+
 /// The first functions that differ, with their instructions side by side. `!` marks a difference.
 public static List<Difference> listings(String member, CodeComparison comparison) {
 String columns = "%s %-" + COLUMN + "s | %s";

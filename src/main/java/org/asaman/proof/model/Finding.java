@@ -70,6 +70,9 @@ public Finding with(CodeReport report, List<Difference> listings) {
 return new Finding(rule, concern, member, fact, hosted, made, Stream.concat(listings.stream(), differences.stream()).toList(), excerpt, Optional.of(report));
 }
 
+/// Whether both wheels have the file, with machine code that is not proven equivalent.
+public boolean isMachineCode() { return rule == Rule.MACHINE_CODE || rule == Rule.OTHER_COMPILER; }
+
 public List<Difference> listings() { return differences.stream().filter(CodeReport::isListing).toList(); }
 
   /// What the difference can do. Missing files and harmless differences run nothing.

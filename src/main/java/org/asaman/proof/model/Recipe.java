@@ -1,5 +1,7 @@
 package org.asaman.proof.model;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
+
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import java.io.IOException;
 import java.net.URI;
@@ -30,6 +32,7 @@ import tools.jackson.databind.node.ObjectNode;
 /// @param tools the build requirements, each as the one file that was installed
 /// @param root the digest of the root file system that it is built in, if it is not the machine's
 /// @param imitation how the build went about it
+/// @param compilation the publisher's compiler, if `--machine-code` used it
 public record Recipe(
     String name,
     String version,
@@ -39,7 +42,7 @@ public record Recipe(
     Optional<Instant> asOf,
     List<Tool> tools,
     Optional<String> root,
-    @JsonUnwrapped Imitation imitation) {
+    @JsonUnwrapped Imitation imitation, @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Compilation> compilation) {
   public static final String SUFFIX = ".recipe.json";
 
   private static final String SCHEMA = "asaman/recipe/1";
@@ -127,6 +130,8 @@ public record Recipe(
 
   /// The same build, for another wheel of the release.
   public Recipe withWheel(ListedFile other) {
-    return new Recipe(name, version, other, sdist, python, asOf, tools, root, imitation);
-  }
+    return new Recipe(name, version, other, sdist, python, asOf, tools, root, imitation, compilation); }
+
+/// The same build with another compiler. auditwheel must not rewrite what the proof reads.
+public Recipe with(Compilation other) { return new Recipe(name, version, wheel, sdist, python, asOf, tools, root, imitation.withoutRepair(), Optional.of(other)); }
 }

@@ -1,5 +1,7 @@
 package org.asaman.proof.verify;
 
+import org.asaman.proof.model.Cause;
+
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.time.LocalDate;
@@ -28,7 +30,7 @@ record ResultCache(Store store, String conditions, String scope, Supplier<String
     if (!result.rebuild().isTransient()
         && !(wheel instanceof Original.Published && result.isAltered())) {
       keepAsLatest(wheel, result);
-      boolean good = result.result().compareTo(Result.COMPILED) <= 0;
+      boolean good = result.result().compareTo(Result.COMPILED) <= 0 && !result.rebuild().causes().contains(Cause.NOT_PROVEN);
       identity(wheel)
           .ifPresent(
               text -> store.cache(key(text, good), ResultJson.write(result).getBytes(UTF_8)));

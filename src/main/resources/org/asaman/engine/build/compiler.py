@@ -7,6 +7,19 @@ import shutil
 import sysconfig
 from pathlib import Path
 
+# The proof needs the symbols and relocations of the rebuilt file, so nothing may strip it.
+WRAPPER = """#!/bin/sh
+for word; do
+  shift
+  case $word in
+    -s | -Wl,-s | -Wl,--strip-all) ;;
+    *) set -- "$@" "$word" ;;
+  esac
+done
+[ "$*" = -v ] || set -- "$@" {after}
+exec {before} "$@"
+"""
+
 
 def imitate(work: Path, options: "list[str]", link_options: "list[str]", facts: "dict[str, str]") -> None:
     replace_python_options(options, link_options)
@@ -20,13 +33,21 @@ def imitate(work: Path, options: "list[str]", link_options: "list[str]", facts: 
     if "headers" in facts:
         flags.append(f"-ffile-prefix-map={headers}={facts['headers']}")
     os.environ["CPPFLAGS"] = " ".join([os.environ.get("CPPFLAGS", ""), *map(shlex.quote, flags)])
-    if "crates" in facts:
-        # RUSTFLAGS would replace the project's own flags.
-        remap = shlex.quote(f"--remap-path-prefix={work / 'crates'}={facts['crates']}")
-        wrapper = work / "tmp" / "rustc-wrapper"
-        wrapper.write_text(f'#!/bin/sh\nexec "$@" {remap}\n')
-        wrapper.chmod(0o755)
-        os.environ["RUSTC_WRAPPER"] = str(wrapper)
+    wrappers = work / "tmp" / "compilers"
+    wrappers.mkdir()
+    for name in ("cc", "gcc", "c++", "g++"):
+        wrap(wrappers / name, [shutil.which(name) or "false"], ["-Wl,--emit-relocs"])
+    os.environ["PATH"] = f"{wrappers}:{os.environ['PATH']}"
+    # RUSTFLAGS would replace the project's own flags, and a changed profile would change the names of symbols.
+    remap = [f"--remap-path-prefix={work / 'crates'}={facts['crates']}"] if "crates" in facts else []
+    wrap(wrappers / "rust", [], ["-Cstrip=none", *remap])
+    os.environ["RUSTC_WRAPPER"] = str(wrappers / "rust")
+
+
+def wrap(script: Path, before: "list[str]", after: "list[str]") -> None:
+    first, last = (" ".join(map(shlex.quote, words)) for words in (before, after))
+    script.write_text(WRAPPER.format(before=first, after=last))
+    script.chmod(0o755)
 
 
 def replace_python_options(options: "list[str]", link_options: "list[str]") -> None:

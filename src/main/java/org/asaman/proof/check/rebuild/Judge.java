@@ -23,14 +23,19 @@ record Judge(Store store, HostedWheel hosted, SdistContent sdist) {
 
   /// Grades a wheel of the store. One that is named otherwise is for other interpreters, whatever
   /// it holds, and never the same.
-  Judged judge(RecipeBuilds.Made result) {
+  Judged judge(RecipeBuilds.Made result) { return judge(result, false); }
+
+/// The same, with a proof of its machine code where one succeeds.
+Judged prove(RecipeBuilds.Made result) { return judge(result, true); }
+
+private Judged judge(RecipeBuilds.Made result, boolean proves) {
     Path folder = store.temporaryFolder("reproduce");
     try {
       Path file = folder.resolve("made.whl");
       store.place(result.wheel(), file, false);
       try (WheelFiles published = new WheelFiles(hosted.file());
           WheelFiles rebuilt = new WheelFiles(file)) {
-        return judge(result, file, new WheelPair(published, rebuilt, sdist));
+        return judge(result, file, new WheelPair(published, rebuilt, sdist), proves);
       }
     } catch (IOException e) {
       throw AsamanException.badFile(folder, "cannot be used", e, "");
@@ -39,7 +44,7 @@ record Judge(Store store, HostedWheel hosted, SdistContent sdist) {
     }
   }
 
-  private Judged judge(RecipeBuilds.Made result, Path file, WheelPair wheels) throws IOException {
+  private Judged judge(RecipeBuilds.Made result, Path file, WheelPair wheels, boolean proves) throws IOException {
     WheelFacts made = WheelFacts.of(file);
     List<Finding> members =
         Findings.of(
@@ -47,7 +52,8 @@ record Judge(Store store, HostedWheel hosted, SdistContent sdist) {
             hosted.facts(),
             made,
             new Comparer().compare(hosted.file(), file).differences());
-    String hostedName = hosted.name().fileName();
+    if (proves) { members = members.stream().map(wheels::prove).sorted(Finding.WORST_FIRST).toList(); }
+String hostedName = hosted.name().fileName();
     boolean sameName = result.fileName().equals(hostedName);
     Grade grade;
     if (result.wheel().equals(hosted.digest())) {

@@ -1,5 +1,7 @@
 package org.asaman.proof.check.rebuild;
 
+import java.util.stream.Stream;
+
 import java.util.Comparator;
 import java.util.List;
 import java.util.Set;
@@ -84,4 +86,7 @@ record Judged(
         || Causes.isVersionFile(path)
         || path.matches(".*(-nspkg\\.pth|\\.pyc|\\.data/scripts/.*)");
   }
+
+Judged with(List<Finding> findings, List<Cause> more) {
+return new Judged(grade, findings, Stream.concat(causes.stream(), more.stream()).toList(), made, sameName, madeMachineCode, differsWithAnyTools); }
 }

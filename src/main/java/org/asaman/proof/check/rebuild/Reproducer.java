@@ -1,5 +1,8 @@
 package org.asaman.proof.check.rebuild;
 
+import org.asaman.engine.build.BuildVariant;
+import org.asaman.proof.model.Compilation;
+
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -56,8 +59,9 @@ import org.asaman.proof.model.VerificationResult;
 /// the bytes are equal or the tries are spent.
 ///
 /// @param mostTries how many recipes are tried for one wheel; with none it is only looked for
+/// @param machineCode whether to prove machine code with the publisher's compiler
 public record Reproducer(
-    Store store, HostedWheels hostedWheels, Pythons pythons, int mostTries, Listener listener) {
+    Store store, HostedWheels hostedWheels, Pythons pythons, int mostTries, boolean machineCode, Listener listener) {
   private static final Pattern WORD = Pattern.compile("[\"']([A-Z][A-Z0-9_]{2,60})[\"']");
   private static final int MOST_SWITCHES = 5;
   private static final long MOST_SCRIPT = 1L << 20;
@@ -67,7 +71,7 @@ public record Reproducer(
 
   /// Says of a wheel only what the index knows.
   public Reproducer withoutBuilds() {
-    return new Reproducer(store, hostedWheels, pythons, 0, listener);
+    return new Reproducer(store, hostedWheels, pythons, 0, false, listener);
   }
 
   /// The builds of one release so far, which its other wheels may match too.
@@ -94,10 +98,16 @@ public record Reproducer(
   private record Task(
       HostedWheels.Files files, SourcePackage source, SdistListing listing, Judge judge) {
 
-    Judged build(RecipeBuilds builds, Tools tools, Imitation imitation)
-        throws InterruptedException {
-      return judge.judge(builds.build(source, tools, imitation.variant(source, listing)));
-    }
+    RecipeBuilds.Made build(RecipeBuilds builds, Tools tools, Imitation imitation, Optional<Compilation> compilation) throws InterruptedException {
+BuildVariant variant = imitation.variant(source, listing);
+return compilation.isEmpty() ? builds.build(source, tools, variant) : builds.with(compilation.get().pinned()).build(source, tools, compilation.get().applyTo(variant));
+}
+
+/// @param from names the recipe in messages
+RecipeBuilds.Made build(RecipeBuilds builds, Recipe recipe, Path from) throws InterruptedException {
+List<BuildPin> pins = recipe.tools().stream().map(Recipe.Tool::pin).toList();
+return build(builds, new Tools.Exact(pins, from), recipe.imitation(), recipe.compilation());
+}
   }
 
   private record Nearest(Recipe recipe, Judged judged, List<String> leftOut) {}
@@ -202,11 +212,8 @@ public record Reproducer(
                 .map(digest -> "the root file system " + digest)
                 .orElse("no root file system");
         String hint = recipe.root().isPresent() ? "name it with --root" : "leave --root out";
-        throw AsamanException.badFile(byRecipe.file(), "builds in " + wanted, hint);
-      }
-      List<BuildPin> pins = recipe.tools().stream().map(Recipe.Tool::pin).toList();
-      Tools tools = new Tools.Exact(pins, byRecipe.file());
-      return new Nearest(recipe, task.build(builds, tools, recipe.imitation()), List.of());
+        throw AsamanException.badFile(byRecipe.file(), "builds in " + wanted, hint); }
+return new Nearest(recipe, task.judge().judge(task.build(builds, recipe, byRecipe.file())), List.of());
     }
 
     private Nearest search(Task task) throws InterruptedException {
@@ -242,7 +249,16 @@ public record Reproducer(
       if (shared.isPresent()) {
         return shared.get();
       }
-      Nearest found = nearest(guesses, task);
+      Nearest found;
+try { found = nearest(guesses, task, Optional.empty()); } catch (AsamanException e) {
+// This machine may have no compiler, or one that is too old.
+if (!machineCode || !(e.problem() instanceof Problem.BuildFailed) || !CondaForge.isSupported()) { throw e; }
+PublisherCompiler publisher = PublisherCompiler.of(wheel);
+CondaForge channel = pythons.any().condaForge();
+ToolchainSpec spec = publisher.toolchains(channel::versions).stream().findFirst().orElseThrow(() -> e);
+tries = 0;
+found = nearest(guesses, task, Optional.of(publisher.with(channel.resolve(spec), likeliest.getFirst())));
+}
       siblings.built.add(found);
       return found;
     }
@@ -278,7 +294,7 @@ public record Reproducer(
     /// Tries guesses, from the likeliest on, always further from the one that came nearest.
     ///
     /// @throws AsamanException with what was wrong with the first guess, if none gave a wheel
-    private Nearest nearest(Guesses guesses, Task task) throws InterruptedException {
+    private Nearest nearest(Guesses guesses, Task task, Optional<Compilation> compilation) throws InterruptedException {
       SourcePackage source = task.source();
       Optional<Nearest> best = Optional.empty();
       int bestTry = 0;
@@ -294,9 +310,9 @@ public record Reproducer(
         listener.on(new Event.Phase(source.subject(), "recipe " + tries));
         RecipeBuilds builds = pythons.of(guess.python()).orElseThrow();
         try {
-          Judged judged = task.build(builds, guess.tools(), guess.imitation());
+          Judged judged = task.judge().judge(task.build(builds, guess.tools(), guess.imitation(), compilation));
           if (best.isEmpty() || Judged.NEAREST_FIRST.compare(judged, best.get().judged()) < 0) {
-            Recipe recipe = recipe(task, guess, judged.made());
+            Recipe recipe = recipe(task, guess, judged.made(), compilation);
             best = Optional.of(new Nearest(recipe, judged, guesses.leftOut(guess)));
             bestTry = tries;
             open.clear();
@@ -341,7 +357,7 @@ public record Reproducer(
       return file.size() > MOST_SCRIPT ? "" : new String(store.read(file), StandardCharsets.UTF_8);
     }
 
-    private Recipe recipe(Task task, Guess guess, RecipeBuilds.Made made) {
+    private Recipe recipe(Task task, Guess guess, RecipeBuilds.Made made, Optional<Compilation> compilation) {
       SourcePackage source = task.source();
       return new Recipe(
           source.name().toString(),
@@ -360,12 +376,12 @@ public record Reproducer(
                       tool.digest().hash()))
               .toList(),
           pythons.any().root().map(root -> root.digest().toString()),
-          guess.imitation());
+          guess.imitation(), compilation);
     }
 
     /// What is said of the wheel that was asked about, which may be another than the hosted one.
     private VerificationResult compared(
-        Task task, Optional<HostedWheel> hosted, HostedWheel wheel, Nearest result) {
+        Task task, Optional<HostedWheel> hosted, HostedWheel wheel, Nearest result) throws InterruptedException {
       List<String> remarks = new ArrayList<>();
       Judged judged = result.judged();
       published = hosted.filter(one -> one.digest().equals(wheel.digest())).isPresent();
@@ -373,7 +389,12 @@ public record Reproducer(
         remarks.add(Publication.mismatch(hosted.map(one -> one.digest().hash())));
         judged = new Judge(store, wheel, task.judge().sdist()).judge(judged.made());
       }
-      wheel
+      Recipe recipe = result.recipe();
+if (machineCode && judged.members().stream().anyMatch(Finding::isMachineCode)) {
+ProofSearch.Outcome proof = prove(task, wheel, recipe, judged);
+recipe = proof.recipe(); judged = proof.judged(); remarks.addFirst(proof.remark());
+}
+wheel
           .refusal()
           .map(problem -> "contradicts itself: " + Wording.oneLine(problem))
           .ifPresent(remarks::add);
@@ -397,8 +418,14 @@ public record Reproducer(
           edited ? List.of(Cause.EDITED) : judged.causes(),
           judged.members(),
           remarks,
-          Optional.of(result));
-    }
+          Optional.of(new Nearest(recipe, judged, result.leftOut()))); }
+
+private ProofSearch.Outcome prove(Task task, HostedWheel wheel, Recipe recipe, Judged judged) throws InterruptedException {
+RecipeBuilds builds = pythons.of(recipe.pythonMinor()).orElseThrow();
+ProofSearch proof = new ProofSearch(new Judge(store, wheel, task.judge().sdist()), builds,
+other -> task.build(builds, other, Path.of(wheel.name().fileName())), listener);
+return original instanceof Original.ByRecipe && recipe.compilation().isPresent() ? proof.check(recipe, judged) : proof.search(recipe, judged);
+}
 
     /// What is said where there is nothing to compare.
     VerificationResult failed(Problem problem) {

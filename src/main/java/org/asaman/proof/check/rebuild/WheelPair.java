@@ -1,5 +1,10 @@
 package org.asaman.proof.check.rebuild;
 
+import org.asaman.proof.machine.CodeComparison;
+import org.asaman.proof.compare.CodeReport;
+import org.asaman.proof.model.Finding;
+import org.asaman.proof.model.Rule;
+
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BiPredicate;
@@ -13,7 +18,7 @@ import org.asaman.proof.compare.MachineCode;
 
 /// A published wheel, its rebuild, and their source distribution.
 final class WheelPair {
-  private static final long MOST_CODE = 256L << 20;
+  static final long MOST_CODE = 256L << 20;
 
   final WheelFiles published;
   final WheelFiles rebuilt;
@@ -105,4 +110,15 @@ final class WheelPair {
         published.bytes(path, MOST_CODE).orElse(new byte[0]),
         rebuilt.bytes(path, MOST_CODE).orElse(new byte[0]));
   }
+
+/// Compares the instructions and data of a file that the rebuild compiled. Other findings stay as they are.
+Finding prove(Finding finding) {
+String path = finding.member();
+if (!finding.isMachineCode() || !isCompiled(path)) { return finding; }
+byte[] left = published.bytes(path, MOST_CODE).orElseThrow();
+byte[] right = rebuilt.bytes(path, MOST_CODE).orElseThrow();
+CodeComparison comparison = CodeProof.compare(left, right);
+return (comparison.proven() ? new Finding(Rule.EQUIVALENT_CODE, path, Optional.empty(), true, true, List.of()) : finding)
+.with(CodeReport.of(comparison, left, right), CodeReport.listings(path, comparison));
+}
 }
