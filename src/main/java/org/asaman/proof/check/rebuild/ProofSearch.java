@@ -35,7 +35,9 @@ Optional<Problem> failure = Optional.empty();
 try {
 for (ToolchainSpec spec : publisher.toolchains(builds.condaForge()::versions)) {
 phase("toolchain");
-Recipe next = recipe.with(publisher.with(builds.condaForge().resolve(spec), recipe.pythonMinor()));
+PinnedToolchain toolchain = builds.condaForge().resolve(spec);
+var _ = builds.condaForge().install(toolchain); // once, also if several wheels need it at the same time
+Recipe next = recipe.with(publisher.with(toolchain, recipe.pythonMinor()));
 Outcome outcome = compare(next, rebuilder.build(next));
 if (best.isEmpty() || distance(outcome) < distance(best.get())) { best = Optional.of(outcome); }
 if (reports(outcome.judged()).allMatch(code -> code.cause().isEmpty() || !code.libraries().isEmpty())) { break; // no other compiler can do better
