@@ -1,5 +1,7 @@
 package org.asaman.proof.compare;
 
+import org.asaman.proof.machine.CodeProof;
+
 import java.util.ArrayList;
 import org.asaman.proof.machine.CodeComparison;
 import java.util.List;

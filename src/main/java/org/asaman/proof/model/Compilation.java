@@ -1,5 +1,7 @@
 package org.asaman.proof.model;
 
+import org.asaman.engine.toolchain.PinnedToolchain;
+
 import org.asaman.engine.build.BuildVariant;
 import java.util.List;
 import java.util.Map;

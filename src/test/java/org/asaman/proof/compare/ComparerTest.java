@@ -218,7 +218,7 @@ final class ComparerTest {
             left -> {
               if (!Arrays.equals(left, right)) {
                 Budget budget = new Budget();
-                new Explainer(budget).explain(name, name, left, right, 0);
+                new Explainer(budget, true).explain(name, name, left, right, 0);
                 assertThat(budget.differences()).as(name).isNotEmpty();
               }
             }));

@@ -1,5 +1,9 @@
 package org.asaman.proof.check.rebuild;
 
+import org.asaman.engine.toolchain.CondaForge;
+import org.asaman.engine.toolchain.PinnedToolchain;
+import org.asaman.engine.toolchain.ToolchainSpec;
+
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.proof.model.Cause;
 import org.asaman.proof.compare.CodeReport;

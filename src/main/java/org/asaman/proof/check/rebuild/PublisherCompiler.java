@@ -1,5 +1,8 @@
 package org.asaman.proof.check.rebuild;
 
+import org.asaman.engine.toolchain.PinnedToolchain;
+import org.asaman.engine.toolchain.ToolchainSpec;
+
 import java.util.ArrayList;
 import org.asaman.proof.compare.BuildTraces;
 import org.asaman.proof.model.Compilation;

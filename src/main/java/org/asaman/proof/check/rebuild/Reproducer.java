@@ -1,5 +1,8 @@
 package org.asaman.proof.check.rebuild;
 
+import org.asaman.engine.toolchain.CondaForge;
+import org.asaman.engine.toolchain.ToolchainSpec;
+
 import org.asaman.engine.build.BuildVariant;
 import org.asaman.proof.model.Compilation;
 

@@ -1,5 +1,7 @@
 package org.asaman.proof.check.rebuild;
 
+import org.asaman.proof.machine.CodeProof;
+
 import org.asaman.proof.machine.CodeComparison;
 import org.asaman.proof.compare.CodeReport;
 import org.asaman.proof.model.Finding;

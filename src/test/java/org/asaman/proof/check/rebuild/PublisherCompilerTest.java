@@ -1,5 +1,7 @@
 package org.asaman.proof.check.rebuild;
 
+import org.asaman.engine.toolchain.PinnedToolchain;
+
 import org.asaman.proof.compare.BuildTraces;
 import org.asaman.proof.model.Compilation;
 import java.util.List;
