@@ -125,7 +125,7 @@ final class ServeCommand extends ProgramCommand {
   boolean newToken;
 
   @Mixin MachineCodeOption machineCode = new MachineCodeOption();
-@Mixin LockScopeOptions scope = new LockScopeOptions();
+  @Mixin LockScopeOptions scope = new LockScopeOptions();
 
   @Mixin RemoteOptions remote = new RemoteOptions();
 
@@ -174,7 +174,8 @@ final class ServeCommand extends ProgramCommand {
     return engine(
         common,
         (service, progress) -> {
-          try (Wheels wheels = Wheels.open(place, machineCode.enabled)) { new ServeRun(this, wheels, folder.resolve("evidence"), key, service, progress).serve();
+          try (Wheels wheels = Wheels.open(place, machineCode.enabled)) {
+            new ServeRun(this, wheels, folder.resolve("evidence"), key, service, progress).serve();
             return ExitCode.OK;
           }
         });

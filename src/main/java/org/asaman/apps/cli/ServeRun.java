@@ -99,7 +99,7 @@ final class ServeRun implements Jobs {
                 .verify()
                 .withRepository(options.repository));
     options.machineCode.check(policy);
-this.listed = verifier(ServerChoice.NONE).builds();
+    this.listed = verifier(ServerChoice.NONE).builds();
 
     this.selector =
         new WheelSelector(
@@ -122,7 +122,8 @@ this.listed = verifier(ServerChoice.NONE).builds();
         VerifyOptions.ofServer(
             Version.text(),
             options.common.request(what, Repair.NONE, where),
-            options.scope.selection(List.of(), List.of()), options.machineCode.enabled,
+            options.scope.selection(List.of(), List.of()),
+            options.machineCode.enabled,
             policy),
         once());
   }

@@ -89,7 +89,8 @@ class VerifyCommand extends ProgramCommand {
   @Option(
       names = "--require",
       paramLabel = "RESULT",
-      description = "The worst result that passes: match, repacked, equivalent or compiled (the default).")
+      description =
+          "The worst result that passes: match, repacked, equivalent or compiled (the default).")
   Optional<String> require = Optional.empty();
 
   @Option(
@@ -105,7 +106,7 @@ class VerifyCommand extends ProgramCommand {
   List<String> extras = List.of();
 
   @Mixin MachineCodeOption machineCode = new MachineCodeOption();
-@Mixin LockScopeOptions scope = new LockScopeOptions();
+  @Mixin LockScopeOptions scope = new LockScopeOptions();
 
   @Mixin SinceOption since = new SinceOption();
 
@@ -212,8 +213,11 @@ class VerifyCommand extends ProgramCommand {
         allPlatforms && (noRebuild || evidence.key.isPresent()),
         "--all-platforms cannot be combined with --no-rebuild or --sign",
         "run it separately, with --quick");
-    refuseIf(quick && machineCode.enabled, "--machine-code needs a rebuild, and --quick builds nothing", "use one");
-report.checkUsage(files);
+    refuseIf(
+        quick && machineCode.enabled,
+        "--machine-code needs a rebuild, and --quick builds nothing",
+        "use one");
+    report.checkUsage(files);
     files.prepare(console);
     refuseIf(tries < 1, "--tries " + tries + " is too few", "use 1 or more");
     refuseIf(
@@ -264,12 +268,16 @@ report.checkUsage(files);
             scope.selection(groups, extras),
             kind,
             quick,
-            allPlatforms, machineCode.enabled, tries,
+            allPlatforms,
+            machineCode.enabled,
+            tries,
             when(),
             trust,
             Policy.of(require, config.verify().withRepository(repository)));
-    if (!quick) { machineCode.check(options.policy()); }
-Verification verification =
+    if (!quick) {
+      machineCode.check(options.policy());
+    }
+    Verification verification =
         engine(
             common,
             (service, progress) -> {

@@ -1,7 +1,5 @@
 package org.asaman.apps.report;
 
-import org.asaman.proof.model.Cause;
-
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -14,6 +12,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.asaman.formats.config.VerifyConfig;
 import org.asaman.proof.evidence.Witnesses;
+import org.asaman.proof.model.Cause;
 import org.asaman.proof.model.ContentOutcome;
 import org.asaman.proof.model.Publisher;
 import org.asaman.proof.model.Result;
@@ -44,9 +43,16 @@ record VerifySummary(Verification verification, Consumer<String> out) {
             .filter(entry -> !entry.decision().isFailure())
             .map(Verification.Entry::wheel)
             .filter(wheel -> wheel.result() == Result.COMPILED));
-verification.entries().stream().filter(entry -> !entry.decision().isFailure()).map(Verification.Entry::wheel)
-.filter(wheel -> wheel.result() == Result.COMPILED && wheel.rebuild().causes().contains(Cause.NOT_PROVEN))
-.map(wheel -> "  " + wheel.artifact().subject() + ": " + wheel.summary() + "; -v shows more").distinct().forEach(out);
+    verification.entries().stream()
+        .filter(entry -> !entry.decision().isFailure())
+        .map(Verification.Entry::wheel)
+        .filter(wheel ->
+            wheel.result() == Result.COMPILED
+                && wheel.rebuild().causes().contains(Cause.NOT_PROVEN))
+        .map(
+            wheel -> "  " + wheel.artifact().subject() + ": " + wheel.summary() + "; -v shows more")
+        .distinct()
+        .forEach(out);
     wheels.stream()
         .flatMap(wheel ->
             wheel

@@ -1,7 +1,5 @@
 package org.asaman.apps.report;
 
-import org.asaman.proof.compare.Difference;
-
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -9,6 +7,7 @@ import java.util.Map;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import org.asaman.proof.compare.Difference;
 import org.asaman.proof.model.Finding;
 import org.asaman.proof.model.RepositoryOutcome;
 import org.asaman.proof.model.Result;
@@ -171,10 +170,10 @@ public record VerifyText(
         continue;
       }
       for (Difference listing : finding.listings()) {
-out.accept("    " + listing.place() + " (published | rebuilt)");
-listing.lines().forEach(line -> out.accept("      " + line));
-}
-CodeText.changes(finding)
+        out.accept("    " + listing.place() + " (published | rebuilt)");
+        listing.lines().forEach(line -> out.accept("      " + line));
+      }
+      CodeText.changes(finding)
           .limit(finding.concern().result() == Result.DIFFERS ? Long.MAX_VALUE : 10)
           .forEach(line -> out.accept("      " + line));
       finding

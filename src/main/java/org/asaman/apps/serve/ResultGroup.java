@@ -17,7 +17,9 @@ record ResultGroup(Jdbi database, ResultView view, boolean requested) {
             .createQuery(
                 "select result, count(*) as wheels" + FROM + "result <> '' group by result")
             .bind("requested", requested)
-            .map((row, _) -> counts.merge(view.result(row.getString("result")), row.getLong("wheels"), Long::sum))
+            .map((row, _) ->
+                counts.merge(
+                    view.result(row.getString("result")), row.getLong("wheels"), Long::sum))
             .list());
     return counts;
   }

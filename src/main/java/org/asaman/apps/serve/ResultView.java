@@ -1,34 +1,44 @@
 package org.asaman.apps.serve;
 
+import java.sql.ResultSet;
+import java.sql.SQLException;
 import java.time.Instant;
 import java.util.Locale;
 import java.util.Optional;
-import org.asaman.proof.verify.RepositoryJson;
 import org.asaman.proof.model.Result;
-import org.asaman.proof.verify.ResultJson;
-import java.sql.ResultSet;
 import org.asaman.proof.model.ResultText;
-import java.sql.SQLException;
-import org.jdbi.v3.core.statement.StatementContext;
 import org.asaman.proof.model.VerificationResult;
+import org.asaman.proof.verify.RepositoryJson;
+import org.asaman.proof.verify.ResultJson;
+import org.jdbi.v3.core.statement.StatementContext;
 
-/// How a server reads stored results. Without `--machine-code`, `equivalent` reads as `compiled`. What is
-/// stored does not change, so servers with and without the option can share a database.
+/// How a server reads stored results. Without `--machine-code`, `equivalent` reads as `compiled`.
+/// What is stored does not change, so servers with and without the option can share a database.
 record ResultView(boolean machineCode) {
-Result result(String word) { return machineCode ? Result.of(word) : Result.of(word).withoutProof(); }
+  Result result(String word) {
+    return machineCode ? Result.of(word) : Result.of(word).withoutProof();
+  }
 
-/// The result of a row, in SQL.
-String column() { return machineCode ? "result" : "replace(result, 'equivalent', 'compiled')"; }
+  /// The result of a row, in SQL.
+  String column() {
+    return machineCode ? "result" : "replace(result, 'equivalent', 'compiled')";
+  }
 
-String summary(ResultSet row) throws SQLException { return hides(row) ? ResultText.OTHER_COMPILER : row.getString("summary"); }
+  String summary(ResultSet row) throws SQLException {
+    return hides(row) ? ResultText.OTHER_COMPILER : row.getString("summary");
+  }
 
-String report(ResultSet row) throws SQLException {
-if (!hides(row)) { return row.getString("report"); }
-VerificationResult stored = ResultJson.read(row.getString("report"));
-return ResultJson.write(stored.with(stored.rebuild().withoutProof()));
-}
+  String report(ResultSet row) throws SQLException {
+    if (!hides(row)) {
+      return row.getString("report");
+    }
+    VerificationResult stored = ResultJson.read(row.getString("report"));
+    return ResultJson.write(stored.with(stored.rebuild().withoutProof()));
+  }
 
-private boolean hides(ResultSet row) throws SQLException { return !machineCode && row.getString("result").equals(Result.EQUIVALENT.toString()); }
+  private boolean hides(ResultSet row) throws SQLException {
+    return !machineCode && row.getString("result").equals(Result.EQUIVALENT.toString());
+  }
 
   Wheel wheel(ResultSet row, StatementContext context) throws SQLException {
     String result = row.getString("result");
@@ -48,5 +58,4 @@ private boolean hides(ResultSet row) throws SQLException { return !machineCode &
             .filter(json -> !json.isEmpty())
             .map(RepositoryJson::read));
   }
-
 }

@@ -6,15 +6,12 @@ import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.sql.ResultSet;
-import java.sql.SQLException;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.LocalDate;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -24,11 +21,9 @@ import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.requirements.Hash;
 import org.asaman.proof.model.Result;
-import org.asaman.proof.verify.RepositoryJson;
 import org.asaman.proof.verify.Verifier;
 import org.flywaydb.core.Flyway;
 import org.jdbi.v3.core.Jdbi;
-import org.jdbi.v3.core.statement.StatementContext;
 
 /// What is known of wheels, and which are to be verified: a database that several servers may
 /// share.
@@ -51,11 +46,14 @@ public final class Wheels implements AutoCloseable {
   private final HikariDataSource writers;
   private final Jdbi database;
   private final Jdbi writing;
-  private final boolean shared; private final ResultView view;
+  private final boolean shared;
+  private final ResultView view;
 
   /// @param writers has one connection where only one may write at a time: SQLite would let threads
   ///   wait inside itself, and keep the one that it waits for from running
-  private Wheels(HikariDataSource source, HikariDataSource writers, boolean shared, ResultView view) { this.view = view;
+  private Wheels(
+      HikariDataSource source, HikariDataSource writers, boolean shared, ResultView view) {
+    this.view = view;
     this.source = source;
     this.writers = writers;
     this.database = Jdbi.create(source);
@@ -66,10 +64,13 @@ public final class Wheels implements AutoCloseable {
   /// Opens a database, and makes its tables.
   ///
   /// @param place the address of a PostgreSQL database, or the path of a file, which is made
-  public static Wheels open(String place) { return open(place, false); }
+  public static Wheels open(String place) {
+    return open(place, false);
+  }
 
-/// The same for a server that may prove machine code. Such a server queues the wheels that lack that try.
-public static Wheels open(String place, boolean machineCode) {
+  /// The same for a server that may prove machine code. Such a server queues the wheels that lack
+  /// that try.
+  public static Wheels open(String place, boolean machineCode) {
     boolean shared = place.startsWith("jdbc:");
     try {
       HikariDataSource source = connections(place, 8);
@@ -84,7 +85,9 @@ public static Wheels open(String place, boolean machineCode) {
                   new Migration(4, "repository"))
               .load()
               .migrate();
-      Wheels wheels = new Wheels(source, shared ? source : connections(place, 1), shared, new ResultView(machineCode));
+      Wheels wheels =
+          new Wheels(
+              source, shared ? source : connections(place, 1), shared, new ResultView(machineCode));
       if (!shared) {
         // The file has one server, and this one has no workers yet.
         wheels.writing.useHandle(handle -> {
@@ -92,7 +95,9 @@ public static Wheels open(String place, boolean machineCode) {
         });
       }
       new History(wheels.writing, wheels.view).retireBefore(Verifier.RULES);
-if (machineCode) { wheels.queueForProof(); }
+      if (machineCode) {
+        wheels.queueForProof();
+      }
       return wheels;
     } catch (RuntimeException e) {
       String why = String.valueOf(e.getMessage()).lines().findFirst().orElse("");
@@ -105,14 +110,18 @@ if (machineCode) { wheels.queueForProof(); }
   }
 
   private void queueForProof() {
-writing.useHandle(handle -> { int _ = handle.execute("""
+    writing.useHandle(handle -> {
+      int _ =
+          handle.execute(
+"""
 update wheel set state = 'queued', attempts = 0, due = 0
 where state = 'done' and report not like '%"not-proven"%'
   and (result = 'compiled' or report like '%"rule":"machine-code"%')
-"""); });
-}
+""");
+    });
+  }
 
-private static HikariDataSource connections(String place, int most) {
+  private static HikariDataSource connections(String place, int most) {
     HikariConfig config = new HikariConfig();
     if (place.startsWith("jdbc:")) {
       config.setDriverClassName("org.postgresql.Driver");
@@ -135,8 +144,6 @@ private static HikariDataSource connections(String place, int most) {
     writers.close();
     source.close();
   }
-
-
 
   /// Asks for a wheel to be verified, unless that is done or asked for already.
   ///
@@ -484,7 +491,9 @@ private static HikariDataSource connections(String place, int most) {
             .createQuery(
                 "select "
                     + COLUMNS
-                    + " from wheel where " + view.column() + " = :result"
+                    + " from wheel where "
+                    + view.column()
+                    + " = :result"
                     + " order by changed desc, filename limit :most")
             .bind("result", result.toString())
             .bind("most", most)
@@ -525,7 +534,9 @@ private static HikariDataSource connections(String place, int most) {
   public Optional<String> report(String sha256) {
     return database.withHandle(handle ->
         handle
-            .createQuery("select result, report from wheel where sha256 = :sha256 and report <> ''").bind("sha256", sha256).map((row, _) -> view.report(row))
+            .createQuery("select result, report from wheel where sha256 = :sha256 and report <> ''")
+            .bind("sha256", sha256)
+            .map((row, _) -> view.report(row))
             .findFirst());
   }
 
@@ -552,7 +563,9 @@ private static HikariDataSource connections(String place, int most) {
         handle
             .createQuery(
                 "select result, count(*) as wheels from wheel where result <> '' group by result")
-            .map((row, _) -> counts.merge(view.result(row.getString("result")), row.getLong("wheels"), Long::sum))
+            .map((row, _) ->
+                counts.merge(
+                    view.result(row.getString("result")), row.getLong("wheels"), Long::sum))
             .list());
     return counts;
   }

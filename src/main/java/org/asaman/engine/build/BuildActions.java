@@ -103,9 +103,12 @@ final class BuildActions {
           false);
     }
     if (variant.runner().containsKey("compiler")) {
-root.file(work + "/compiler.py", store.put(Resource.text(BuildActions.class, "compiler.py").getBytes(UTF_8)), false);
-}
-root.file(work + "/request.json", store.put(request(source, known, onlyAsk, variant)), false);
+      root.file(
+          work + "/compiler.py",
+          store.put(Resource.text(BuildActions.class, "compiler.py").getBytes(UTF_8)),
+          false);
+    }
+    root.file(work + "/request.json", store.put(request(source, known, onlyAsk, variant)), false);
     environment.ifPresent(tree -> root.directory(work + "/" + ENVIRONMENT, tree));
     String python =
         environment.isPresent()

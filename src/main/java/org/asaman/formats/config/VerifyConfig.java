@@ -22,12 +22,14 @@ public record VerifyConfig(
   public static final String GENERATED = "generated";
 
   /// The results that `require` may name, and those that an exception may have.
-  public static final List<String> REQUIRED = List.of("match", "repacked", "equivalent", "compiled");
+  public static final List<String> REQUIRED =
+      List.of("match", "repacked", "equivalent", "compiled");
 
   public static final List<String> RESULTS =
       List.of(
           "match",
-          "repacked", "equivalent",
+          "repacked",
+          "equivalent",
           "compiled",
           "differs",
           "unknown",

@@ -1,15 +1,16 @@
 package org.asaman.proof.compare;
 
-import java.util.stream.Collectors;
-import java.util.Comparator;
-import java.util.function.Function;
-import java.io.IOException;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
+import java.io.IOException;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.regex.Pattern;
 import java.util.Set;
+import java.util.function.Function;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.asaman.formats.requirements.Version;
 
@@ -20,53 +21,85 @@ import org.asaman.formats.requirements.Version;
 /// @param headers the folder of Python's headers
 /// @param crates the folder in which Cargo unpacked crates
 /// @param links whether it names each of a few libraries and functions that reveal options
-public record BuildTraces(Optional<String> gcc, Optional<String> rust, List<String> options,
-Optional<String> source, Optional<String> headers, Optional<String> crates, Set<Link> links) {
-private static final int X86_64 = 62;
-private static final String VERSION = "(\\d{1,2}\\.\\d{1,3}\\.\\d{1,2})\\b";
-private static final Pattern PRODUCER = Pattern.compile("^GNU C\\S* " + VERSION);
-private static final Pattern GCC = Pattern.compile("GCC: \\([^\0]{1,100}?\\) " + VERSION);
-private static final Pattern RUST = Pattern.compile("rustc version " + VERSION);
-private static final Pattern HEADERS = Pattern.compile("\0(/[\\w./+-]{1,150}/include/python3\\.\\d{1,2}[mt]?)[/\0]");
-private static final Pattern PYTHON = Pattern.compile("[/-](3\\.\\d{1,2}\\.\\d{1,2})[/-]");
+public record BuildTraces(
+    Optional<String> gcc,
+    Optional<String> rust,
+    List<String> options,
+    Optional<String> source,
+    Optional<String> headers,
+    Optional<String> crates,
+    Set<Link> links) {
+  private static final int X86_64 = 62;
+  private static final String VERSION = "(\\d{1,2}\\.\\d{1,3}\\.\\d{1,2})\\b";
+  private static final Pattern PRODUCER = Pattern.compile("^GNU C\\S* " + VERSION);
+  private static final Pattern GCC = Pattern.compile("GCC: \\([^\0]{1,100}?\\) " + VERSION);
+  private static final Pattern RUST = Pattern.compile("rustc version " + VERSION);
+  private static final Pattern HEADERS =
+      Pattern.compile("\0(/[\\w./+-]{1,150}/include/python3\\.\\d{1,2}[mt]?)[/\0]");
+  private static final Pattern PYTHON = Pattern.compile("[/-](3\\.\\d{1,2}\\.\\d{1,2})[/-]");
 
-/// Rust's strings have no end mark, so only known beginnings show where a path starts.
-private static final Pattern CRATES = Pattern.compile(
-"((?:/root|/home/[\\w.-]{1,32}|/github/home|/usr/local|/opt)/\\.?cargo/registry/src/[\\w.-]{1,80})/");
+  /// Rust's strings have no end mark, so only known beginnings show where a path starts.
+  private static final Pattern CRATES =
+      Pattern.compile(
+          "((?:/root|/home/[\\w.-]{1,32}|/github/home|/usr/local|/opt)/\\.?cargo/registry/src/[\\w.-]{1,80})/");
 
-/// A name in the table of imports.
-public enum Link {
-THREADS("libpthread.so.0"),  ASSERTIONS("__assert_fail");
+  /// A name in the table of imports.
+  public enum Link {
+    THREADS("libpthread.so.0"),
+    ASSERTIONS("__assert_fail");
 
-private final String symbol;
+    private final String symbol;
 
-Link(String symbol) { this.symbol = symbol; }
-}
+    Link(String symbol) {
+      this.symbol = symbol;
+    }
+  }
 
-/// Empty unless it is a readable ELF file for x86-64.
-public static Optional<BuildTraces> of(byte[] file) {
-Map<String, ElfFile.Section> sections;
-try { sections = ElfFile.sections(file); } catch (IOException _) { return Optional.empty(); }
-if (file[4] != 2 || file[18] != X86_64 || file[19] != 0) { return Optional.empty(); }
-Function<String, byte[]> content = name -> Optional.ofNullable(sections.get(name)).map(section -> section.content).orElse(new byte[0]);
-Function<String, String> text = content.andThen(bytes -> "\0" + new String(bytes, ISO_8859_1));
-Optional<CompileUnit> unit = CompileUnit.first(content);
-String producer = unit.map(CompileUnit::producer).orElse("");
-String comment = text.apply(".comment");
-String imports = text.apply(".dynstr");
-return Optional.of(new BuildTraces(
-// The C library's start-up files name an older GCC.
-all(PRODUCER, producer).findFirst().or(() -> all(GCC, comment).max(Comparator.comparing(Version::parse))),
-all(RUST, comment).findFirst(),
-Stream.of(producer.split(" ")).filter(word -> word.startsWith("-")).toList(),
-unit.map(CompileUnit::folder),
-Stream.of(".debug_line_str", ".debug_line", ".rodata").flatMap(name -> all(HEADERS, text.apply(name))).findFirst(),
-all(CRATES, text.apply(".rodata")).findFirst(),
-Stream.of(Link.values()).filter(link -> imports.contains(link.symbol + "\0")).collect(Collectors.toSet())));
-}
+  /// Empty unless it is a readable ELF file for x86-64.
+  public static Optional<BuildTraces> of(byte[] file) {
+    Map<String, ElfFile.Section> sections;
+    try {
+      sections = ElfFile.sections(file);
+    } catch (IOException _) {
+      return Optional.empty();
+    }
+    if (file[4] != 2 || file[18] != X86_64 || file[19] != 0) {
+      return Optional.empty();
+    }
+    Function<String, byte[]> content =
+        name ->
+            Optional.ofNullable(sections.get(name))
+                .map(section -> section.content)
+                .orElse(new byte[0]);
+    Function<String, String> text = content.andThen(bytes -> "\0" + new String(bytes, ISO_8859_1));
+    Optional<CompileUnit> unit = CompileUnit.first(content);
+    String producer = unit.map(CompileUnit::producer).orElse("");
+    String comment = text.apply(".comment");
+    String imports = text.apply(".dynstr");
+    return Optional.of(
+        new BuildTraces(
+            // The C library's start-up files name an older GCC.
+            all(PRODUCER, producer)
+                .findFirst()
+                .or(() -> all(GCC, comment).max(Comparator.comparing(Version::parse))),
+            all(RUST, comment).findFirst(),
+            Stream.of(producer.split(" ")).filter(word -> word.startsWith("-")).toList(),
+            unit.map(CompileUnit::folder),
+            Stream.of(".debug_line_str", ".debug_line", ".rodata")
+                .flatMap(name -> all(HEADERS, text.apply(name)))
+                .findFirst(),
+            all(CRATES, text.apply(".rodata")).findFirst(),
+            Stream.of(Link.values())
+                .filter(link -> imports.contains(link.symbol + "\0"))
+                .collect(Collectors.toSet())));
+  }
 
-/// The version of Python's headers, if their folder names it.
-public Optional<String> python() { return headers.flatMap(folder -> all(PYTHON, folder).findFirst()); }
+  /// The version of Python's headers, if their folder names it.
+  public Optional<String> python() {
+    return headers.flatMap(folder -> all(PYTHON, folder).findFirst());
+  }
 
-private static Stream<String> all(Pattern pattern, String text) { return pattern.matcher(text).results().map(found -> found.group(1)); }
+  private static Stream<String> all(Pattern pattern, String text) {
+    return pattern.matcher(text).results().map(found -> found.group(1));
+  }
 }

@@ -1,15 +1,14 @@
 package org.asaman.proof.compare;
 
-import org.asaman.proof.machine.CodeProof;
-
 import java.util.ArrayList;
-import org.asaman.proof.machine.CodeComparison;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Stream;
 import java.util.TreeSet;
+import java.util.stream.Stream;
+import org.asaman.proof.machine.CodeComparison;
+import org.asaman.proof.machine.CodeProof;
 
 /// How far the machine code of one file is proven.
 ///
@@ -18,73 +17,124 @@ import java.util.TreeSet;
 /// @param functions how many the rebuilt file has: the project's own code
 /// @param additional how many functions only the published file has
 /// @param libraries known libraries that only the published file contains
-public record CodeReport(Optional<CodeComparison.Cause> cause, String where, int equal, int functions, int additional, List<String> libraries) {
-public static final String ONLY_X86_64 = "only machine code for x86-64 Linux can be proven";
-private static final String FUNCTION = "function ";
-private static final int MOST_LISTED = 10;
-private static final int COLUMN = 56;
+public record CodeReport(
+    Optional<CodeComparison.Cause> cause,
+    String where,
+    int equal,
+    int functions,
+    int additional,
+    List<String> libraries) {
+  public static final String ONLY_X86_64 = "only machine code for x86-64 Linux can be proven";
+  private static final String FUNCTION = "function ";
+  private static final int MOST_LISTED = 10;
+  private static final int COLUMN = 56;
 
-public static CodeReport of(CodeComparison comparison, byte[] published, byte[] rebuilt) {
-Set<String> libraries = new TreeSet<>();
-if (!comparison.proven()) {
-libraries.addAll(MachineCode.librariesIn(published));
-libraries.removeAll(MachineCode.librariesIn(rebuilt));
-}
-return new CodeReport(Optional.ofNullable(comparison.cause()), ShortTexts.text(comparison.where()), comparison.equalFunctions(),
-comparison.totalFunctions(), comparison.onlyPublished().size(), List.copyOf(libraries));
-}
+  public static CodeReport of(CodeComparison comparison, byte[] published, byte[] rebuilt) {
+    Set<String> libraries = new TreeSet<>();
+    if (!comparison.proven()) {
+      libraries.addAll(MachineCode.librariesIn(published));
+      libraries.removeAll(MachineCode.librariesIn(rebuilt));
+    }
+    return new CodeReport(
+        Optional.ofNullable(comparison.cause()),
+        ShortTexts.text(comparison.where()),
+        comparison.equalFunctions(),
+        comparison.totalFunctions(),
+        comparison.onlyPublished().size(),
+        List.copyOf(libraries));
+  }
 
-/// One report for several files, with the first cause.
-public static CodeReport sum(List<CodeReport> reports) {
-CodeReport first = reports.stream().filter(one -> one.cause.isPresent()).findFirst().orElse(reports.getFirst());
-return new CodeReport(first.cause, first.where, reports.stream().mapToInt(CodeReport::equal).sum(), reports.stream().mapToInt(CodeReport::functions).sum(),
-reports.stream().mapToInt(CodeReport::additional).sum(), reports.stream().flatMap(one -> one.libraries.stream()).distinct().toList());
-}
+  /// One report for several files, with the first cause.
+  public static CodeReport sum(List<CodeReport> reports) {
+    CodeReport first =
+        reports.stream()
+            .filter(one -> one.cause.isPresent())
+            .findFirst()
+            .orElse(reports.getFirst());
+    return new CodeReport(
+        first.cause,
+        first.where,
+        reports.stream().mapToInt(CodeReport::equal).sum(),
+        reports.stream().mapToInt(CodeReport::functions).sum(),
+        reports.stream().mapToInt(CodeReport::additional).sum(),
+        reports.stream().flatMap(one -> one.libraries.stream()).distinct().toList());
+  }
 
-/// The first functions that differ, with their instructions side by side. `!` marks a difference.
-public static List<Difference> listings(String member, CodeComparison comparison) {
-String columns = "%s %-" + COLUMN + "s | %s";
-return comparison.different().stream().limit(MOST_LISTED).map(function ->
-Difference.of(member, Difference.Kind.ELF, FUNCTION + function.name(), "", "",
-function.rows().stream().map(row -> columns.formatted(row.equal() ? " " : "!", row.published(), row.rebuilt())).toList())).toList();
-}
+  /// The first functions that differ, with their instructions side by side. `!` marks a difference.
+  public static List<Difference> listings(String member, CodeComparison comparison) {
+    String columns = "%s %-" + COLUMN + "s | %s";
+    return comparison.different().stream()
+        .limit(MOST_LISTED)
+        .map(function ->
+            Difference.of(
+                member,
+                Difference.Kind.ELF,
+                FUNCTION + function.name(),
+                "",
+                "",
+                function.rows().stream()
+                    .map(row ->
+                        columns.formatted(row.equal() ? " " : "!", row.published(), row.rebuilt()))
+                    .toList()))
+        .toList();
+  }
 
-public static boolean isListing(Difference difference) { return difference.kind() == Difference.Kind.ELF && difference.place().startsWith(FUNCTION); }
+  public static boolean isListing(Difference difference) {
+    return difference.kind() == Difference.Kind.ELF && difference.place().startsWith(FUNCTION);
+  }
 
-/// The count of equal functions and the listings, as `asaman diff` shows them.
-static List<Difference> differences(String member, byte[] left, byte[] right) {
-CodeComparison comparison = CodeProof.compare(left, right);
-Difference count = Difference.of(member, Difference.Kind.ELF, "functions", "", "", List.of(of(comparison, left, right).sentence()));
-return Stream.concat(Stream.of(count), listings(member, comparison).stream()).toList();
-}
+  /// The count of equal functions and the listings, as `asaman diff` shows them.
+  static List<Difference> differences(String member, byte[] left, byte[] right) {
+    CodeComparison comparison = CodeProof.compare(left, right);
+    Difference count =
+        Difference.of(
+            member,
+            Difference.Kind.ELF,
+            "functions",
+            "",
+            "",
+            List.of(of(comparison, left, right).sentence()));
+    return Stream.concat(Stream.of(count), listings(member, comparison).stream()).toList();
+  }
 
-public String sentence() {
-List<String> parts = new ArrayList<>();
-if (functions > 0) {
-parts.add(String.format(Locale.ROOT, "%,d of %,d %s equal", equal, functions, functions == 1 ? "function is" : "functions are"));
-}
-if (!libraries.isEmpty()) {
-parts.add("apart from those, it contains " + String.join(" and ", libraries) + ", which nothing here checks");
-} else if (additional > 0) {
-parts.add(additional + " more in the published file");
-}
-cause.filter(one -> one != CodeComparison.Cause.FUNCTIONS || equal == functions)
-.ifPresent(one -> parts.add(words(one) + (where.isEmpty() ? "" : " (" + where + ")")));
-return String.join("; ", parts);
-}
+  public String sentence() {
+    List<String> parts = new ArrayList<>();
+    if (functions > 0) {
+      parts.add(
+          String.format(
+              Locale.ROOT,
+              "%,d of %,d %s equal",
+              equal,
+              functions,
+              functions == 1 ? "function is" : "functions are"));
+    }
+    if (!libraries.isEmpty()) {
+      parts.add(
+          "apart from those, it contains "
+              + String.join(" and ", libraries)
+              + ", which nothing here checks");
+    } else if (additional > 0) {
+      parts.add(additional + " more in the published file");
+    }
+    cause
+        .filter(one -> one != CodeComparison.Cause.FUNCTIONS || equal == functions)
+        .ifPresent(one -> parts.add(words(one) + (where.isEmpty() ? "" : " (" + where + ")")));
+    return String.join("; ", parts);
+  }
 
-private static String words(CodeComparison.Cause cause) {
-return switch (cause) {
-case NOT_X86_64 -> ONLY_X86_64;
-case MALFORMED -> "the file is malformed";
-case UNSUPPORTED -> "the proof does not cover a feature of the file";
-case REBUILT_WITHOUT_STRUCTURE -> "a proof needs the symbols and relocations of the rebuilt file";
-case FUNCTIONS -> "the functions differ";
-case START_UP_CODE -> "the start-up code is unknown";
-case DATA -> "data differs";
-case UNWIND_TABLES -> "unwind tables differ";
-case LINKING -> "it is linked differently";
-case UNEXPLAINED_BYTES -> "it has bytes that the rebuild does not explain";
-};
-}
+  private static String words(CodeComparison.Cause cause) {
+    return switch (cause) {
+      case NOT_X86_64 -> ONLY_X86_64;
+      case MALFORMED -> "the file is malformed";
+      case UNSUPPORTED -> "the proof does not cover a feature of the file";
+      case REBUILT_WITHOUT_STRUCTURE ->
+          "a proof needs the symbols and relocations of the rebuilt file";
+      case FUNCTIONS -> "the functions differ";
+      case START_UP_CODE -> "the start-up code is unknown";
+      case DATA -> "data differs";
+      case UNWIND_TABLES -> "unwind tables differ";
+      case LINKING -> "it is linked differently";
+      case UNEXPLAINED_BYTES -> "it has bytes that the rebuild does not explain";
+    };
+  }
 }

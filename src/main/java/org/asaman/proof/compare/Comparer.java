@@ -15,15 +15,20 @@ import org.asaman.formats.requirements.ArchiveName;
 /// Archives are untrusted: all that is read of them is bounded, and what cannot be read as what it
 /// seems to be is compared as bytes.
 public final class Comparer {
-private final boolean functions;
+  private final boolean functions;
 
-public Comparer() { this(false); }
+  public Comparer() {
+    this(false);
+  }
 
-private Comparer(boolean functions) { this.functions = functions; }
+  private Comparer(boolean functions) {
+    this.functions = functions;
+  }
 
-/// One that also compares the functions of machine code.
-public static Comparer ofFunctions() { return new Comparer(true); }
-
+  /// One that also compares the functions of machine code.
+  public static Comparer ofFunctions() {
+    return new Comparer(true);
+  }
 
   /// How alike the two archives are, and where and in what they differ.
   public Comparison compare(Path left, Path right) {
@@ -41,7 +46,8 @@ public static Comparer ofFunctions() { return new Comparer(true); }
     try (OpenArchive leftArchive = open(left);
         OpenArchive rightArchive = open(right)) {
       Likeness likeness =
-          new ArchivePair(leftArchive, rightArchive, "", 0, new Explainer(budget, functions)).compare(wheels);
+          new ArchivePair(leftArchive, rightArchive, "", 0, new Explainer(budget, functions))
+              .compare(wheels);
       if (budget.size() == 0) {
         budget.add(encoding(left, right));
       }

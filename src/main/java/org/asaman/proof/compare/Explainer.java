@@ -1,7 +1,5 @@
 package org.asaman.proof.compare;
 
-import java.util.stream.Stream;
-
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -10,6 +8,7 @@ import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.asaman.formats.archive.GzipInput;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Printable;
@@ -58,9 +57,14 @@ record Explainer(Budget budget, boolean functions) {
     if (path.matches(Names.DIST_INFO + "WHEEL")) {
       return HeaderFields.compare(told, Difference.Kind.WHEEL, left, right);
     }
-    if (Names.endsWith(path, ".json")) { return JsonFields.compare(told, left, right); }
-List<Difference> sections = Elf.compare(told, left, right);
-return functions ? Stream.concat(CodeReport.differences(told, left, right).stream(), sections.stream()).toList() : sections;
+    if (Names.endsWith(path, ".json")) {
+      return JsonFields.compare(told, left, right);
+    }
+    List<Difference> sections = Elf.compare(told, left, right);
+    return functions
+        ? Stream.concat(CodeReport.differences(told, left, right).stream(), sections.stream())
+            .toList()
+        : sections;
   }
 
   /// Looks into two nested archives; false if they are none, one of them cannot be read, or nothing

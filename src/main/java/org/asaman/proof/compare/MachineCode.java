@@ -195,11 +195,15 @@ public final class MachineCode {
   }
 
   /// The known libraries that are linked into a file, each with its version if it shows.
-public static Set<String> librariesIn(byte[] file) {
-try { return new MachineCode(file).libraries(); } catch (IOException | RuntimeException _) { return Set.of(); }
-}
+  public static Set<String> librariesIn(byte[] file) {
+    try {
+      return new MachineCode(file).libraries();
+    } catch (IOException | RuntimeException _) {
+      return Set.of();
+    }
+  }
 
-private List<String> beyond(MachineCode other) {
+  private List<String> beyond(MachineCode other) {
     List<String> more = new ArrayList<>();
     add(more, "contains ", libraries(), other.libraries());
     add(more, "needs the library ", needed(), other.needed());

@@ -64,8 +64,12 @@ final class BillOfMaterials {
       hash(reference.putArray("hashes"), "SHA-256", sdist.sha256());
     });
     wheel.repository().ifPresent(outcome -> repository(component, outcome));
-    wheel.file().map(EmbeddedLibrary::in).orElse(List.of()).forEach(library -> embedded(component, library));
-wheels.put(wheel, wheel.file().map(BillOfMaterials::requirements).orElse(List.of()));
+    wheel
+        .file()
+        .map(EmbeddedLibrary::in)
+        .orElse(List.of())
+        .forEach(library -> embedded(component, library));
+    wheels.put(wheel, wheel.file().map(BillOfMaterials::requirements).orElse(List.of()));
     if (!tools.isEmpty()) {
       ObjectNode build = builds.addObject().put("bom-ref", "build of " + wheel.id());
       ArrayNode used = build.putArray("components");
@@ -74,13 +78,22 @@ wheels.put(wheel, wheel.file().map(BillOfMaterials::requirements).orElse(List.of
   }
 
   private static void embedded(ObjectNode wheel, EmbeddedLibrary library) {
-ObjectNode component = wheel.withArray("components").addObject().put("type", "library").put("name", library.name());
-library.version().ifPresent(version -> component.put("version", version));
-library.sha256().ifPresent(hex -> hash(component.putArray("hashes"), "SHA-256", hex));
-component.putObject("evidence").putArray("occurrences").addObject().put("location", library.path());
-}
+    ObjectNode component =
+        wheel
+            .withArray("components")
+            .addObject()
+            .put("type", "library")
+            .put("name", library.name());
+    library.version().ifPresent(version -> component.put("version", version));
+    library.sha256().ifPresent(hex -> hash(component.putArray("hashes"), "SHA-256", hex));
+    component
+        .putObject("evidence")
+        .putArray("occurrences")
+        .addObject()
+        .put("location", library.path());
+  }
 
-/// Only a verified repository becomes a reference: other tools take those as facts.
+  /// Only a verified repository becomes a reference: other tools take those as facts.
   private static void repository(ObjectNode component, RepositoryOutcome outcome) {
     ArrayNode properties = component.putArray("properties");
     RepositoryFacts.of(outcome)

@@ -119,8 +119,14 @@ public record Provenance(
         .tools()
         .forEach(tool ->
             add(files, tool.filename(), purl("pypi", tool.name(), tool.version()), tool.sha256()));
-    recipe.compilation().ifPresent(compilation -> compilation.pinned().packages().forEach(one -> add(files, one.fileName(), "", one.content().hash())));
-rebuilt.crates().forEach(crate -> crate(files, crate));
+    recipe
+        .compilation()
+        .ifPresent(compilation ->
+            compilation
+                .pinned()
+                .packages()
+                .forEach(one -> add(files, one.fileName(), "", one.content().hash())));
+    rebuilt.crates().forEach(crate -> crate(files, crate));
     recipe
         .root()
         .ifPresent(root -> add(files, "root file system", "", root.replaceFirst("/.*", "")));

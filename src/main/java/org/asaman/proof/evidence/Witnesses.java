@@ -1,7 +1,5 @@
 package org.asaman.proof.evidence;
 
-import org.asaman.proof.model.ResultText;
-
 import static org.asaman.formats.evidence.Refusal.unless;
 
 import java.time.Instant;
@@ -32,6 +30,7 @@ import org.asaman.formats.requirements.Hash;
 import org.asaman.formats.wheel.WheelName;
 import org.asaman.proof.model.Original;
 import org.asaman.proof.model.Result;
+import org.asaman.proof.model.ResultText;
 import org.asaman.proof.model.Votes;
 import org.asaman.proof.model.Votes.Vote;
 import tools.jackson.databind.JsonNode;
@@ -47,7 +46,8 @@ import tools.jackson.databind.node.MissingNode;
 /// @param useful builders who had something on a wheel
 public record Witnesses(
     TrustConfig trust,
-    Result require, boolean machineCode,
+    Result require,
+    boolean machineCode,
     PackageIndex index,
     Consumer<byte[]> keep,
     Set<String> silent,
@@ -61,7 +61,8 @@ public record Witnesses(
       Listener listener) {
     this(
         trust,
-        require, false,
+        require,
+        false,
         index,
         keep,
         ConcurrentHashMap.newKeySet(),
@@ -69,9 +70,11 @@ public record Witnesses(
         listener);
   }
 
-  public Witnesses withMachineCode(boolean asked) { return new Witnesses(trust, require, asked, index, keep, silent, useful, listener); }
+  public Witnesses withMachineCode(boolean asked) {
+    return new Witnesses(trust, require, asked, index, keep, silent, useful, listener);
+  }
 
-/// Names the builders who had nothing on any wheel: their address or key may be wrong.
+  /// Names the builders who had nothing on any wheel: their address or key may be wrong.
   public void warnOfUseless() {
     trust.builders().stream()
         .filter(builder -> !silent.contains(builder.name()) && !useful.contains(builder.name()))
@@ -225,8 +228,8 @@ public record Witnesses(
       Provenance.Published published = said.published().get();
       unless(published.sha256().equals(asked.sha256()), Refusal.OTHER_CONTENT);
       result = machineCode ? published.result() : published.result().withoutProof();
-String summary = result == published.result() ? published.what() : ResultText.OTHER_COMPILER;
-what = result == Result.MATCH ? summary : result + ": " + summary;
+      String summary = result == published.result() ? published.what() : ResultText.OTHER_COMPILER;
+      what = result == Result.MATCH ? summary : result + ": " + summary;
     } else if (!said.sha256().equals(asked.sha256())) {
       result = Result.DIFFERS;
       what = "built other bytes from the same source";

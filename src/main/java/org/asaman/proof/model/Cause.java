@@ -15,7 +15,7 @@ public enum Cause {
   EXTENSION_MODULES("only one of the two wheels contains machine code"),
   COMPILER("machine code was made by another compiler or linker, or on another system"),
   NOT_PROVEN("--machine-code did not prove all of its machine code"),
-REPAIRED("auditwheel changed the wheel after its build: it set the tag and wrote the archive"),
+  REPAIRED("auditwheel changed the wheel after its build: it set the tag and wrote the archive"),
   GRAFTED("shared libraries of another system were added after the build"),
   EDITED("the wheel was changed after it was built"),
   NOT_REBUILT("it was not rebuilt here, and no builder can have signed this file"),

@@ -1,15 +1,15 @@
 package org.asaman.proof.model;
 
-import org.asaman.engine.toolchain.PinnedToolchain;
-
-import org.asaman.engine.build.BuildVariant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.stream.Stream;
 import java.util.TreeMap;
+import java.util.stream.Stream;
+import org.asaman.engine.build.BuildVariant;
+import org.asaman.engine.toolchain.PinnedToolchain;
 
-/// How a rebuild imitates the publisher's compiler. The values come from a published file or a recipe, so each is checked.
+/// How a rebuild imitates the publisher's compiler. The values come from a published file or a
+/// recipe, so each is checked.
 ///
 /// @param toolchain as `--toolchain` takes it
 /// @param packages of the toolchain, with their hashes
@@ -17,25 +17,47 @@ import java.util.TreeMap;
 /// @param headers the same for Python's headers
 /// @param crates the same for Rust's crates
 /// @param python the version of Python's headers
-public record Compilation(String toolchain, List<String> packages, List<String> options,
-Optional<String> source, Optional<String> headers, Optional<String> crates, Optional<String> python) {
-/// A folder only ever becomes text in the rebuilt file. No build opens it.
-public static final String FOLDER = "/[\\w./+-]{1,200}";
+public record Compilation(
+    String toolchain,
+    List<String> packages,
+    List<String> options,
+    Optional<String> source,
+    Optional<String> headers,
+    Optional<String> crates,
+    Optional<String> python) {
+  /// A folder only ever becomes text in the rebuilt file. No build opens it.
+  public static final String FOLDER = "/[\\w./+-]{1,200}";
 
-public Compilation {
-PinnedToolchain _ = PinnedToolchain.parse(toolchain, packages);
-options = List.copyOf(options);
-if (!options.stream().allMatch(CompilerOptions::isAllowed)) { throw new IllegalArgumentException("a compiler option is not allowed"); }
-Stream.of(source, headers, crates).flatMap(Optional::stream).forEach(folder -> Recipe.check(folder, FOLDER));
-python.ifPresent(version -> Recipe.check(version, "3\\.\\d{1,2}\\.\\d{1,2}"));
-}
+  public Compilation {
+    PinnedToolchain _ = PinnedToolchain.parse(toolchain, packages);
+    options = List.copyOf(options);
+    if (!options.stream().allMatch(CompilerOptions::isAllowed)) {
+      throw new IllegalArgumentException("a compiler option is not allowed");
+    }
+    Stream.of(source, headers, crates)
+        .flatMap(Optional::stream)
+        .forEach(folder -> Recipe.check(folder, FOLDER));
+    python.ifPresent(version -> Recipe.check(version, "3\\.\\d{1,2}\\.\\d{1,2}"));
+  }
 
-public PinnedToolchain pinned() { return PinnedToolchain.parse(toolchain, packages); }
+  public PinnedToolchain pinned() {
+    return PinnedToolchain.parse(toolchain, packages);
+  }
 
-public BuildVariant applyTo(BuildVariant variant) {
-Map<String, String> facts = new TreeMap<>();
-Map.of("source", source, "headers", headers, "crates", crates, "python", python).forEach((name, value) -> value.ifPresent(text -> facts.put(name, text)));
-return variant.withoutVariable("CARGO_PROFILE_RELEASE_CODEGEN_UNITS")
-.telling("compiler", Map.of("options", options, "link_options", options.stream().filter("-pthread"::equals).toList(), "facts", facts));
-}
+  public BuildVariant applyTo(BuildVariant variant) {
+    Map<String, String> facts = new TreeMap<>();
+    Map.of("source", source, "headers", headers, "crates", crates, "python", python)
+        .forEach((name, value) -> value.ifPresent(text -> facts.put(name, text)));
+    return variant
+        .withoutVariable("CARGO_PROFILE_RELEASE_CODEGEN_UNITS")
+        .telling(
+            "compiler",
+            Map.of(
+                "options",
+                options,
+                "link_options",
+                options.stream().filter("-pthread"::equals).toList(),
+                "facts",
+                facts));
+  }
 }

@@ -25,8 +25,8 @@ public enum Concern {
   LESS,
   /// The hosted wheel has machine code of another compiler; all that can be seen of it agrees.
   COMPILED,
-/// The hosted wheel has machine code with other bytes, and the same instructions and data.
-EQUIVALENT,
+  /// The hosted wheel has machine code with other bytes, and the same instructions and data.
+  EQUIVALENT,
   /// The hosted wheel has a file packed with gzip, or has it not, and the same is in it.
   COMPRESSED,
   /// What the hosted wheel tells of itself is worded otherwise.
@@ -46,7 +46,7 @@ EQUIVALENT,
     return switch (this) {
       case COMPRESSED, METADATA, RECORD, ARCHIVE -> Result.REPACKED;
       case EQUIVALENT -> Result.EQUIVALENT;
-case COMPILED -> Result.COMPILED;
+      case COMPILED -> Result.COMPILED;
       default -> Result.DIFFERS;
     };
   }

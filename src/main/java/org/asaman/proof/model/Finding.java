@@ -1,11 +1,10 @@
 package org.asaman.proof.model;
 
-import org.asaman.proof.compare.CodeReport;
-
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
+import org.asaman.proof.compare.CodeReport;
 import org.asaman.proof.compare.Difference;
 import org.asaman.proof.compare.Difference.Kind;
 
@@ -27,7 +26,8 @@ public record Finding(
     boolean hosted,
     boolean made,
     List<Difference> differences,
-    Optional<Excerpt> excerpt, Optional<CodeReport> code) {
+    Optional<Excerpt> excerpt,
+    Optional<CodeReport> code) {
   /// What makes a wheel differ comes first, and of that, code that runs.
   public static final Comparator<Finding> WORST_FIRST =
       Comparator.comparing((Finding finding) -> finding.concern().result())
@@ -44,7 +44,8 @@ public record Finding(
       boolean hosted,
       boolean made,
       List<Difference> differences) {
-    this(rule, concern, member, fact, hosted, made, differences, Optional.empty(), Optional.empty());
+    this(
+        rule, concern, member, fact, hosted, made, differences, Optional.empty(), Optional.empty());
   }
 
   public Finding(
@@ -63,17 +64,31 @@ public record Finding(
   }
 
   public Finding showing(Optional<Excerpt> text) {
-    return new Finding(rule, concern, member, fact, hosted, made, differences, text, code); }
+    return new Finding(rule, concern, member, fact, hosted, made, differences, text, code);
+  }
 
-/// Adds what the comparison of functions found.
-public Finding with(CodeReport report, List<Difference> listings) {
-return new Finding(rule, concern, member, fact, hosted, made, Stream.concat(listings.stream(), differences.stream()).toList(), excerpt, Optional.of(report));
-}
+  /// Adds what the comparison of functions found.
+  public Finding with(CodeReport report, List<Difference> listings) {
+    return new Finding(
+        rule,
+        concern,
+        member,
+        fact,
+        hosted,
+        made,
+        Stream.concat(listings.stream(), differences.stream()).toList(),
+        excerpt,
+        Optional.of(report));
+  }
 
-/// Whether both wheels have the file, with machine code that is not proven equivalent.
-public boolean isMachineCode() { return rule == Rule.MACHINE_CODE || rule == Rule.OTHER_COMPILER; }
+  /// Whether both wheels have the file, with machine code that is not proven equivalent.
+  public boolean isMachineCode() {
+    return rule == Rule.MACHINE_CODE || rule == Rule.OTHER_COMPILER;
+  }
 
-public List<Difference> listings() { return differences.stream().filter(CodeReport::isListing).toList(); }
+  public List<Difference> listings() {
+    return differences.stream().filter(CodeReport::isListing).toList();
+  }
 
   /// What the difference can do. Missing files and harmless differences run nothing.
   public FileRole role() {

@@ -74,12 +74,30 @@ public record RebuildOutcome(
   }
 
   /// What those get who did not ask for a proof of machine code.
-public RebuildOutcome withoutProof() {
-return result != Result.EQUIVALENT ? this : new RebuildOutcome(Result.COMPILED, ResultText.OTHER_COMPILER, false, causes, remarks,
-findings.stream().map(one -> one.rule() == Rule.EQUIVALENT_CODE ? new Finding(Rule.OTHER_COMPILER, one.member(), one.fact(), true, true, one.differences()) : one).toList());
-}
+  public RebuildOutcome withoutProof() {
+    return result != Result.EQUIVALENT
+        ? this
+        : new RebuildOutcome(
+            Result.COMPILED,
+            ResultText.OTHER_COMPILER,
+            false,
+            causes,
+            remarks,
+            findings.stream()
+                .map(one ->
+                    one.rule() == Rule.EQUIVALENT_CODE
+                        ? new Finding(
+                            Rule.OTHER_COMPILER,
+                            one.member(),
+                            one.fact(),
+                            true,
+                            true,
+                            one.differences())
+                        : one)
+                .toList());
+  }
 
-/// Whether a passing fault decided it, such as an index that did not answer.
+  /// Whether a passing fault decided it, such as an index that did not answer.
   public boolean isTransient() {
     return causes.contains(Cause.NO_ANSWER);
   }

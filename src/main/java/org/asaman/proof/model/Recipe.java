@@ -1,7 +1,6 @@
 package org.asaman.proof.model;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
-
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import java.io.IOException;
 import java.net.URI;
@@ -42,7 +41,8 @@ public record Recipe(
     Optional<Instant> asOf,
     List<Tool> tools,
     Optional<String> root,
-    @JsonUnwrapped Imitation imitation, @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Compilation> compilation) {
+    @JsonUnwrapped Imitation imitation,
+    @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Compilation> compilation) {
   public static final String SUFFIX = ".recipe.json";
 
   private static final String SCHEMA = "asaman/recipe/1";
@@ -130,8 +130,22 @@ public record Recipe(
 
   /// The same build, for another wheel of the release.
   public Recipe withWheel(ListedFile other) {
-    return new Recipe(name, version, other, sdist, python, asOf, tools, root, imitation, compilation); }
+    return new Recipe(
+        name, version, other, sdist, python, asOf, tools, root, imitation, compilation);
+  }
 
-/// The same build with another compiler. auditwheel must not rewrite what the proof reads.
-public Recipe with(Compilation other) { return new Recipe(name, version, wheel, sdist, python, asOf, tools, root, imitation.withoutRepair(), Optional.of(other)); }
+  /// The same build with another compiler. auditwheel must not rewrite what the proof reads.
+  public Recipe with(Compilation other) {
+    return new Recipe(
+        name,
+        version,
+        wheel,
+        sdist,
+        python,
+        asOf,
+        tools,
+        root,
+        imitation.withoutRepair(),
+        Optional.of(other));
+  }
 }

@@ -9,8 +9,8 @@ public enum Result {
   MATCH,
   /// All that is installed is the same, with the same dependencies and entry points.
   REPACKED,
-/// The same but for machine code that is proven to have the same instructions and data.
-EQUIVALENT,
+  /// The same but for machine code that is proven to have the same instructions and data.
+  EQUIVALENT,
   /// The same but for machine code from another compiler, of which all that can be seen agrees.
   COMPILED,
   /// Something that is installed is not what the source gives.
@@ -30,9 +30,11 @@ EQUIVALENT,
   }
 
   /// What those get who did not ask for a proof of machine code.
-public Result withoutProof() { return this == EQUIVALENT ? COMPILED : this; }
+  public Result withoutProof() {
+    return this == EQUIVALENT ? COMPILED : this;
+  }
 
-/// Reads what [#toString] gives.
+  /// Reads what [#toString] gives.
   public static Result of(String word) {
     return valueOf(word.toUpperCase(Locale.ROOT));
   }

@@ -23,9 +23,10 @@ public final class ResultText {
   /// Said of a match that has the published files' own times.
   static final String COPIED = "except for timestamps";
 
-  public static final String OTHER_COMPILER = "only machine code differs, as it does with another compiler";
+  public static final String OTHER_COMPILER =
+      "only machine code differs, as it does with another compiler";
 
-/// What to look at, in one line.
+  /// What to look at, in one line.
   static String summary(
       Release release,
       Result result,
@@ -36,7 +37,7 @@ public final class ResultText {
       case MATCH -> "";
       case REPACKED -> "only the archive or the package's description differs";
       case EQUIVALENT -> "its machine code has the same instructions and data as a rebuild";
-case COMPILED -> causes.contains(Cause.NOT_PROVEN) ? remarks.getFirst() : OTHER_COMPILER;
+      case COMPILED -> causes.contains(Cause.NOT_PROVEN) ? remarks.getFirst() : OTHER_COMPILER;
       case DIFFERS, UNKNOWN ->
           !findings.isEmpty()
               ? worst(findings)
@@ -65,10 +66,10 @@ case COMPILED -> causes.contains(Cause.NOT_PROVEN) ? remarks.getFirst() : OTHER_
 
   /// What differs in a member, in one line.
   public static String what(Finding member) {
-return byRule(member) + member.code().map(code -> "; " + code.sentence()).orElse("");
-}
+    return byRule(member) + member.code().map(code -> "; " + code.sentence()).orElse("");
+  }
 
-private static String byRule(Finding member) {
+  private static String byRule(Finding member) {
     return switch (member.rule()) {
       case ADDED_FILE ->
           MACHINE_CODE.matcher(member.member()).matches()
@@ -89,7 +90,7 @@ private static String byRule(Finding member) {
               .orElse("contains different machine code");
       case OTHER_COMPILER -> machineCode(member.differences());
       case EQUIVALENT_CODE -> "has other bytes than the rebuilt file";
-case BUNDLED_LIBRARY -> "is a library of another system, added after the build";
+      case BUNDLED_LIBRARY -> "is a library of another system, added after the build";
       case ENTRY_POINTS -> "defines other commands or plug-ins" + detail(member);
       case REQUIREMENTS -> "requires other packages or another Python" + detail(member);
       case SOURCE_FILE ->

@@ -98,8 +98,11 @@ public record Policy(Result require, VerifyConfig config) {
             : Optional.empty();
     return allowable
         .flatMap(release -> config.exception(release, result.toString(), wheel.artifact().sha256()))
-        .or(() -> allowable.flatMap(release -> config.exception(release, result.withoutProof().toString(), wheel.artifact().sha256())))
-.or(() -> direct.flatMap(config::exceptionWithoutVersion))
+        .or(() ->
+            allowable.flatMap(release ->
+                config.exception(
+                    release, result.withoutProof().toString(), wheel.artifact().sha256())))
+        .or(() -> direct.flatMap(config::exceptionWithoutVersion))
         .<Decision>map(Decision.Allowed::new)
         .orElse(
             unconfirmed

@@ -49,9 +49,15 @@ record RebuildCheck(
             .toString();
     return new RebuildCheck(
         new Reproducer(
-            hosted.store(), hosted, new Pythons(builds.builds()), options.tries(), options.machineCode(), listener),
+            hosted.store(),
+            hosted,
+            new Pythons(builds.builds()),
+            options.tries(),
+            options.machineCode(),
+            listener),
         new ResultCache(
-            hosted.store(), options.machineCode() ? conditions + " with machine code" : conditions,
+            hosted.store(),
+            options.machineCode() ? conditions + " with machine code" : conditions,
             List.of(
                     options.program(),
                     first.root().map(RootFolder::digest),
@@ -96,7 +102,9 @@ record RebuildCheck(
     Optional<VerificationResult> earlier =
         cache
             .latest(wheel)
-            .or(() -> published(wheel).filter(one -> !one.equals(wheel)).flatMap(cache::latest)).map(result -> reproducer.machineCode() ? result : result.with(result.rebuild().withoutProof()));
+            .or(() -> published(wheel).filter(one -> !one.equals(wheel)).flatMap(cache::latest))
+            .map(result ->
+                reproducer.machineCode() ? result : result.with(result.rebuild().withoutProof()));
     Optional<Votes> all = votes(wheel);
     if (all.isEmpty()) {
       return earlier;
@@ -127,7 +135,10 @@ record RebuildCheck(
   }
 
   private boolean replaceRebuild(Votes votes) {
-    return rebuild == Rebuild.NEVER || (rebuild == Rebuild.MISSING && votes.suffice() && !(reproducer.machineCode() && votes.result() == Result.COMPILED));
+    return rebuild == Rebuild.NEVER
+        || (rebuild == Rebuild.MISSING
+            && votes.suffice()
+            && !(reproducer.machineCode() && votes.result() == Result.COMPILED));
   }
 
   private Optional<Votes> votes(Original wheel) {

@@ -1,7 +1,5 @@
 package org.asaman.proof.verify;
 
-import org.asaman.proof.model.Cause;
-
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.time.LocalDate;
@@ -10,6 +8,7 @@ import java.util.Optional;
 import java.util.function.Supplier;
 import org.asaman.engine.store.Store;
 import org.asaman.formats.digest.Digest;
+import org.asaman.proof.model.Cause;
 import org.asaman.proof.model.Original;
 import org.asaman.proof.model.Result;
 import org.asaman.proof.model.VerificationResult;
@@ -30,7 +29,9 @@ record ResultCache(Store store, String conditions, String scope, Supplier<String
     if (!result.rebuild().isTransient()
         && !(wheel instanceof Original.Published && result.isAltered())) {
       keepAsLatest(wheel, result);
-      boolean good = result.result().compareTo(Result.COMPILED) <= 0 && !result.rebuild().causes().contains(Cause.NOT_PROVEN);
+      boolean good =
+          result.result().compareTo(Result.COMPILED) <= 0
+              && !result.rebuild().causes().contains(Cause.NOT_PROVEN);
       identity(wheel)
           .ifPresent(
               text -> store.cache(key(text, good), ResultJson.write(result).getBytes(UTF_8)));

@@ -1,7 +1,5 @@
 package org.asaman.proof.verify;
 
-import org.asaman.proof.compare.CodeReport;
-
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import java.time.Duration;
@@ -9,6 +7,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import org.asaman.formats.requirements.Origin;
+import org.asaman.proof.compare.CodeReport;
 import org.asaman.proof.compare.Difference;
 import org.asaman.proof.model.Artifact;
 import org.asaman.proof.model.Cause;
@@ -78,7 +77,8 @@ public record ResultJson(
       Optional<String> fact,
       boolean hosted,
       boolean made,
-      @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Excerpt> excerpt, @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<CodeReport> code) {
+      @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Excerpt> excerpt,
+      @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<CodeReport> code) {
     static Member of(Finding finding) {
       return new Member(
           finding.member(),
@@ -92,7 +92,8 @@ public record ResultJson(
           finding.fact(),
           finding.hosted(),
           finding.made(),
-          finding.excerpt(), finding.code());
+          finding.excerpt(),
+          finding.code());
     }
 
     Finding finding() {
@@ -108,7 +109,8 @@ public record ResultJson(
                   new Difference(
                       member, one.kind(), one.place(), one.hosted(), one.made(), one.lines()))
               .toList(),
-          excerpt, code);
+          excerpt,
+          code);
     }
   }
 

@@ -1,7 +1,5 @@
 package org.asaman.proof.verify;
 
-import org.asaman.proof.compare.CodeReport;
-
 import static org.asaman.formats.problem.AsamanException.refuseIf;
 
 import java.util.ArrayList;
@@ -24,6 +22,7 @@ import org.asaman.formats.requirements.Release;
 import org.asaman.formats.wheel.Tag;
 import org.asaman.formats.wheel.WheelName;
 import org.asaman.proof.check.rebuild.Reproducer;
+import org.asaman.proof.compare.CodeReport;
 import org.asaman.proof.evidence.Witnesses;
 import org.asaman.proof.input.HostedWheels;
 import org.asaman.proof.input.LockDiff;
@@ -138,7 +137,9 @@ public record Verifier(BuildService service, VerifyOptions options, Listener lis
         // It stays unknown: a server offers as proven only what was rebuilt.
         VerificationResult unknown =
             VerificationResult.unknown(
-                Artifact.of(name, sha256), "is for another system, which has to verify it" + (options.machineCode() ? "; " + CodeReport.ONLY_X86_64 : ""));
+                Artifact.of(name, sha256),
+                "is for another system, which has to verify it"
+                    + (options.machineCode() ? "; " + CodeReport.ONLY_X86_64 : ""));
         return withRepository(contents.map(unknown::with).orElse(unknown), wheel, builds);
       }
       VerificationResult result =
@@ -227,11 +228,12 @@ public record Verifier(BuildService service, VerifyOptions options, Listener lis
         .trust()
         .map(trust ->
             new Witnesses(
-                trust,
-                options.policy().require(),
-                index,
-                statement -> store.makeFindable(store.put(statement)),
-                listener).withMachineCode(options.machineCode()));
+                    trust,
+                    options.policy().require(),
+                    index,
+                    statement -> store.makeFindable(store.put(statement)),
+                    listener)
+                .withMachineCode(options.machineCode()));
   }
 
   /// Whether a build on this system can give such a wheel.

@@ -20,7 +20,8 @@ public record VerifyOptions(
     Selection selection,
     HostedWheels.Kind kind,
     boolean quick,
-    boolean allPlatforms, boolean machineCode,
+    boolean allPlatforms,
+    boolean machineCode,
     int tries,
     Rebuild rebuild,
     Optional<TrustConfig> trust,
@@ -30,14 +31,20 @@ public record VerifyOptions(
   /// A server rebuilds everything itself: its users need not trust the builders that its checkout
   /// trusts.
   public static VerifyOptions ofServer(
-      String program, BuildRequest request, Selection selection, boolean machineCode, Policy policy) {
+      String program,
+      BuildRequest request,
+      Selection selection,
+      boolean machineCode,
+      Policy policy) {
     return new VerifyOptions(
         program,
         request,
         selection,
         HostedWheels.Kind.BEST,
         false,
-        false, machineCode, TRIES,
+        false,
+        machineCode,
+        TRIES,
         Rebuild.ALWAYS,
         Optional.empty(),
         policy);

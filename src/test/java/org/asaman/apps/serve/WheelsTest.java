@@ -1,10 +1,5 @@
 package org.asaman.apps.serve;
 
-import org.asaman.proof.model.Cause;
-import org.asaman.proof.model.RebuildOutcome;
-import org.asaman.proof.verify.ResultJson;
-import org.asaman.proof.model.VerificationResult;
-
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Duration;
@@ -18,7 +13,11 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import org.asaman.proof.model.Cause;
+import org.asaman.proof.model.RebuildOutcome;
 import org.asaman.proof.model.Result;
+import org.asaman.proof.model.VerificationResult;
+import org.asaman.proof.verify.ResultJson;
 import org.asaman.proof.verify.Verifier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -231,28 +230,38 @@ abstract class WheelsTest {
     assertThat(wheels.verifiedInAdvance().latest(9)).map(Wheel::version).containsExactly("1.2");
   }
 
-@Test
-void equivalentCountsOnlyOnAServerThatProvesMachineCode() {
-wheels.close();
-String place = place();
-wheels = Wheels.open(place);
-finish(1, Result.EQUIVALENT, Cause.COMPILER);
-finish(2, Result.COMPILED, Cause.COMPILER);
-finish(3, Result.COMPILED, Cause.NOT_PROVEN);
-assertThat(wheels.results()).isEqualTo(Map.of(Result.COMPILED, 3L));
-assertThat(wheels.with(Result.COMPILED, 9)).map(Wheel::word).hasSize(3).containsOnly("compiled");
-assertThat(wheels.report(sha256(1)).orElseThrow()).doesNotContain("equivalent");
-wheels.close();
+  @Test
+  void equivalentCountsOnlyOnAServerThatProvesMachineCode() {
+    wheels.close();
+    String place = place();
+    wheels = Wheels.open(place);
+    finish(1, Result.EQUIVALENT, Cause.COMPILER);
+    finish(2, Result.COMPILED, Cause.COMPILER);
+    finish(3, Result.COMPILED, Cause.NOT_PROVEN);
+    assertThat(wheels.results()).isEqualTo(Map.of(Result.COMPILED, 3L));
+    assertThat(wheels.with(Result.COMPILED, 9))
+        .map(Wheel::word)
+        .hasSize(3)
+        .containsOnly("compiled");
+    assertThat(wheels.report(sha256(1)).orElseThrow()).doesNotContain("equivalent");
+    wheels.close();
 
-wheels = Wheels.open(place, true);
-assertThat(wheels.with(Result.EQUIVALENT, 9)).map(Wheel::version).containsExactly("1.1");
-assertThat(wheels.queue(9)).map(Wheel::version).containsExactly("1.2");
-}
+    wheels = Wheels.open(place, true);
+    assertThat(wheels.with(Result.EQUIVALENT, 9)).map(Wheel::version).containsExactly("1.1");
+    assertThat(wheels.queue(9)).map(Wheel::version).containsExactly("1.2");
+  }
 
-private void finish(int number, Result result, Cause cause) {
-ask(number, 0);
-Wheel wheel = wheels.take("a").orElseThrow();
-RebuildOutcome outcome = new RebuildOutcome(result, "", false, List.of(cause), List.of(), List.of());
-wheels.done(wheel, "a", result, "", false, ResultJson.write(VerificationResult.of(wheel.artifact(), outcome)));
-}
+  private void finish(int number, Result result, Cause cause) {
+    ask(number, 0);
+    Wheel wheel = wheels.take("a").orElseThrow();
+    RebuildOutcome outcome =
+        new RebuildOutcome(result, "", false, List.of(cause), List.of(), List.of());
+    wheels.done(
+        wheel,
+        "a",
+        result,
+        "",
+        false,
+        ResultJson.write(VerificationResult.of(wheel.artifact(), outcome)));
+  }
 }

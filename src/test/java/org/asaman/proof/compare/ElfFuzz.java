@@ -8,7 +8,7 @@ public final class ElfFuzz {
 
   public static void read(byte[] data) throws IOException {
     var _ = BuildTraces.of(data).flatMap(BuildTraces::python);
-var _ = MachineCode.librariesIn(data);
-var _ = ElfFile.sections(data);
+    var _ = MachineCode.librariesIn(data);
+    var _ = ElfFile.sections(data);
   }
 }

@@ -23,12 +23,16 @@ record Judge(Store store, HostedWheel hosted, SdistContent sdist) {
 
   /// Grades a wheel of the store. One that is named otherwise is for other interpreters, whatever
   /// it holds, and never the same.
-  Judged judge(RecipeBuilds.Made result) { return judge(result, false); }
+  Judged judge(RecipeBuilds.Made result) {
+    return judge(result, false);
+  }
 
-/// The same, with a proof of its machine code where one succeeds.
-Judged prove(RecipeBuilds.Made result) { return judge(result, true); }
+  /// The same, with a proof of its machine code where one succeeds.
+  Judged prove(RecipeBuilds.Made result) {
+    return judge(result, true);
+  }
 
-private Judged judge(RecipeBuilds.Made result, boolean proves) {
+  private Judged judge(RecipeBuilds.Made result, boolean proves) {
     Path folder = store.temporaryFolder("reproduce");
     try {
       Path file = folder.resolve("made.whl");
@@ -44,7 +48,8 @@ private Judged judge(RecipeBuilds.Made result, boolean proves) {
     }
   }
 
-  private Judged judge(RecipeBuilds.Made result, Path file, WheelPair wheels, boolean proves) throws IOException {
+  private Judged judge(RecipeBuilds.Made result, Path file, WheelPair wheels, boolean proves)
+      throws IOException {
     WheelFacts made = WheelFacts.of(file);
     List<Finding> members =
         Findings.of(
@@ -52,8 +57,10 @@ private Judged judge(RecipeBuilds.Made result, boolean proves) {
             hosted.facts(),
             made,
             new Comparer().compare(hosted.file(), file).differences());
-    if (proves) { members = members.stream().map(wheels::prove).sorted(Finding.WORST_FIRST).toList(); }
-String hostedName = hosted.name().fileName();
+    if (proves) {
+      members = members.stream().map(wheels::prove).sorted(Finding.WORST_FIRST).toList();
+    }
+    String hostedName = hosted.name().fileName();
     boolean sameName = result.fileName().equals(hostedName);
     Grade grade;
     if (result.wheel().equals(hosted.digest())) {

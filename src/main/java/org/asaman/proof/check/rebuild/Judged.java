@@ -1,10 +1,9 @@
 package org.asaman.proof.check.rebuild;
 
-import java.util.stream.Stream;
-
 import java.util.Comparator;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.asaman.engine.build.RecipeBuilds;
 import org.asaman.proof.model.Cause;
 import org.asaman.proof.model.Concern;
@@ -87,6 +86,14 @@ record Judged(
         || path.matches(".*(-nspkg\\.pth|\\.pyc|\\.data/scripts/.*)");
   }
 
-Judged with(List<Finding> findings, List<Cause> more) {
-return new Judged(grade, findings, Stream.concat(causes.stream(), more.stream()).toList(), made, sameName, madeMachineCode, differsWithAnyTools); }
+  Judged with(List<Finding> findings, List<Cause> more) {
+    return new Judged(
+        grade,
+        findings,
+        Stream.concat(causes.stream(), more.stream()).toList(),
+        made,
+        sameName,
+        madeMachineCode,
+        differsWithAnyTools);
+  }
 }

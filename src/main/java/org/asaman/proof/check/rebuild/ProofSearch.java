@@ -1,87 +1,144 @@
 package org.asaman.proof.check.rebuild;
 
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.asaman.engine.build.RecipeBuilds;
+import org.asaman.engine.event.Event;
+import org.asaman.engine.event.Listener;
 import org.asaman.engine.toolchain.CondaForge;
 import org.asaman.engine.toolchain.PinnedToolchain;
 import org.asaman.engine.toolchain.ToolchainSpec;
-
 import org.asaman.formats.problem.AsamanException;
-import org.asaman.proof.model.Cause;
-import org.asaman.proof.compare.CodeReport;
-import java.util.stream.Collectors;
-import org.asaman.engine.event.Event;
-import org.asaman.proof.model.Finding;
-import java.util.List;
-import org.asaman.engine.event.Listener;
-import java.util.Map;
-import java.util.Optional;
 import org.asaman.formats.problem.Problem;
+import org.asaman.formats.problem.Wording;
+import org.asaman.proof.compare.CodeReport;
+import org.asaman.proof.model.Cause;
+import org.asaman.proof.model.Finding;
 import org.asaman.proof.model.Recipe;
-import org.asaman.engine.build.RecipeBuilds;
 import org.asaman.proof.model.Result;
 import org.asaman.proof.model.ResultText;
-import java.util.stream.Stream;
-import org.asaman.formats.problem.Wording;
 
-/// Builds a wheel again with the toolchains nearest to its publisher's, until its machine code is proven.
+/// Builds a wheel again with the toolchains nearest to its publisher's, until its machine code is
+/// proven.
 record ProofSearch(Judge judge, RecipeBuilds builds, Rebuilder rebuilder, Listener listener) {
-/// Builds as a recipe says.
-interface Rebuilder { RecipeBuilds.Made build(Recipe recipe) throws InterruptedException; }
+  /// Builds as a recipe says.
+  interface Rebuilder {
+    RecipeBuilds.Made build(Recipe recipe) throws InterruptedException;
+  }
 
-/// @param remark says how far the proof came
-record Outcome(Recipe recipe, Judged judged, String remark) {}
+  /// @param remark says how far the proof came
+  record Outcome(Recipe recipe, Judged judged, String remark) {}
 
-/// Gives the proven rebuild. Without a proof it gives `ordinary`, with what the nearest try found.
-Outcome search(Recipe recipe, Judged ordinary) throws InterruptedException {
-PublisherCompiler publisher = PublisherCompiler.of(judge.hosted());
-if (!CondaForge.isSupported() || publisher.modules().isEmpty()) { return unproven(recipe, ordinary, CodeReport.ONLY_X86_64, false); }
-Optional<Outcome> best = Optional.empty();
-Optional<Problem> failure = Optional.empty();
-try {
-for (ToolchainSpec spec : publisher.toolchains(builds.condaForge()::versions)) {
-phase("toolchain");
-PinnedToolchain toolchain = builds.condaForge().resolve(spec);
-var _ = builds.condaForge().install(toolchain); // once, also if several wheels need it at the same time
-Recipe next = recipe.with(publisher.with(toolchain, recipe.pythonMinor()));
-Outcome outcome = compare(next, rebuilder.build(next));
-if (best.isEmpty() || distance(outcome) < distance(best.get())) { best = Optional.of(outcome); }
-if (reports(outcome.judged()).allMatch(code -> code.cause().isEmpty() || !code.libraries().isEmpty())) { break; // no other compiler can do better
-}
-}
-} catch (AsamanException e) { failure = Optional.of(e.problem()); }
-boolean temporary = failure.filter(Problem::mayPass).isPresent();
-return best.isPresent() ? conclude(recipe, ordinary, best.get(), temporary)
-: unproven(recipe, ordinary, failure.map(problem -> "no rebuild with its compiler: " + Wording.oneLine(problem)).orElse("its machine code names neither GCC nor rustc"), temporary);
-}
+  /// Gives the proven rebuild. Without a proof it gives `ordinary`, with what the nearest try
+  /// found.
+  Outcome search(Recipe recipe, Judged ordinary) throws InterruptedException {
+    PublisherCompiler publisher = PublisherCompiler.of(judge.hosted());
+    if (!CondaForge.isSupported() || publisher.modules().isEmpty()) {
+      return unproven(recipe, ordinary, CodeReport.ONLY_X86_64, false);
+    }
+    Optional<Outcome> best = Optional.empty();
+    Optional<Problem> failure = Optional.empty();
+    try {
+      for (ToolchainSpec spec : publisher.toolchains(builds.condaForge()::versions)) {
+        phase("toolchain");
+        PinnedToolchain toolchain = builds.condaForge().resolve(spec);
+        var _ =
+            builds
+                .condaForge()
+                .install(toolchain); // once, also if several wheels need it at the same time
+        Recipe next = recipe.with(publisher.with(toolchain, recipe.pythonMinor()));
+        Outcome outcome = compare(next, rebuilder.build(next));
+        if (best.isEmpty() || distance(outcome) < distance(best.get())) {
+          best = Optional.of(outcome);
+        }
+        if (reports(outcome.judged())
+            .allMatch(code -> code.cause().isEmpty() || !code.libraries().isEmpty())) {
+          break; // no other compiler can do better
+        }
+      }
+    } catch (AsamanException e) {
+      failure = Optional.of(e.problem());
+    }
+    boolean temporary = failure.filter(Problem::mayPass).isPresent();
+    return best.isPresent()
+        ? conclude(recipe, ordinary, best.get(), temporary)
+        : unproven(
+            recipe,
+            ordinary,
+            failure
+                .map(problem -> "no rebuild with its compiler: " + Wording.oneLine(problem))
+                .orElse("its machine code names neither GCC nor rustc"),
+            temporary);
+  }
 
-/// The same for a wheel that a given recipe already built with its toolchain.
-Outcome check(Recipe recipe, Judged built) { return conclude(recipe, built, compare(recipe, built.made()), false); }
+  /// The same for a wheel that a given recipe already built with its toolchain.
+  Outcome check(Recipe recipe, Judged built) {
+    return conclude(recipe, built, compare(recipe, built.made()), false);
+  }
 
-private Outcome compare(Recipe recipe, RecipeBuilds.Made made) {
-phase("prove");
-Judged judged = judge.prove(made);
-List<CodeReport> reports = reports(judged).toList();
-return new Outcome(recipe, judged, "with " + recipe.compilation().orElseThrow().toolchain() + ", "
-+ (reports.isEmpty() ? "no functions were compared" : CodeReport.sum(reports).sentence()));
-}
+  private Outcome compare(Recipe recipe, RecipeBuilds.Made made) {
+    phase("prove");
+    Judged judged = judge.prove(made);
+    List<CodeReport> reports = reports(judged).toList();
+    return new Outcome(
+        recipe,
+        judged,
+        "with "
+            + recipe.compilation().orElseThrow().toolchain()
+            + ", "
+            + (reports.isEmpty()
+                ? "no functions were compared"
+                : CodeReport.sum(reports).sentence()));
+  }
 
-private static Outcome conclude(Recipe recipe, Judged ordinary, Outcome nearest, boolean temporary) {
-List<Finding> found = nearest.judged().members();
-if (found.stream().allMatch(one -> one.concern().result().compareTo(Result.EQUIVALENT) <= 0)) { return nearest; }
-Map<String, Finding> compared = found.stream().filter(one -> one.code().isPresent()).collect(Collectors.toMap(Finding::member, one -> one));
-List<Finding> findings = ordinary.members().stream().map(one -> Optional.ofNullable(compared.get(one.member()))
-.map(other -> one.with(other.code().orElseThrow(), other.listings())).orElse(one)).toList();
-String rest = found.getFirst().code().isPresent() ? "" : "; " + found.getFirst().member() + " " + ResultText.what(found.getFirst());
-return unproven(recipe, ordinary.with(findings, List.of()), nearest.remark() + rest, temporary);
-}
+  private static Outcome conclude(
+      Recipe recipe, Judged ordinary, Outcome nearest, boolean temporary) {
+    List<Finding> found = nearest.judged().members();
+    if (found.stream().allMatch(one -> one.concern().result().compareTo(Result.EQUIVALENT) <= 0)) {
+      return nearest;
+    }
+    Map<String, Finding> compared =
+        found.stream()
+            .filter(one -> one.code().isPresent())
+            .collect(Collectors.toMap(Finding::member, one -> one));
+    List<Finding> findings =
+        ordinary.members().stream()
+            .map(one ->
+                Optional.ofNullable(compared.get(one.member()))
+                    .map(other -> one.with(other.code().orElseThrow(), other.listings()))
+                    .orElse(one))
+            .toList();
+    String rest =
+        found.getFirst().code().isPresent()
+            ? ""
+            : "; " + found.getFirst().member() + " " + ResultText.what(found.getFirst());
+    return unproven(recipe, ordinary.with(findings, List.of()), nearest.remark() + rest, temporary);
+  }
 
-private static Outcome unproven(Recipe recipe, Judged ordinary, String why, boolean temporary) {
-return new Outcome(recipe, ordinary.with(ordinary.members(), temporary ? List.of(Cause.NOT_PROVEN, Cause.NO_ANSWER) : List.of(Cause.NOT_PROVEN)), why);
-}
+  private static Outcome unproven(Recipe recipe, Judged ordinary, String why, boolean temporary) {
+    return new Outcome(
+        recipe,
+        ordinary.with(
+            ordinary.members(),
+            temporary ? List.of(Cause.NOT_PROVEN, Cause.NO_ANSWER) : List.of(Cause.NOT_PROVEN)),
+        why);
+  }
 
-private static int distance(Outcome outcome) {
-return reports(outcome.judged()).filter(code -> code.cause().isPresent()).mapToInt(code -> 1 + code.functions() - code.equal()).sum(); }
+  private static int distance(Outcome outcome) {
+    return reports(outcome.judged())
+        .filter(code -> code.cause().isPresent())
+        .mapToInt(code -> 1 + code.functions() - code.equal())
+        .sum();
+  }
 
-private static Stream<CodeReport> reports(Judged judged) { return judged.members().stream().flatMap(finding -> finding.code().stream()); }
+  private static Stream<CodeReport> reports(Judged judged) {
+    return judged.members().stream().flatMap(finding -> finding.code().stream());
+  }
 
-private void phase(String name) { listener.on(new Event.Phase(judge.hosted().name().release().subject(), name)); }
+  private void phase(String name) {
+    listener.on(new Event.Phase(judge.hosted().name().release().subject(), name));
+  }
 }

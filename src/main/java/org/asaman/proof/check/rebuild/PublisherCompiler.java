@@ -1,85 +1,134 @@
 package org.asaman.proof.check.rebuild;
 
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.TreeSet;
+import java.util.function.Function;
+import java.util.stream.Stream;
 import org.asaman.engine.toolchain.PinnedToolchain;
 import org.asaman.engine.toolchain.ToolchainSpec;
-
-import java.util.ArrayList;
+import org.asaman.formats.requirements.Version;
+import org.asaman.formats.wheel.WheelName;
+import org.asaman.proof.check.content.WheelFiles;
 import org.asaman.proof.compare.BuildTraces;
 import org.asaman.proof.model.Compilation;
 import org.asaman.proof.model.CompilerOptions;
-import java.util.function.Function;
-import java.util.List;
-import java.util.Optional;
-import java.util.stream.Stream;
-import java.util.TreeSet;
-import org.asaman.formats.requirements.Version;
-import org.asaman.proof.check.content.WheelFiles;
-import org.asaman.formats.wheel.WheelName;
 
-/// Chooses the toolchains and options that come nearest to what a wheel's modules say of their build.
+/// Chooses the toolchains and options that come nearest to what a wheel's modules say of their
+/// build.
 record PublisherCompiler(WheelName wheel, List<BuildTraces> modules) {
-/// The first GCC of the manylinux images that have glibc 2.28.
-private static final Version GCC_OF_2_28 = Version.parse("11");
+  /// The first GCC of the manylinux images that have glibc 2.28.
+  private static final Version GCC_OF_2_28 = Version.parse("11");
 
-static PublisherCompiler of(HostedWheel wheel) {
-try (WheelFiles files = new WheelFiles(wheel.file())) {
-return new PublisherCompiler(wheel.name(), files.paths().sorted()
-.filter(path -> (WheelFacts.isMachineCode(path) || path.contains(".data/scripts/")) && !path.contains(".libs/"))
-.flatMap(path -> files.bytes(path, WheelPair.MOST_CODE).flatMap(BuildTraces::of).stream()).toList());
-}
-}
+  static PublisherCompiler of(HostedWheel wheel) {
+    try (WheelFiles files = new WheelFiles(wheel.file())) {
+      return new PublisherCompiler(
+          wheel.name(),
+          files
+              .paths()
+              .sorted()
+              .filter(path ->
+                  (WheelFacts.isMachineCode(path) || path.contains(".data/scripts/"))
+                      && !path.contains(".libs/"))
+              .flatMap(
+                  path -> files.bytes(path, WheelPair.MOST_CODE).flatMap(BuildTraces::of).stream())
+              .toList());
+    }
+  }
 
-/// The likeliest first; none if the modules name no compiler.
-List<ToolchainSpec> toolchains(Function<ToolchainSpec.Component, List<Version>> offered) {
-Optional<Version> gcc = first(BuildTraces::gcc).map(Version::parse);
-Optional<Version> rust = first(BuildTraces::rust).map(Version::parse);
-ToolchainSpec base = ToolchainSpec.DEFAULT.with(ToolchainSpec.Component.SYSROOT, sysroot(gcc));
-List<ToolchainSpec> compilers = gcc.stream().flatMap(version -> nearest(version, offered.apply(ToolchainSpec.Component.GCC)).stream())
-.map(version -> base.with(ToolchainSpec.Component.GCC, version.toString())).toList();
-if (rust.isEmpty()) { return compilers; }
-ToolchainSpec linker = compilers.isEmpty() ? base : compilers.getFirst();
-return nearest(rust.get(), offered.apply(ToolchainSpec.Component.RUST)).stream().limit(1)
-.map(version -> linker.with(ToolchainSpec.Component.RUST, version.toString())).toList();
-}
+  /// The likeliest first; none if the modules name no compiler.
+  List<ToolchainSpec> toolchains(Function<ToolchainSpec.Component, List<Version>> offered) {
+    Optional<Version> gcc = first(BuildTraces::gcc).map(Version::parse);
+    Optional<Version> rust = first(BuildTraces::rust).map(Version::parse);
+    ToolchainSpec base = ToolchainSpec.DEFAULT.with(ToolchainSpec.Component.SYSROOT, sysroot(gcc));
+    List<ToolchainSpec> compilers =
+        gcc.stream()
+            .flatMap(
+                version -> nearest(version, offered.apply(ToolchainSpec.Component.GCC)).stream())
+            .map(version -> base.with(ToolchainSpec.Component.GCC, version.toString()))
+            .toList();
+    if (rust.isEmpty()) {
+      return compilers;
+    }
+    ToolchainSpec linker = compilers.isEmpty() ? base : compilers.getFirst();
+    return nearest(rust.get(), offered.apply(ToolchainSpec.Component.RUST)).stream()
+        .limit(1)
+        .map(version -> linker.with(ToolchainSpec.Component.RUST, version.toString()))
+        .toList();
+  }
 
-/// The version itself, or its neighbours: a distribution's GCC 14.2.1 lies between 14.2.0 and 14.3.0.
-static List<Version> nearest(Version wanted, List<Version> offered) {
-if (offered.contains(wanted)) { return List.of(wanted); }
-TreeSet<Version> all = new TreeSet<>(offered);
-List<Version> neighbours = Stream.concat(Stream.ofNullable(all.lower(wanted)), Stream.ofNullable(all.higher(wanted))).toList();
-List<Version> sameSeries = neighbours.stream().filter(one -> major(one).equals(major(wanted))).toList();
-return sameSeries.isEmpty() ? neighbours.stream().limit(1).toList() : sameSeries;
-}
+  /// The version itself, or its neighbours: a distribution's GCC 14.2.1 lies between 14.2.0 and
+  /// 14.3.0.
+  static List<Version> nearest(Version wanted, List<Version> offered) {
+    if (offered.contains(wanted)) {
+      return List.of(wanted);
+    }
+    TreeSet<Version> all = new TreeSet<>(offered);
+    List<Version> neighbours =
+        Stream.concat(Stream.ofNullable(all.lower(wanted)), Stream.ofNullable(all.higher(wanted)))
+            .toList();
+    List<Version> sameSeries =
+        neighbours.stream().filter(one -> major(one).equals(major(wanted))).toList();
+    return sameSeries.isEmpty() ? neighbours.stream().limit(1).toList() : sameSeries;
+  }
 
-private static String major(Version version) { return version.toString().replaceFirst("\\..*", ""); }
+  private static String major(Version version) {
+    return version.toString().replaceFirst("\\..*", "");
+  }
 
-/// Tags name the oldest glibc that the code runs on, so the compiler says more about the image.
-private String sysroot(Optional<Version> gcc) {
-if (wheel.tags().stream().anyMatch(tag -> tag.platform().matches("manylinux_2_(3[4-9]|4\\d)_.*"))) { return "2.34"; }
-return gcc.filter(version -> version.compareTo(GCC_OF_2_28) < 0).isPresent() ? "2.17" : "2.28";
-}
+  /// Tags name the oldest glibc that the code runs on, so the compiler says more about the image.
+  private String sysroot(Optional<Version> gcc) {
+    if (wheel.tags().stream()
+        .anyMatch(tag -> tag.platform().matches("manylinux_2_(3[4-9]|4\\d)_.*"))) {
+      return "2.34";
+    }
+    return gcc.filter(version -> version.compareTo(GCC_OF_2_28) < 0).isPresent() ? "2.17" : "2.28";
+  }
 
-Compilation with(PinnedToolchain toolchain, String pythonMinor) {
-return new Compilation(toolchain.spec().toString(), toolchain.lines(), options(pythonMinor),
-folder(BuildTraces::source), folder(BuildTraces::headers), folder(BuildTraces::crates), first(BuildTraces::python));
-}
+  Compilation with(PinnedToolchain toolchain, String pythonMinor) {
+    return new Compilation(
+        toolchain.spec().toString(),
+        toolchain.lines(),
+        options(pythonMinor),
+        folder(BuildTraces::source),
+        folder(BuildTraces::headers),
+        folder(BuildTraces::crates),
+        first(BuildTraces::python));
+  }
 
-/// The allowed options that all modules share. The project's build adds those of single modules again.
-List<String> options(String pythonMinor) {
-List<List<String>> stated = modules.stream().map(BuildTraces::options).filter(one -> !one.isEmpty()).toList();
-String overflow = Version.parse(pythonMinor).compareTo(Version.parse("3.12")) < 0 ? "-fwrapv" : "-fno-strict-overflow";
-List<String> options = new ArrayList<>(stated.isEmpty() ? List.of("-O3", overflow) : stated.getFirst());
-stated.forEach(options::retainAll);
-options.removeIf(option -> !CompilerOptions.isAllowed(option));
-// GCC does not record macros. Python's own options include NDEBUG.
-if ((!stated.isEmpty() && options.contains(overflow)) || !links(BuildTraces.Link.ASSERTIONS)) { options.add("-DNDEBUG"); }
-if (links(BuildTraces.Link.THREADS)) { options.add("-pthread"); }
-return options;
-}
+  /// The allowed options that all modules share. The project's build adds those of single modules
+  /// again.
+  List<String> options(String pythonMinor) {
+    List<List<String>> stated =
+        modules.stream().map(BuildTraces::options).filter(one -> !one.isEmpty()).toList();
+    String overflow =
+        Version.parse(pythonMinor).compareTo(Version.parse("3.12")) < 0
+            ? "-fwrapv"
+            : "-fno-strict-overflow";
+    List<String> options =
+        new ArrayList<>(stated.isEmpty() ? List.of("-O3", overflow) : stated.getFirst());
+    stated.forEach(options::retainAll);
+    options.removeIf(option -> !CompilerOptions.isAllowed(option));
+    // GCC does not record macros. Python's own options include NDEBUG.
+    if ((!stated.isEmpty() && options.contains(overflow)) || !links(BuildTraces.Link.ASSERTIONS)) {
+      options.add("-DNDEBUG");
+    }
+    if (links(BuildTraces.Link.THREADS)) {
+      options.add("-pthread");
+    }
+    return options;
+  }
 
-private boolean links(BuildTraces.Link link) { return modules.stream().anyMatch(module -> module.links().contains(link)); }
+  private boolean links(BuildTraces.Link link) {
+    return modules.stream().anyMatch(module -> module.links().contains(link));
+  }
 
-private Optional<String> folder(Function<BuildTraces, Optional<String>> fact) { return first(fact).filter(folder -> folder.matches(Compilation.FOLDER)); }
+  private Optional<String> folder(Function<BuildTraces, Optional<String>> fact) {
+    return first(fact).filter(folder -> folder.matches(Compilation.FOLDER));
+  }
 
-private Optional<String> first(Function<BuildTraces, Optional<String>> fact) { return modules.stream().map(fact).flatMap(Optional::stream).findFirst(); }
+  private Optional<String> first(Function<BuildTraces, Optional<String>> fact) {
+    return modules.stream().map(fact).flatMap(Optional::stream).findFirst();
+  }
 }

@@ -1,11 +1,5 @@
 package org.asaman.proof.check.rebuild;
 
-import org.asaman.engine.toolchain.CondaForge;
-import org.asaman.engine.toolchain.ToolchainSpec;
-
-import org.asaman.engine.build.BuildVariant;
-import org.asaman.proof.model.Compilation;
-
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -21,6 +15,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.asaman.engine.build.BuildVariant;
 import org.asaman.engine.build.RecipeBuilds;
 import org.asaman.engine.build.RecipeBuilds.Tools;
 import org.asaman.engine.environment.BuildPin;
@@ -33,6 +28,8 @@ import org.asaman.engine.index.DistributionFile;
 import org.asaman.engine.index.PackageIndex;
 import org.asaman.engine.source.SdistListing;
 import org.asaman.engine.store.Store;
+import org.asaman.engine.toolchain.CondaForge;
+import org.asaman.engine.toolchain.ToolchainSpec;
 import org.asaman.formats.config.Config;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
@@ -46,6 +43,7 @@ import org.asaman.proof.check.rebuild.Guesses.Guess;
 import org.asaman.proof.input.HostedWheels;
 import org.asaman.proof.model.Artifact;
 import org.asaman.proof.model.Cause;
+import org.asaman.proof.model.Compilation;
 import org.asaman.proof.model.Failure;
 import org.asaman.proof.model.Finding;
 import org.asaman.proof.model.Imitation;
@@ -64,7 +62,12 @@ import org.asaman.proof.model.VerificationResult;
 /// @param mostTries how many recipes are tried for one wheel; with none it is only looked for
 /// @param machineCode whether to prove machine code with the publisher's compiler
 public record Reproducer(
-    Store store, HostedWheels hostedWheels, Pythons pythons, int mostTries, boolean machineCode, Listener listener) {
+    Store store,
+    HostedWheels hostedWheels,
+    Pythons pythons,
+    int mostTries,
+    boolean machineCode,
+    Listener listener) {
   private static final Pattern WORD = Pattern.compile("[\"']([A-Z][A-Z0-9_]{2,60})[\"']");
   private static final int MOST_SWITCHES = 5;
   private static final long MOST_SCRIPT = 1L << 20;
@@ -101,16 +104,23 @@ public record Reproducer(
   private record Task(
       HostedWheels.Files files, SourcePackage source, SdistListing listing, Judge judge) {
 
-    RecipeBuilds.Made build(RecipeBuilds builds, Tools tools, Imitation imitation, Optional<Compilation> compilation) throws InterruptedException {
-BuildVariant variant = imitation.variant(source, listing);
-return compilation.isEmpty() ? builds.build(source, tools, variant) : builds.with(compilation.get().pinned()).build(source, tools, compilation.get().applyTo(variant));
-}
+    RecipeBuilds.Made build(
+        RecipeBuilds builds, Tools tools, Imitation imitation, Optional<Compilation> compilation)
+        throws InterruptedException {
+      BuildVariant variant = imitation.variant(source, listing);
+      return compilation.isEmpty()
+          ? builds.build(source, tools, variant)
+          : builds
+              .with(compilation.get().pinned())
+              .build(source, tools, compilation.get().applyTo(variant));
+    }
 
-/// @param from names the recipe in messages
-RecipeBuilds.Made build(RecipeBuilds builds, Recipe recipe, Path from) throws InterruptedException {
-List<BuildPin> pins = recipe.tools().stream().map(Recipe.Tool::pin).toList();
-return build(builds, new Tools.Exact(pins, from), recipe.imitation(), recipe.compilation());
-}
+    /// @param from names the recipe in messages
+    RecipeBuilds.Made build(RecipeBuilds builds, Recipe recipe, Path from)
+        throws InterruptedException {
+      List<BuildPin> pins = recipe.tools().stream().map(Recipe.Tool::pin).toList();
+      return build(builds, new Tools.Exact(pins, from), recipe.imitation(), recipe.compilation());
+    }
   }
 
   private record Nearest(Recipe recipe, Judged judged, List<String> leftOut) {}
@@ -215,8 +225,10 @@ return build(builds, new Tools.Exact(pins, from), recipe.imitation(), recipe.com
                 .map(digest -> "the root file system " + digest)
                 .orElse("no root file system");
         String hint = recipe.root().isPresent() ? "name it with --root" : "leave --root out";
-        throw AsamanException.badFile(byRecipe.file(), "builds in " + wanted, hint); }
-return new Nearest(recipe, task.judge().judge(task.build(builds, recipe, byRecipe.file())), List.of());
+        throw AsamanException.badFile(byRecipe.file(), "builds in " + wanted, hint);
+      }
+      return new Nearest(
+          recipe, task.judge().judge(task.build(builds, recipe, byRecipe.file())), List.of());
     }
 
     private Nearest search(Task task) throws InterruptedException {
@@ -253,15 +265,26 @@ return new Nearest(recipe, task.judge().judge(task.build(builds, recipe, byRecip
         return shared.get();
       }
       Nearest found;
-try { found = nearest(guesses, task, Optional.empty()); } catch (AsamanException e) {
-// This machine may have no compiler, or one that is too old.
-if (!machineCode || !(e.problem() instanceof Problem.BuildFailed) || !CondaForge.isSupported()) { throw e; }
-PublisherCompiler publisher = PublisherCompiler.of(wheel);
-CondaForge channel = pythons.any().condaForge();
-ToolchainSpec spec = publisher.toolchains(channel::versions).stream().findFirst().orElseThrow(() -> e);
-tries = 0;
-found = nearest(guesses, task, Optional.of(publisher.with(channel.resolve(spec), likeliest.getFirst())));
-}
+      try {
+        found = nearest(guesses, task, Optional.empty());
+      } catch (AsamanException e) {
+        // This machine may have no compiler, or one that is too old.
+        if (!machineCode
+            || !(e.problem() instanceof Problem.BuildFailed)
+            || !CondaForge.isSupported()) {
+          throw e;
+        }
+        PublisherCompiler publisher = PublisherCompiler.of(wheel);
+        CondaForge channel = pythons.any().condaForge();
+        ToolchainSpec spec =
+            publisher.toolchains(channel::versions).stream().findFirst().orElseThrow(() -> e);
+        tries = 0;
+        found =
+            nearest(
+                guesses,
+                task,
+                Optional.of(publisher.with(channel.resolve(spec), likeliest.getFirst())));
+      }
       siblings.built.add(found);
       return found;
     }
@@ -297,7 +320,8 @@ found = nearest(guesses, task, Optional.of(publisher.with(channel.resolve(spec),
     /// Tries guesses, from the likeliest on, always further from the one that came nearest.
     ///
     /// @throws AsamanException with what was wrong with the first guess, if none gave a wheel
-    private Nearest nearest(Guesses guesses, Task task, Optional<Compilation> compilation) throws InterruptedException {
+    private Nearest nearest(Guesses guesses, Task task, Optional<Compilation> compilation)
+        throws InterruptedException {
       SourcePackage source = task.source();
       Optional<Nearest> best = Optional.empty();
       int bestTry = 0;
@@ -313,7 +337,8 @@ found = nearest(guesses, task, Optional.of(publisher.with(channel.resolve(spec),
         listener.on(new Event.Phase(source.subject(), "recipe " + tries));
         RecipeBuilds builds = pythons.of(guess.python()).orElseThrow();
         try {
-          Judged judged = task.judge().judge(task.build(builds, guess.tools(), guess.imitation(), compilation));
+          Judged judged =
+              task.judge().judge(task.build(builds, guess.tools(), guess.imitation(), compilation));
           if (best.isEmpty() || Judged.NEAREST_FIRST.compare(judged, best.get().judged()) < 0) {
             Recipe recipe = recipe(task, guess, judged.made(), compilation);
             best = Optional.of(new Nearest(recipe, judged, guesses.leftOut(guess)));
@@ -360,7 +385,8 @@ found = nearest(guesses, task, Optional.of(publisher.with(channel.resolve(spec),
       return file.size() > MOST_SCRIPT ? "" : new String(store.read(file), StandardCharsets.UTF_8);
     }
 
-    private Recipe recipe(Task task, Guess guess, RecipeBuilds.Made made, Optional<Compilation> compilation) {
+    private Recipe recipe(
+        Task task, Guess guess, RecipeBuilds.Made made, Optional<Compilation> compilation) {
       SourcePackage source = task.source();
       return new Recipe(
           source.name().toString(),
@@ -379,12 +405,14 @@ found = nearest(guesses, task, Optional.of(publisher.with(channel.resolve(spec),
                       tool.digest().hash()))
               .toList(),
           pythons.any().root().map(root -> root.digest().toString()),
-          guess.imitation(), compilation);
+          guess.imitation(),
+          compilation);
     }
 
     /// What is said of the wheel that was asked about, which may be another than the hosted one.
     private VerificationResult compared(
-        Task task, Optional<HostedWheel> hosted, HostedWheel wheel, Nearest result) throws InterruptedException {
+        Task task, Optional<HostedWheel> hosted, HostedWheel wheel, Nearest result)
+        throws InterruptedException {
       List<String> remarks = new ArrayList<>();
       Judged judged = result.judged();
       published = hosted.filter(one -> one.digest().equals(wheel.digest())).isPresent();
@@ -393,11 +421,13 @@ found = nearest(guesses, task, Optional.of(publisher.with(channel.resolve(spec),
         judged = new Judge(store, wheel, task.judge().sdist()).judge(judged.made());
       }
       Recipe recipe = result.recipe();
-if (machineCode && judged.members().stream().anyMatch(Finding::isMachineCode)) {
-ProofSearch.Outcome proof = prove(task, wheel, recipe, judged);
-recipe = proof.recipe(); judged = proof.judged(); remarks.addFirst(proof.remark());
-}
-wheel
+      if (machineCode && judged.members().stream().anyMatch(Finding::isMachineCode)) {
+        ProofSearch.Outcome proof = prove(task, wheel, recipe, judged);
+        recipe = proof.recipe();
+        judged = proof.judged();
+        remarks.addFirst(proof.remark());
+      }
+      wheel
           .refusal()
           .map(problem -> "contradicts itself: " + Wording.oneLine(problem))
           .ifPresent(remarks::add);
@@ -421,14 +451,22 @@ wheel
           edited ? List.of(Cause.EDITED) : judged.causes(),
           judged.members(),
           remarks,
-          Optional.of(new Nearest(recipe, judged, result.leftOut()))); }
+          Optional.of(new Nearest(recipe, judged, result.leftOut())));
+    }
 
-private ProofSearch.Outcome prove(Task task, HostedWheel wheel, Recipe recipe, Judged judged) throws InterruptedException {
-RecipeBuilds builds = pythons.of(recipe.pythonMinor()).orElseThrow();
-ProofSearch proof = new ProofSearch(new Judge(store, wheel, task.judge().sdist()), builds,
-other -> task.build(builds, other, Path.of(wheel.name().fileName())), listener);
-return original instanceof Original.ByRecipe && recipe.compilation().isPresent() ? proof.check(recipe, judged) : proof.search(recipe, judged);
-}
+    private ProofSearch.Outcome prove(Task task, HostedWheel wheel, Recipe recipe, Judged judged)
+        throws InterruptedException {
+      RecipeBuilds builds = pythons.of(recipe.pythonMinor()).orElseThrow();
+      ProofSearch proof =
+          new ProofSearch(
+              new Judge(store, wheel, task.judge().sdist()),
+              builds,
+              other -> task.build(builds, other, Path.of(wheel.name().fileName())),
+              listener);
+      return original instanceof Original.ByRecipe && recipe.compilation().isPresent()
+          ? proof.check(recipe, judged)
+          : proof.search(recipe, judged);
+    }
 
     /// What is said where there is nothing to compare.
     VerificationResult failed(Problem problem) {

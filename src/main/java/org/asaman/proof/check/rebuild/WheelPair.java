@@ -1,12 +1,5 @@
 package org.asaman.proof.check.rebuild;
 
-import org.asaman.proof.machine.CodeProof;
-
-import org.asaman.proof.machine.CodeComparison;
-import org.asaman.proof.compare.CodeReport;
-import org.asaman.proof.model.Finding;
-import org.asaman.proof.model.Rule;
-
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BiPredicate;
@@ -16,7 +9,12 @@ import org.asaman.formats.requirements.MetadataHeaders;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.proof.check.content.Content;
 import org.asaman.proof.check.content.WheelFiles;
+import org.asaman.proof.compare.CodeReport;
 import org.asaman.proof.compare.MachineCode;
+import org.asaman.proof.machine.CodeComparison;
+import org.asaman.proof.machine.CodeProof;
+import org.asaman.proof.model.Finding;
+import org.asaman.proof.model.Rule;
 
 /// A published wheel, its rebuild, and their source distribution.
 final class WheelPair {
@@ -113,14 +111,19 @@ final class WheelPair {
         rebuilt.bytes(path, MOST_CODE).orElse(new byte[0]));
   }
 
-/// Compares the instructions and data of a file that the rebuild compiled. Other findings stay as they are.
-Finding prove(Finding finding) {
-String path = finding.member();
-if (!finding.isMachineCode() || !isCompiled(path)) { return finding; }
-byte[] left = published.bytes(path, MOST_CODE).orElseThrow();
-byte[] right = rebuilt.bytes(path, MOST_CODE).orElseThrow();
-CodeComparison comparison = CodeProof.compare(left, right);
-return (comparison.proven() ? new Finding(Rule.EQUIVALENT_CODE, path, Optional.empty(), true, true, List.of()) : finding)
-.with(CodeReport.of(comparison, left, right), CodeReport.listings(path, comparison));
-}
+  /// Compares the instructions and data of a file that the rebuild compiled. Other findings stay as
+  /// they are.
+  Finding prove(Finding finding) {
+    String path = finding.member();
+    if (!finding.isMachineCode() || !isCompiled(path)) {
+      return finding;
+    }
+    byte[] left = published.bytes(path, MOST_CODE).orElseThrow();
+    byte[] right = rebuilt.bytes(path, MOST_CODE).orElseThrow();
+    CodeComparison comparison = CodeProof.compare(left, right);
+    return (comparison.proven()
+            ? new Finding(Rule.EQUIVALENT_CODE, path, Optional.empty(), true, true, List.of())
+            : finding)
+        .with(CodeReport.of(comparison, left, right), CodeReport.listings(path, comparison));
+  }
 }

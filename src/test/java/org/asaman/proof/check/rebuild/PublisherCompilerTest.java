@@ -1,45 +1,82 @@
 package org.asaman.proof.check.rebuild;
 
-import org.asaman.engine.toolchain.PinnedToolchain;
-
-import org.asaman.proof.compare.BuildTraces;
-import org.asaman.proof.model.Compilation;
-import java.util.List;
-import java.util.Optional;
-import org.junit.jupiter.params.ParameterizedTest;
-import java.util.Set;
-import java.util.stream.Stream;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.provider.ValueSource;
-import org.asaman.formats.requirements.Version;
-import org.asaman.formats.wheel.WheelName;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.asaman.engine.toolchain.PinnedToolchain;
+import org.asaman.formats.requirements.Version;
+import org.asaman.formats.wheel.WheelName;
+import org.asaman.proof.compare.BuildTraces;
+import org.asaman.proof.model.Compilation;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
 final class PublisherCompilerTest {
-private static final List<Version> OFFERED = Stream.of("9.5.0", "10.3.0", "10.4.0", "14.2.0", "14.3.0").map(Version::parse).toList();
-private static final PinnedToolchain PINNED = PinnedToolchain.parse("gcc=14.2", Stream.of("gxx_impl_linux-64-14.2.0", "sysroot_linux-64-2.28")
-.map(name -> "linux-64/" + name + "-0.conda 1 sha256:" + "0".repeat(64)).toList());
+  private static final List<Version> OFFERED =
+      Stream.of("9.5.0", "10.3.0", "10.4.0", "14.2.0", "14.3.0").map(Version::parse).toList();
+  private static final PinnedToolchain PINNED =
+      PinnedToolchain.parse(
+          "gcc=14.2",
+          Stream.of("gxx_impl_linux-64-14.2.0", "sysroot_linux-64-2.28")
+              .map(name -> "linux-64/" + name + "-0.conda 1 sha256:" + "0".repeat(64))
+              .toList());
 
-private static PublisherCompiler publisher(String gcc, String folder, String... options) {
-return new PublisherCompiler(WheelName.parse("a-1-cp311-cp311-manylinux2014_x86_64.whl"), List.of(
-new BuildTraces(Optional.of(gcc), Optional.empty(), List.of(options), Optional.of(folder), Optional.empty(), Optional.empty(), Set.of())));
-}
+  private static PublisherCompiler publisher(String gcc, String folder, String... options) {
+    return new PublisherCompiler(
+        WheelName.parse("a-1-cp311-cp311-manylinux2014_x86_64.whl"),
+        List.of(
+            new BuildTraces(
+                Optional.of(gcc),
+                Optional.empty(),
+                List.of(options),
+                Optional.of(folder),
+                Optional.empty(),
+                Optional.empty(),
+                Set.of())));
+  }
 
-@Test
-void takesTheSameCompilerOrItsNeighboursInTheSeries() {
-assertThat(publisher("14.2.1", "").toolchains(_ -> OFFERED)).map(Object::toString).containsExactly("gcc=14.2.0,sysroot=2.28", "gcc=14.3.0,sysroot=2.28");
-assertThat(publisher("10.2.1", "").toolchains(_ -> OFFERED)).map(Object::toString).containsExactly("gcc=10.3.0,sysroot=2.17");
-assertThat(publisher("14.2.0", "").toolchains(_ -> OFFERED)).hasSize(1);
-}
+  @Test
+  void takesTheSameCompilerOrItsNeighboursInTheSeries() {
+    assertThat(publisher("14.2.1", "").toolchains(_ -> OFFERED))
+        .map(Object::toString)
+        .containsExactly("gcc=14.2.0,sysroot=2.28", "gcc=14.3.0,sysroot=2.28");
+    assertThat(publisher("10.2.1", "").toolchains(_ -> OFFERED))
+        .map(Object::toString)
+        .containsExactly("gcc=10.3.0,sysroot=2.17");
+    assertThat(publisher("14.2.0", "").toolchains(_ -> OFFERED)).hasSize(1);
+  }
 
-@ParameterizedTest
-@ValueSource(strings = {"-fplugin=x.so", "-includex.h", "-Dcheck(x)=1", "-Itests", "-B.", "-specs=x", "@x", "-Wl,-init,x", "-Wa,x.s", "-lx", "-fprofile-use", "-march=native", "-O2 -lx", "-O2\n"})
-void takesNoOptionThatCanBringInCode(String option) {
-Compilation taken = publisher("14.2.1", "/a " + option, "-O2", option).with(PINNED, "3.11");
-assertThat(taken.options()).containsExactly("-O2", "-DNDEBUG");
-assertThat(taken.source()).isEmpty();
-Optional<String> none = Optional.empty();
-assertThatThrownBy(() -> new Compilation(taken.toolchain(), taken.packages(), List.of(option), none, none, none, none)).hasMessageContaining("not allowed");
-}
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "-fplugin=x.so",
+        "-includex.h",
+        "-Dcheck(x)=1",
+        "-Itests",
+        "-B.",
+        "-specs=x",
+        "@x",
+        "-Wl,-init,x",
+        "-Wa,x.s",
+        "-lx",
+        "-fprofile-use",
+        "-march=native",
+        "-O2 -lx",
+        "-O2\n"
+      })
+  void takesNoOptionThatCanBringInCode(String option) {
+    Compilation taken = publisher("14.2.1", "/a " + option, "-O2", option).with(PINNED, "3.11");
+    assertThat(taken.options()).containsExactly("-O2", "-DNDEBUG");
+    assertThat(taken.source()).isEmpty();
+    Optional<String> none = Optional.empty();
+    assertThatThrownBy(() ->
+            new Compilation(
+                taken.toolchain(), taken.packages(), List.of(option), none, none, none, none))
+        .hasMessageContaining("not allowed");
+  }
 }
