@@ -80,7 +80,7 @@ record CompileUnit(String producer, String folder) {
     String text = "";
     switch (form) {
       case 0x08 -> { // string
-        text = ElfFile.name(info.array(), info.position(), LONGEST);
+        text = ElfFile.name(sections.apply(".debug_info"), info.position(), LONGEST);
         skip(info, text.getBytes(UTF_8).length + 1);
       }
       case 0x0e -> text = ElfFile.name(sections.apply(".debug_str"), info.getInt(), LONGEST);

@@ -17,6 +17,7 @@ import org.asaman.engine.toolchain.PinnedToolchain;
 /// @param headers the same for Python's headers
 /// @param crates the same for Rust's crates
 /// @param python the version of Python's headers
+/// @param cargoTarget whether Cargo gets an explicit target, which changes the order of functions
 public record Compilation(
     String toolchain,
     List<String> packages,
@@ -24,7 +25,7 @@ public record Compilation(
     Optional<String> source,
     Optional<String> headers,
     Optional<String> crates,
-    Optional<String> python) {
+    Optional<String> python, boolean cargoTarget) {
   /// A folder only ever becomes text in the rebuilt file. No build opens it.
   public static final String FOLDER = "/[\\w./+-]{1,200}";
 
@@ -48,8 +49,7 @@ public record Compilation(
     Map<String, String> facts = new TreeMap<>();
     Map.of("source", source, "headers", headers, "crates", crates, "python", python)
         .forEach((name, value) -> value.ifPresent(text -> facts.put(name, text)));
-    return variant
-        .withoutVariable("CARGO_PROFILE_RELEASE_CODEGEN_UNITS")
+    return (cargoTarget ? variant.withVariable("CARGO_BUILD_TARGET", "x86_64-unknown-linux-gnu") : variant).withoutVariable("CARGO_PROFILE_RELEASE_CODEGEN_UNITS")
         .telling(
             "compiler",
             Map.of(

@@ -13,7 +13,7 @@ import org.asaman.engine.process.ChildProcess;
 import org.asaman.testing.Needed;
 
 /// Runs the machine's real tools, and spoils what they made.
-final class Tools {
+public final class Tools {
   private Tools() {}
 
   /// A way of reading that must end, whatever it is given.
@@ -31,7 +31,7 @@ final class Tools {
   }
 
   /// A shared library of one function, compiled in the folder.
-  static byte[] library(Path folder, String text, String... options) throws Exception {
+  public static byte[] library(Path folder, String text, String... options) throws Exception {
     return compiled(folder, "const char *text(void) { return \"" + text + "\"; }\n", options);
   }
 

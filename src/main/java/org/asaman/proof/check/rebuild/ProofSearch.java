@@ -1,5 +1,7 @@
 package org.asaman.proof.check.rebuild;
 
+import org.asaman.proof.model.Compilation;
+
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -45,18 +47,18 @@ record ProofSearch(Judge judge, RecipeBuilds builds, Rebuilder rebuilder, Listen
       for (ToolchainSpec spec : publisher.toolchains(builds.condaForge()::versions)) {
         phase("toolchain");
         PinnedToolchain toolchain = builds.condaForge().resolve(spec);
-        var _ =
-            builds
-                .condaForge()
-                .install(toolchain); // once, also if several wheels need it at the same time
-        Recipe next = recipe.with(publisher.with(toolchain, recipe.pythonMinor()));
+        // Wheels that need the same toolchain share one download.
+var _ = builds.condaForge().install(toolchain);
+for (Compilation compilation : publisher.with(toolchain, recipe.pythonMinor())) {
+Recipe next = recipe.with(compilation);
         Outcome outcome = compare(next, rebuilder.build(next));
         if (best.isEmpty() || distance(outcome) < distance(best.get())) {
           best = Optional.of(outcome);
         }
         if (reports(outcome.judged())
             .allMatch(code -> code.cause().isEmpty() || !code.libraries().isEmpty())) {
-          break; // no other compiler can do better
+          return conclude(recipe, ordinary, outcome, false); // no other try can do better
+}
         }
       }
     } catch (AsamanException e) {

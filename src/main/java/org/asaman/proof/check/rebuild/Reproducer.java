@@ -283,7 +283,7 @@ public record Reproducer(
             nearest(
                 guesses,
                 task,
-                Optional.of(publisher.with(channel.resolve(spec), likeliest.getFirst())));
+                Optional.of(publisher.with(channel.resolve(spec), likeliest.getFirst()).getFirst()));
       }
       siblings.built.add(found);
       return found;
