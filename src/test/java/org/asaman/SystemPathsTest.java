@@ -51,6 +51,7 @@ class SystemPathsTest {
               Map.entry("store.Permissions", "tells on Linux who runs this, if it is there"),
               Map.entry("toolchain.ToolchainLayout", "where Debian has a header of Python"),
               Map.entry("stress.Variation", "where a build sees its files: in the box"),
+              Map.entry("compare.BuildTraces", "where publishers keep crates"),
               Map.entry("compare.MachineCode", "what published code may name")));
 
   /// A path at the start of a word; `%s/home` and the like begin elsewhere.

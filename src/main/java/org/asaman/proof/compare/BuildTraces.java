@@ -35,7 +35,7 @@ public record BuildTraces(
   private static final Pattern GCC = Pattern.compile("GCC: \\([^\0]{1,100}?\\) " + VERSION);
   private static final Pattern RUST = Pattern.compile("rustc version " + VERSION);
   private static final Pattern HEADERS =
-      Pattern.compile("\0(/[\\w./+-]{1,150}/include/python3\\.\\d{1,2}[mt]?)[/\0]");
+      Pattern.compile("[\0\1](/[\\w./+-]{1,150}/include/python3\\.\\d{1,2}[mt]?)[/\0]");
   private static final Pattern PYTHON = Pattern.compile("[/-](3\\.\\d{1,2}\\.\\d{1,2})[/-]");
 
   /// Rust's strings have no end mark, so only known beginnings show where a path starts.

@@ -25,7 +25,8 @@ public record Compilation(
     Optional<String> source,
     Optional<String> headers,
     Optional<String> crates,
-    Optional<String> python, boolean cargoTarget) {
+    Optional<String> python,
+    boolean cargoTarget) {
   /// A folder only ever becomes text in the rebuilt file. No build opens it.
   public static final String FOLDER = "/[\\w./+-]{1,200}";
 
@@ -49,7 +50,10 @@ public record Compilation(
     Map<String, String> facts = new TreeMap<>();
     Map.of("source", source, "headers", headers, "crates", crates, "python", python)
         .forEach((name, value) -> value.ifPresent(text -> facts.put(name, text)));
-    return (cargoTarget ? variant.withVariable("CARGO_BUILD_TARGET", "x86_64-unknown-linux-gnu") : variant).withoutVariable("CARGO_PROFILE_RELEASE_CODEGEN_UNITS")
+    return (cargoTarget
+            ? variant.withVariable("CARGO_BUILD_TARGET", "x86_64-unknown-linux-gnu")
+            : variant)
+        .withoutVariable("CARGO_PROFILE_RELEASE_CODEGEN_UNITS")
         .telling(
             "compiler",
             Map.of(

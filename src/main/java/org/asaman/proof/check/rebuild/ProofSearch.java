@@ -1,7 +1,5 @@
 package org.asaman.proof.check.rebuild;
 
-import org.asaman.proof.model.Compilation;
-
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -18,6 +16,7 @@ import org.asaman.formats.problem.Problem;
 import org.asaman.formats.problem.Wording;
 import org.asaman.proof.compare.CodeReport;
 import org.asaman.proof.model.Cause;
+import org.asaman.proof.model.Compilation;
 import org.asaman.proof.model.Finding;
 import org.asaman.proof.model.Recipe;
 import org.asaman.proof.model.Result;
@@ -48,17 +47,17 @@ record ProofSearch(Judge judge, RecipeBuilds builds, Rebuilder rebuilder, Listen
         phase("toolchain");
         PinnedToolchain toolchain = builds.condaForge().resolve(spec);
         // Wheels that need the same toolchain share one download.
-var _ = builds.condaForge().install(toolchain);
-for (Compilation compilation : publisher.with(toolchain, recipe.pythonMinor())) {
-Recipe next = recipe.with(compilation);
-        Outcome outcome = compare(next, rebuilder.build(next));
-        if (best.isEmpty() || distance(outcome) < distance(best.get())) {
-          best = Optional.of(outcome);
-        }
-        if (reports(outcome.judged())
-            .allMatch(code -> code.cause().isEmpty() || !code.libraries().isEmpty())) {
-          return conclude(recipe, ordinary, outcome, false); // no other try can do better
-}
+        var _ = builds.condaForge().install(toolchain);
+        for (Compilation compilation : publisher.with(toolchain, recipe.pythonMinor())) {
+          Recipe next = recipe.with(compilation);
+          Outcome outcome = compare(next, rebuilder.build(next));
+          if (best.isEmpty() || distance(outcome) < distance(best.get())) {
+            best = Optional.of(outcome);
+          }
+          if (reports(outcome.judged())
+              .allMatch(code -> code.cause().isEmpty() || !code.libraries().isEmpty())) {
+            return conclude(recipe, ordinary, outcome, false); // no other try can do better
+          }
         }
       }
     } catch (AsamanException e) {

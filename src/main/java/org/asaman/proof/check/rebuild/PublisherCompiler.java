@@ -86,11 +86,23 @@ record PublisherCompiler(WheelName wheel, List<BuildTraces> modules) {
     return gcc.filter(version -> version.compareTo(GCC_OF_2_28) < 0).isPresent() ? "2.17" : "2.28";
   }
 
-/// The ways to use a toolchain, the likeliest first. A module does not say whether Cargo had an explicit target.
-List<Compilation> with(PinnedToolchain toolchain, String pythonMinor) {
-return Stream.of(toolchain.spec().hasRust(), false).distinct().map(target -> new Compilation(toolchain.spec().toString(), toolchain.lines(), options(pythonMinor),
-folder(BuildTraces::source), folder(BuildTraces::headers), folder(BuildTraces::crates), first(BuildTraces::python), target)).toList();
-}
+  /// The ways to use a toolchain, the likeliest first. A module does not say whether Cargo had an
+  /// explicit target.
+  List<Compilation> with(PinnedToolchain toolchain, String pythonMinor) {
+    return Stream.of(toolchain.spec().hasRust(), false)
+        .distinct()
+        .map(target ->
+            new Compilation(
+                toolchain.spec().toString(),
+                toolchain.lines(),
+                options(pythonMinor),
+                folder(BuildTraces::source),
+                folder(BuildTraces::headers),
+                folder(BuildTraces::crates),
+                first(BuildTraces::python),
+                target))
+        .toList();
+  }
 
   /// The allowed options that all modules share. The project's build adds those of single modules
   /// again.

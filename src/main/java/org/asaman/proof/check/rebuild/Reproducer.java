@@ -283,7 +283,8 @@ public record Reproducer(
             nearest(
                 guesses,
                 task,
-                Optional.of(publisher.with(channel.resolve(spec), likeliest.getFirst()).getFirst()));
+                Optional.of(
+                    publisher.with(channel.resolve(spec), likeliest.getFirst()).getFirst()));
       }
       siblings.built.add(found);
       return found;

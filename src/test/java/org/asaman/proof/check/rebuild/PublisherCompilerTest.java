@@ -70,13 +70,21 @@ final class PublisherCompilerTest {
         "-O2\n"
       })
   void takesNoOptionThatCanBringInCode(String option) {
-    Compilation taken = publisher("14.2.1", "/a " + option, "-O2", option).with(PINNED, "3.11").getFirst();
+    Compilation taken =
+        publisher("14.2.1", "/a " + option, "-O2", option).with(PINNED, "3.11").getFirst();
     assertThat(taken.options()).containsExactly("-O2", "-DNDEBUG");
     assertThat(taken.source()).isEmpty();
     Optional<String> none = Optional.empty();
     assertThatThrownBy(() ->
             new Compilation(
-                taken.toolchain(), taken.packages(), List.of(option), none, none, none, none, false))
+                taken.toolchain(),
+                taken.packages(),
+                List.of(option),
+                none,
+                none,
+                none,
+                none,
+                false))
         .hasMessageContaining("not allowed");
   }
 }
