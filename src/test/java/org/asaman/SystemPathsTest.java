@@ -49,6 +49,7 @@ class SystemPathsTest {
               Map.entry("source.UnifiedDiff", "what stands in patches for no file"),
               Map.entry("store.Workspace", "tells machines apart that share a folder"),
               Map.entry("store.Permissions", "tells on Linux who runs this, if it is there"),
+              Map.entry("toolchain.Rattler", "where Linux has its own Python"),
               Map.entry("toolchain.ToolchainLayout", "where Debian has a header of Python"),
               Map.entry("stress.Variation", "where a build sees its files: in the box"),
               Map.entry("compare.BuildTraces", "where publishers keep crates"),

@@ -31,6 +31,7 @@ public final class SampleRecord {
             new BuildRecord.Python("cpython", "3.13.1"),
             Optional.empty(),
             List.of("cc: " + compiler, "ld: ld 2.40", "packages: libfoo-dev 1.0 amd64"),
+            Optional.empty(),
             false,
             0,
             new TreeMap<>(Map.of("LANG", "C")),

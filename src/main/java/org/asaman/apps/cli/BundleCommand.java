@@ -40,6 +40,8 @@ final class BundleCommand extends ProgramCommand {
               + " wheels only of those that are not built.")
   BuildDeps buildDeps = BuildDeps.BINARY;
 
+  @Mixin ToolchainOption toolchain = new ToolchainOption();
+
   @Mixin CommonOptions common = new CommonOptions();
 
   @Override
@@ -50,6 +52,7 @@ final class BundleCommand extends ProgramCommand {
   @Override
   public Integer call() throws InterruptedException {
     SourceOptions what = new SourceOptions();
+    what.toolchain = toolchain;
     what.requirements = List.of(requirement.file());
     what.buildDeps = buildDeps;
     what.lockedBy = Optional.of("asaman bundle");

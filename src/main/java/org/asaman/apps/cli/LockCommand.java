@@ -78,6 +78,8 @@ final class LockCommand extends ProgramCommand {
       description = "Print which packages need a build tool, as the lock file has it.")
   Optional<String> why = Optional.empty();
 
+  @Mixin ToolchainOption toolchain = new ToolchainOption();
+
   @Mixin CommonOptions common = new CommonOptions();
 
   @Mixin RemoteOptions remote = new RemoteOptions();
@@ -96,6 +98,7 @@ final class LockCommand extends ProgramCommand {
       return print(requirement, file);
     }
     SourceOptions what = new SourceOptions();
+    what.toolchain = toolchain;
     what.requirements = List.of(requirement);
     BuildRequest request = common.request(what, Repair.NONE, remote.choice(console.environment()));
     boolean all = upgrades.contains(ALL);

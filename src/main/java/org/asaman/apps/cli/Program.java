@@ -152,7 +152,10 @@ public final class Program {
           .filter(word -> {
             OptionSpec option = command.findOption(word.replaceFirst("=.*", ""));
             boolean ofOther = word.startsWith("--output=") && !(program instanceof BuildCommand);
-            return option != null && !own.hasMatchedOption(option) && !ofOther;
+            // A project that is being verified must not choose the compilers that prove it.
+            boolean unsafe =
+                word.startsWith("--toolchain-mirror=") && command.findOption("--toolchain") == null;
+            return option != null && !own.hasMatchedOption(option) && !ofOther && !unsafe;
           })
           .toList();
     } catch (CommandLine.ParameterException _) {

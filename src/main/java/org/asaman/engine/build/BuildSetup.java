@@ -16,6 +16,7 @@ import org.asaman.engine.python.Interpreter;
 import org.asaman.engine.remote.Cluster;
 import org.asaman.engine.toolchain.PinnedToolchain;
 import org.asaman.formats.digest.Digest;
+import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.requirements.ProjectName;
 
 /// What the builds of a run with one interpreter are to be like; [RunParts] puts together what they
@@ -44,7 +45,7 @@ public record BuildSetup(
   /// @param earlier what the interpreters before this one gave in the same run
   public List<Outcome> build(List<Job> jobs, EarlierWheels earlier, Listener listener)
       throws InterruptedException {
-    RunParts parts = new RunParts(this, listener, false);
+    RunParts parts = parts(jobs, listener);
     if (settings.isolation() && jobs.stream().anyMatch(job -> job.locked().isEmpty())) {
       parts.configuration.begin(); // asking pip takes as long as all else where nothing changed
     }
@@ -69,7 +70,7 @@ public record BuildSetup(
       Function<Rebuilds, WheelHandler<T>> handler,
       Listener listener)
       throws InterruptedException {
-    RunParts parts = new RunParts(this, listener, false);
+    RunParts parts = parts(jobs, listener);
     WheelHandler<T> then = handler.apply(new Rebuilds(parts, anew));
     return new BuildRun<>(
             parts,
@@ -136,7 +137,7 @@ public record BuildSetup(
   /// Fetches all that the builds of a lock need: the files by their names in the bundle.
   public SortedMap<String, Digest> bundle(List<Job> jobs, Listener listener)
       throws InterruptedException {
-    return new BundleRun(new RunParts(this, listener, false)).run(jobs);
+    return new BundleRun(parts(jobs, listener)).run(jobs);
   }
 
   /// The same with these compilers.
@@ -144,7 +145,7 @@ public record BuildSetup(
     return new BuildSetup(
         host,
         interpreter,
-        settings.with(toolchain),
+        settings.with(settings.toolchain().with(toolchain)),
         sandbox,
         root,
         cluster,
@@ -152,5 +153,24 @@ public record BuildSetup(
         buildIndex,
         offline,
         prereleases);
+  }
+
+  /// The parts of a run, with the toolchain that the locks or records of its jobs name.
+  private RunParts parts(List<Job> jobs, Listener listener) {
+    List<Optional<PinnedToolchain>> named =
+        jobs.stream()
+            .map(Job::toolchain)
+            .filter(pinned -> pinned.isPresent() || settings.toolchain().spec().isEmpty())
+            .distinct()
+            .toList();
+    AsamanException.refuseIf(
+        named.size() > 1,
+        "these targets are pinned to different toolchains",
+        "run the command for each of them");
+    BuildSetup setup =
+        named.stream().flatMap(Optional::stream).findFirst().map(this::with).orElse(this);
+    RunParts parts = new RunParts(setup, listener, false);
+    var _ = parts.toolchain.pinned(); // a wrong version is one error, not one for each package
+    return parts;
   }
 }

@@ -66,6 +66,11 @@ final class BundleRun {
             List.copyOf(packages.entrySet()),
             one -> crates(one.getKey(), one.getValue().crates(), first.file().toString()))
             .stream());
+    parts
+        .toolchain
+        .pinned()
+        .map(pinned -> parts.toolchain.channel().files(pinned))
+        .ifPresent(all -> all.forEach((name, digest) -> add("toolchain", name, digest)));
     return files;
   }
 

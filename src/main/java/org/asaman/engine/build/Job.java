@@ -5,6 +5,7 @@ import java.util.Optional;
 import org.asaman.engine.fetch.SdistRequest;
 import org.asaman.engine.lockfile.BuildLock;
 import org.asaman.engine.lockfile.LockedPackage;
+import org.asaman.engine.toolchain.PinnedToolchain;
 import org.asaman.formats.config.Config;
 
 /// One thing to be built, with its place in a lock or a record if it has one.
@@ -22,5 +23,13 @@ public record Job(SdistRequest wanted, Optional<Locked> locked, Optional<Recorde
   /// A package that was built before.
   ///
   /// @param requirements what was installed
-  public record Recorded(RequirementSource.Locked requirements, Repair repair) {}
+  public record Recorded(
+      RequirementSource.Locked requirements, Repair repair, Optional<PinnedToolchain> toolchain) {}
+
+  /// The toolchain that its lock or record names.
+  public Optional<PinnedToolchain> toolchain() {
+    return locked
+        .flatMap(place -> place.lock().toolchain())
+        .or(() -> recorded.flatMap(Recorded::toolchain));
+  }
 }

@@ -31,6 +31,7 @@ import org.asaman.engine.lockfile.BuildLock;
 import org.asaman.engine.lockfile.LockMaker;
 import org.asaman.engine.lockfile.LockedPackage;
 import org.asaman.engine.lockfile.LockedRequirement;
+import org.asaman.engine.toolchain.PinnedToolchain;
 import org.asaman.formats.config.Config;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
@@ -75,6 +76,7 @@ public final class LockRun {
 
   /// Makes the lock, or throws with every problem of every package.
   BuildLock run() throws InterruptedException {
+    Optional<PinnedToolchain> toolchain = parts.toolchain.pinned();
     parts.listener.on(new Event.Planned(order.lines().size() + order.requested().size()));
     for (LockedPackage kept : order.requested()) {
       packages.put(kept.release(), kept.withRequested(true));
@@ -91,12 +93,13 @@ public final class LockRun {
     SortedMap<Release, LockedRequirement> files = new TreeMap<>(order.old());
     requirements.forEach((release, now) -> files.merge(release, now, LockedRequirement::with));
     return LockMaker.make(
-        parts.interpreter,
-        order.fromSource(),
-        packages,
-        files,
-        order.config().seeds(),
-        order.config().binaries());
+            parts.interpreter,
+            order.fromSource(),
+            packages,
+            files,
+            order.config().seeds(),
+            order.config().binaries())
+        .with(toolchain);
   }
 
   /// The build requirements that have no package yet; those that were locked before are kept.

@@ -60,14 +60,34 @@ record RecordMaker(
             crates.madeLocks(),
             new BuildRecord.Python(parts.interpreter.implementation(), parts.interpreter.version()),
             root,
-            made.pure() || root.isPresent()
-                ? List.of()
-                : toolchains.get().fingerprint().lines().toList(),
+            made.pure() || root.isPresent() ? List.of() : system(),
+            parts
+                .toolchain
+                .pinned()
+                .map(pinned -> new BuildRecord.Compilers(pinned.spec().toString(), pinned.lines())),
             source.config().network(),
             parts.settings.epoch(),
             environment,
             made.repaired().map(RecordMaker::repair)),
         run(path));
+  }
+
+  /// The tools and libraries of the system, without those that a pinned toolchain replaces.
+  private List<String> system() {
+    List<String> replaced =
+        parts
+            .settings
+            .toolchain()
+            .spec()
+            .map(spec ->
+                spec.hasRust() ? List.of("cc", "c++", "ld", "rustc") : List.of("cc", "c++", "ld"))
+            .orElse(List.of());
+    return toolchains
+        .get()
+        .fingerprint()
+        .lines()
+        .filter(line -> !replaced.contains(line.split(":", 2)[0]))
+        .toList();
   }
 
   /// In the order of their resolution.

@@ -16,6 +16,7 @@ import org.asaman.engine.environment.ToolWheel;
 import org.asaman.engine.fetch.SdistRequest;
 import org.asaman.engine.index.DistributionFile;
 import org.asaman.engine.index.PackageIndex;
+import org.asaman.engine.toolchain.PinnedToolchain;
 import org.asaman.formats.buildrecord.BuildRecord;
 import org.asaman.formats.config.Config;
 import org.asaman.formats.digest.Digest;
@@ -154,7 +155,10 @@ public record RecordedWheel(Path wheel, Digest digest, BuildRecord record, Job j
                 inputs
                     .repair()
                     .map(repair -> new Repair(repair.asked(), repair.strip()))
-                    .orElse(Repair.NONE))));
+                    .orElse(Repair.NONE),
+                inputs
+                    .pinnedToolchain()
+                    .map(pinned -> PinnedToolchain.parse(pinned.spec(), pinned.packages())))));
   }
 
   private static DistributionFile sdist(BuildRecord.Sdist sdist, BuildRecord.Run run) {

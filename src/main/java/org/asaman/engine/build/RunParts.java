@@ -152,9 +152,7 @@ final class RunParts {
         buildIndex.places(),
         String.valueOf(settings.epoch()),
         settings.asOf().toString(),
-        settings.buildDeps()
-            + (settings.raw() ? " raw" : "")
-            + toolchain.pinned().map(pinned -> " " + pinned).orElse(""));
+        settings.buildDeps() + (settings.raw() ? " raw" : ""));
   }
 
   /// Refuses a source that says it is for other interpreters, as pip does.

@@ -4,7 +4,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
 import org.asaman.engine.environment.AsOf;
-import org.asaman.engine.toolchain.PinnedToolchain;
 import org.asaman.engine.toolchain.ToolchainChoice;
 
 /// What the user asked for, for every package of a run.
@@ -80,18 +79,8 @@ public record Settings(
   }
 
   /// The same, with these compilers.
-  public Settings with(PinnedToolchain pinned) {
+  public Settings with(ToolchainChoice other) {
     return new Settings(
-        epoch,
-        output,
-        jobs,
-        asOf,
-        timeout,
-        raw,
-        isolation,
-        buildDeps,
-        keepSources,
-        repair,
-        toolchain.with(pinned));
+        epoch, output, jobs, asOf, timeout, raw, isolation, buildDeps, keepSources, repair, other);
   }
 }

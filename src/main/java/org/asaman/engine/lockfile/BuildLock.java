@@ -10,6 +10,7 @@ import org.asaman.engine.environment.AsOf;
 import org.asaman.engine.environment.BuildPin;
 import org.asaman.engine.environment.ToolWheel;
 import org.asaman.engine.index.DistributionFile;
+import org.asaman.engine.toolchain.PinnedToolchain;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
 
@@ -21,7 +22,20 @@ public record BuildLock(
     LockedInterpreter interpreter,
     boolean fromSource,
     SortedMap<Release, LockedPackage> packages,
-    SortedMap<Release, LockedRequirement> requirements) {
+    SortedMap<Release, LockedRequirement> requirements,
+    Optional<PinnedToolchain> toolchain) {
+  /// A lock for the compilers of the system.
+  public BuildLock(
+      LockedInterpreter interpreter,
+      boolean fromSource,
+      SortedMap<Release, LockedPackage> packages,
+      SortedMap<Release, LockedRequirement> requirements) {
+    this(interpreter, fromSource, packages, requirements, Optional.empty());
+  }
+
+  public BuildLock with(Optional<PinnedToolchain> other) {
+    return new BuildLock(interpreter, fromSource, packages, requirements, other);
+  }
 
   public List<LockedPackage> requested() {
     return packages.values().stream().filter(LockedPackage::requested).toList();

@@ -15,6 +15,9 @@ import org.asaman.engine.crates.LockedCrates;
 import org.asaman.engine.environment.AsOf;
 import org.asaman.engine.environment.ToolWheel;
 import org.asaman.engine.index.DistributionFile;
+import org.asaman.engine.toolchain.CondaPackage;
+import org.asaman.engine.toolchain.PinnedToolchain;
+import org.asaman.engine.toolchain.ToolchainSpec;
 import org.asaman.formats.requirements.ArchiveName;
 import org.asaman.formats.requirements.Hash;
 import org.asaman.formats.requirements.ProjectName;
@@ -48,7 +51,8 @@ public record LockReader(Path folder) {
           "use the asaman that wrote it, or create it again with asaman lock --upgrade");
     }
     root.allowOnly(
-        "lock-version created-by build-deps interpreter packages build-requirements", HINT);
+        "lock-version created-by build-deps interpreter toolchain packages build-requirements",
+        HINT);
     boolean fromSource =
         switch (root.text("build-deps")) {
           case "source" -> true;
@@ -95,7 +99,8 @@ public record LockReader(Path folder) {
                 interpreter.text("platform")),
             fromSource,
             packages,
-            requirements);
+            requirements,
+            root.tableIfAny("toolchain").map(LockReader::toolchain));
     if (fromSource) {
       requireChain(root, lock);
     }
@@ -118,6 +123,12 @@ public record LockReader(Path folder) {
               + " to be built, and no seed breaks the cycle",
           HINT);
     }
+  }
+
+  private static PinnedToolchain toolchain(Table table) {
+    table.allowOnly("spec packages", HINT);
+    List<CondaPackage> packages = table.parsedAll("packages", CondaPackage::parse);
+    return table.parsed("spec", text -> new PinnedToolchain(ToolchainSpec.parse(text), packages));
   }
 
   private static Release release(Table table) {

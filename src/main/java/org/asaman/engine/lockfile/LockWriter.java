@@ -50,6 +50,12 @@ public final class LockWriter {
     string("implementation", lock.interpreter().implementation());
     string("version", lock.interpreter().version());
     string("platform", lock.interpreter().platform());
+    lock.toolchain()
+        .ifPresent(toolchain -> {
+          text.append("\n[toolchain]\n");
+          string("spec", toolchain.spec());
+          lines("packages", toolchain.packages(), TomlText::string);
+        });
     lock.packages().values().forEach(this::write);
     lock.requirements().values().forEach(this::write);
     return text.toString();

@@ -198,13 +198,14 @@ public final class BuildService implements AutoCloseable {
     begin(request, listener);
     Turn turn = onlyTurn(request);
     RequirementsInput input = turn.inputs().getFirst();
-    LockRun.Order order = choice.order(input, turn.interpreter(), request.settings().asOf());
+    Settings settings = request.settings();
+    LockRun.Order order = choice.order(input, turn.interpreter(), settings.asOf());
     Optional<ServerChoice.Server> server = request.servers().one(request, turn.inputs());
     if (!order.lines().isEmpty() && server.isEmpty()) {
       requireSandbox(request);
     }
     try (Servers servers = Servers.open(server.stream().toList(), false, host, listener)) {
-      return turn.setup(request.settings(), servers.one())
+      return turn.setup(settings.with(choice.toolchain(input, settings.toolchain())), servers.one())
           .lock(order, choice.isUpgrade(), listener);
     }
   }
@@ -425,6 +426,7 @@ public final class BuildService implements AutoCloseable {
           || !request.sources().isEmpty()
           || !settings.isolation()
           || settings.keepSources()
+          || settings.toolchain().spec().isPresent()
           || !settings.repair().isNone()
           || !setup.sdistIndex().findLinks().isEmpty()
           || !lines.stream().allMatch(RequirementLine::isFixed)) {

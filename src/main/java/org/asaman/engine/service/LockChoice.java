@@ -19,6 +19,7 @@ import org.asaman.engine.lockfile.LockFile;
 import org.asaman.engine.lockfile.LockMaker;
 import org.asaman.engine.lockfile.LockedPackage;
 import org.asaman.engine.python.Interpreter;
+import org.asaman.engine.toolchain.ToolchainChoice;
 import org.asaman.formats.config.Config;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.requirements.ProjectName;
@@ -89,6 +90,19 @@ public record LockChoice(
         config,
         kept,
         old.map(BuildLock::requirements).orElseGet(TreeMap::new));
+  }
+
+  /// Keeps the toolchain of the old lock, unless another is asked for. A full upgrade keeps only
+  /// its spec.
+  ToolchainChoice toolchain(RequirementsInput input, ToolchainChoice asked) {
+    return readable(input)
+        .flatMap(BuildLock::toolchain)
+        .filter(old -> asked.allows(Optional.of(old)))
+        .map(old ->
+            anew
+                ? new ToolchainChoice(Optional.of(old.spec()), Optional.empty(), asked.mirror())
+                : asked.with(old))
+        .orElse(asked);
   }
 
   /// A lock that is replaced need not be sound.

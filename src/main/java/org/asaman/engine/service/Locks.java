@@ -18,6 +18,7 @@ import org.asaman.engine.lockfile.LockFile;
 import org.asaman.engine.lockfile.LockWriter;
 import org.asaman.engine.lockfile.LockedPackage;
 import org.asaman.engine.python.Interpreter;
+import org.asaman.engine.toolchain.ToolchainChoice;
 import org.asaman.formats.config.Config;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
@@ -73,8 +74,18 @@ record Locks(
     LockCheck check =
         LockCheck.of(shown.toString(), lock.get(), input.lines(), input.config(), interpreter);
     AsamanException.throwIfAny(check.stale());
+    requireToolchain(shown, lock.get());
     listener.on(new Event.Note("using the build tools pinned in " + shown));
     return input.lines().stream().map(line -> job(line, shown, lock.get(), check)).toList();
+  }
+
+  private void requireToolchain(Path shown, BuildLock lock) {
+    ToolchainChoice asked = request.settings().toolchain();
+    if (!asked.allows(lock.toolchain())) {
+      String spec = asked.spec().orElseThrow().toString();
+      throw AsamanException.badFile(
+          shown, "does not pin the toolchain " + spec, "run " + command() + " --toolchain " + spec);
+    }
   }
 
   private Job job(RequirementLine line, Path shown, BuildLock lock, LockCheck check) {

@@ -15,4 +15,9 @@ public record ToolchainChoice(
   public ToolchainChoice with(PinnedToolchain toolchain) {
     return new ToolchainChoice(Optional.of(toolchain.spec()), Optional.of(toolchain), mirror);
   }
+
+  /// Whether the toolchain of a lock is the one that is asked for, if one is.
+  public boolean allows(Optional<PinnedToolchain> locked) {
+    return spec.isEmpty() || spec.equals(locked.map(PinnedToolchain::spec));
+  }
 }

@@ -64,10 +64,16 @@ public record BuildRecord(String schema, WheelFile wheel, Inputs inputs, Run run
       Python python,
       Optional<Root> root,
       List<String> toolchain,
+      Optional<Compilers> pinnedToolchain,
       boolean network,
       long sourceDateEpoch,
       SortedMap<String, String> environment,
       Optional<Repair> repair) {}
+
+  /// The toolchain from conda-forge.
+  ///
+  /// @param packages each as `PLATFORM/FILE SIZE sha256:HASH`
+  public record Compilers(String spec, List<String> packages) {}
 
   public record Sdist(String filename, String sha256, long size) {}
 

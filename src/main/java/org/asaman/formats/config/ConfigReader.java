@@ -41,9 +41,10 @@ public record ConfigReader(Path folder) {
 
   /// Options of the command line that a project can set for itself. None of them weakens the
   /// sandbox or the checks of servers: the settings may be a stranger's.
-  private static final String TEXTS = "index-url exclude-newer source-date-epoch build-deps plat";
+  private static final String TEXTS =
+      "index-url exclude-newer source-date-epoch build-deps plat toolchain";
 
-  private static final String PATHS = "output root find-links";
+  private static final String PATHS = "output root find-links toolchain-mirror";
   private static final String SWITCHES = "no-index no-hash locked repair strip raw keep-sources";
 
   private static final String KEYS =

@@ -23,6 +23,11 @@ public final class RecordInputs {
     put(Influence.INTERPRETER, "version", all.python().version());
     put(Influence.INTERPRETER, "fingerprint", record.run().interpreter());
     all.toolchain().forEach(this::toolchain);
+    all.pinnedToolchain()
+        .ifPresent(pinned -> {
+          put(Influence.TOOLCHAIN, "pinned", pinned.spec());
+          pinned.packages().forEach(one -> named(Influence.TOOLCHAIN, "", one));
+        });
     all.root()
         .ifPresent(root -> {
           put(Influence.TOOLCHAIN, "root", root.digest());

@@ -19,6 +19,7 @@ import org.asaman.engine.index.PackageIndex;
 import org.asaman.engine.service.BuildRequest;
 import org.asaman.engine.service.BuildService;
 import org.asaman.engine.store.Store;
+import org.asaman.engine.toolchain.PinnedToolchain;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Wording;
@@ -54,7 +55,7 @@ record RecordedRun(
   List<VerificationResult> run(List<RecordedWheel> wheels) throws InterruptedException {
     List<VerificationResult> results = new ArrayList<>();
     Map<RecordedWheel, Votes> votes = new HashMap<>();
-    SortedMap<Long, List<RecordedWheel>> left = new TreeMap<>();
+    SortedMap<Long, Map<Optional<PinnedToolchain>, List<RecordedWheel>>> left = new TreeMap<>();
     for (RecordedWheel wheel : wheels) {
       witnesses.ifPresent(
           trusted -> votes.put(wheel, trusted.ask(Witnesses.Question.of(wheel.record()))));
@@ -71,20 +72,22 @@ record RecordedRun(
                 .with(said);
         results.add(compared(result, said, wheel.wheel()));
       } else {
-        left.computeIfAbsent(wheel.record().inputs().sourceDateEpoch(), _ -> new ArrayList<>())
+        left.computeIfAbsent(wheel.record().inputs().sourceDateEpoch(), _ -> new LinkedHashMap<>())
+            .computeIfAbsent(wheel.job().toolchain(), _ -> new ArrayList<>())
             .add(wheel);
       }
     }
-    for (var group : left.entrySet()) {
-      Stress again = new Stress(Set.of(), false, false, group.getValue());
+    for (var group : left.values().stream().flatMap(groups -> groups.values().stream()).toList()) {
+      long epoch = group.getFirst().record().inputs().sourceDateEpoch();
+      Stress again = new Stress(Set.of(), false, false, group);
       for (Verdict verdict :
           again.run(
               service,
-              request.with(List.of(), request.settings().withEpoch(group.getKey())),
+              request.with(List.of(), request.settings().withEpoch(epoch)),
               false,
               progress)) {
         RecordedWheel wheel =
-            group.getValue().stream()
+            group.stream()
                 .filter(one -> Stress.isOf(one.release(), verdict))
                 .findFirst()
                 .orElseThrow();

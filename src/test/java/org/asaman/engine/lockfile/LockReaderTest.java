@@ -23,6 +23,7 @@ import org.asaman.engine.crates.LockedCrates;
 import org.asaman.engine.environment.AsOf;
 import org.asaman.engine.environment.ToolWheel;
 import org.asaman.engine.index.DistributionFile;
+import org.asaman.engine.toolchain.PinnedToolchain;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.requirements.Hash;
@@ -229,5 +230,28 @@ final class LockReaderTest {
   void noTwoInputsShareALock(Path input, Path lock) {
     assertThat(LockFile.of(input)).isEqualTo(lock);
     assertThat(lock.toString()).doesNotMatch("pylock\\.[^.]+\\.toml");
+  }
+
+  @Test
+  void aToolchainIsReadBackAndChecked() {
+    String rest = "-0.conda 5 sha256:" + "ab".repeat(32);
+    var toolchain =
+        Optional.of(
+            PinnedToolchain.parse(
+                "gcc=14.2",
+                List.of(
+                    "linux-64/gxx_impl_linux-64-14.2.0" + rest,
+                    "noarch/sysroot_linux-64-2.28" + rest)));
+    BuildLock plain = lock(false, List.of(), List.of());
+    String text = LockWriter.portable(plain.with(toolchain));
+    assertThat(LockReader.read("lock", text, folder).toolchain()).isEqualTo(toolchain);
+    assertThat(LockWriter.portable(plain)).doesNotContain("toolchain");
+    assertThatThrownBy(
+            () -> LockReader.read("lock", text.replace("noarch/", "noarch/../../other/"), folder))
+        .isInstanceOf(AsamanException.class)
+        .hasMessageContaining("PLATFORM/FILE");
+    assertThatThrownBy(() -> LockReader.read("lock", text.replace("14.2.0", "14.20.0"), folder))
+        .isInstanceOf(AsamanException.class)
+        .hasMessageContaining("no package for gcc 14.2");
   }
 }
