@@ -12,7 +12,7 @@ import tempfile
 from pathlib import Path
 
 FILES = 20
-FUNCTIONS = 1100
+FUNCTIONS = 1200
 TARGET = Path(__file__).resolve().parent.parent / "target"
 
 

@@ -25,6 +25,8 @@ final class Symbols {
     }
   }
 
+  private static final int WEAK_VERSION = 2;
+
   private Symbols() {}
 
   static List<Symbol> read(Image image, Dynamic dynamic) {
@@ -81,13 +83,16 @@ final class Symbols {
           chain(image, library + image.read(library + 8, 4), image.read(library + 2, 2))) {
         String name = dynamic.text(image.read(at + 8, 4));
         long index = image.read(at + 6, 2);
+        long flags = image.read(at + 4, 2);
         require(
             !name.isEmpty()
                 && name.length() < 100
-                && image.read(at, 6) == HashTables.classicHash(name)
+                && !name.contains(" ")
+                && (flags == 0 || flags == WEAK_VERSION)
+                && image.read(at, 4) == HashTables.classicHash(name)
                 && index > 1
                 && index < 0x8000
-                && versions.put(index, name) == null,
+                && versions.put(index, flags == 0 ? name : name + " (weak)") == null,
             MALFORMED,
             "DT_VERNEED");
       }
