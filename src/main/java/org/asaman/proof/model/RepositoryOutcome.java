@@ -50,11 +50,12 @@ public record RepositoryOutcome(
   public enum ClaimedBy {
     SETTINGS,
     ATTESTATION,
-    METADATA;
+    METADATA,
+    EARLIER_RELEASE;
 
     @Override
     public String toString() {
-      return name().toLowerCase(Locale.ROOT);
+      return name().toLowerCase(Locale.ROOT).replace('_', '-');
     }
   }
 

@@ -70,7 +70,7 @@ const repositorySection = ({ repository }) => repository &&
     make("p", repositoryBadge(repository), " ", repository.summary),
     facts(
       ["Address", code(repository.url)],
-      ["Named by", repository.url && `the ${repository["claimed-by"]}`],
+      ["Named by", repository.url && `the ${String(repository["claimed-by"]).replace("-", " ")}`],
       ["Commit", code(repository.commit)],
       ["Tag", code(repository.tag)],
       ["Branch", code(repository.branch)],

@@ -32,6 +32,7 @@ import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.Version;
 import org.asaman.proof.check.source.ReleaseFiles;
+import org.asaman.proof.model.RepositoryOutcome;
 import org.asaman.proof.model.RepositoryOutcome.Obstacle;
 import org.asaman.proof.model.RepositoryOutcome.Reason;
 
@@ -43,6 +44,7 @@ import org.asaman.proof.model.RepositoryOutcome.Reason;
 record EarlierReleases(PackageIndex index, GitCache git) {
   private static final Duration SETTLED = Duration.ofDays(30);
   private static final int SETTLED_RELEASES = 5;
+  private static final int MOST_SEARCHED = 10;
   private static final int MOST_METADATA = 8 << 20;
 
   /// @param branch holds the release's commit in the claimed repository
@@ -106,7 +108,26 @@ record EarlierReleases(PackageIndex index, GitCache git) {
     return unconfirmed;
   }
 
-  private List<DistributionFile> witnesses(Release release, Optional<Instant> uploaded) {
+  /// For a release that names no repository: the last one that an earlier release names. That
+  /// release must be 30 days older, so that one takeover cannot bring both.
+  Optional<Claim> lastNamed(Release release, Optional<Instant> uploaded) {
+    Instant settled = uploaded.map(time -> time.minus(SETTLED)).orElse(Instant.MIN);
+    for (DistributionFile file :
+        newestFirst(release, uploaded).stream().limit(MOST_SEARCHED).toList()) {
+      MetadataHeaders links = links(release.name(), file);
+      List<Claim> claims = Claim.of(Optional.empty(), Claim.links(links), git.hosts());
+      if (!claims.isEmpty() || Claim.sourceLink(links).isPresent()) {
+        return claims.stream()
+            .findFirst()
+            .filter(_ -> file.uploadTime().filter(settled::isAfter).isPresent())
+            .map(claim -> new Claim(claim.remote(), RepositoryOutcome.ClaimedBy.EARLIER_RELEASE));
+      }
+    }
+    return Optional.empty();
+  }
+
+  /// One file of each earlier release.
+  private List<DistributionFile> newestFirst(Release release, Optional<Instant> uploaded) {
     // A file that was added on a later day does not speak for its release.
     Comparator<DistributionFile> cheapest =
         Comparator.comparing((DistributionFile file) ->
@@ -124,11 +145,14 @@ record EarlierReleases(PackageIndex index, GitCache git) {
                   .orElseGet(() -> version.compareTo(release.version()) < 0))
           .ifPresent(version -> earlier.merge(version, file, BinaryOperator.minBy(cheapest)));
     }
-    List<DistributionFile> files =
-        earlier.values().stream()
-            .sorted(Comparator.comparing(file -> file.uploadTime().orElse(Instant.MIN)))
-            .toList()
-            .reversed();
+    return earlier.values().stream()
+        .sorted(Comparator.comparing(file -> file.uploadTime().orElse(Instant.MIN)))
+        .toList()
+        .reversed();
+  }
+
+  private List<DistributionFile> witnesses(Release release, Optional<Instant> uploaded) {
+    List<DistributionFile> files = newestFirst(release, uploaded);
     if (files.isEmpty()) {
       return files;
     }

@@ -93,10 +93,9 @@ public final class RepositoryCheck {
     if (claims.isEmpty()) {
       Optional<String> link =
           Claim.sourceLink(files.metadata()).map(url -> new Remote(url, false).toString());
-      return RepositoryOutcome.stopped(
-          Optional.empty(),
-          link.isPresent() ? Reason.HOST_NOT_ALLOWED : Reason.NO_REPOSITORY,
-          link.orElse(""));
+      return link.isPresent()
+          ? RepositoryOutcome.stopped(Optional.empty(), Reason.HOST_NOT_ALLOWED, link.get())
+          : followEarlierRelease(subject);
     }
     RepositoryOutcome first = follow(claims.getFirst(), subject);
     if (claims.size() == 1 || first.status() == Status.VERIFIED || has(first, Reason.TAG_MOVED)) {
@@ -105,6 +104,21 @@ public final class RepositoryCheck {
     // Some projects publish from a second repository, which holds only the workflow.
     RepositoryOutcome second = follow(claims.getLast(), subject);
     return second.status() == Status.VERIFIED || has(first, Reason.NO_COMMIT) ? second : first;
+  }
+
+  private RepositoryOutcome followEarlierRelease(Subject subject) throws InterruptedException {
+    Optional<Claim> claim;
+    try {
+      claim = new EarlierReleases(index, git).lastNamed(subject.release(), subject.uploaded());
+    } catch (AsamanException e) {
+      return RepositoryOutcome.stopped(
+          Optional.empty(),
+          e.problem().mayPass() ? Reason.UNREACHABLE : Reason.NO_REPOSITORY,
+          Wording.oneLine(e.problem()));
+    }
+    return claim.isPresent()
+        ? follow(claim.get(), subject)
+        : RepositoryOutcome.stopped(Optional.empty(), Reason.NO_REPOSITORY, "");
   }
 
   private static boolean has(RepositoryOutcome outcome, Reason reason) {
@@ -148,7 +162,7 @@ public final class RepositoryCheck {
         obstacles.addAll(found.get().files().obstacles());
         notes.addAll(found.get().files().notes());
       }
-      if (claim.by() != ClaimedBy.SETTINGS) {
+      if (claim.by() == ClaimedBy.ATTESTATION || claim.by() == ClaimedBy.METADATA) {
         Optional<Refs.Ref> branch =
             found
                 .flatMap(one -> one.candidate().branch())

@@ -381,4 +381,22 @@ class RepositoryCheckTest {
         .containsExactly("module.py");
     verified("1.2");
   }
+
+  @Test
+  void onlyASettledReleaseSpeaksForOneThatNamesNoRepository() throws Exception {
+    commit(CLEAN);
+    git("tag 1.1");
+    git("tag 1.2");
+    git("tag 1.3");
+    publish("1.0", "Home-page: " + URL, CLEAN, Map.of("upload-time", "2024-01-01T00:00:00Z"));
+    publish("1.1", "Summary: none", CLEAN, Map.of("upload-time", "2024-01-02T00:00:00Z"));
+    publish("1.2", "Summary: none", CLEAN, Map.of("upload-time", "2024-06-01T00:00:00Z"));
+    publish("1.3", "Summary: none", MARKED, Map.of("upload-time", "2024-07-01T00:00:00Z"));
+
+    fails("1.1", Status.UNKNOWN, Reason.NO_REPOSITORY);
+    assertThat(verified("1.2").claimedBy()).isEqualTo(ClaimedBy.EARLIER_RELEASE);
+    assertThat(fails("1.3", Status.DIFFERS).findings())
+        .extracting(Finding::member)
+        .containsExactly("module.py");
+  }
 }
