@@ -83,7 +83,7 @@ public record RepositoryOutcome(
           + commit.map(" at "::concat).orElse("")
           + (place.isEmpty() ? "" : " (" + place + ")")
           + ", named by the "
-          + claimedBy;
+          + claimedBy.toString().replace('-', ' ');
     }
 
     public static Source of(String repository, ClaimedBy claimedBy) {
