@@ -23,8 +23,8 @@ step 'a key is made' "$asaman" key new builder.pem
 step 'the published wheel is equivalent' \
   gives equivalent "$release" --machine-code --require equivalent --sign builder.pem --recipes recipes
 check 'it passes' grep -q '"decision" *: *"passes"' report.json
+check 'a quick check does not take the stored proof' gives unknown "$release" --quick --require equivalent
 check 'without the option it is compiled' gives compiled "$release"
-check 'the quick check reads the stored result as compiled' gives compiled "$release" --quick
 check 'its recipe proves it again' gives equivalent recipes/*.json --machine-code
 check 'its recipe without the option gives compiled' gives compiled recipes/*.json
 

@@ -128,7 +128,7 @@ public record CodeReport(
       case MALFORMED -> "the file is malformed";
       case UNSUPPORTED -> "the proof does not cover a feature of the file";
       case REBUILT_WITHOUT_STRUCTURE ->
-          "a proof needs the symbols and relocations of the rebuilt file";
+          "no proof, as the second file lacks symbols or the linker's relocations";
       case FUNCTIONS -> "the functions differ";
       case START_UP_CODE -> "the start-up code is unknown";
       case DATA -> "data differs";

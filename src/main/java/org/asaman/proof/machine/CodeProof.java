@@ -47,6 +47,10 @@ public final class CodeProof {
 
   private CodeComparison run() {
     List<Code> functions = pair.functions;
+    // Without relocations there is no proof, but functions can still be counted and listed.
+    step(() ->
+        require(
+            !pair.structure.links.isEmpty(), CodeComparison.Cause.REBUILT_WITHOUT_STRUCTURE, ""));
     step(() -> HeaderCheck.explain(pair));
     var hints = Sections.hints(published);
     var placement = new Placement(pair, functions, hints);

@@ -74,7 +74,7 @@ final class Structure {
         }
       }
     }
-    require(!links.isEmpty(), REBUILT_WITHOUT_STRUCTURE, "");
+    require(!sections.labels().isEmpty(), REBUILT_WITHOUT_STRUCTURE, "");
     for (int i = 0; i < headers.size(); i++) {
       var header = headers.get(i);
       if (!header.mapped() || header.type() == Sections.NOTES || TABLES.contains(header.name())) {
