@@ -1,6 +1,7 @@
 package org.asaman.proof.machine;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
 
 import com.github.icedland.iced.x86.Mnemonic;
 import java.nio.file.Files;
@@ -58,6 +59,18 @@ final class ChangedBytesTest {
     assertThat(survivors.keySet().stream().filter(field -> !manual.contains("\n| " + field + " |")))
         .as("seed %d", SEED)
         .isEmpty();
+  }
+
+  @Test
+  void damageToEitherFileEndsInAnAnswer() {
+    var random = new Random(SEED);
+    for (int i = 0; i < CASES; i++) {
+      byte[] changes = new byte[4 * random.nextInt(1, 12)];
+      random.nextBytes(changes);
+      assertThatCode(() -> MachineFuzz.read(changes))
+          .as("seed %d, case %d", SEED, i)
+          .doesNotThrowAnyException();
+    }
   }
 
   /// Whether the byte lies between sections, or in what the decoder calls `nop` or `int3`.
