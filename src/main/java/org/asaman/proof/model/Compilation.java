@@ -18,6 +18,7 @@ import org.asaman.engine.toolchain.PinnedToolchain;
 /// @param crates the same for Rust's crates
 /// @param python the version of Python's headers
 /// @param cargoTarget whether Cargo gets an explicit target, which changes the order of functions
+/// @param redHatStartUp whether the start-up code keeps its data where Red Hat's GCC does
 public record Compilation(
     String toolchain,
     List<String> packages,
@@ -26,7 +27,8 @@ public record Compilation(
     Optional<String> headers,
     Optional<String> crates,
     Optional<String> python,
-    boolean cargoTarget) {
+    boolean cargoTarget,
+    boolean redHatStartUp) {
   /// A folder only ever becomes text in the rebuilt file. No build opens it.
   public static final String FOLDER = "/[\\w./+-]{1,200}";
 
@@ -46,10 +48,18 @@ public record Compilation(
     return PinnedToolchain.parse(toolchain, packages);
   }
 
+  public Compilation withRedHatStartUp() {
+    return new Compilation(
+        toolchain, packages, options, source, headers, crates, python, cargoTarget, true);
+  }
+
   public BuildVariant applyTo(BuildVariant variant) {
     Map<String, String> facts = new TreeMap<>();
     Map.of("source", source, "headers", headers, "crates", crates, "python", python)
         .forEach((name, value) -> value.ifPresent(text -> facts.put(name, text)));
+    if (redHatStartUp) {
+      facts.put("start_up", "Red Hat");
+    }
     return (cargoTarget
             ? variant.withVariable("CARGO_BUILD_TARGET", "x86_64-unknown-linux-gnu")
             : variant)

@@ -4,6 +4,7 @@ import os
 import re
 import shlex
 import shutil
+import subprocess
 import sysconfig
 from pathlib import Path
 
@@ -35,13 +36,23 @@ def imitate(work: Path, options: "list[str]", link_options: "list[str]", facts: 
     os.environ["CPPFLAGS"] = " ".join([os.environ.get("CPPFLAGS", ""), *map(shlex.quote, flags)])
     wrappers = work / "tmp" / "compilers"
     wrappers.mkdir()
+    start_up = red_hat_start_up(work / "tmp" / "start-up") if "start_up" in facts else []
     for name in ("cc", "gcc", "c++", "g++"):
-        wrap(wrappers / name, [shutil.which(name) or "false"], ["-Wl,--emit-relocs"])
+        wrap(wrappers / name, [shutil.which(name) or "false"], ["-Wl,--emit-relocs", *start_up])
     os.environ["PATH"] = f"{wrappers}:{os.environ['PATH']}"
     # RUSTFLAGS would replace the project's own flags, and a changed profile would change the names of symbols.
     remap = [f"--remap-path-prefix={work / 'crates'}={facts['crates']}"] if "crates" in facts else []
     wrap(wrappers / "rust", [], ["-Cstrip=none", *remap])
     os.environ["RUSTC_WRAPPER"] = str(wrappers / "rust")
+
+
+def red_hat_start_up(folder: Path) -> "list[str]":
+    """Red Hat's GCC keeps __dso_handle in read-only data. That changes the padding between a module's variables."""
+    folder.mkdir()
+    original = subprocess.check_output(["gcc", "-print-file-name=crtbeginS.o"]).decode().strip()
+    rename = "--rename-section=.data.rel.local=.data.rel.ro.local"
+    subprocess.check_call(["objcopy", rename, original, str(folder / "crtbeginS.o")])
+    return [f"-B{folder}/"]
 
 
 def wrap(script: Path, before: "list[str]", after: "list[str]") -> None:

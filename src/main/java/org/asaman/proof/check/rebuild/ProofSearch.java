@@ -3,6 +3,7 @@ package org.asaman.proof.check.rebuild;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.asaman.engine.build.RecipeBuilds;
@@ -15,6 +16,7 @@ import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.problem.Wording;
 import org.asaman.proof.compare.CodeReport;
+import org.asaman.proof.machine.CodeComparison;
 import org.asaman.proof.model.Cause;
 import org.asaman.proof.model.Compilation;
 import org.asaman.proof.model.Finding;
@@ -51,6 +53,10 @@ record ProofSearch(Judge judge, RecipeBuilds builds, Rebuilder rebuilder, Listen
         for (Compilation compilation : publisher.with(toolchain, recipe.pythonMinor())) {
           Recipe next = recipe.with(compilation);
           Outcome outcome = compare(next, rebuilder.build(next));
+          if (differsOnlyInData(outcome)) {
+            Recipe moved = recipe.with(compilation.withRedHatStartUp());
+            outcome = compare(moved, rebuilder.build(moved));
+          }
           if (best.isEmpty() || distance(outcome) < distance(best.get())) {
             best = Optional.of(outcome);
           }
@@ -126,6 +132,13 @@ record ProofSearch(Judge judge, RecipeBuilds builds, Rebuilder rebuilder, Listen
             ordinary.members(),
             temporary ? List.of(Cause.NOT_PROVEN, Cause.NO_ANSWER) : List.of(Cause.NOT_PROVEN)),
         why);
+  }
+
+  private static boolean differsOnlyInData(Outcome outcome) {
+    return reports(outcome.judged())
+        .flatMap(code -> code.cause().stream())
+        .collect(Collectors.toSet())
+        .equals(Set.of(CodeComparison.Cause.DATA));
   }
 
   private static int distance(Outcome outcome) {

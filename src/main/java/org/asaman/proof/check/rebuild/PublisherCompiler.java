@@ -100,7 +100,8 @@ record PublisherCompiler(WheelName wheel, List<BuildTraces> modules) {
                 folder(BuildTraces::headers),
                 folder(BuildTraces::crates),
                 first(BuildTraces::python),
-                target))
+                target,
+                false))
         .toList();
   }
 

@@ -84,6 +84,7 @@ final class PublisherCompilerTest {
                 none,
                 none,
                 none,
+                false,
                 false))
         .hasMessageContaining("not allowed");
   }
