@@ -50,19 +50,31 @@ record CommitBuild(
     try {
       Path tree = Files.createDirectory(work.resolve("tree"));
       project.tree().export(tree);
+      Set<String> built = Set.of();
       try {
-        compare(build(builds.source(tree, release, inFolder(config), work), work));
+        ReleaseFiles made = build(builds.source(tree, release, inFolder(config), work), work);
+        built = made.blobIds().keySet();
+        compare(made);
       } catch (AsamanException e) {
-        if (e.problem().mayPass()) {
-          throw e;
-        }
-        left.buildFailed(Wording.lines(e.problem()).getFirst());
+        failed(e);
+      }
+      try {
+        new CythonRun(release, files, project, builds, left).run(tree, built, work);
+      } catch (AsamanException e) {
+        failed(e);
       }
     } catch (IOException e) {
       throw AsamanException.badFile(work, "cannot be written", e, "");
     } finally {
       builds.store().discard(work);
     }
+  }
+
+  private void failed(AsamanException e) {
+    if (e.problem().mayPass()) {
+      throw e;
+    }
+    left.buildFailed(Wording.lines(e.problem()).getFirst());
   }
 
   private ReleaseFiles build(SourcePackage source, Path work) throws InterruptedException {

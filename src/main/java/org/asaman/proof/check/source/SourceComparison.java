@@ -9,6 +9,7 @@ import org.asaman.formats.requirements.Release;
 import org.asaman.proof.check.content.FilePaths;
 import org.asaman.proof.model.Finding;
 import org.asaman.proof.model.RepositoryOutcome;
+import org.asaman.proof.model.Rule;
 
 /// Explains every file of a release by one commit.
 public final class SourceComparison {
@@ -55,7 +56,7 @@ public final class SourceComparison {
         break;
       }
       new CommitBuild(release, files, project, python, left).run(config);
-      if (!dependsOnPython(project, left)) {
+      if (!dependsOnPython(project, left) && !isCythonOutput(project, left)) {
         break;
       }
     }
@@ -78,5 +79,12 @@ public final class SourceComparison {
             .map(Finding::member)
             .allMatch(path -> GeneratedMetadata.covers(path) || Finding.isInfo(path))
         && project.text("setup.py").contains("version_info");
+  }
+
+  /// Cython compresses strings with the methods that its Python has.
+  private static boolean isCythonOutput(ProjectTree project, Leftovers left) {
+    return left.all().stream()
+        .allMatch(found ->
+            found.rule() == Rule.NOT_CHECKED && CythonOutput.hasSource(found.member(), project));
   }
 }

@@ -339,7 +339,38 @@ class SourceComparisonTest {
     assertThat(compare(release).obstacles()).hasSize(1);
   }
 
+  @Test
+  void runsCythonWhereTheBuildDoesNot() throws Exception {
+    both("src/tool/fast.pyx", "one = 1\n");
+    withBuilds("");
+    String tools = folder.resolve("tools").toString();
+    python("-m", "pip", "install", "-q", "--no-compile", "--target", tools, "cython==3.1.4");
+    python(tools + "/cython.py", "src/tool/fast.pyx");
+    Path output = repository.resolve("project/src/tool/fast.c");
+    String code = Files.readString(output, ISO_8859_1);
+    Files.delete(output);
+    accepts("src/tool/fast.c", code);
+    assertThat(with("src/tool/fast.c", code + "int marker;\n").unchecked())
+        .extracting(Finding::fact)
+        .containsExactly(Optional.of("Cython 3.1.4 gives other content"));
+  }
+
+  private void python(String... arguments) throws Exception {
+    ProcessBuilder command =
+        new ProcessBuilder("python3")
+            .directory(repository.resolve("project").toFile())
+            .redirectErrorStream(true);
+    command.command().addAll(List.of(arguments));
+    Process process = command.start();
+    String output = Content.text(process.getInputStream().readAllBytes());
+    assertThat(process.waitFor()).as("%s", output).isZero();
+  }
+
   private void withBuilds() throws Exception {
+    withBuilds("--no-index\n");
+  }
+
+  private void withBuilds(String indexOptions) throws Exception {
     both(
         "pyproject.toml",
         "[build-system]\nrequires = []\nbuild-backend = 'backend'\nbackend-path = ['.']\n");
@@ -360,7 +391,7 @@ class SourceComparisonTest {
         """);
     BuildRequest request =
         BuildRequest.of(
-            Files.writeString(folder.resolve("r.txt"), "--no-index\n"), folder.resolve("out"));
+            Files.writeString(folder.resolve("r.txt"), indexOptions), folder.resolve("out"));
     builds =
         Optional.of(
             service.hosted(request, Selection.TO_BUILD, false, _ -> {}).builds().getFirst());

@@ -1,0 +1,138 @@
+package org.asaman.proof.check.source;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import org.apache.commons.io.FilenameUtils;
+import org.asaman.engine.build.BuildVariant;
+import org.asaman.engine.build.RecipeBuilds;
+import org.asaman.formats.config.PackageConfig;
+import org.asaman.formats.requirements.Release;
+import org.asaman.formats.requirements.Version;
+import org.asaman.proof.check.content.Content;
+import org.asaman.proof.model.Finding;
+import org.asaman.proof.model.Rule;
+
+/// Runs Cython in the sandbox on the commit's `.pyx` files, as publishers do before they build.
+/// Clears the leftovers that come out equal byte for byte.
+///
+/// The release decides only the version of Cython, and which of a few fixed commands runs.
+record CythonRun(
+    Release release, ReleaseFiles files, ProjectTree project, RecipeBuilds builds, Leftovers left) {
+  /// Cython cannot take such a path for an option or a pattern.
+  private static final Pattern OUTPUT = Pattern.compile("\\w[\\w./-]*\\.(c|cpp)");
+
+  private static final List<String> LANGUAGE_LEVELS = List.of("", "-3");
+  private static final int HEAD_BYTES = 100;
+  private static final String BACKEND = "cython_backend.py";
+
+  private record Job(String output, Version cython, boolean cythonize) {
+    /// The output, then a Python module and its arguments.
+    String line(String level) {
+      String compiler = output.endsWith(".cpp") ? "cython --cplus" : "cython";
+      return String.join(
+          " ", output, cythonize ? "Cython.Build.Cythonize" : compiler, level, source(output));
+    }
+  }
+
+  /// @param tree the exported commit, which this moves
+  /// @param built the paths that the commit's own build gives, and so decides
+  void run(Path tree, Set<String> built, Path work) throws IOException, InterruptedException {
+    List<Job> jobs = jobs(built);
+    if (jobs.isEmpty()) {
+      return;
+    }
+    // One version only, or a release could ask for any number of builds.
+    Version cython = jobs.getFirst().cython();
+    jobs.removeIf(job -> !job.cython().equals(cython));
+    RecipeBuilds.Tools.Resolved tools =
+        new RecipeBuilds.Tools.Resolved(
+            List.of("cython==" + cython, "setuptools"),
+            true,
+            project.tree().time().plus(Duration.ofDays(1)));
+    Path wrapper = wrap(tree, work);
+    for (String level : LANGUAGE_LEVELS) {
+      Files.write(wrapper.resolve("jobs"), jobs.stream().map(job -> job.line(level)).toList());
+      Path out = Files.createTempDirectory(work, "out");
+      Path archive =
+          builds.sdist(
+              builds.source(wrapper, release, PackageConfig.NONE, out),
+              tools,
+              BuildVariant.NONE,
+              out);
+      Map<String, String> made =
+          ReleaseFiles.read(String.valueOf(archive.getFileName()), archive).blobIds();
+      for (Job job : List.copyOf(jobs)) {
+        String id = made.get(job.output());
+        if (id != null && id.equals(files.blobIds().get(job.output()))) {
+          left.explained(job.output());
+          jobs.remove(job);
+        } else if (id != null) {
+          left.add(Rule.NOT_CHECKED, job.output(), "Cython " + cython + " gives other content");
+        }
+      }
+      if (jobs.isEmpty()) {
+        return;
+      }
+    }
+  }
+
+  private List<Job> jobs(Set<String> built) {
+    Set<String> paths =
+        left.all().stream()
+            .filter(found -> found.rule() == Rule.NOT_CHECKED)
+            .map(Finding::member)
+            .filter(OUTPUT.asMatchPredicate())
+            .filter(path -> !built.contains(path) && project.file(source(path)).isPresent())
+            .collect(Collectors.toSet());
+    List<Job> jobs = new ArrayList<>();
+    if (!files.isWheel() && !paths.isEmpty()) {
+      files
+          .sdist()
+          .pass((path, in) -> {
+            if (paths.contains(path)) {
+              byte[] head = in.readNBytes(HEAD_BYTES);
+              boolean cythonize = Content.text(head).contains("BEGIN: Cython Metadata");
+              CythonOutput.version(head)
+                  .ifPresent(version -> jobs.add(new Job(path, version, cythonize)));
+            }
+          });
+    }
+    return jobs;
+  }
+
+  private static String source(String output) {
+    return FilenameUtils.removeExtension(output) + ".pyx";
+  }
+
+  /// Puts the commit inside a project whose backend runs the jobs.
+  private Path wrap(Path tree, Path work) throws IOException {
+    Path wrapper = Files.createDirectory(work.resolve("cython"));
+    Files.move(tree, wrapper.resolve("tree"));
+    try (InputStream backend =
+        Objects.requireNonNull(CythonRun.class.getResourceAsStream(BACKEND))) {
+      Files.copy(backend, wrapper.resolve(BACKEND));
+    }
+    Files.writeString(
+        wrapper.resolve("pyproject.toml"),
+        "[build-system]\nrequires = []\nbuild-backend = 'cython_backend'\nbackend-path = ['.']\n");
+    Files.writeString(
+        wrapper.resolve("PKG-INFO"),
+        "Metadata-Version: 2.1\nName: %s\nVersion: %s\n"
+            .formatted(release.name().value(), release.version()));
+    Files.writeString(
+        wrapper.resolve("name"),
+        release.name().value().replace('-', '_') + "-" + release.version());
+    Files.writeString(wrapper.resolve("folder"), project.folder());
+    return wrapper;
+  }
+}
