@@ -109,10 +109,7 @@ public record CodeReport(
               functions == 1 ? "function is" : "functions are"));
     }
     if (!libraries.isEmpty()) {
-      parts.add(
-          "apart from those, it contains "
-              + String.join(" and ", libraries)
-              + ", which nothing here checks");
+      parts.add("not counted or checked: " + String.join(" and ", libraries));
     } else if (additional > 0) {
       parts.add(additional + " more in the published file");
     }

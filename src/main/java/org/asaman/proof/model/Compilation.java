@@ -1,6 +1,9 @@
 package org.asaman.proof.model;
 
+import com.fasterxml.jackson.annotation.JsonSetter;
+import com.fasterxml.jackson.annotation.Nulls;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -17,8 +20,6 @@ import org.asaman.engine.toolchain.PinnedToolchain;
 /// @param headers the same for Python's headers
 /// @param crates the same for Rust's crates
 /// @param python the version of Python's headers
-/// @param cargoTarget whether Cargo gets an explicit target, which changes the order of functions
-/// @param redHatStartUp whether the start-up code keeps its data where Red Hat's GCC does
 public record Compilation(
     String toolchain,
     List<String> packages,
@@ -27,14 +28,29 @@ public record Compilation(
     Optional<String> headers,
     Optional<String> crates,
     Optional<String> python,
-    boolean cargoTarget,
-    boolean redHatStartUp) {
+    @JsonSetter(nulls = Nulls.AS_EMPTY) List<Adjustment> adjustments) {
+  /// What only some rebuilds need.
+  public enum Adjustment {
+    /// Cargo gets an explicit target, which changes the order of functions.
+    CARGO_TARGET,
+    /// The start-up code keeps its data where Red Hat's GCC does.
+    RED_HAT_START_UP,
+    /// The compiler also finds the headers and libraries of this machine.
+    SYSTEM_LIBRARIES;
+
+    @Override
+    public String toString() {
+      return name().toLowerCase(Locale.ROOT).replace('_', '-');
+    }
+  }
+
   /// A folder only ever becomes text in the rebuilt file. No build opens it.
   public static final String FOLDER = "/[\\w./+-]{1,200}";
 
   public Compilation {
     PinnedToolchain _ = PinnedToolchain.parse(toolchain, packages);
     options = List.copyOf(options);
+    adjustments = List.copyOf(adjustments);
     if (!options.stream().allMatch(CompilerOptions::isAllowed)) {
       throw new IllegalArgumentException("a compiler option is not allowed");
     }
@@ -48,19 +64,29 @@ public record Compilation(
     return PinnedToolchain.parse(toolchain, packages);
   }
 
-  public Compilation withRedHatStartUp() {
+  public Compilation with(Adjustment more) {
     return new Compilation(
-        toolchain, packages, options, source, headers, crates, python, cargoTarget, true);
+        toolchain,
+        packages,
+        options,
+        source,
+        headers,
+        crates,
+        python,
+        Stream.concat(adjustments.stream(), Stream.of(more)).toList());
   }
 
   public BuildVariant applyTo(BuildVariant variant) {
     Map<String, String> facts = new TreeMap<>();
     Map.of("source", source, "headers", headers, "crates", crates, "python", python)
         .forEach((name, value) -> value.ifPresent(text -> facts.put(name, text)));
-    if (redHatStartUp) {
+    if (adjustments.contains(Adjustment.SYSTEM_LIBRARIES)) {
+      facts.put("libraries", "system");
+    }
+    if (adjustments.contains(Adjustment.RED_HAT_START_UP)) {
       facts.put("start_up", "Red Hat");
     }
-    return (cargoTarget
+    return (adjustments.contains(Adjustment.CARGO_TARGET)
             ? variant.withVariable("CARGO_BUILD_TARGET", "x86_64-unknown-linux-gnu")
             : variant)
         .withoutVariable("CARGO_PROFILE_RELEASE_CODEGEN_UNITS")

@@ -8,6 +8,14 @@ import subprocess
 import sysconfig
 from pathlib import Path
 
+# Searched after the toolchain's own folders.
+SYSTEM_FOLDERS = [
+    "-idirafter/usr/include",
+    "-idirafter/usr/include/x86_64-linux-gnu",
+    "-L/usr/lib/x86_64-linux-gnu",
+    "-L/usr/lib64",
+]
+
 # The proof needs the symbols and relocations of the rebuilt file, so nothing may strip it.
 WRAPPER = """#!/bin/sh
 for word; do
@@ -37,8 +45,9 @@ def imitate(work: Path, options: "list[str]", link_options: "list[str]", facts: 
     wrappers = work / "tmp" / "compilers"
     wrappers.mkdir()
     start_up = red_hat_start_up(work / "tmp" / "start-up") if "start_up" in facts else []
+    system = SYSTEM_FOLDERS if "libraries" in facts else []
     for name in ("cc", "gcc", "c++", "g++"):
-        wrap(wrappers / name, [shutil.which(name) or "false"], ["-Wl,--emit-relocs", *start_up])
+        wrap(wrappers / name, [shutil.which(name) or "false"], ["-Wl,--emit-relocs", *start_up, *system])
     os.environ["PATH"] = f"{wrappers}:{os.environ['PATH']}"
     # RUSTFLAGS would replace the project's own flags, and a changed profile would change the names of symbols.
     remap = [f"--remap-path-prefix={work / 'crates'}={facts['crates']}"] if "crates" in facts else []

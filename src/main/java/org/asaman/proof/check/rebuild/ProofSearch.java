@@ -23,6 +23,7 @@ import org.asaman.proof.model.Finding;
 import org.asaman.proof.model.Recipe;
 import org.asaman.proof.model.Result;
 import org.asaman.proof.model.ResultText;
+import org.asaman.proof.model.Rule;
 
 /// Builds a wheel again with the toolchains nearest to its publisher's, until its machine code is
 /// proven.
@@ -50,11 +51,15 @@ record ProofSearch(Judge judge, RecipeBuilds builds, Rebuilder rebuilder, Listen
         PinnedToolchain toolchain = builds.condaForge().resolve(spec);
         // Wheels that need the same toolchain share one download.
         var _ = builds.condaForge().install(toolchain);
-        for (Compilation compilation : publisher.with(toolchain, recipe.pythonMinor())) {
+        for (Compilation plain : publisher.with(toolchain, recipe.pythonMinor())) {
+          Compilation compilation =
+              mayHoldLibrary(ordinary)
+                  ? plain.with(Compilation.Adjustment.SYSTEM_LIBRARIES)
+                  : plain;
           Recipe next = recipe.with(compilation);
           Outcome outcome = compare(next, rebuilder.build(next));
           if (differsOnlyInData(outcome)) {
-            Recipe moved = recipe.with(compilation.withRedHatStartUp());
+            Recipe moved = recipe.with(compilation.with(Compilation.Adjustment.RED_HAT_START_UP));
             outcome = compare(moved, rebuilder.build(moved));
           }
           if (best.isEmpty() || distance(outcome) < distance(best.get())) {
@@ -139,6 +144,13 @@ record ProofSearch(Judge judge, RecipeBuilds builds, Rebuilder rebuilder, Listen
         .flatMap(code -> code.cause().stream())
         .collect(Collectors.toSet())
         .equals(Set.of(CodeComparison.Cause.DATA));
+  }
+
+  /// The project's own code then compiles only with this machine's copy of that library.
+  private static boolean mayHoldLibrary(Judged ordinary) {
+    return ordinary.members().stream()
+        .map(Finding::rule)
+        .anyMatch(Set.of(Rule.MACHINE_CODE, Rule.BUNDLED_LIBRARY)::contains);
   }
 
   private static int distance(Outcome outcome) {

@@ -100,8 +100,7 @@ record PublisherCompiler(WheelName wheel, List<BuildTraces> modules) {
                 folder(BuildTraces::headers),
                 folder(BuildTraces::crates),
                 first(BuildTraces::python),
-                target,
-                false))
+                target ? List.of(Compilation.Adjustment.CARGO_TARGET) : List.of()))
         .toList();
   }
 

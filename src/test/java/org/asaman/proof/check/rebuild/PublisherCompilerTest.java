@@ -84,8 +84,7 @@ final class PublisherCompilerTest {
                 none,
                 none,
                 none,
-                false,
-                false))
+                List.of()))
         .hasMessageContaining("not allowed");
   }
 }
