@@ -1,11 +1,11 @@
 package org.asaman.engine.git;
 
-import java.util.Collection;
-import java.util.function.Consumer;
+import java.nio.file.Path;
 import java.time.Instant;
+import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
-import java.nio.file.Path;
+import java.util.function.Consumer;
 
 /// The files of one commit, with those of its submodules at their pinned commits.
 ///
@@ -21,6 +21,8 @@ public interface CommitTree {
     SUBMODULE
   }
 
+  /// One entry of the tree.
+  ///
   /// @param id git's SHA-1 of the blob, of the folder, or of the submodule's commit
   record Entry(String path, Mode mode, String id) {
     public boolean isBlob() {
@@ -28,6 +30,8 @@ public interface CommitTree {
     }
   }
 
+  /// A submodule at its pinned commit.
+  ///
   /// @param unavailable why its files cannot be read; it then looks empty
   record Submodule(String path, String commit, Optional<String> unavailable) {}
 
