@@ -23,6 +23,8 @@ def reported(report: Path) -> list[str]:
     cells = []
     for wheel in wheels:
         proof = wheel["detail"][:1] if wheel["result"] == "equivalent" or "not-proven" in wheel["causes"] else []
+        if proof and wheel["result"] == "differs" and wheel["members"][0]["member"] not in proof[0]:
+            proof.append(wheel["summary"].split(";")[0])
         why = "; ".join(proof or [wheel["summary"]]).replace("|", "\\|")
         cells.append(f"`{wheel['result']}` | {why}")
     return cells
