@@ -58,7 +58,8 @@ def cost(asaman: Path, work: Path, releases: list[str]) -> list[str]:
 
     rows = {"all in one run, mean": [added(releases) for _ in range(3)],
             "a run for each, median": [added([release]) for release in releases]}
-    return [f"\nWith cached repositories, for {', '.join(releases)}. The goal is 0.3 s for a release.\n",
+    return [f"\nWith cached repositories, for {', '.join(releases)}. The goal is 0.3 s for a release.",
+            "With local copies in place of the code hosts, as in the stored run, no network time is included.\n",
             "| added for a release | wall, s | CPU, s |\n| --- | --- | --- |",
             *(f"| {name} | {statistics.median(run[0] for run in runs):.2f} | {statistics.median(run[1] for run in runs):.2f} |"
               for name, runs in rows.items())]
