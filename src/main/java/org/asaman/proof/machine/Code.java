@@ -19,9 +19,30 @@ import org.jspecify.annotations.Nullable;
 /// A decoded function of the rebuilt file.
 ///
 /// @param references the operands that lead out of the function
-/// @param runsOn whether the last instruction continues with what follows the function
-record Code(
-    Block block, List<Code.Reference> references, List<Code.Filler> fillers, boolean runsOn) {
+/// @param end whether the last instruction continues with what follows the function
+record Code(Block block, List<Code.Reference> references, List<Code.Filler> fillers, Code.End end) {
+  enum End {
+    STOPS,
+    CALLS,
+    RUNS_ON;
+
+    static End of(Instruction last) {
+      return switch (last.getFlowControl()) {
+        case FlowControl.RETURN,
+            FlowControl.UNCONDITIONAL_BRANCH,
+            FlowControl.INDIRECT_BRANCH,
+            FlowControl.EXCEPTION ->
+            STOPS;
+        default ->
+            switch (last.getMnemonic()) {
+              case Mnemonic.INT3 -> STOPS;
+              case Mnemonic.CALL -> CALLS;
+              default -> RUNS_ON;
+            };
+      };
+    }
+  }
+
   /// An operand at the address `field` that holds the distance to `target`.
   record Reference(int field, int width, long target, boolean branch) {
     int end() {
@@ -62,7 +83,7 @@ record Code(
     var idle = new BitSet();
     var targets = new BitSet();
     int linked = 0;
-    boolean runsOn = true;
+    End end = End.RUNS_ON;
     while (decoder.getIP() < block.end()) {
       decoder.decode(instruction);
       if (instruction.isInvalid()) {
@@ -78,11 +99,8 @@ record Code(
           targets.set((int) (reference.target - block.start()));
         }
       }
-      // A compiler ends a function with a call only if that call never returns.
       if (instruction.getMnemonic() != Mnemonic.NOP) {
-        runsOn =
-            instruction.getFlowControl() == FlowControl.NEXT
-                || instruction.getFlowControl() == FlowControl.CONDITIONAL_BRANCH;
+        end = End.of(instruction);
       } else if (Padding.noOperation(image, instruction.getIP(), decoder.getIP()) > 0) {
         idle.set(
             (int) (instruction.getIP() - block.start()), (int) (decoder.getIP() - block.start()));
@@ -92,7 +110,7 @@ record Code(
         linked == structure.links.subMap(block.start(), block.end()).size(),
         UNSUPPORTED,
         "an address in " + block.name());
-    return new Code(block, references, fillers(block, idle, targets), runsOn);
+    return new Code(block, references, fillers(block, idle, targets), end);
   }
 
   private static List<Filler> fillers(Block block, BitSet idle, BitSet targets) {

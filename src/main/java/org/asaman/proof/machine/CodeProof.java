@@ -1,7 +1,6 @@
 package org.asaman.proof.machine;
 
 import static org.asaman.proof.machine.CodeComparison.Cause.FUNCTIONS;
-import static org.asaman.proof.machine.CodeComparison.Cause.LINKING;
 import static org.asaman.proof.machine.NoProof.require;
 
 import java.util.ArrayList;
@@ -63,7 +62,7 @@ public final class CodeProof {
       });
     }
     functions.forEach(code -> step(() -> checkFunction(code, placement)));
-    step(() -> checkLayout(functions));
+    step(() -> LayoutCheck.check(pair));
     step(() -> LinkCheck.dynamic(pair));
     step(() -> LinkCheck.symbols(pair));
     step(() -> LinkCheck.frames(pair));
@@ -118,51 +117,6 @@ public final class CodeProof {
     }
     equal++;
     published.explain(start, block.size());
-  }
-
-  /// Functions keep their order and alignment, and every distance that the assembler fixed.
-  private void checkLayout(List<Code> functions) {
-    long end = 0;
-    for (Code code : functions) {
-      Block block = code.block();
-      long shift = pair.shifts.getOrDefault(block, -block.end());
-      String where = "position of " + block.name();
-      require(
-          block.start() + shift >= end
-              && shift % block.align() == 0
-              && published.has(block.start() + shift, block.size(), Image.EXECUTE),
-          LINKING,
-          where);
-      end = block.end() + shift;
-      for (Reference reference : code.references()) {
-        require(
-            pair.structure.links.containsKey((long) reference.field())
-                || pair.follow(reference, shift) == reference.target() + shift,
-            LINKING,
-            where);
-      }
-      if (code.runsOn()) {
-        long ours = afterNoOperations(rebuilt, block.end());
-        long theirs = afterNoOperations(published, end);
-        require(
-            pair.structure.functions.containsKey(ours)
-                ? pair.same(0, ours, theirs)
-                : rebuilt.read(ours, 1) == 0xcc && published.read(theirs, 1) == 0xcc,
-            LINKING,
-            "end of " + block.name());
-      }
-    }
-  }
-
-  private static long afterNoOperations(Image image, long address) {
-    long end = image.load(address - 1, 1).end();
-    long at = address;
-    int step;
-    do {
-      step = Padding.noOperation(image, at, end);
-      at += step;
-    } while (step > 0);
-    return at;
   }
 
   private List<String> onlyPublished(List<Sections.Label> hints) {

@@ -66,7 +66,7 @@ final class Correspondence {
     Block block = target(field, ours);
     if (block != null) {
       return Objects.equals(shifts.get(block), theirs - ours)
-          && (!block.code() || sameRestOfFiller(ours, theirs));
+          && (block.code() ? samePadding(block, ours, theirs) : !structure.isSkipped(ours));
     }
     if (structure.isStub(ours)) {
       String symbol = rebuilt.plt().symbol(ours);
@@ -77,6 +77,13 @@ final class Correspondence {
     }
     StartUp.Role role = rebuilt.startUp().roles.get(ours);
     return role != null && role == published.startUp().roles.get(theirs);
+  }
+
+  /// What looks like padding after a function can be a constant, if something refers to it.
+  private boolean samePadding(Block function, long ours, long theirs) {
+    return ours == function.end()
+        ? Padding.sameAfter(rebuilt.image(), ours, published.image(), theirs)
+        : sameRestOfFiller(ours, theirs);
   }
 
   /// A jump into reordered no-operations could land in the middle of one.

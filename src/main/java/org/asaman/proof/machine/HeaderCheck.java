@@ -69,7 +69,13 @@ final class HeaderCheck {
                 table(image, theirs, Image.READ)
                     && theirs.start() == 64
                     && theirs.size() == 56L * image.segments.size();
-            case Image.NOTE, Image.EH_FRAME -> table(image, theirs, Image.READ);
+            // A build ID is free bytes. Only a linker that maps all headers as code may put it
+            // there.
+            case Image.NOTE ->
+                table(image, theirs, Image.READ)
+                    && (!image.has(theirs.start(), 1, Image.EXECUTE)
+                        || rebuilt.has(0, 1, Image.EXECUTE));
+            case Image.EH_FRAME -> table(image, theirs, Image.READ);
             case Image.PROPERTY ->
                 table(image, theirs, Image.READ)
                     && image.segments.stream()

@@ -35,8 +35,11 @@ final class LinkCheck {
   static void dynamic(Correspondence pair) {
     Dynamic theirs = pair.published.dynamic();
     Dynamic ours = pair.rebuilt.dynamic();
+    // On a search path, any file can have the name of a part of glibc.
+    boolean searches = theirs.has(Dynamic.Tag.RPATH) || theirs.has(Dynamic.Tag.RUNPATH);
     require(
-        libraries(theirs).equals(libraries(ours)),
+        libraries(theirs).equals(libraries(ours))
+            && (!searches || ours.needed.containsAll(theirs.needed)),
         LINKING,
         "needed libraries: " + String.join(", ", theirs.needed));
     for (var tag :
@@ -104,6 +107,8 @@ final class LinkCheck {
         .forEach(
             symbol -> require(left.put(symbol.key(), symbol) == null, UNSUPPORTED, symbol.key()));
     for (Symbol theirs : pair.published.symbols()) {
+      // Its resolver runs between relocations, whose order is not compared.
+      require(!theirs.hasResolver(), UNSUPPORTED, "indirect function " + theirs.key());
       Symbol ours = left.remove(theirs.key());
       require(
           ours != null

@@ -54,6 +54,26 @@ final class Padding {
     return at;
   }
 
+  static long afterNoOperations(Image image, long address) {
+    long end = image.load(address - 1, 1).end();
+    long at = address;
+    int step;
+    do {
+      step = noOperation(image, at, end);
+      at += step;
+    } while (step > 0);
+    return at;
+  }
+
+  /// Whether two functions that end here have the same padding, or no-operations in its place.
+  static boolean sameAfter(Image rebuilt, long ours, Image published, long theirs) {
+    long length = skip(rebuilt, ours, rebuilt.load(ours - 1, 1).end()) - ours;
+    return published.has(theirs, length, Image.EXECUTE)
+        && (rebuilt.hex(ours, length).equals(published.hex(theirs, length))
+            || (afterNoOperations(rebuilt, ours) == ours + length
+                && afterNoOperations(published, theirs) == theirs + length));
+  }
+
   static void checkRest(Image image) {
     for (Segment load : image.loads) {
       long end = load.start() + load.stored();

@@ -55,6 +55,7 @@ final class Structure {
   private final BitSet stubs = new BitSet();
   private final BitSet slots = new BitSet();
   private final BitSet code = new BitSet();
+  private final BitSet skipped = new BitSet();
   private final Library library;
   private final Image image;
 
@@ -171,6 +172,7 @@ final class Structure {
       if (first - after < Math.min(header.align(), Image.PAGE)
           && first <= header.end()
           && blank(after, first)) {
+        skipped.set((int) after, (int) first);
         start = first;
       }
     }
@@ -192,6 +194,11 @@ final class Structure {
       }
     }
     return !library.relocations().touches(from, to - from);
+  }
+
+  /// Whether the address is in the gap after the start-up code's data, which no block covers.
+  boolean isSkipped(long address) {
+    return in(skipped, address);
   }
 
   boolean isStub(long address) {

@@ -20,12 +20,17 @@ final class Symbols {
       return version.isEmpty() ? name : name + "@" + version;
     }
 
+    boolean hasResolver() {
+      return defined && (attributes & 15) == INDIRECT_FUNCTION;
+    }
+
     boolean threadLocal() {
       return (attributes & 15) == 6;
     }
   }
 
   private static final int WEAK_VERSION = 2;
+  private static final int INDIRECT_FUNCTION = 10;
 
   private Symbols() {}
 

@@ -44,7 +44,7 @@ public record Compilation(
     }
   }
 
-  /// A folder only ever becomes text in the rebuilt file. No build opens it.
+  /// A folder only becomes text, in `__FILE__` and debug information. asaman does not open it.
   public static final String FOLDER = "/[\\w./+-]{1,200}";
 
   public Compilation {

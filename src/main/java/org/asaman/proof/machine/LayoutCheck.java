@@ -1,0 +1,74 @@
+package org.asaman.proof.machine;
+
+import static org.asaman.proof.machine.CodeComparison.Cause.LINKING;
+import static org.asaman.proof.machine.NoProof.require;
+
+import org.asaman.proof.machine.Code.Reference;
+import org.asaman.proof.machine.Structure.Block;
+
+/// Checks that functions keep their order, alignment and distances, and what runs after each.
+final class LayoutCheck {
+  private static final int WIDE_ALIGNMENT = 32;
+
+  private LayoutCheck() {}
+
+  static void check(Correspondence pair) {
+    Image rebuilt = pair.rebuilt.image();
+    boolean wide =
+        pair.structure.sections.headers().stream()
+            .anyMatch(header -> header.code() && header.align() >= WIDE_ALIGNMENT);
+    long lastEnd = 0;
+    long lastShift = 0;
+    for (Code code : pair.functions) {
+      Block block = code.block();
+      long shift = pair.shifts.getOrDefault(block, -block.end());
+      String where = "position of " + block.name();
+      require(
+          block.start() + shift >= lastEnd + lastShift
+              && shift % block.align() == 0
+              && pair.published.image().has(block.start() + shift, block.size(), Image.EXECUTE),
+          LINKING,
+          where);
+      // Assembly can use the distance between neighbours as a plain number.
+      boolean realigned =
+          wide && block.start() % WIDE_ALIGNMENT == 0 && shift % WIDE_ALIGNMENT == 0;
+      require(
+          shift == lastShift || realigned || !onlyPadding(rebuilt, lastEnd, block.start()),
+          LINKING,
+          where);
+      for (Reference reference : code.references()) {
+        require(
+            pair.structure.links.containsKey((long) reference.field())
+                || pair.follow(reference, shift) == reference.target() + shift,
+            LINKING,
+            where);
+      }
+      require(
+          code.end() == Code.End.STOPS || sameFollower(pair, code, shift),
+          LINKING,
+          "end of " + block.name());
+      lastEnd = block.end();
+      lastShift = shift;
+    }
+  }
+
+  private static boolean onlyPadding(Image image, long from, long to) {
+    return image.has(from, to - from, Image.EXECUTE) && Padding.skip(image, from, to) == to;
+  }
+
+  private static boolean sameFollower(Correspondence pair, Code code, long shift) {
+    Image rebuilt = pair.rebuilt.image();
+    Image published = pair.published.image();
+    long ours = Padding.afterNoOperations(rebuilt, code.block().end());
+    long theirs = Padding.afterNoOperations(published, code.block().end() + shift);
+    if (pair.structure.functions.containsKey(ours)) {
+      return pair.same(0, ours, theirs);
+    }
+    // Start-up code may follow, in any form. A compiler ends with a call only if it never returns.
+    return isTrap(rebuilt, ours) ? isTrap(published, theirs) : code.end() == Code.End.CALLS;
+  }
+
+  private static boolean isTrap(Image image, long address) {
+    return image.has(address, 1, Image.EXECUTE) && image.read(address, 1) == 0xcc;
+  }
+}
