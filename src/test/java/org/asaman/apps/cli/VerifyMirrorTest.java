@@ -145,6 +145,6 @@ class VerifyMirrorTest {
 
   private List<String> verify(String name, String text) throws IOException {
     var _ = world.verify(Files.writeString(folder.resolve(name), text).toString());
-    return world.results().findValuesAsString("result");
+    return world.results().valueStream().map(wheel -> wheel.path("result").asString()).toList();
   }
 }
