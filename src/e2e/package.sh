@@ -58,7 +58,7 @@ check 'it starts by a link' as_user "$scratch/link" --version
 port=$("$python" -I -c 'import socket; s = socket.socket(); s.bind(("127.0.0.1", 0)); print(s.getsockname()[1])')
 as_user timeout 60 asaman serve --port "$port" > "$scratch/serve.log" 2>&1 &
 check 'asaman serve has its database and pages' sh -c "
-  for _ in \$(seq 100); do ! curl -sf http://127.0.0.1:$port/ | grep 'No results yet' || exit 0; sleep 0.3; done
+  for _ in \$(seq 100); do ! curl -sf http://127.0.0.1:$port/ | grep 'No results for your wheels yet' || exit 0; sleep 0.3; done
   cat '$scratch/serve.log'; exit 1"
 kill $! || :
 
