@@ -20,6 +20,7 @@ import org.asaman.formats.requirements.Version;
 /// @param source the folder in which the compiler ran
 /// @param headers the folder of Python's headers
 /// @param crates the folder in which Cargo unpacked crates
+/// @param cython the version of Cython that wrote the C source
 /// @param links whether it names each of a few libraries and functions that reveal options
 public record BuildTraces(
     Optional<String> gcc,
@@ -28,6 +29,7 @@ public record BuildTraces(
     Optional<String> source,
     Optional<String> headers,
     Optional<String> crates,
+    Optional<String> cython,
     Set<Link> links) {
   private static final int X86_64 = 62;
   private static final String VERSION = "(\\d{1,2}\\.\\d{1,3}\\.\\d{1,2})\\b";
@@ -43,15 +45,30 @@ public record BuildTraces(
       Pattern.compile(
           "((?:/root|/home/[\\w.-]{1,32}|/github/home|/usr/local|/opt)/\\.?cargo/registry/src/[\\w.-]{1,80})/");
 
-  /// A name in the table of imports.
-  public enum Link {
-    THREADS("libpthread.so.0"),
-    ASSERTIONS("__assert_fail");
+  private static final Pattern CYTHON =
+      Pattern.compile("_cython_(\\d{1,2}_\\d{1,2}_\\d{1,2})[.\0]");
 
+  /// A name in a table of symbols.
+  public enum Link {
+    THREADS(".dynstr", "libpthread.so.0\0"),
+    ASSERTIONS(".dynstr", "__assert_fail\0"),
+    /// `std::string` in the layout from before C++11.
+    OLD_STRINGS(".dynstr", "\0_ZNSs"),
+    /// A copy of this function is left only without optimisation.
+    NOT_INLINED(".strtab", "\0Py_TYPE\0");
+
+    private final String table;
     private final String symbol;
 
-    Link(String symbol) {
+    Link(String table, String symbol) {
+      this.table = table;
       this.symbol = symbol;
+    }
+
+    /// Newer Pythons export `Py_TYPE`. An import of it says nothing about optimisation.
+    private boolean isIn(Function<String, String> sections) {
+      return sections.apply(table).contains(symbol)
+          && !(this == NOT_INLINED && sections.apply(".dynstr").contains(symbol));
     }
   }
 
@@ -75,7 +92,7 @@ public record BuildTraces(
     Optional<CompileUnit> unit = CompileUnit.first(content);
     String producer = unit.map(CompileUnit::producer).orElse("");
     String comment = text.apply(".comment");
-    String imports = text.apply(".dynstr");
+
     return Optional.of(
         new BuildTraces(
             // The C library's start-up files name an older GCC.
@@ -89,9 +106,8 @@ public record BuildTraces(
                 .flatMap(name -> all(HEADERS, text.apply(name)))
                 .findFirst(),
             all(CRATES, text.apply(".rodata")).findFirst(),
-            Stream.of(Link.values())
-                .filter(link -> imports.contains(link.symbol + "\0"))
-                .collect(Collectors.toSet())));
+            all(CYTHON, text.apply(".rodata")).findFirst().map(name -> name.replace('_', '.')),
+            Stream.of(Link.values()).filter(link -> link.isIn(text)).collect(Collectors.toSet())));
   }
 
   /// The version of Python's headers, if their folder names it.

@@ -11,6 +11,7 @@ public final class CompilerOptions {
               "|",
               "-O[0-3sg]?",
               "-DNDEBUG",
+              "-D_GLIBCXX_USE_CXX11_ABI=0",
               "-pthread",
               "-march=(x86-64(-v[234])?|nocona|core2|nehalem|haswell)",
               "-mtune=(generic|nocona|core2|nehalem|haswell)",

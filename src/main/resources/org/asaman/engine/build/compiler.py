@@ -45,7 +45,7 @@ def imitate(work: Path, options: "list[str]", link_options: "list[str]", facts: 
     wrappers = work / "tmp" / "compilers"
     wrappers.mkdir()
     start_up = red_hat_start_up(work / "tmp" / "start-up") if "start_up" in facts else []
-    system = SYSTEM_FOLDERS if "libraries" in facts else []
+    system = [*own_library_folders(), *SYSTEM_FOLDERS] if "libraries" in facts else []
     for name in ("cc", "gcc", "c++", "g++"):
         wrap(wrappers / name, [shutil.which(name) or "false"], ["-Wl,--emit-relocs", *start_up, *system])
     os.environ["PATH"] = f"{wrappers}:{os.environ['PATH']}"
@@ -53,6 +53,12 @@ def imitate(work: Path, options: "list[str]", link_options: "list[str]", facts: 
     remap = [f"--remap-path-prefix={work / 'crates'}={facts['crates']}"] if "crates" in facts else []
     wrap(wrappers / "rust", [], ["-Cstrip=none", *remap])
     os.environ["RUSTC_WRAPPER"] = str(wrappers / "rust")
+
+
+def own_library_folders() -> "list[str]":
+    """The linker searches -L folders first, and would take this machine's libc and libstdc++."""
+    found = (subprocess.check_output(["gcc", f"-print-file-name={name}"]) for name in ("libstdc++.so", "libc.so"))
+    return [f"-L{Path(os.fsdecode(path).strip()).parent}" for path in found]
 
 
 def red_hat_start_up(folder: Path) -> "list[str]":

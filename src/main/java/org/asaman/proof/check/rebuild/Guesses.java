@@ -229,7 +229,7 @@ record Guesses(
       next.add(guess.with(imitation.withExtensions(false, List.of())));
     }
     if (!judged.madeMachineCode() && wheel.hasMachineCode() && !switches.isEmpty()) {
-      next.add(withSwitches(guess, switches));
+      next.addFirst(withSwitches(guess, switches));
       if (switches.size() > 1) {
         switches.forEach(one -> next.add(withSwitches(guess, List.of(one))));
       }

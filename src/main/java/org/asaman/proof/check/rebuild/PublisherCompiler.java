@@ -14,6 +14,7 @@ import org.asaman.proof.check.content.WheelFiles;
 import org.asaman.proof.compare.BuildTraces;
 import org.asaman.proof.model.Compilation;
 import org.asaman.proof.model.CompilerOptions;
+import org.asaman.proof.model.Recipe;
 
 /// Chooses the toolchains and options that come nearest to what a wheel's modules say of their
 /// build.
@@ -113,8 +114,9 @@ record PublisherCompiler(WheelName wheel, List<BuildTraces> modules) {
         Version.parse(pythonMinor).compareTo(Version.parse("3.12")) < 0
             ? "-fwrapv"
             : "-fno-strict-overflow";
-    List<String> options =
-        new ArrayList<>(stated.isEmpty() ? List.of("-O3", overflow) : stated.getFirst());
+    List<String> unstated =
+        links(BuildTraces.Link.NOT_INLINED) ? List.of() : List.of("-O3", overflow);
+    List<String> options = new ArrayList<>(stated.isEmpty() ? unstated : stated.getFirst());
     stated.forEach(options::retainAll);
     options.removeIf(option -> !CompilerOptions.isAllowed(option));
     // GCC does not record macros. Python's own options include NDEBUG.
@@ -124,7 +126,25 @@ record PublisherCompiler(WheelName wheel, List<BuildTraces> modules) {
     if (links(BuildTraces.Link.THREADS)) {
       options.add("-pthread");
     }
+    if (links(BuildTraces.Link.OLD_STRINGS)) {
+      options.add("-D_GLIBCXX_USE_CXX11_ABI=0");
+    }
     return options;
+  }
+
+  /// The tools of a recipe with the publisher's Cython, if the recipe has another one.
+  Optional<List<String>> withItsCython(List<Recipe.Tool> tools) {
+    return first(BuildTraces::cython)
+        .filter(stated ->
+            tools.stream().anyMatch(tool -> isCython(tool) && !tool.version().equals(stated)))
+        .map(stated ->
+            tools.stream()
+                .map(tool -> tool.name() + "==" + (isCython(tool) ? stated : tool.version()))
+                .toList());
+  }
+
+  private static boolean isCython(Recipe.Tool tool) {
+    return tool.name().equals("cython");
   }
 
   private boolean links(BuildTraces.Link link) {

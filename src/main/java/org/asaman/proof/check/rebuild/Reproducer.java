@@ -286,8 +286,44 @@ public record Reproducer(
                 Optional.of(
                     publisher.with(channel.resolve(spec), likeliest.getFirst()).getFirst()));
       }
+      if (machineCode) {
+        found = withPublishersCython(task, found);
+      }
       siblings.built.add(found);
       return found;
+    }
+
+    /// Each release of Cython writes other C. The source must allow the one that the module names.
+    private Nearest withPublishersCython(Task task, Nearest found) throws InterruptedException {
+      Recipe recipe = found.recipe();
+      Optional<List<String>> pins =
+          PublisherCompiler.of(task.judge().hosted()).withItsCython(recipe.tools());
+      if (pins.isEmpty()) {
+        return found;
+      }
+      Guess guess =
+          new Guess(
+              recipe.pythonMinor(),
+              new Tools.Resolved(pins.get(), false, recipe.asOf().orElseThrow()),
+              recipe.imitation());
+      try {
+        tries++;
+        RecipeBuilds.Made made =
+            task.build(
+                pythons.of(guess.python()).orElseThrow(),
+                guess.tools(),
+                guess.imitation(),
+                recipe.compilation());
+        return new Nearest(
+            recipe(task, guess, made, recipe.compilation()),
+            task.judge().judge(made),
+            found.leftOut());
+      } catch (AsamanException e) {
+        if (e.problem().mayPass()) {
+          throw e;
+        }
+        return found;
+      }
     }
 
     /// An earlier build of the same source that no further try would improve on.

@@ -3,6 +3,9 @@ package org.asaman.proof.check.rebuild;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -12,7 +15,9 @@ import org.asaman.formats.requirements.Version;
 import org.asaman.formats.wheel.WheelName;
 import org.asaman.proof.compare.BuildTraces;
 import org.asaman.proof.model.Compilation;
+import org.asaman.proof.model.Recipe;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -35,6 +40,7 @@ final class PublisherCompilerTest {
                 Optional.empty(),
                 List.of(options),
                 Optional.of(folder),
+                Optional.empty(),
                 Optional.empty(),
                 Optional.empty(),
                 Set.of())));
@@ -86,5 +92,43 @@ final class PublisherCompilerTest {
                 none,
                 List.of()))
         .hasMessageContaining("not allowed");
+  }
+
+  private static PublisherCompiler compiled(Path folder, String source, String... options)
+      throws Exception {
+    Files.writeString(folder.resolve("a.c"), source);
+    List<String> command = new ArrayList<>(List.of("gcc", "-shared", "-fPIC", "a.c", "-o", "a.so"));
+    command.addAll(List.of(options));
+    assertThat(new ProcessBuilder(command).directory(folder.toFile()).start().waitFor()).isZero();
+    return new PublisherCompiler(
+        publisher("14.2.1", "").wheel(),
+        List.of(BuildTraces.of(Files.readAllBytes(folder.resolve("a.so"))).orElseThrow()));
+  }
+
+  @Test
+  void symbolsRevealOptionsThatAreNotRecorded(@TempDir Path folder) throws Exception {
+    String inline =
+        "static inline int Py_TYPE(int *o) { return *o; } int f(int *o) { return Py_TYPE(o); }";
+    assertThat(compiled(folder, inline).options("3.11")).containsExactly("-DNDEBUG");
+    assertThat(compiled(folder, inline, "-O3").options("3.11")).contains("-O3");
+    assertThat(
+            compiled(
+                    folder,
+                    "int Py_TYPE(void), _ZNSs4swapERSs(void); int f(void) { return Py_TYPE() + _ZNSs4swapERSs(); }")
+                .options("3.14"))
+        .contains("-O3", "-D_GLIBCXX_USE_CXX11_ABI=0");
+  }
+
+  @Test
+  void takesTheCythonThatTheModuleNamesOnlyWhereTheBuildUsesCython(@TempDir Path folder)
+      throws Exception {
+    PublisherCompiler publisher =
+        compiled(folder, "const char name[] = \"_cython_3_1_1.generator\";");
+    Recipe.Tool wheel = new Recipe.Tool("wheel", "1", "", "0".repeat(64));
+    assertThat(publisher.withItsCython(List.of(wheel))).isEmpty();
+    assertThat(
+            publisher.withItsCython(
+                List.of(new Recipe.Tool("cython", "3.1.2", "", "0".repeat(64)), wheel)))
+        .contains(List.of("cython==3.1.1", "wheel==1"));
   }
 }
