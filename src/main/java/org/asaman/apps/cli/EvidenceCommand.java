@@ -16,6 +16,7 @@ import org.asaman.engine.index.PackageIndex;
 import org.asaman.engine.service.BuildService;
 import org.asaman.engine.service.ServerChoice;
 import org.asaman.engine.store.Store;
+import org.asaman.engine.toolchain.PinnedToolchain;
 import org.asaman.formats.buildrecord.BuildRecord;
 import org.asaman.formats.evidence.SigningKey;
 import org.asaman.formats.problem.AsamanException;
@@ -23,6 +24,7 @@ import org.asaman.formats.requirements.Hash;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.proof.evidence.EvidenceArchive;
 import org.asaman.proof.evidence.Part;
+import org.asaman.proof.model.Compilation;
 import org.asaman.proof.model.Recipe;
 import org.asaman.proof.model.VerificationResult;
 import org.asaman.proof.verify.SignedResults;
@@ -153,10 +155,18 @@ final class EvidenceCommand extends VerifyCommand {
           inputs.buildRequirements().stream()
               .map(tool ->
                   new Recipe.Tool(tool.name(), tool.version(), tool.filename(), tool.sha256()))
-              .toList());
+              .toList(),
+          inputs
+              .pinnedToolchain()
+              .map(pinned -> PinnedToolchain.parse(pinned.spec(), pinned.packages())));
     } else if (wheel.attempt().recipe().isPresent()) {
       Recipe recipe = wheel.attempt().recipe().get();
-      archive.add(part, filename, recipe.sdist(), recipe.tools());
+      archive.add(
+          part,
+          filename,
+          recipe.sdist(),
+          recipe.tools(),
+          recipe.compilation().map(Compilation::pinned));
     } else {
       archive.add(part, filename);
     }

@@ -1,5 +1,6 @@
 package org.asaman.engine.toolchain;
 
+import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.asaman.formats.digest.Digest;
@@ -11,6 +12,9 @@ public record CondaPackage(String path, Digest content) {
   private static final Pattern LINE =
       Pattern.compile(
           "((?:linux-64|noarch)/\\w[\\w.+!-]{0,200}\\.(?:conda|tar\\.bz2)) ([0-9]{1,9}) sha256:([0-9a-f]{64})");
+
+  /// `NAME-VERSION-BUILD.conda`
+  private static final Pattern FILE = Pattern.compile("^(.+)-([^-]+)-[^-]+$");
 
   /// Reads what [#toString] gives.
   public static CondaPackage parse(String line) {
@@ -25,6 +29,16 @@ public record CondaPackage(String path, Digest content) {
 
   public String fileName() {
     return path.substring(path.indexOf('/') + 1);
+  }
+
+  /// The package's name, or the whole file name if that has an unusual form.
+  public String name() {
+    return FILE.matcher(fileName()).replaceFirst("$1");
+  }
+
+  public Optional<String> version() {
+    Matcher parts = FILE.matcher(fileName());
+    return parts.matches() ? Optional.of(parts.group(2)) : Optional.empty();
   }
 
   boolean is(String name, String version) {

@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
+import org.asaman.engine.toolchain.CondaPackage;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.requirements.MetadataHeaders;
@@ -54,7 +55,11 @@ final class BillOfMaterials {
     builds = document.putArray("formulation");
   }
 
-  void add(Part wheel, Optional<Recipe.ListedFile> source, List<Part> tools) {
+  void add(
+      Part wheel,
+      Optional<Recipe.ListedFile> source,
+      List<Part> tools,
+      List<CondaPackage> toolchain) {
     ObjectNode component = component(components, wheel).put("bom-ref", wheel.id());
     source.ifPresent(sdist -> {
       ObjectNode reference = component.putArray("externalReferences").addObject();
@@ -70,11 +75,24 @@ final class BillOfMaterials {
         .orElse(List.of())
         .forEach(library -> embedded(component, library));
     wheels.put(wheel, wheel.file().map(BillOfMaterials::requirements).orElse(List.of()));
-    if (!tools.isEmpty()) {
+    if (!tools.isEmpty() || !toolchain.isEmpty()) {
       ObjectNode build = builds.addObject().put("bom-ref", "build of " + wheel.id());
       ArrayNode used = build.putArray("components");
       tools.forEach(tool -> component(used, tool));
+      toolchain.forEach(one -> toolchainPackage(used, one));
     }
+  }
+
+  private static void toolchainPackage(ArrayNode list, CondaPackage one) {
+    ObjectNode component = list.addObject().put("type", "library").put("name", one.name());
+    one.version()
+        .ifPresent(version ->
+            component
+                .put("version", version)
+                .put(
+                    "purl",
+                    Provenance.purl("conda", one.name(), version) + "?channel=conda-forge"));
+    hash(component.putArray("hashes"), "SHA-256", one.content().hash());
   }
 
   private static void embedded(ObjectNode wheel, EmbeddedLibrary library) {

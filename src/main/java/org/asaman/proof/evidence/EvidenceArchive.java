@@ -17,6 +17,7 @@ import java.util.stream.Stream;
 import org.asaman.engine.store.Resource;
 import org.asaman.engine.store.Store;
 import org.asaman.engine.store.WholeFile;
+import org.asaman.engine.toolchain.PinnedToolchain;
 import org.asaman.formats.archive.CanonicalZip;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
@@ -75,11 +76,16 @@ public final class EvidenceArchive {
   /// Adds a wheel of which is not known how it was built.
   public void add(Part wheel, String filename) {
     addFile(wheel, filename);
-    bill.add(wheel, Optional.empty(), List.of());
+    bill.add(wheel, Optional.empty(), List.of(), List.of());
   }
 
   /// Adds a wheel with its source distribution and build tools.
-  public void add(Part wheel, String filename, Recipe.ListedFile sdist, List<Recipe.Tool> tools) {
+  public void add(
+      Part wheel,
+      String filename,
+      Recipe.ListedFile sdist,
+      List<Recipe.Tool> tools,
+      Optional<PinnedToolchain> toolchain) {
     addFile(wheel, filename);
     source
         .file(wheel.name(), sdist.filename(), sdist.sha256(), sdist.url())
@@ -96,7 +102,8 @@ public final class EvidenceArchive {
                     tool.sha256(),
                     source.file(tool.name(), tool.filename(), tool.sha256(), Optional.empty()),
                     Optional.empty()))
-            .toList());
+            .toList(),
+        toolchain.map(PinnedToolchain::packages).orElse(List.of()));
   }
 
   /// Writes the archive; the same content gives the same bytes.

@@ -9,6 +9,7 @@ import java.time.Instant;
 import java.time.format.DateTimeParseException;
 import java.util.List;
 import java.util.Optional;
+import org.asaman.engine.toolchain.PinnedToolchain;
 import org.asaman.formats.buildrecord.BuildRecord;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.evidence.OssRebuild;
@@ -82,6 +83,9 @@ public record Provenance(
     BuildRecord.Inputs inputs = record.inputs();
     ArrayNode files = JsonMapper.shared().createArrayNode();
     inputs.buildRequirements().forEach(tool -> add(files, tool));
+    inputs
+        .pinnedToolchain()
+        .ifPresent(pinned -> add(files, PinnedToolchain.parse(pinned.spec(), pinned.packages())));
     inputs.crates().forEach(crate -> crate(files, crate));
     inputs
         .repair()
@@ -119,13 +123,7 @@ public record Provenance(
         .tools()
         .forEach(tool ->
             add(files, tool.filename(), purl("pypi", tool.name(), tool.version()), tool.sha256()));
-    recipe
-        .compilation()
-        .ifPresent(compilation ->
-            compilation
-                .pinned()
-                .packages()
-                .forEach(one -> add(files, one.fileName(), "", one.content().hash())));
+    recipe.compilation().ifPresent(compilation -> add(files, compilation.pinned()));
     rebuilt.crates().forEach(crate -> crate(files, crate));
     recipe
         .root()
@@ -191,6 +189,10 @@ public record Provenance(
         words[0] + "-" + words[1] + ".crate",
         purl("cargo", words[0], words[1]),
         words[2].replaceFirst("^sha256:", ""));
+  }
+
+  private static void add(ArrayNode files, PinnedToolchain toolchain) {
+    toolchain.packages().forEach(one -> add(files, one.fileName(), "", one.content().hash()));
   }
 
   private static void add(ArrayNode files, String name, String uri, String sha256) {

@@ -33,7 +33,10 @@ final class EmbeddedLibraryTest {
     BillOfMaterials bill =
         new BillOfMaterials(new Author(Optional.empty(), "asaman 1", Instant.EPOCH));
     bill.add(
-        new Part("a", "1", "", Optional.of(wheel), Optional.empty()), Optional.empty(), List.of());
+        new Part("a", "1", "", Optional.of(wheel), Optional.empty()),
+        Optional.empty(),
+        List.of(),
+        List.of());
 
     JsonNode libraries = JsonMapper.shared().readTree(bill.text()).at("/components/0/components");
     assertThat(libraries.findValuesAsString("name")).containsExactly("zlib", "libpq");
