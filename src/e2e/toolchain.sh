@@ -83,6 +83,7 @@ check 'on its worker' grep '"sandbox" : "remote"' there/*.json
 step 'a bundle is made' asaman bundle pinned.txt
 check 'it builds with an empty cache and no network' \
   unshare --net "$checkout/asaman" build pinned.txt --bundle bundle.tar --python /usr/bin/python3 --cache-dir empty -o offline
+step 'and says why it takes long' grep 'unpacking the toolchain' check.log
 check 'to the same bytes' same here offline
 
 mkdir -p mirror/linux-64

@@ -107,9 +107,14 @@ public final class CondaForge {
           toolchain
               .packages()
               .forEach(one -> trees.cached(one).ifPresent(tree -> ready.put(one, tree)));
-          download(
-              toolchain.spec(),
-              toolchain.packages().stream().filter(one -> !ready.containsKey(one)).toList());
+          List<CondaPackage> packed =
+              toolchain.packages().stream().filter(one -> !ready.containsKey(one)).toList();
+          download(toolchain.spec(), packed);
+          if (!packed.isEmpty()) {
+            listener.on(
+                new Event.Note(
+                    "unpacking the toolchain " + toolchain.spec() + "; this can take minutes"));
+          }
           return new InstalledToolchain(
               store,
               new ToolchainLayout(store)
