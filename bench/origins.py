@@ -48,7 +48,7 @@ def check(asaman: str, wheels: Wheels, options: list[str]) -> Wheels:
 def main() -> int:
     parser = argparse.ArgumentParser(description=__doc__, epilog="Other options go to asaman verify.")
     parser.add_argument("--asaman", default=str(ROOT / "asaman"))
-    parser.add_argument("--report", type=Path, default=ROOT / "docs/reports/survey.html")
+    parser.add_argument("--report", type=Path, default=ROOT / "docs/reports/survey.json")
     args, options = parser.parse_known_args()
     rebuilt = read(args.report)
     quick = check(args.asaman, rebuilt, options)

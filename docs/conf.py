@@ -1,11 +1,13 @@
 """How tools/site makes pages of these files. They are written to be read as they are too, so all that is the site's own is here."""
 
-import shutil
+import sys
 from pathlib import Path
 
 from docutils import nodes
 from sphinx import addnodes
 from sphinx.transforms import SphinxTransform
+
+sys.path.insert(0, str(Path(__file__).parent))
 
 NAVIGATION = {
     "Start": ["quick-start"],
@@ -15,7 +17,7 @@ NAVIGATION = {
 }
 
 project = html_title = "asaman"
-extensions = ["myst_parser"]
+extensions = ["myst_parser", "report_pages"]
 myst_heading_anchors = 4
 highlight_language = "none"
 smartquotes = False
@@ -35,7 +37,7 @@ def navigate(app, page, text):
 
 
 class Links(SphinxTransform):
-    """A link that shows the name of a file shows the page's title, and one to reports/ opens it in place of saving it."""
+    """A link that shows the name of a file shows the page's title, and one to a report's data opens its page."""
 
     default_priority = 1
 
@@ -46,15 +48,10 @@ class Links(SphinxTransform):
                 link["refexplicit"] = False
         for link in list(self.document.findall(addnodes.download_reference)):
             if link["reftarget"].startswith("reports/"):
-                link.replace_self(nodes.reference("", "", *link.children, refuri=link["reftarget"], internal=True))
-
-
-def copy_reports(app, problem):
-    if problem is None:
-        shutil.copytree(Path(app.srcdir, "reports"), Path(app.outdir, "reports"), dirs_exist_ok=True)
+                page = link["reftarget"].removesuffix(".json") + ".html"
+                link.replace_self(nodes.reference("", "", *link.children, refuri=page, internal=True))
 
 
 def setup(app):
     app.connect("source-read", navigate)
     app.add_transform(Links)
-    app.connect("build-finished", copy_reports)

@@ -9,6 +9,7 @@ import contextlib
 import json
 import os
 import pathlib
+import runpy
 import shutil
 import socket
 import struct
@@ -481,12 +482,23 @@ def check_policy(page):
         report(page.ask(refused % attempt) == directive, f"the page's policy refuses by {directive}")
 
 
+def embedded(file):
+    return file.read_text().split('id="data">\n')[1].split("</script>")[0]
+
+
+def check_site_page(made):
+    render = runpy.run_path(str(CHECKOUT / "docs/report_pages.py"))["render"]
+    report(render(embedded(made)) == made.read_text(), "the site makes the same page of a report as asaman")
+    report(r'"\u003c/script\u003e\ud83d\ude00"' in render('"</script>\U0001f600"'), "the site escapes the data of a report")
+
+
 def check_contents(page, template, folder):
     reports = CHECKOUT / "docs/reports"
     filled = Filled(page, template, folder / "filled.html")
     verdicts = json.loads((reports / "popular.json").read_text())
-    survey, comparison = (json.loads(file.read_text().split('id="data">')[1].split("</script>")[0])
-                          for file in (reports / "survey.html", make_comparison(folder)))
+    survey = json.loads((reports / "survey.json").read_text())
+    comparison = json.loads(embedded(make_comparison(folder)))
+    check_site_page(template)
     check_verdicts(filled, verdicts)
     check_survey(filled, survey)
     check_quick(filled, make_quick(folder / "quick"))

@@ -23,7 +23,15 @@ def say(good, name):
     print(f"{'ok' if good else 'not ok'} site: {name}", flush=True)
 
 
-def check_widths(pages, pictures):
+def check_reports(tab, site):
+    text = "".join(page.read_text() for page in site.glob("*.html"))
+    for data in sorted(CHECKOUT.glob("docs/reports/*.json")):
+        page = f"reports/{data.stem}.html"
+        tab.open((site / page).as_uri())
+        say(f'href="{page}"' in text and tab.ask("document.querySelector('.packages') !== null"), f"{page} is linked, and shows its packages")
+
+
+def check_in_browser(site, pages, pictures):
     program = report.browser()
     if program is None:
         print("skip site: there is no Chromium")
@@ -40,6 +48,7 @@ def check_widths(pages, pictures):
                     tab.colours(scheme)
                     tab.picture(pictures / f"{page.stem}-{device}-{scheme}.png")
             say(not wide, f"every page fits a {device} {' '.join(wide)}".strip())
+        check_reports(tab, site)
         say(tab.complaints == [], f"the browser has nothing to complain about {tab.complaints or ''}".strip())
 
 
@@ -56,7 +65,7 @@ def main(pictures=None, *names):
         if pictures:
             pictures = pathlib.Path(pictures)
             pictures.mkdir(parents=True, exist_ok=True)
-        check_widths(pages, pictures)
+        check_in_browser(pathlib.Path(folder), pages, pictures)
 
 
 if __name__ == "__main__":
