@@ -73,17 +73,17 @@ def rows(work):
         write(work / name)
         figures = Figures([[PROGRAM, "build", "-q", "--no-hash", work / name, "-o", work / "none", "--cache-dir", work / "bombs"]], fine=1)
         good = figures.failed == 0 and not wheels(work / "none")
-        yield f"3 GB in a file of 14 MB, `{name}`: refused", figures, good
+        yield f"a 14 MB archive that unpacks to 3 GB, `{name}`: refused", figures, good
 
     names = [f"tiny{number}" for number in range(MANY)]
     slow = index.Index(delay=DELAY)
     requirements = work / "many.txt"
     requirements.write_text(f"--index-url {slow.url}\n" + index.requirements(names))
     store = work / "store"
-    for what in ("first run", "the same again"):
+    for what in ("first run", "nothing changed"):
         figures = Figures([build(requirements, work / "many", store)])
         good = figures.failed == 0 and len(wheels(work / "many")) == MANY
-        yield f"{MANY:,} requirements, {DELAY * 1000:.0f} ms an answer: {what}", figures, good
+        yield f"{MANY:,} requirements, {DELAY * 1000:.0f} ms index latency: {what}", figures, good
 
     few = work / "few.txt"
     few.write_text(f"--index-url {slow.url}\n" + index.requirements(names[:5]))
@@ -91,17 +91,17 @@ def rows(work):
     figures = Figures([build(few, work / f"at-once-{number}", shared) for number in range(AT_ONCE)], wide=AT_ONCE)
     made = [wheels(work / f"at-once-{number}") for number in range(AT_ONCE)]
     good = figures.failed == 0 and len(made[0]) == 5 and all(each == made[0] for each in made)
-    yield f"{AT_ONCE} runs at once on one new store, 5 requirements each", figures, good
+    yield f"{AT_ONCE} runs at once with one empty cache, 5 requirements each", figures, good
 
     fill(shared, FILES)
     for what, command in (
-        ("an unchanged run", build(few, work / "at-once-0", shared)),
+        ("a build with nothing changed", build(few, work / "at-once-0", shared)),
         ("`asaman cache`", [PROGRAM, "cache", "--cache-dir", shared]),
         ("`asaman cache --repair`", [PROGRAM, "cache", "--repair", "--cache-dir", shared]),
         ("`asaman cache --unused 0`", [PROGRAM, "cache", "--unused", "0", "--cache-dir", shared]),
     ):
         figures = Figures([command])
-        yield f"a store of {FILES:,} files: {what}", figures, figures.failed == 0
+        yield f"a cache of {FILES:,} files: {what}", figures, figures.failed == 0
 
 
 def main():
@@ -109,7 +109,7 @@ def main():
     parser.add_argument("-o", "--output", type=pathlib.Path, default=HOME / "bench/load.md")
     output = parser.parse_args().output
     subprocess.run([PROGRAM, "--version"], check=True)
-    lines = ["# Much of everything", "", f"Made by `bench/load.py` on {datetime.date.today():%-d %B %Y}: {PROCESSORS} processors, one run each.",
+    lines = ["# Large inputs and parallel runs", "", f"Made by `bench/load.py` on {datetime.date.today():%-d %B %Y}: {PROCESSORS} processors, one run each. Each package is tiny, and builds in a tenth of a second.",
              "", "| | seconds | CPU seconds | memory, MB |", "| --- | --- | --- | --- |"]
     with tempfile.TemporaryDirectory(prefix="asaman-load.") as work:
         for what, figures, good in rows(pathlib.Path(work)):

@@ -10,7 +10,6 @@ import json
 import random
 import re
 import shutil
-import statistics
 import subprocess
 import sys
 import tarfile
@@ -31,8 +30,8 @@ HERE = Path(__file__).resolve().parent
 APP = HERE / "web-app.txt"
 BUMPED = "requests"
 MEGABYTE = 1_000_000
-HELP, COLD, WARM, BUMP = "`asaman --help`", "`--quick`, empty cache", "`--quick`, nothing changed", "`--quick`, one package bumped"
-FULL = "full run of 221d1b6, empty cache"
+HELP, COLD, WARM, BUMP = "`asaman --help`", "`--quick`, empty cache", "`--quick`, nothing changed", "`--quick`, one package updated"
+FULL = "rebuilding every wheel (asaman at commit 221d1b6), empty cache"
 
 
 def publish(index: Path, name: str, sources: dict[str, bytes], weights: Iterable[bytes] = ()) -> str:
@@ -137,24 +136,14 @@ def large_inputs(asaman: Path, work: Path, rows: dict[str, list[Figures]]) -> No
 
 
 def report(rows: dict[str, list[Figures]], downloads: list[float]) -> str:
-    def ratio(slow: str, fast: str) -> str:
-        if slow not in rows:
-            return "not measured"
-        return f"{statistics.median(run.wall for run in rows[slow]) / statistics.median(run.wall for run in rows[fast]):.1f}"
-
     lines = [
         "# Verification without a build\n",
         f"Written by `bench/quick.py` on {PROCESSORS} processors, for the 48 packages of `web-app.txt`. Times are medians, with their range.",
-        f"For the bump, the cache holds every package but {BUMPED}.\n",
+        f"For the update, the cache holds every package but {BUMPED}.\n",
         "| | wall, s | CPU, s | memory, MB |\n| --- | --- | --- | --- |",
         *(f"| {name} | {spread([run.wall for run in runs])} | {spread([run.cpu for run in runs])} | {max(run.memory for run in runs):.0f} |"
           for name, runs in rows.items()),
-        f"| bare download of the files of `web-app.txt` | {spread(downloads) if downloads else 'not measured'} | | |\n",
-        "| | goal | measured |\n| --- | --- | --- |",
-        f"| full run of 221d1b6 / empty cache | at least 25 | {ratio(FULL, COLD)} |",
-        f"| nothing changed / `--help` | about 2 | {ratio(WARM, HELP)} |",
-        f"| one package bumped / `--help` | about 4 | {ratio(BUMP, HELP)} |",
-        f"| most memory, MB | 300 | {max(run.memory for name, runs in rows.items() if name != FULL for run in runs):.0f} |",
+        f"| only downloading the files of `web-app.txt` | {spread(downloads) if downloads else 'not measured'} | | |",
     ]
     return "\n".join(lines) + "\n"
 

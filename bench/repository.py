@@ -31,7 +31,7 @@ def monorepo(folder: Path, size: int) -> None:
 
 
 def memory(asaman: Path, work: Path) -> list[str]:
-    lines = ["A generated release of 200 files, in a subfolder that asaman has to find. Memory is that of the largest process.\n",
+    lines = ["The test release has 200 files, in a subfolder that asaman has to find. Memory is that of the largest process.\n",
              "| files in the repository | empty cache, s | MB | cached, s | MB |\n| --- | --- | --- | --- | --- |"]
     for size in SIZES:
         folder = work / str(size)
@@ -58,9 +58,9 @@ def cost(asaman: Path, work: Path, releases: list[str]) -> list[str]:
 
     rows = {"all in one run, mean": [added(releases) for _ in range(3)],
             "a run for each, median": [added([release]) for release in releases]}
-    return [f"\nWith cached repositories, for {', '.join(releases)}. The goal is 0.3 s for a release.",
-            "With local copies in place of the code hosts, as in the stored run, no network time is included.\n",
-            "| added for a release | wall, s | CPU, s |\n| --- | --- | --- |",
+    return [f"\nThe next table shows the time that `--repository` adds with a warm cache, for {', '.join(releases)}.",
+            "The published figures use local copies of the repositories, so they include no network time.\n",
+            "| added per release | wall, s | CPU, s |\n| --- | --- | --- |",
             *(f"| {name} | {statistics.median(run[0] for run in runs):.2f} | {statistics.median(run[1] for run in runs):.2f} |"
               for name, runs in rows.items())]
 

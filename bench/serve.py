@@ -173,8 +173,8 @@ def report(options, servers):
         rates = " | ".join(spread(values, 0) for values in figures[label].values())
         lines.append("| %s | %s | %.0f |" % (label, rates, server.memory()))
     options.o.write_text(
-        "# Serving packages\n\nMade by `bench/serve.py` on %s: %d processors, shared by the server and %d clients. Medians of %d runs in turn, "
-        "with the least and the most. asaman and devpi pass on another index, pypiserver serves a folder.\n\n%s\n"
+        "# Serving packages\n\nMade by `bench/serve.py` on %s: %d processors, shared by the server and %d clients. Medians of %d alternating runs, "
+        "with their range. asaman and devpi proxy another index; pypiserver serves a folder.\n\n%s\n"
         % (datetime.date.today().strftime("%-d %B %Y"), PROCESSORS, CLIENTS, options.n, "\n".join(lines)))
 
 
