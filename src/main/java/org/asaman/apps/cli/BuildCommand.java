@@ -7,8 +7,10 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.asaman.apps.generate.OutputFormat;
 import org.asaman.engine.build.Outcome;
+import org.asaman.engine.build.OutputLayout;
 import org.asaman.engine.service.BuildRequest;
 import org.asaman.engine.service.BuildResult;
 import org.asaman.formats.buildrecord.BuildRecord;
@@ -34,7 +36,8 @@ import picocli.CommandLine.Option;
     footer = {
       "asaman build                  what your lock or requirements file lists",
       "asaman build requirements.txt -o dist",
-      "asaman build .                your own project"
+      "asaman build .                your own project",
+      "asaman build . --release      the same for an upload, into dist/"
     })
 final class BuildCommand extends ProgramCommand {
   @Mixin SourceOptions what = new SourceOptions();
@@ -42,8 +45,15 @@ final class BuildCommand extends ProgramCommand {
   @Option(
       names = {"-o", "--output"},
       paramLabel = "DIR",
-      description = "Write wheels and their records here (default: ${DEFAULT-VALUE}).")
-  Path output = Path.of("./wheels");
+      description =
+          "Write wheels and their records here (default: ./wheels, or the project's dist with --release).")
+  Optional<Path> output = Optional.empty();
+
+  @Option(
+      names = "--release",
+      description =
+          "Write your project's source distribution, and the wheel built from it, ready to upload.")
+  boolean release;
 
   @Option(
       names = "--check",
@@ -86,7 +96,18 @@ final class BuildCommand extends ProgramCommand {
     ResultFiles files = new ResultFiles();
     files.json = json;
     files.prepare(console);
-    what.resolve(false);
+    what.resolve(release);
+    refuseIf(
+        release
+            && (what.projects.size() != 1
+                || !Stream.of(what.requirements, what.sources, what.directories)
+                    .allMatch(List::isEmpty)),
+        "--release takes one project folder",
+        "run asaman build . --release in your project");
+    refuseIf(
+        release && (raw || what.noIsolation),
+        "--release cannot be combined with --raw or --no-isolation",
+        "leave these out, so that others get the same bytes");
     repair.checkUsage(raw);
     BuildRequest request = request();
     Optional<SigningKey> key = evidence.key(console);
@@ -106,7 +127,7 @@ final class BuildCommand extends ProgramCommand {
     int exitCode = new Report(console, common.quiet, json).of(result);
     if (exitCode == ExitCode.OK && !common.quiet && !result.outcomes().isEmpty()) {
       console.line("");
-      howToInstall(result).forEach(console::line);
+      (release ? howToUpload(result) : howToInstall(result)).forEach(console::line);
     }
     return exitCode;
   }
@@ -115,23 +136,27 @@ final class BuildCommand extends ProgramCommand {
   private void sign(BuildResult result, Author author) {
     for (Outcome outcome : result.outcomes()) {
       if (outcome instanceof Outcome.Wheel wheel) {
-        BuildRecord record = BuildRecord.read(Path.of(wheel.file() + BuildRecord.SUFFIX));
+        BuildRecord record = record(wheel);
         if (evidence.folder.isPresent()) {
           new EvidenceFolder(evidence.folder(), author).add(record, wheel.file());
         } else {
-          EvidenceFolder.beside(wheel.file(), record, author);
+          EvidenceFolder.beside(amongRecords(wheel), record, author);
         }
       }
     }
     if (!common.quiet) {
-      String place = evidence.folder.map(Path::toString).orElse("the folder of the wheels");
+      String place =
+          evidence
+              .folder
+              .map(Path::toString)
+              .orElse(release ? layout().records(output()).toString() : "the folder of the wheels");
       console.note("signed what was built, in " + place);
     }
   }
 
   BuildRequest request() {
     return common.request(
-        what, output, raw, keepSources, repair.repair(), remote.choice(console.environment()));
+        what, output(), raw, layout(), repair.repair(), remote.choice(console.environment()));
   }
 
   /// The hashes in a requirements file are those of the sources: pip needs those of the wheels.
@@ -144,7 +169,7 @@ final class BuildCommand extends ProgramCommand {
           .limit(1)
           .toList();
     }
-    String folder = output.normalize().toString();
+    String folder = output().normalize().toString();
     List<String> lines = new ArrayList<>(List.of("To install these wheels and nothing else:"));
     StringBuilder install =
         new StringBuilder(
@@ -163,5 +188,30 @@ final class BuildCommand extends ProgramCommand {
   private String pip() {
     String active = console.environment().getOrDefault("VIRTUAL_ENV", "");
     return active.isEmpty() || Files.exists(Path.of(active, "bin", "pip")) ? "pip" : "uv pip";
+  }
+
+  private Path output() {
+    return output.orElseGet(
+        () -> release ? what.projects.getFirst().resolve("dist").normalize() : Path.of("./wheels"));
+  }
+
+  private OutputLayout layout() {
+    return release
+        ? OutputLayout.RELEASE
+        : keepSources ? OutputLayout.WITH_SOURCES : OutputLayout.WHEELS;
+  }
+
+  private Path amongRecords(Outcome.Wheel wheel) {
+    return layout().records(output()).resolve(String.valueOf(wheel.file().getFileName()));
+  }
+
+  private BuildRecord record(Outcome.Wheel wheel) {
+    return BuildRecord.read(Path.of(amongRecords(wheel) + BuildRecord.SUFFIX));
+  }
+
+  private List<String> howToUpload(BuildResult result) {
+    return ReleaseText.of(
+        output(),
+        result.outcomes().stream().map(Outcome.Wheel.class::cast).map(this::record).toList());
   }
 }

@@ -12,6 +12,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.asaman.engine.build.OutputLayout;
 import org.asaman.engine.build.Repair;
 import org.asaman.engine.build.Settings;
 import org.asaman.engine.environment.AsOf;
@@ -247,15 +248,15 @@ final class CommonOptions {
 
   /// What is asked of a run that brings no wheels to the user.
   BuildRequest request(SourceOptions what, Repair repair, ServerChoice servers) {
-    return request(what, Path.of("wheels"), false, false, repair, servers);
+    return request(what, Path.of("wheels"), false, OutputLayout.WHEELS, repair, servers);
   }
 
-  /// What is asked of a run; `output`, `raw` and `keepSources` are as in [Settings].
+  /// What is asked of a run; `output`, `raw` and `layout` are as in [Settings].
   BuildRequest request(
       SourceOptions what,
       Path output,
       boolean raw,
-      boolean keepSources,
+      OutputLayout layout,
       Repair repair,
       ServerChoice servers) {
     return new BuildRequest(
@@ -274,7 +275,7 @@ final class CommonOptions {
             raw,
             !what.noIsolation,
             what.buildDeps,
-            keepSources,
+            layout,
             repair,
             new ToolchainChoice(what.toolchain.spec, Optional.empty(), toolchainMirror)),
         pythons,

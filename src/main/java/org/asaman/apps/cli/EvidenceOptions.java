@@ -46,7 +46,7 @@ final class EvidenceOptions {
     refuseIf(
         folder.isEmpty() && Files.isSymbolicLink(USUAL),
         USUAL + " is a link to another place",
-        "name the folder with --evidence");
+        "remove the link, or name another folder");
     return folder.orElse(USUAL);
   }
 }

@@ -20,11 +20,12 @@ import picocli.CommandLine.Option;
 /// `asaman lock`: writes down every input of the builds of a requirements file.
 @Command(
     name = "lock",
-    customSynopsis = "asaman lock [FILE] [OPTIONS]",
-    header = "Pin the build tools of all packages in a requirements file.",
+    customSynopsis = "asaman lock [FILE | FOLDER] [OPTIONS]",
+    header = "Pin the build tools of your project, or of all packages in a requirements file.",
     description =
         "Writes NAME.build.toml beside the requirements file: source distributions, build backends,"
-            + " build tools and crates. Keeps what an earlier lock file has and did not change.",
+            + " build tools and crates. Keeps what an earlier lock file has and did not change."
+            + " For a project folder, writes pyproject.build.toml.",
     exitCodeList = {"0:the lock is written, or did not change", "1:something could not be locked"})
 final class LockCommand extends ProgramCommand {
   /// Stands for every project, as in pip.
@@ -93,13 +94,18 @@ final class LockCommand extends ProgramCommand {
   public Integer call() throws InterruptedException {
     common.checkUsage();
     Path requirement = requirement();
-    Path file = LockFile.of(requirement);
+    boolean project = named.project().isPresent();
+    Path file = project ? LockFile.ofProject(requirement) : LockFile.of(requirement);
     if (graph.isPresent() || why.isPresent()) {
       return print(requirement, file);
     }
     SourceOptions what = new SourceOptions();
     what.toolchain = toolchain;
-    what.requirements = List.of(requirement);
+    if (project) {
+      what.projects.add(requirement);
+    } else {
+      what.requirements = List.of(requirement);
+    }
     BuildRequest request = common.request(what, Repair.NONE, remote.choice(console.environment()));
     boolean all = upgrades.contains(ALL);
     LockChoice choice =
@@ -123,23 +129,33 @@ final class LockCommand extends ProgramCommand {
     String chain = " (" + more + " built from source)";
     console.line(
         start
-            + (packages + " packages, " + lock.requirements().size() + " build tools")
+            + (named.project().isPresent() ? "" : packages + " packages, ")
+            + (lock.requirements().size() + " build tools")
             + (lock.fromSource() ? chain : ""));
   }
 
   /// `--upgrade FILE` is the file where no other is named.
   private Path requirement() {
     if (named.isEmpty()) {
-      List<Path> files = upgrades.stream().map(Path::of).filter(Files::isRegularFile).toList();
+      List<Path> files =
+          upgrades.stream()
+              .map(Path::of)
+              .filter(path ->
+                  Files.isRegularFile(path)
+                      || (path.toString().matches("\\.+|.*/.*")
+                          && SourceOptions.project(path).isPresent()))
+              .toList();
       named.files = files;
       upgrades = upgrades.stream().map(v -> files.contains(Path.of(v)) ? ALL : v).toList();
     }
-    return named.file();
+    return named.project().orElseGet(named::file);
   }
 
   private Integer print(Path requirement, Path file) {
     BuildLock lock =
-        LockFile.read(requirement)
+        (named.project().isPresent()
+                ? LockFile.readProject(requirement)
+                : LockFile.read(requirement))
             .orElseThrow(() ->
                 AsamanException.badFile(
                     file, "not found", "make it with asaman lock " + requirement));

@@ -4,6 +4,7 @@ import static org.asaman.formats.problem.AsamanException.refuseIf;
 
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
 import org.asaman.formats.project.ProjectFiles;
 import picocli.CommandLine.Option;
@@ -32,7 +33,9 @@ final class OneRequirement {
 
   /// Where the settings are that count for this.
   Path first() {
-    return isEmpty() ? Path.of("pyproject.toml") : all().getFirst();
+    return isEmpty()
+        ? Path.of("pyproject.toml")
+        : project().map(folder -> folder.resolve("pyproject.toml")).orElse(all().getFirst());
   }
 
   Path file() {
@@ -43,5 +46,16 @@ final class OneRequirement {
         .or(() -> ProjectFiles.otherLock(Path.of("")))
         .orElseThrow(
             () -> CommonOptions.usage("this folder has no requirements or lock file", "name one"));
+  }
+
+  /// The project that is named instead of a file, or this one if it has no such file.
+  Optional<Path> project() {
+    Path here = Path.of("");
+    if (isEmpty()) {
+      return ProjectFiles.preferred(here).or(() -> ProjectFiles.otherLock(here)).isPresent()
+          ? Optional.empty()
+          : SourceOptions.project(Path.of("."));
+    }
+    return all().size() == 1 ? SourceOptions.project(all().getFirst()) : Optional.empty();
   }
 }

@@ -16,6 +16,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CancellationException;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.asaman.engine.store.Owners;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Nearest;
@@ -151,7 +152,11 @@ public final class Program {
           .flatMap(file -> Owners.settings(file).options().stream())
           .filter(word -> {
             OptionSpec option = command.findOption(word.replaceFirst("=.*", ""));
-            boolean ofOther = word.startsWith("--output=") && !(program instanceof BuildCommand);
+            boolean ofOther =
+                (word.startsWith("--output=")
+                        && !(program instanceof BuildCommand build && !build.release))
+                    // The date of the project's own builds says nothing about published wheels.
+                    || (word.startsWith("--exclude-newer=") && command.findOption("--sde") == null);
             // A project that is being verified must not choose the compilers that prove it.
             boolean unsafe =
                 word.startsWith("--toolchain-mirror=") && command.findOption("--toolchain") == null;
@@ -261,6 +266,11 @@ public final class Program {
     Set<String> known = option ? command.optionsMap().keySet() : command.subcommands().keySet();
     String meant =
         Optional.ofNullable(MEANT.get(word.replaceFirst("=.*", "")))
+            .filter(use ->
+                use.matches("(asaman|uv) .*")
+                    || Stream.of(use.split(" "))
+                        .filter(part -> part.startsWith("--"))
+                        .allMatch(known::contains))
             .or(() -> Nearest.to(word, known))
             .map(use -> "use " + use + "; ")
             .orElse("");

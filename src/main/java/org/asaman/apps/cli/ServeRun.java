@@ -17,6 +17,7 @@ import org.asaman.apps.serve.Jobs;
 import org.asaman.apps.serve.Wheel;
 import org.asaman.apps.serve.Wheels;
 import org.asaman.engine.build.Outcome;
+import org.asaman.engine.build.OutputLayout;
 import org.asaman.engine.build.Repair;
 import org.asaman.engine.environment.AsOf;
 import org.asaman.engine.event.Event;
@@ -379,7 +380,8 @@ final class ServeRun implements Jobs {
     BuildRequest request =
         options
             .common
-            .request(what, folder.resolve("wheels"), false, false, Repair.NONE, servers)
+            .request(
+                what, folder.resolve("wheels"), false, OutputLayout.WHEELS, Repair.NONE, servers)
             .withPython(listed.builds().getFirst().interpreter().executable())
             .asOf(
                 AsOf.choices(

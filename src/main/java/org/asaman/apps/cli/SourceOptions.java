@@ -150,10 +150,9 @@ final class SourceOptions {
   }
 
   private void add(Path target) {
-    if (isProject(target)) {
-      projects.add(target);
-    } else if (target.endsWith("pyproject.toml") || target.endsWith("setup.py")) {
-      projects.add(target.resolveSibling("."));
+    Optional<Path> project = project(target);
+    if (project.isPresent()) {
+      projects.add(project.get());
     } else if (Files.isDirectory(target)) {
       directories.add(target);
     } else if (SDIST.matcher(target.toString()).matches()) {
@@ -175,8 +174,12 @@ final class SourceOptions {
     boolean needsLock = lockOption().isPresent();
     String option = lockOption().orElse("");
     refuseIf(
-        needsLock && !Stream.of(sources, directories, projects).allMatch(List::isEmpty),
-        option + " needs a lock file, and only requirements files have one",
+        needsLock && !(sources.isEmpty() && directories.isEmpty()),
+        option + " needs a lock file, and a source distribution has none",
+        "name a requirements file");
+    refuseIf(
+        !projects.isEmpty() && (bundle.isPresent() || buildDeps == BuildDeps.SOURCE),
+        "--bundle and --build-deps=source are not for project folders",
         "name a requirements file");
     refuseIf(
         needsLock && noIsolation,
@@ -200,5 +203,14 @@ final class SourceOptions {
         files.isEmpty()
             ? "name a file, a project folder or a source distribution"
             : "name one of " + String.join(", ", files));
+  }
+
+  /// The project's folder, if a target names one.
+  static Optional<Path> project(Path target) {
+    return Optional.of(
+            target.endsWith("pyproject.toml") || target.endsWith("setup.py")
+                ? target.resolveSibling(".")
+                : target)
+        .filter(SourceOptions::isProject);
   }
 }

@@ -31,7 +31,7 @@ import picocli.CommandLine.Option;
     header = "Rebuild wheels under different conditions and show what changes them.",
     description =
         "Changes the clock, the number of processors and more, and names the cause of every"
-            + " difference. For a project folder it also shows what would change the wheel if you"
+            + " difference. For a project folder it tests the source distribution too, and shows what would change the wheel if you"
             + " built it without asaman, and how to fix that.",
     exitCodeList = {"0:all are reproducible", "1:something is not, or was not built"},
     footer = {"asaman stress .", "asaman stress requirements.txt --html report.html"})

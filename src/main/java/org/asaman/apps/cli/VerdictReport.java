@@ -56,7 +56,8 @@ record VerdictReport(Console console, boolean quiet, ResultFiles files, List<Pat
 
   private void explain(Verdict verdict) {
     console.line("");
-    console.line(verdict.subject() + ": " + verdict.result());
+    console.line(
+        (verdict.isSdist() ? verdict.filename() : verdict.subject()) + ": " + verdict.result());
     verdict
         .problem()
         .ifPresent(problem -> Wording.lines(problem).forEach(line -> console.line("  " + line)));
@@ -73,7 +74,7 @@ record VerdictReport(Console console, boolean quiet, ResultFiles files, List<Pat
     }
     notes.forEach((note, subjects) -> {
       console.line("");
-      console.line("note: " + note + " (" + some(subjects) + ")");
+      console.line("note: " + note + " (" + some(subjects.stream().distinct().toList()) + ")");
     });
   }
 
@@ -132,15 +133,13 @@ record VerdictReport(Console console, boolean quiet, ResultFiles files, List<Pat
   }
 
   private void sum(List<Verdict> verdicts) {
-    long reproducible = verdicts.stream().filter(Verdict::isReproducible).count();
+
     List<List<Finding>> tried = verdicts.stream().flatMap(v -> v.naked().stream()).toList();
     console.line("");
-    console.line(
-        reproducible
-            + " of "
-            + verdicts.size()
-            + (verdicts.size() == 1 ? " wheel is" : " wheels are")
-            + " reproducible");
+    if (verdicts.stream().anyMatch(Verdict::isSdist)) {
+      count(verdicts.stream().filter(Verdict::isSdist).toList(), "source distribution");
+    }
+    count(verdicts.stream().filter(verdict -> !verdict.isSdist()).toList(), "wheel");
     if (!tried.isEmpty()) {
       console.line(
           "with other tools, and SOURCE_DATE_EPOCH set: "
@@ -148,5 +147,16 @@ record VerdictReport(Console console, boolean quiet, ResultFiles files, List<Pat
               + " of "
               + tried.size());
     }
+  }
+
+  private void count(List<Verdict> verdicts, String kind) {
+    console.line(
+        verdicts.stream().filter(Verdict::isReproducible).count()
+            + " of "
+            + verdicts.size()
+            + " "
+            + kind
+            + (verdicts.size() == 1 ? " is" : "s are")
+            + " reproducible");
   }
 }

@@ -168,9 +168,13 @@ class VerifyCommand extends ProgramCommand {
 
   static CommandLine forHostedWheels(CommandLine commandLine) {
     CommandSpec command = commandLine.getCommandSpec();
-    for (String name : List.of("--sde", "--as-of", "--no-hash")) {
+    for (String name : List.of("--sde", "--no-hash")) {
       command.remove(command.findOption(name));
     }
+    describe(
+        command,
+        "--as-of",
+        "Start with build tools released before this date (default: the day each wheel was uploaded).");
     describe(
         command,
         "--python",

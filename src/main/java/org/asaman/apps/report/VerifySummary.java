@@ -14,6 +14,7 @@ import org.asaman.formats.config.VerifyConfig;
 import org.asaman.proof.evidence.Witnesses;
 import org.asaman.proof.model.Cause;
 import org.asaman.proof.model.ContentOutcome;
+import org.asaman.proof.model.Publication;
 import org.asaman.proof.model.Publisher;
 import org.asaman.proof.model.Result;
 import org.asaman.proof.model.VerificationResult;
@@ -37,6 +38,11 @@ record VerifySummary(Verification verification, Consumer<String> out) {
     name(
         "not counted, as no such wheel is published: ",
         verification.with(Decision.NotCounted.class).stream());
+    name(
+        "not published yet, so compared with the source distribution beside it: ",
+        verification.entries().stream()
+            .map(Verification.Entry::wheel)
+            .filter(wheel -> wheel.publication().status() == Publication.Status.NOT_YET));
     name(
         "compiled, which is no proof: ",
         verification.entries().stream()

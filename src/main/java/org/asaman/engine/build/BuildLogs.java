@@ -29,11 +29,7 @@ record BuildLogs(Store store, Supplier<SystemPackages> system, boolean isolation
         system.get(),
         !isolation
             ? LogCause.Tools.INTERPRETER
-            : isProject(source) ? LogCause.Tools.PROJECT : LogCause.Tools.PACKAGE);
-  }
-
-  private static boolean isProject(SourcePackage source) {
-    return source.name().value().equals(ProjectSource.NAME);
+            : source.isFolder() ? LogCause.Tools.PROJECT : LogCause.Tools.PACKAGE);
   }
 
   /// The wheel that a build gave, or its failure.
@@ -50,19 +46,19 @@ record BuildLogs(Store store, Supplier<SystemPackages> system, boolean isolation
     LogExplanation explanation = explain(source, result);
     return new AsamanException(
         new Problem.BuildFailed(
-            isProject(source) ? "the project" : source.subject(),
+            source.subject(),
             what,
             explanation.lines(),
             keep(source, result).toString(),
             explanation
                 .hint()
-                .replace("PACKAGE", source.name().value())
+                .replace("PACKAGE", source.isFolder() ? "YOUR-PROJECT" : source.name().value())
                 .replace("X.Y", "" + source.version())));
   }
 
   /// Where the whole log of a build can be read; builds with other logs have other files.
   Path keep(SourcePackage source, ActionResult result) {
-    String name = source.name() + "-" + source.version() + "-";
+    String name = source.isFolder() ? "sdist-" : source.name() + "-" + source.version() + "-";
     Path log =
         store.root().resolve("logs").resolve(name + result.log().hash().substring(0, 8) + ".log");
     try {

@@ -229,6 +229,7 @@ final class BuildRun<T> {
         .<RequirementSource>map(Job.Recorded::requirements)
         .or(() ->
             job.locked().map(lock -> RequirementSource.Locked.of(source, lock, parts.interpreter)))
+        .or(() -> job.project().map(sdist -> sdist.tools().of(source, parts)))
         .orElseGet(() -> parts.resolved(source, newest));
   }
 

@@ -12,6 +12,7 @@ import org.asaman.engine.exec.SandboxChoice;
 import org.asaman.engine.index.IndexOptions;
 import org.asaman.engine.index.PackageIndex;
 import org.asaman.engine.lockfile.BuildLock;
+import org.asaman.engine.lockfile.LockFile;
 import org.asaman.engine.python.Interpreter;
 import org.asaman.engine.remote.Cluster;
 import org.asaman.engine.toolchain.PinnedToolchain;
@@ -49,8 +50,8 @@ public record BuildSetup(
     if (settings.isolation() && jobs.stream().anyMatch(job -> job.locked().isEmpty())) {
       parts.configuration.begin(); // asking pip takes as long as all else where nothing changed
     }
-    boolean locked = jobs.stream().allMatch(job -> job.locked().isPresent());
-    return new BuildRun<>(parts, new PackageBuild(parts, earlier, locked), jobs).run();
+
+    return new BuildRun<>(parts, new PackageBuild(parts, earlier, jobs), jobs).run();
   }
 
   /// What a run with this setup gave before.
@@ -71,11 +72,11 @@ public record BuildSetup(
       Listener listener)
       throws InterruptedException {
     RunParts parts = parts(jobs, listener);
-    WheelHandler<T> then = handler.apply(new Rebuilds(parts, anew));
+    WheelHandler<T> then = handler.apply(new Rebuilds(parts, anew, ProjectSdist.byDigest(jobs)));
     return new BuildRun<>(
             parts,
             place
-                ? new PlacedFirst<>(new PackageBuild(parts, new EarlierWheels(), false), then)
+                ? new PlacedFirst<>(new PackageBuild(parts, new EarlierWheels(), jobs), then)
                 : then,
             jobs)
         .run();
@@ -96,9 +97,28 @@ public record BuildSetup(
     }
   }
 
-  /// Has the build backend of a project's folder make its source distribution.
-  public Path sdist(Path project, Listener listener) throws InterruptedException {
-    return new ProjectSource(new RunParts(this, listener, false)).sdist(project);
+  /// Makes the source distribution of a project's folder, and returns the job that builds its
+  /// wheel.
+  ///
+  /// @param lockedBy the option that requires the project's lock
+  public Job job(Path project, Optional<String> lockedBy, Listener listener)
+      throws InterruptedException {
+    Optional<BuildLock> lock =
+        settings.isolation() ? LockFile.readProject(project) : Optional.empty();
+    BuildSetup setup =
+        lock.flatMap(BuildLock::toolchain)
+            .filter(pinned -> settings.toolchain().allows(Optional.of(pinned)))
+            .map(this::with)
+            .orElse(this);
+    return new ProjectBuild(new RunParts(setup, listener, false), project).job(lock, lockedBy);
+  }
+
+  /// Pins the build tools of a project's folder.
+  ///
+  /// @param old is kept if it still holds
+  public BuildLock lock(Path project, Optional<BuildLock> old, Listener listener)
+      throws InterruptedException {
+    return new ProjectLock(new RunParts(this, listener, true), project).make(old);
   }
 
   /// What makes wheels of another's again, with this interpreter.

@@ -8,7 +8,8 @@ import org.asaman.formats.digest.Digest;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.wheel.Change;
 
-/// A checked wheel in the store, with all that it was made of.
+/// A checked wheel in the store, with all that it was made of. The source distribution of a project
+/// has this form too.
 ///
 /// @param raw the wheel as the backend wrote it
 /// @param plain the wheel that other builds install: never repaired, whatever is handed out

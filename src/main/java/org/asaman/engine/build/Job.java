@@ -9,7 +9,14 @@ import org.asaman.engine.toolchain.PinnedToolchain;
 import org.asaman.formats.config.Config;
 
 /// One thing to be built, with its place in a lock or a record if it has one.
-public record Job(SdistRequest wanted, Optional<Locked> locked, Optional<Recorded> recorded) {
+public record Job(
+    SdistRequest wanted,
+    Optional<Locked> locked,
+    Optional<Recorded> recorded,
+    Optional<ProjectSdist> project) {
+  public Job(SdistRequest wanted, Optional<Locked> locked, Optional<Recorded> recorded) {
+    this(wanted, locked, recorded, Optional.empty());
+  }
 
   public Job(SdistRequest wanted, Optional<Locked> locked) {
     this(wanted, locked, Optional.empty());
@@ -30,6 +37,7 @@ public record Job(SdistRequest wanted, Optional<Locked> locked, Optional<Recorde
   public Optional<PinnedToolchain> toolchain() {
     return locked
         .flatMap(place -> place.lock().toolchain())
-        .or(() -> recorded.flatMap(Recorded::toolchain));
+        .or(() -> recorded.flatMap(Recorded::toolchain))
+        .or(() -> project.flatMap(sdist -> sdist.tools().lock()).flatMap(BuildLock::toolchain));
   }
 }

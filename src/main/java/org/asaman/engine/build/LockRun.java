@@ -181,7 +181,7 @@ public final class LockRun {
   private LockedPackage lock(Fetched fetched, Optional<Instant> newest)
       throws InterruptedException {
     SourcePackage source = fetched.source();
-    Attempts.Attempt attempt = ask(source, parts.resolved(source, newest));
+    Attempts.Attempt attempt = ask(parts, source, parts.resolved(source, newest));
     BuildRequirements resolved = attempt.requirements();
     parts
         .dateWarnings(resolved)
@@ -193,13 +193,14 @@ public final class LockRun {
       if (!requirements.containsKey(pin.release())) {
         requirements.put(
             pin.release(),
-            new LockedRequirement(pin.release(), files(pin, wheel), Optional.empty()));
+            new LockedRequirement(
+                pin.release(), files(parts.buildIndex, pin, wheel), Optional.empty()));
       }
     }
     LockedPackage entry =
         new LockedPackage(
             source.release(),
-            sdist(fetched),
+            Optional.of(sdist(fetched)),
             !(fetched.wanted() instanceof SdistRequest.ForBuild),
             resolved.asOf(),
             resolved.undated(),
@@ -214,7 +215,7 @@ public final class LockRun {
     return entry;
   }
 
-  private Attempts.Attempt ask(SourcePackage source, RequirementSource from)
+  static Attempts.Attempt ask(RunParts parts, SourcePackage source, RequirementSource from)
       throws InterruptedException {
     Attempts.Attempt attempt = parts.attempts.ask(source, from);
     return switch (Backend.answer(attempt.result(), parts.store)) {
@@ -251,8 +252,8 @@ public final class LockRun {
   }
 
   /// Every file of the version that an index states a hash of, and the one that was installed.
-  private List<DistributionFile> files(BuildPin pin, ToolWheel installed) {
-    return parts.buildIndex.project(pin.name()).stream()
+  static List<DistributionFile> files(PackageIndex index, BuildPin pin, ToolWheel installed) {
+    return index.project(pin.name()).stream()
         .flatMap(project -> project.files().stream())
         .filter(file -> file.version(pin.name()).filter(pin.version()::equals).isPresent())
         .flatMap(file -> {

@@ -63,9 +63,11 @@ record LogCause(String kind, Pattern line, String names) {
       case "fetch" -> download(match.groupCount() > 0 ? named : wanted(log, at));
       case "network" -> download(named);
       case "version" ->
-          "the build asks git for its version; build the source distribution of the index, or"
-              + " name the version"
-              + setting("environment = { SETUPTOOLS_SCM_PRETEND_VERSION = \"X.Y\" }");
+          tools == Tools.PROJECT
+              ? "the build asks git for its version; commit and tag the project, or set SETUPTOOLS_SCM_PRETEND_VERSION"
+              : "the build asks git for its version; build the source distribution of the index, or"
+                  + " name the version"
+                  + setting("environment = { SETUPTOOLS_SCM_PRETEND_VERSION = \"X.Y\" }");
       case "rust" -> newerRust(log, system);
       default -> system.hint(Kind.valueOf(kind.toUpperCase(Locale.ROOT)), named);
     };

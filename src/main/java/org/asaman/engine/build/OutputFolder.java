@@ -31,15 +31,21 @@ final class OutputFolder {
   private static final Duration LONG_AGO = Duration.ofDays(1);
 
   private final Path folder;
+  private final Path records;
   private final Map<String, Digest> placed = new ConcurrentHashMap<>();
   private final Store store;
   private final UserPrincipal user;
 
   OutputFolder(Path folder, Store store) {
+    this(folder, OutputLayout.WHEELS, store);
+  }
+
+  OutputFolder(Path folder, OutputLayout layout, Store store) {
+    this.records = layout.records(folder);
     this.folder = folder;
     this.store = store;
     try {
-      Files.createDirectories(folder);
+      Files.createDirectories(records);
       user = Permissions.user();
       sweep(folder, Instant.now().minus(LONG_AGO));
     } catch (IOException e) {
@@ -60,7 +66,12 @@ final class OutputFolder {
               "",
               "was built twice with different content; keep only one of the two requirements"));
     }
-    Path beside = place(fileName + BuildRecord.SUFFIX, record);
+    Path beside = place(records.resolve(fileName + BuildRecord.SUFFIX), record);
+    if (!records.equals(folder)) {
+      delete(
+          folder.resolve(
+              fileName + BuildRecord.SUFFIX)); // of an earlier build, and no file to upload
+    }
     try {
       return place(fileName, wheel);
     } catch (AsamanException e) {
@@ -79,7 +90,10 @@ final class OutputFolder {
 
   /// Places a file of the store, unless the very same is there and nobody else can change it.
   Path place(String fileName, Digest content) {
-    Path target = folder.resolve(fileName);
+    return place(folder.resolve(fileName), content);
+  }
+
+  private Path place(Path target, Digest content) {
     if (isOwn(target) && isThere(target, content)) {
       return target;
     }
@@ -146,6 +160,6 @@ final class OutputFolder {
 
   private static AsamanException failed(Path path, IOException e) {
     return AsamanException.badFile(
-        path, "cannot be written", e, "choose another folder with --output");
+        path, "cannot be written", e, "correct that, or choose another output folder");
   }
 }

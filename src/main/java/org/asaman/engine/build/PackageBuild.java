@@ -19,15 +19,16 @@ final class PackageBuild implements WheelHandler<Outcome> {
   private final RunParts parts;
   private final EarlierWheels earlier;
   private final boolean locked;
+  private final Set<Digest> projects;
   private final OutputFolder output;
   private final Supplier<Set<Tag>> tags;
 
-  /// @param locked whether a lock names the build tools of all
-  PackageBuild(RunParts parts, EarlierWheels earlier, boolean locked) {
+  PackageBuild(RunParts parts, EarlierWheels earlier, List<Job> jobs) {
     this.parts = parts;
-    this.locked = locked;
+    this.locked = jobs.stream().allMatch(job -> job.locked().isPresent());
+    this.projects = ProjectSdist.byDigest(jobs).keySet();
     this.earlier = earlier;
-    this.output = new OutputFolder(parts.settings.output(), parts.store);
+    this.output = new OutputFolder(parts.settings.output(), parts.settings.layout(), parts.store);
     this.tags = new Lazy<>(() -> Set.copyOf(parts.interpreter.tags()));
   }
 
@@ -66,7 +67,7 @@ final class PackageBuild implements WheelHandler<Outcome> {
                   + " had different content, such as from another Python; it is replaced"));
     }
     Path file = output.place(made.fileName(), made.digest(), record);
-    if (parts.settings.keepSources()) {
+    if (parts.settings.layout() != OutputLayout.WHEELS) {
       Path _ = output.place(source.sdist().fileName(), source.sdist().digest());
     }
     Event.Outcome how = made.cached() ? Event.Outcome.CACHED : Event.Outcome.BUILT;
@@ -90,11 +91,14 @@ final class PackageBuild implements WheelHandler<Outcome> {
         .requirements()
         .asOf()
         .filter(asOf -> !locked && asOf.reason() == AsOf.Reason.TODAY)
+        .filter(_ -> !projects.contains(made.source().sdist().digest()))
         .ifPresent(asOf ->
             warnings.add(
                 "its upload date is not known, so it uses the build tools of "
                     + asOf.instant().toString().substring(0, 10)
-                    + "; asaman lock pins them"));
+                    + (made.source().sdist().url().isPresent()
+                        ? "; asaman lock pins them"
+                        : "; choose a date with --exclude-newer")));
     if (!locked) {
       warnings.addAll(parts.dateWarnings(made.attempt().requirements()));
     }

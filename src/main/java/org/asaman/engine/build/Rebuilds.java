@@ -2,6 +2,7 @@ package org.asaman.engine.build;
 
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 import org.asaman.engine.environment.Environments.PreparedEnvironment;
@@ -26,7 +27,10 @@ public final class Rebuilds {
   private final boolean anew;
   private final Lazy<Optional<String>> noClock;
 
-  Rebuilds(RunParts parts, boolean anew) {
+  private final Map<Digest, ProjectSdist> projects;
+
+  Rebuilds(RunParts parts, boolean anew, Map<Digest, ProjectSdist> projects) {
+    this.projects = projects;
     this.parts = parts;
     this.anew = anew;
     this.noClock =
@@ -44,6 +48,12 @@ public final class Rebuilds {
   /// A rebuild with another clock did not end: it says nothing about the wheel.
   public static final class ClockHangs extends RuntimeException {
     private static final long serialVersionUID = 1;
+  }
+
+  /// The source distribution of a wheel, if this run made it of a project's folder.
+  public Optional<BuiltWheel> sdistOf(BuiltWheel wheel) {
+    return Optional.ofNullable(projects.get(wheel.source().sdist().digest()))
+        .map(ProjectSdist::built);
   }
 
   /// Why no rebuild can have another clock; empty if they can.
@@ -78,7 +88,7 @@ public final class Rebuilds {
         attempt.crates(),
         attempt.known(),
         false,
-        variant);
+        wheel.source().isFolder() ? SdistMaker.variant(variant) : variant);
   }
 
   private ActionResult evaluate(BuiltWheel wheel, BuildVariant variant, Action action)
@@ -137,6 +147,13 @@ public final class Rebuilds {
 
   private Rebuilt rebuilt(BuiltWheel before, ActionResult result, BuildVariant variant)
       throws InterruptedException {
+    if (before.source().isFolder() && result.exitCode() == 0) {
+      try {
+        return new SdistMaker(parts).read(before.source(), result);
+      } catch (AsamanException e) {
+        return new Rebuilt.Nothing(Wording.oneLine(e.problem()));
+      }
+    }
     return switch (Backend.answer(result, parts.store)) {
       case Backend.Built built -> checked(before, built, variant);
       case Backend.Requires(var requirements) ->

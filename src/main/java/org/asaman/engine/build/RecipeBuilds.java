@@ -92,21 +92,23 @@ public final class RecipeBuilds {
   /// Reads a folder as the source of a release. Temporary files go to `work`.
   public SourcePackage source(Path project, Release release, PackageConfig config, Path work) {
     String name = "repository.tar.gz";
-    return parts.sources.get(new ProjectSource(parts).pack(project, work, name), release, config);
+    return parts.sources.get(new CommitArchive(parts).pack(project, work, name), release, config);
   }
 
   /// Has the backend make a source distribution, and places it in `work`.
   public Path sdist(SourcePackage source, Tools.Resolved tools, BuildVariant variant, Path work)
       throws InterruptedException {
-    return new ProjectSource(parts)
-        .sdist(
+    SdistMaker maker = new SdistMaker(parts);
+    return maker.place(
+        maker.make(
             with(source, tools.pins(), tools.instead()),
             new RequirementSource.Resolved(() ->
                 List.of(
                     new AsOf(tools.asOf(), AsOf.Reason.ASKED),
                     new AsOf(Instant.now().truncatedTo(ChronoUnit.DAYS), AsOf.Reason.ASKED))),
-            variant,
-            work);
+            parts.offered,
+            variant),
+        work);
   }
 
   public Store store() {
@@ -175,5 +177,19 @@ public final class RecipeBuilds {
         source.cargo(),
         config,
         source.lockedTime());
+  }
+
+  /// The date for build tools that the user named.
+  public Optional<Instant> askedDate() {
+    return parts.settings.asOf().map(AsOf::instant);
+  }
+
+  /// The canonical form of a rebuilt wheel.
+  public Made canonical(SourcePackage source, Made made, long epoch) {
+    Digest wheel =
+        new CanonicalForms(parts.store, epoch)
+            .of(source, new Backend.Built(made.fileName(), made.wheel()))
+            .digest();
+    return new Made(made.fileName(), wheel, made.installed(), made.action(), made.crates());
   }
 }

@@ -36,8 +36,6 @@ import org.asaman.formats.wheel.WheelName;
 ///
 /// @param job builds it from the sdist and with the very build requirements that the record names
 public record RecordedWheel(Path wheel, Digest digest, BuildRecord record, Job job) {
-  /// The end of 2107, as of the times in a zip.
-  private static final long LAST_EPOCH = 4_354_819_199L;
 
   /// Reads the record of a wheel, and compares the wheel with it.
   public static RecordedWheel read(Path wheel) {
@@ -129,7 +127,7 @@ public record RecordedWheel(Path wheel, Digest digest, BuildRecord record, Job j
 
   private static Job job(Path file, BuildRecord record) {
     BuildRecord.Inputs inputs = record.inputs();
-    if (inputs.sourceDateEpoch() < 0 || inputs.sourceDateEpoch() > LAST_EPOCH) {
+    if (inputs.sourceDateEpoch() < 0 || inputs.sourceDateEpoch() > Settings.LAST_EPOCH) {
       throw new IllegalArgumentException("a time that no wheel has");
     }
     DistributionFile sdist = sdist(inputs.sdist(), record.run());

@@ -175,6 +175,7 @@ final class RunParts {
   IndexWheels wheels(Job job) {
     return job.locked()
         .map(lock -> locked.computeIfAbsent(lock.file(), _ -> offered.knowing(lock.lock()::files)))
+        .or(() -> job.project().map(sdist -> sdist.tools().wheels(this)))
         .orElse(offered);
   }
 

@@ -20,11 +20,14 @@ public record Settings(
     boolean raw,
     boolean isolation,
     BuildDeps buildDeps,
-    boolean keepSources,
+    OutputLayout layout,
     Repair repair,
     ToolchainChoice toolchain) {
   /// The SOURCE_DATE_EPOCH of builds that name no other: 29 June 2011.
   public static final long DEFAULT_EPOCH = 1309379017L;
+
+  /// The end of 2107, as of the times in a zip.
+  public static final long LAST_EPOCH = 4_354_819_199L;
 
   public boolean fromSource() {
     return buildDeps == BuildDeps.SOURCE;
@@ -41,7 +44,7 @@ public record Settings(
         raw,
         isolation,
         buildDeps,
-        keepSources,
+        layout,
         repair,
         toolchain);
   }
@@ -49,38 +52,18 @@ public record Settings(
   /// The same, with so many builds at once.
   public Settings withJobs(int other) {
     return new Settings(
-        epoch,
-        output,
-        other,
-        asOf,
-        timeout,
-        raw,
-        isolation,
-        buildDeps,
-        keepSources,
-        repair,
-        toolchain);
+        epoch, output, other, asOf, timeout, raw, isolation, buildDeps, layout, repair, toolchain);
   }
 
   /// The same, with another SOURCE_DATE_EPOCH.
   public Settings withEpoch(long other) {
     return new Settings(
-        other,
-        output,
-        jobs,
-        asOf,
-        timeout,
-        raw,
-        isolation,
-        buildDeps,
-        keepSources,
-        repair,
-        toolchain);
+        other, output, jobs, asOf, timeout, raw, isolation, buildDeps, layout, repair, toolchain);
   }
 
   /// The same, with these compilers.
   public Settings with(ToolchainChoice other) {
     return new Settings(
-        epoch, output, jobs, asOf, timeout, raw, isolation, buildDeps, keepSources, repair, other);
+        epoch, output, jobs, asOf, timeout, raw, isolation, buildDeps, layout, repair, other);
   }
 }

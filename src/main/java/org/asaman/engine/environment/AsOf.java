@@ -26,6 +26,8 @@ public record AsOf(Instant instant, Reason reason) {
     INTERPRETER_RELEASE,
     /// Nothing resolved as of the package's own date: it is the newest upload time in the file.
     NEWEST_IN_FILE,
+    /// It is the time of the commit that a release is made of.
+    COMMIT,
     /// No index knows the sdist or its upload time: it is the beginning of this day (UTC).
     TODAY;
 
@@ -69,7 +71,7 @@ public record AsOf(Instant instant, Reason reason) {
       Interpreter interpreter,
       Instant now) {
     if (uploaded.isEmpty()) {
-      return List.of(new AsOf(now.truncatedTo(ChronoUnit.DAYS), Reason.TODAY));
+      return List.of(today(now));
     }
     AsOf own = new AsOf(uploaded.get(), Reason.UPLOAD_TIME);
     AsOf first =
@@ -81,5 +83,16 @@ public record AsOf(Instant instant, Reason reason) {
         .filter(first.instant()::isBefore)
         .map(newest -> List.of(first, new AsOf(newest, Reason.NEWEST_IN_FILE)))
         .orElse(List.of(first));
+  }
+
+  /// The moment for a release of a commit. Tools that are older than the interpreter may not run on
+  /// it.
+  public static AsOf ofCommit(Instant time, Interpreter interpreter) {
+    AsOf first = choices(Optional.of(time), Optional.empty(), interpreter, time).getFirst();
+    return first.reason == Reason.UPLOAD_TIME ? new AsOf(time, Reason.COMMIT) : first;
+  }
+
+  public static AsOf today(Instant now) {
+    return new AsOf(now.truncatedTo(ChronoUnit.DAYS), Reason.TODAY);
   }
 }

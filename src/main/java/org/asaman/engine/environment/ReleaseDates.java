@@ -35,8 +35,8 @@ public record ReleaseDates(Store store, PackageIndex index) {
   /// Tools write fixed times before this one (2007): 1970, 1980 and 2006.
   private static final long EARLIEST = 1167609600L;
 
-  /// The fixed times of Flit and Poetry (2016), and of Hatchling (2020-02-02).
-  private static final Set<Long> FIXED = Set.of(1451606400L, 1580601600L);
+  /// The fixed times of asaman (2011), of Flit and Poetry (2016), and of Hatchling (2020-02-02).
+  private static final Set<Long> FIXED = Set.of(1309379016L, 1309379017L, 1451606400L, 1580601600L);
 
   /// The most releases that one search downloads.
   private static final int MOST_PROBES = 16;

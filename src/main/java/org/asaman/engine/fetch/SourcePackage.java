@@ -34,6 +34,9 @@ public record SourcePackage(
     CargoFiles cargo,
     PackageConfig config,
     Optional<Instant> lockedTime) {
+  /// Stands for the name and version of a project's folder.
+  public static final Release FOLDER = Release.parse("project==0");
+
   /// Takes the time from the entry with this sdist's hash.
   SourcePackage datedBy(List<LockedFile> files) {
     Hash hash = new Hash("sha256", sdist.digest().hash());
@@ -66,7 +69,7 @@ public record SourcePackage(
 
   /// The name and version as they are shown, and as the build path has them.
   public String subject() {
-    return name + " " + version;
+    return isFolder() ? sdist.fileName() : name + " " + version;
   }
 
   public Release release() {
@@ -84,5 +87,10 @@ public record SourcePackage(
   /// Whether what the backend asks for counts.
   public boolean heedsBackend() {
     return config.buildRequires().isEmpty();
+  }
+
+  /// Whether this is a project's folder, whose backend has yet to name it.
+  public boolean isFolder() {
+    return sdist.digest().equals(tree);
   }
 }

@@ -17,6 +17,8 @@ import org.asaman.engine.index.Hashes;
 import org.asaman.engine.index.PackageIndex;
 import org.asaman.engine.index.Sdist;
 import org.asaman.engine.index.SdistFinder;
+import org.asaman.engine.source.BuildSystem;
+import org.asaman.engine.source.CargoFiles;
 import org.asaman.engine.source.SourceTree;
 import org.asaman.engine.source.SourceTree.Entry;
 import org.asaman.engine.store.Store;
@@ -78,6 +80,37 @@ public record Sources(
   public SourcePackage get(Path archive, Release release, PackageConfig config) {
     SdistFile file = local(archive, List.of());
     return sourcePackage(release, file, unpacked().facts(file, config, ""), config);
+  }
+
+  /// Takes the files of a checkout as a source.
+  ///
+  /// @param directory where the project lies in them
+  /// @param folder the project as the user named it
+  public SourcePackage get(SourceTree files, String directory, Path folder, PackageConfig own) {
+    Digest tree = store(files, store);
+    String shown =
+        folder.normalize().toString().isEmpty()
+            ? "the project"
+            : "the project in " + folder.normalize();
+    return sourcePackage(
+        SourcePackage.FOLDER,
+        new SdistFile(shown, tree, Optional.empty(), Optional.empty()),
+        new SourceFacts(
+            tree,
+            Optional.empty(),
+            Optional.empty(),
+            BuildSystem.ofFolder(files, directory, store, folder),
+            CargoFiles.of(files, directory)),
+        new PackageConfig(
+            Optional.empty(),
+            List.of(),
+            own.environment(),
+            own.configSettings(),
+            List.of(),
+            List.of(),
+            directory,
+            own.timeout(),
+            own.network()));
   }
 
   /// An extra source, checked against its hashes.

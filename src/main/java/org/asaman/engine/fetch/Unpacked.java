@@ -36,7 +36,7 @@ record Unpacked(Store store, Function<ExtraSource, Digest> fetch) {
 
   /// Reads the sdist again if the store has lost a part of its tree.
   void restore(SourcePackage source) {
-    if (!Tree.isWhole(source.tree(), store)) {
+    if (!source.isFolder() && !Tree.isWhole(source.tree(), store)) {
       SourceFacts _ = read(source.sdist(), source.config(), source.subject());
     }
   }

@@ -41,18 +41,22 @@ public record Git(
     this(folder, environment, limit, mostBytes, List.of(), () -> false);
   }
 
-  /// These need no work tree, so they apply no filter unless an option asks for it.
+  /// These apply no filter unless an option asks for it.
   private static final Set<String> COMMANDS =
       Set.of(
           "cat-file",
+          "check-attr",
           "config",
           "fetch",
+          "for-each-ref",
           "init",
           "log",
+          "ls-files",
           "ls-remote",
           "ls-tree",
           "merge-base",
-          "rev-parse");
+          "rev-parse",
+          "symbolic-ref");
 
   private static final List<String> SETTINGS =
       List.of(

@@ -10,6 +10,7 @@ import org.asaman.engine.environment.AsOf;
 import org.asaman.engine.environment.BuildPin;
 import org.asaman.engine.environment.ToolWheel;
 import org.asaman.engine.index.DistributionFile;
+import org.asaman.engine.python.Interpreter;
 import org.asaman.engine.toolchain.PinnedToolchain;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
@@ -70,5 +71,14 @@ public record BuildLock(
             requirement.files().stream()
                 .filter(file -> pin.hashes().containsAll(file.hashes()))
                 .toList());
+  }
+
+  /// The one entry of a project's lock.
+  public LockedPackage project() {
+    return requested().getFirst();
+  }
+
+  public boolean isFor(Interpreter other) {
+    return interpreter.fits(LockedInterpreter.of(other));
   }
 }

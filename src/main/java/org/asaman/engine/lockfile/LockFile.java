@@ -15,7 +15,23 @@ import org.asaman.formats.problem.AsamanException;
 public final class LockFile {
   private static final String SUFFIX = ".build.toml";
 
+  /// The lock of a project's own build tools.
+  public static final String OF_PROJECT = "pyproject" + SUFFIX;
+
   private LockFile() {}
+
+  public static Path ofProject(Path folder) {
+    return folder.resolve(OF_PROJECT).normalize();
+  }
+
+  public static Optional<BuildLock> readProject(Path folder) {
+    Path file = ofProject(folder);
+    if (!Files.exists(file)) {
+      return Optional.empty();
+    }
+    Owners.require(file, folder);
+    return Optional.of(LockReader.read(file, true));
+  }
 
   public static Path of(Path requirements) {
     String name = String.valueOf(requirements.getFileName());

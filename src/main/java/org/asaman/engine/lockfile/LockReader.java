@@ -14,6 +14,7 @@ import org.asaman.engine.crates.Crate;
 import org.asaman.engine.crates.LockedCrates;
 import org.asaman.engine.environment.AsOf;
 import org.asaman.engine.environment.ToolWheel;
+import org.asaman.engine.fetch.SourcePackage;
 import org.asaman.engine.index.DistributionFile;
 import org.asaman.engine.toolchain.CondaPackage;
 import org.asaman.engine.toolchain.PinnedToolchain;
@@ -27,19 +28,30 @@ import org.asaman.formats.requirements.Version;
 import org.asaman.formats.toml.Table;
 
 /// Reads a build lock, which anybody may have edited: nothing is taken that does not fit together.
-public record LockReader(Path folder) {
+public record LockReader(Path folder, boolean ofProject) {
   private static final String HINT =
       "create the lock file again with asaman lock --upgrade, or restore it from your history";
   private static final long LIMIT = 64L << 20;
 
   public static BuildLock read(Path file) {
-    return new LockReader(Optional.ofNullable(file.toAbsolutePath().getParent()).orElseThrow())
+    return read(file, false);
+  }
+
+  /// Reads the text of a project's lock.
+  public static BuildLock readProject(String text) {
+    return new LockReader(Path.of("").toAbsolutePath(), true)
+        .read(Table.parse(LockFile.OF_PROJECT, text, HINT));
+  }
+
+  static BuildLock read(Path file, boolean ofProject) {
+    return new LockReader(
+            Optional.ofNullable(file.toAbsolutePath().getParent()).orElseThrow(), ofProject)
         .read(Table.read(file, LIMIT, HINT));
   }
 
   /// Reads the text of a lock that is shown as `file`.
   public static BuildLock read(String file, String text, Path folder) {
-    return new LockReader(folder).read(Table.parse(file, text, HINT));
+    return new LockReader(folder, false).read(Table.parse(file, text, HINT));
   }
 
   private BuildLock read(Table root) {
@@ -51,7 +63,8 @@ public record LockReader(Path folder) {
           "use the asaman that wrote it, or create it again with asaman lock --upgrade");
     }
     root.allowOnly(
-        "lock-version created-by build-deps interpreter toolchain packages build-requirements",
+        "lock-version created-by build-deps interpreter toolchain build-requirements "
+            + (ofProject ? "project" : "packages"),
         HINT);
     boolean fromSource =
         switch (root.text("build-deps")) {
@@ -70,7 +83,7 @@ public record LockReader(Path folder) {
         throw table.refuse("name", requirement.release() + " is there twice", HINT);
       }
     }
-    for (Table table : root.tables("packages")) {
+    for (Table table : ofProject ? List.of(root.table("project")) : root.tables("packages")) {
       LockedPackage locked = lockedPackage(table);
       if (packages.putIfAbsent(locked.release(), locked) != null) {
         throw table.refuse("name", locked.release() + " is there twice", HINT);
@@ -141,9 +154,10 @@ public record LockReader(Path folder) {
         "name version requested sdist build-backend backend-path requires dynamic-requires"
             + " as-of as-of-reason undated build-requirements settings crates cargo-locks",
         HINT);
-    Release release = release(table);
-    DistributionFile sdist = file(table.table("sdist"), false);
-    if (sdist.content().isEmpty()) {
+    Release release = ofProject ? SourcePackage.FOLDER : release(table);
+    Optional<DistributionFile> sdist =
+        ofProject ? Optional.empty() : Optional.of(file(table.table("sdist"), false));
+    if (sdist.filter(file -> file.content().isEmpty()).isPresent()) {
       throw table.refuse("sdist", "the sdist of " + release + " has no size or no sha256", HINT);
     }
     List<Requirement> _ = table.parsedAll("requires", Requirement::parse);
@@ -151,7 +165,7 @@ public record LockReader(Path folder) {
     return new LockedPackage(
         release,
         sdist,
-        table.isTrue("requested"),
+        ofProject || table.isTrue("requested"),
         asOf(table),
         new TreeSet<>(table.parsedAll("undated", ProjectName::of)),
         table.text("build-backend"),

@@ -23,7 +23,10 @@ public final class LockWriter {
       # asaman lock --upgrade renews it.
       """;
 
-  private final StringBuilder text = new StringBuilder(HEADER);
+  private static final String PROJECT_HEADER =
+      "# The build tools of this project. To renew them, run asaman lock . --upgrade\n";
+
+  private final StringBuilder text = new StringBuilder();
   private final Optional<Path> folder;
 
   private LockWriter(Optional<Path> folder) {
@@ -43,6 +46,10 @@ public final class LockWriter {
   }
 
   private String write(BuildLock lock) {
+    text.append(
+        lock.packages().values().stream().anyMatch(one -> one.source().isEmpty())
+            ? PROJECT_HEADER
+            : HEADER);
     string("lock-version", FORMAT);
     string("created-by", "asaman");
     string("build-deps", lock.fromSource() ? "source" : "binary");
@@ -62,11 +69,15 @@ public final class LockWriter {
   }
 
   private void write(LockedPackage locked) {
-    text.append("\n[[packages]]\n");
-    string("name", locked.release().name());
-    string("version", locked.release().version());
-    line("requested", Boolean.toString(locked.requested()));
-    line("sdist", file(locked.sdist()));
+    if (locked.source().isEmpty()) {
+      text.append("\n[project]\n");
+    } else {
+      text.append("\n[[packages]]\n");
+      string("name", locked.release().name());
+      string("version", locked.release().version());
+      line("requested", Boolean.toString(locked.requested()));
+      line("sdist", file(locked.sdist()));
+    }
     string("build-backend", locked.backend());
     if (!locked.backendPath().isEmpty()) {
       line("backend-path", TomlText.array(locked.backendPath()));

@@ -12,6 +12,7 @@ import org.asaman.formats.requirements.Release;
 
 /// A package that is built from its sdist, with all that its build needs.
 ///
+/// @param source its sdist; a project's folder has none
 /// @param requested whether the requirements name it; otherwise it is needed to build others
 /// @param asOf the moment its build requirements were resolved as of; empty if there was nothing to
 ///   resolve
@@ -22,7 +23,7 @@ import org.asaman.formats.requirements.Release;
 /// @param settings the lines of its settings ([org.asaman.formats.config.PackageConfig#facts])
 public record LockedPackage(
     Release release,
-    DistributionFile sdist,
+    Optional<DistributionFile> source,
     boolean requested,
     Optional<AsOf> asOf,
     SortedSet<ProjectName> undated,
@@ -42,7 +43,7 @@ public record LockedPackage(
   public LockedPackage withRequested(boolean now) {
     return new LockedPackage(
         release,
-        sdist,
+        source,
         now,
         asOf,
         undated,
@@ -58,5 +59,9 @@ public record LockedPackage(
   boolean needsAnyOf(Collection<ProjectName> names) {
     return names.contains(release.name())
         || buildRequirements.stream().map(Release::name).anyMatch(names::contains);
+  }
+
+  public DistributionFile sdist() {
+    return source.orElseThrow();
   }
 }

@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
 import org.asaman.engine.build.BuildDeps;
+import org.asaman.engine.build.OutputLayout;
 import org.asaman.engine.build.Repair;
 import org.asaman.engine.build.Settings;
 import org.asaman.engine.environment.AsOf;
@@ -78,7 +79,7 @@ public record BuildRequest(
             false,
             true,
             BuildDeps.BINARY,
-            false,
+            OutputLayout.WHEELS,
             Repair.NONE,
             ToolchainChoice.SYSTEM),
         List.of(),

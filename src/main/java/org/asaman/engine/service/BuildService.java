@@ -24,6 +24,7 @@ import org.asaman.engine.build.EarlierWheels;
 import org.asaman.engine.build.Job;
 import org.asaman.engine.build.LockRun;
 import org.asaman.engine.build.Outcome;
+import org.asaman.engine.build.OutputLayout;
 import org.asaman.engine.build.Rebuilds;
 import org.asaman.engine.build.RecipeBuilds;
 import org.asaman.engine.build.RecordedWheel;
@@ -40,6 +41,7 @@ import org.asaman.engine.fetch.SdistRequest;
 import org.asaman.engine.index.IndexOptions;
 import org.asaman.engine.index.PackageIndex;
 import org.asaman.engine.lockfile.BuildLock;
+import org.asaman.engine.lockfile.LockFile;
 import org.asaman.engine.process.Site;
 import org.asaman.engine.python.Interpreter;
 import org.asaman.engine.remote.Cluster;
@@ -197,15 +199,27 @@ public final class BuildService implements AutoCloseable {
       throws InterruptedException {
     begin(request, listener);
     Turn turn = onlyTurn(request);
-    RequirementsInput input = turn.inputs().getFirst();
     Settings settings = request.settings();
+    if (!request.projects().isEmpty()) {
+      requireSandbox(request);
+      Path project = request.projects().getFirst();
+      return turn.setup(
+              settings.with(
+                  choice.toolchain(() -> LockFile.readProject(project), settings.toolchain())),
+              Optional.empty())
+          .lock(project, choice.kept(project), listener);
+    }
+    RequirementsInput input = turn.inputs().getFirst();
     LockRun.Order order = choice.order(input, turn.interpreter(), settings.asOf());
     Optional<ServerChoice.Server> server = request.servers().one(request, turn.inputs());
     if (!order.lines().isEmpty() && server.isEmpty()) {
       requireSandbox(request);
     }
     try (Servers servers = Servers.open(server.stream().toList(), false, host, listener)) {
-      return turn.setup(settings.with(choice.toolchain(input, settings.toolchain())), servers.one())
+      return turn.setup(
+              settings.with(
+                  choice.toolchain(() -> LockFile.read(input.path()), settings.toolchain())),
+              servers.one())
           .lock(order, choice.isUpgrade(), listener);
     }
   }
@@ -407,9 +421,8 @@ public final class BuildService implements AutoCloseable {
                 file -> jobs.add(new Job(new SdistRequest.File(file, config), Optional.empty())));
       }
       for (Path project : request.projects()) {
-        Config config = Owners.settings(project.resolve("pyproject.toml"));
-        Path sdist = setup(request.settings(), Optional.empty()).sdist(project, listener);
-        jobs.add(new Job(new SdistRequest.File(sdist, config), Optional.empty()));
+        jobs.add(
+            setup(request.settings(), Optional.empty()).job(project, request.lockedBy(), listener));
       }
       return jobs;
     }
@@ -425,7 +438,7 @@ public final class BuildService implements AutoCloseable {
           || !request.projects().isEmpty()
           || !request.sources().isEmpty()
           || !settings.isolation()
-          || settings.keepSources()
+          || settings.layout() != OutputLayout.WHEELS
           || settings.toolchain().spec().isPresent()
           || !settings.repair().isNone()
           || !setup.sdistIndex().findLinks().isEmpty()

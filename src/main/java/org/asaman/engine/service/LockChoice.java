@@ -1,5 +1,7 @@
 package org.asaman.engine.service;
 
+import static org.asaman.formats.problem.AsamanException.refuseIf;
+
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -8,6 +10,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Supplier;
 import org.asaman.engine.build.BuildDeps;
 import org.asaman.engine.build.LockRun;
 import org.asaman.engine.environment.AsOf;
@@ -48,7 +51,8 @@ public record LockChoice(
   /// @param asOf a moment that was asked for: what was resolved as of another is locked anew
   LockRun.Order order(RequirementsInput input, Interpreter interpreter, Optional<AsOf> asOf) {
     Path file = LockFile.of(input.path());
-    Optional<BuildLock> there = anew ? readable(input) : LockFile.read(input.path());
+    Optional<BuildLock> there =
+        anew ? readable(() -> LockFile.read(input.path())) : LockFile.read(input.path());
     boolean fromSource =
         from.map(BuildDeps.SOURCE::equals)
             .or(() -> there.map(BuildLock::fromSource))
@@ -94,8 +98,8 @@ public record LockChoice(
 
   /// Keeps the toolchain of the old lock, unless another is asked for. A full upgrade keeps only
   /// its spec.
-  ToolchainChoice toolchain(RequirementsInput input, ToolchainChoice asked) {
-    return readable(input)
+  ToolchainChoice toolchain(Supplier<Optional<BuildLock>> there, ToolchainChoice asked) {
+    return readable(there)
         .flatMap(BuildLock::toolchain)
         .filter(old -> asked.allows(Optional.of(old)))
         .map(old ->
@@ -106,11 +110,20 @@ public record LockChoice(
   }
 
   /// A lock that is replaced need not be sound.
-  private static Optional<BuildLock> readable(RequirementsInput input) {
+  private static Optional<BuildLock> readable(Supplier<Optional<BuildLock>> lock) {
     try {
-      return LockFile.read(input.path());
+      return lock.get();
     } catch (AsamanException _) {
       return Optional.empty();
     }
+  }
+
+  /// The lock of a project, unless it is to be renewed.
+  Optional<BuildLock> kept(Path project) {
+    refuseIf(
+        from.equals(Optional.of(BuildDeps.SOURCE)),
+        "--build-deps=source is for requirements files",
+        "leave it out for a project");
+    return isUpgrade() ? Optional.empty() : LockFile.readProject(project);
   }
 }

@@ -3,6 +3,7 @@ package org.asaman.engine.source;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import org.asaman.engine.store.Store;
@@ -56,6 +57,21 @@ public record BuildSystem(
       throw refuse(archive, "", "holds neither pyproject.toml nor setup.py: not a Python source");
     }
     return LEGACY;
+  }
+
+  /// The same for a project in a checkout. Faults name its file on disk.
+  public static BuildSystem ofFolder(SourceTree files, String directory, Store store, Path folder) {
+    try {
+      return files
+          .file(directory.isEmpty() ? FILE : directory + "/" + FILE)
+          .map(file -> read(file, store, ""))
+          .orElse(LEGACY);
+    } catch (AsamanException e) {
+      throw e.problem() instanceof Problem.BadArchive(_, String place, String what)
+          ? new AsamanException(
+              new Problem.BadArchive(folder.resolve(place).normalize().toString(), "", what), e)
+          : e;
+    }
   }
 
   private static BuildSystem read(Digest file, Store store, String archive) {

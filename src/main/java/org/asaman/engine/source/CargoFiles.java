@@ -21,12 +21,19 @@ public record CargoFiles(List<String> manifests, List<String> locks, List<String
   }
 
   public static CargoFiles of(SourceTree tree) {
+    return of(tree, "");
+  }
+
+  /// Only those in and above one folder of the tree.
+  public static CargoFiles of(SourceTree tree, String directory) {
     SortedSet<String> folders = new TreeSet<>(); // with a slash at their end, but for the top
     for (String path : tree.entries().keySet()) {
       if (("/" + path).endsWith("/Cargo.toml") && tree.entries().get(path) instanceof Entry.File) {
         folders.add(path.substring(0, path.lastIndexOf('/') + 1));
       }
     }
+    String own = directory.isEmpty() ? "" : directory + "/";
+    folders.removeIf(folder -> !folder.startsWith(own) && !own.startsWith(folder));
     if (folders.isEmpty()) {
       return new CargoFiles(List.of(), List.of(), List.of());
     }

@@ -36,7 +36,7 @@ public final class CondaForge {
       throw new AsamanException(
           new Problem.Usage(
               "pinned toolchains work on x86-64 Linux only",
-              "build without --toolchain, or use --root"));
+              "use the compilers of this machine, or --root"));
     }
     this.store = store;
     this.client = client;

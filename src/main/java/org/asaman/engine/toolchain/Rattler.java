@@ -146,7 +146,7 @@ public final class Rattler {
         ? new Problem.NotFound(
             "a toolchain with these versions",
             "in " + source() + why,
-            "choose other versions with --toolchain")
+            "choose other versions, or another --toolchain-mirror")
         : new Problem.IndexFailed(
             source(), "cannot be read" + why, "check your network and --toolchain-mirror");
   }

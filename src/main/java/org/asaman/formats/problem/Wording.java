@@ -75,8 +75,7 @@ public final class Wording {
                   + ": is out of date: "
                   + p.what()
                   + "; check what changed, then run asaman lock "
-                  + (p.upgrade().isEmpty() ? "" : "--upgrade " + p.upgrade() + " ")
-                  + (p.lock().endsWith(".toml") ? "FILE" : "FILE and asaman bundle FILE"));
+                  + lockArguments(p));
       case Problem.Outdated p -> told(p.file() + ": " + p.what() + hint(p.hint()), p.differences());
       case Problem.Cycle p -> {
         boolean one = p.subjects().size() == 1;
@@ -132,5 +131,14 @@ public final class Wording {
 
   private static String hint(String hint) {
     return hint.isEmpty() ? "" : "; " + hint;
+  }
+
+  private static String lockArguments(Problem.StaleLock p) {
+    String project = p.lock().replaceFirst("(^|/)pyproject\\.build\\.toml$", "");
+    if (!project.equals(p.lock())) {
+      return project.isEmpty() ? "." : project;
+    }
+    return (p.upgrade().isEmpty() ? "" : "--upgrade " + p.upgrade() + " ")
+        + (p.lock().endsWith(".toml") ? "FILE" : "FILE and asaman bundle FILE");
   }
 }

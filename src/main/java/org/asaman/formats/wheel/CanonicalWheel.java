@@ -4,13 +4,17 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.asaman.formats.archive.CanonicalZip;
+import org.asaman.formats.archive.Limits;
+import org.asaman.formats.archive.ZipArchive;
 import org.asaman.formats.archive.ZipMember;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
@@ -71,5 +75,45 @@ public record CanonicalWheel(Path file, Digest digest, List<Change> changes) {
         new CanonicalZip.Item(
             RecordFile.path(wheel.distInfo()), false, CanonicalZip.Content.of(recordFile)));
     return items;
+  }
+
+  /// The time of a wheel's files, if the wheel is in canonical form.
+  ///
+  /// @param scratch a folder for a copy
+  public static Optional<Long> timeOf(Path file, Path scratch) {
+    try {
+      long time;
+      try (ZipArchive archive = ZipArchive.open(file, Limits.DEFAULT)) {
+        List<ZipMember> members = archive.members();
+        if (members.isEmpty() || !looksCanonical(members)) {
+          return Optional.empty();
+        }
+        time = members.getFirst().modified().toEpochSecond(ZoneOffset.UTC);
+      }
+      try (Wheel wheel = Wheel.open(file, Limits.DEFAULT)) {
+        // ZIP has even seconds only, but a bill of materials has the exact time.
+        for (long exact : List.of(time, time + 1)) {
+          if (Sbom.rewritten(wheel, exact).entrySet().stream()
+              .allMatch(sbom ->
+                  Digest.of(sbom.getValue().content()).equals(wheel.files().get(sbom.getKey())))) {
+            return write(wheel, scratch, exact).changes().isEmpty()
+                ? Optional.of(exact)
+                : Optional.empty();
+          }
+        }
+        return Optional.empty();
+      }
+    } catch (AsamanException | IOException _) {
+      return Optional.empty(); // asaman writes no faulty wheel
+    }
+  }
+
+  /// Rules out most wheels without deflating them.
+  private static boolean looksCanonical(List<ZipMember> members) {
+    return members.stream()
+        .allMatch(member ->
+            member.dosTime() == members.getFirst().dosTime()
+                && !member.extras()
+                && member.unixMode() == (member.executable() ? 0100755 : 0100644));
   }
 }

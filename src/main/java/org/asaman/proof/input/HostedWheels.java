@@ -72,7 +72,13 @@ public record HostedWheels(Store store, PackageIndex index) {
   public Files find(Original original) {
     return switch (original) {
       case Original.Published published -> listed(published);
-      case Original.OnDisk onDisk -> named(onDisk.name());
+      case Original.OnDisk onDisk ->
+          onDisk
+              .sdist()
+              .map(sdist ->
+                  new Files(
+                      Optional.of(UnpublishedReleases.listed(onDisk.path(), store)), sdist, false))
+              .orElseGet(() -> named(onDisk.name()));
       case Original.ByRecipe byRecipe -> stated(byRecipe.recipe());
     };
   }
@@ -157,6 +163,11 @@ public record HostedWheels(Store store, PackageIndex index) {
         .filter(file -> file.filename().equals(name.fileName()))
         .findFirst()
         .map(file -> file.sha256().orElseGet(() -> fetch(name.name(), file).hash()));
+  }
+
+  /// The SHA-256 that a wheel on disk must have. Before its upload, that is its own.
+  public Optional<String> sha256(Original.OnDisk wheel) {
+    return wheel.sdist().isPresent() ? Optional.of(wheel.digest().hash()) : sha256(wheel.name());
   }
 
   /// Who published a wheel; empty if the index does not list it.

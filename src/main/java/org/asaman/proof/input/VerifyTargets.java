@@ -247,6 +247,13 @@ public final class VerifyTargets {
               "verifying " + release.subject() + ", the newest release for this Python"));
       dependencies.add(Dependency.of(release));
     }
+    UnpublishedReleases unpublished =
+        new UnpublishedReleases(builds.index(), builds.builds().getFirst().store());
+    originals.replaceAll(original ->
+        original instanceof Original.OnDisk wheel
+                && isReleaseFolder(wheel.path().resolveSibling(""))
+            ? unpublished.withSource(wheel)
+            : original);
     List<RequirementsInput> inputs = builds.inputs();
     inputs.stream()
         .filter(input -> pipes.contains(input.path()))
@@ -331,5 +338,21 @@ public final class VerifyTargets {
               .orElseGet(
                   () -> VerificationResult.unknown(shown, "names no project; write NAME @ URL"));
     };
+  }
+
+  /// Whether a folder holds the user's own release. In a folder of downloads, a source distribution
+  /// must not vouch for the wheel beside it.
+  public static boolean isReleaseFolder(Path folder) {
+    return folder.toAbsolutePath().normalize().endsWith("dist");
+  }
+
+  /// Whether a wheel is compared with the source distribution beside it.
+  public boolean isUnpublished(Artifact wheel) {
+    return originals.stream()
+        .anyMatch(original ->
+            original instanceof Original.OnDisk file
+                && file.sdist().isPresent()
+                && file.name().fileName().equals(wheel.filename())
+                && file.digest().hash().equals(wheel.sha256()));
   }
 }

@@ -10,6 +10,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import org.asaman.engine.build.BuildVariant;
 import org.asaman.engine.build.RecipeBuilds;
+import org.asaman.engine.build.Settings;
 import org.asaman.engine.fetch.SourcePackage;
 import org.asaman.engine.source.SdistListing;
 
@@ -21,6 +22,7 @@ import org.asaman.engine.source.SdistListing;
 /// @param extensions whether extension modules are built, where the package has some
 /// @param switches variables that are 1, by which a build script is asked for extension modules
 /// @param platform the tag that the root's auditwheel repairs the wheel to, as cibuildwheel has it
+/// @param canonicalTime the time of all files, if asaman wrote the wheel in its canonical form
 public record Imitation(
     FrontEnd frontEnd,
     List<String> options,
@@ -30,7 +32,8 @@ public record Imitation(
     int zipSystem,
     boolean extensions,
     @JsonSetter(nulls = Nulls.AS_EMPTY) List<String> switches,
-    Optional<String> platform) {
+    Optional<String> platform,
+    @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Long> canonicalTime) {
   /// Where cibuildwheel has the source.
   private static final String PROJECT = "/project";
 
@@ -55,6 +58,9 @@ public record Imitation(
     switches = List.copyOf(switches);
     switches.forEach(name -> Recipe.check(name, SWITCH));
     options.forEach(option -> Recipe.check(option, OPTION));
+    if (canonicalTime.filter(time -> time < 0 || time > Settings.LAST_EPOCH).isPresent()) {
+      throw new IllegalArgumentException("no wheel has that time");
+    }
     Recipe.check(umask, "0[0-7]{2}");
     platform.ifPresent(tag -> Recipe.check(tag, PLATFORM));
   }
@@ -167,18 +173,45 @@ public record Imitation(
   private Imitation with(
       FrontEnd caller, List<String> arguments, Optional<Long> epoch, Optional<String> tag) {
     return new Imitation(
-        caller, arguments, epoch, umask, sourceFiles, zipSystem, extensions, switches, tag);
+        caller,
+        arguments,
+        epoch,
+        umask,
+        sourceFiles,
+        zipSystem,
+        extensions,
+        switches,
+        tag,
+        canonicalTime);
   }
 
   public Imitation withModes(String mask, SourceFiles files) {
     return new Imitation(
-        frontEnd, options, sourceDateEpoch, mask, files, zipSystem, extensions, switches, platform);
+        frontEnd,
+        options,
+        sourceDateEpoch,
+        mask,
+        files,
+        zipSystem,
+        extensions,
+        switches,
+        platform,
+        canonicalTime);
   }
 
   /// As if the package had no extension modules, or as if they had been asked for by these
   /// variables.
   public Imitation withExtensions(boolean built, List<String> asked) {
     return new Imitation(
-        frontEnd, options, sourceDateEpoch, umask, sourceFiles, zipSystem, built, asked, platform);
+        frontEnd,
+        options,
+        sourceDateEpoch,
+        umask,
+        sourceFiles,
+        zipSystem,
+        built,
+        asked,
+        platform,
+        canonicalTime);
   }
 }

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.Optional;
+import org.asaman.engine.index.DistributionFile;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.requirements.ProjectName;
@@ -39,7 +40,13 @@ public sealed interface Original {
   }
 
   /// A wheel on this machine, which may be the hosted one or not.
-  record OnDisk(Path path, WheelName name) implements Original {
+  ///
+  /// @param sdist the source distribution beside it, for a release that is not published yet
+  record OnDisk(Path path, WheelName name, Optional<DistributionFile> sdist) implements Original {
+    public OnDisk(Path path, WheelName name) {
+      this(path, name, Optional.empty());
+    }
+
     public Digest digest() {
       try {
         return Digest.ofFile(path);

@@ -14,6 +14,8 @@ public record Publication(
     PUBLISHED,
     /// It is another file, or was changed after installation.
     ALTERED,
+    /// It is the user's own release, before the upload.
+    NOT_YET,
     NOT_ASKED
   }
 

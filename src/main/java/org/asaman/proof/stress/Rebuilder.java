@@ -7,6 +7,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
 import org.asaman.engine.build.BuiltWheel;
 import org.asaman.engine.build.Outcome;
 import org.asaman.engine.build.Rebuilds;
@@ -41,38 +42,49 @@ public record Rebuilder(
     Map<Release, RecordedWheel> given,
     List<Cluster> clusters,
     Listener listener)
-    implements WheelHandler<Verdict> {
+    implements WheelHandler<List<Verdict>> {
 
   @Override
-  public Verdict failed(Outcome.Failed why) {
+  public List<Verdict> failed(Outcome.Failed why) {
     if (why.problem() instanceof Problem.Bug bug) {
       throw bug.cause(); // a mistake of this program is no verdict on a package
     }
     String[] subject = why.subject().split(" ", 2);
-    return new Verdict(
-        subject[0],
-        subject.length < 2 ? "" : subject[1],
-        "",
-        "",
-        List.of(),
-        List.of(),
-        Optional.empty(),
-        List.of(),
-        Optional.empty(),
-        Optional.of(why.problem()),
-        why.time());
+    return List.of(
+        new Verdict(
+            subject[0],
+            subject.length < 2 ? "" : subject[1],
+            "",
+            "",
+            List.of(),
+            List.of(),
+            Optional.empty(),
+            List.of(),
+            Optional.empty(),
+            Optional.of(why.problem()),
+            why.time()));
   }
 
   @Override
-  public Verdict wheel(BuiltWheel ready) throws InterruptedException {
-    Verdict verdict = new Judgement(ready).verdict();
+  public List<Verdict> wheel(BuiltWheel ready) throws InterruptedException {
+    List<Verdict> verdicts =
+        new ArrayList<>(List.of(new Judgement(ready, ready.release()).verdict()));
+    Optional<BuiltWheel> sdist = rebuilds.sdistOf(ready).filter(_ -> clusters.isEmpty());
+    if (sdist.isPresent()) {
+      verdicts.add(new Judgement(sdist.get(), ready.release()).verdict());
+    }
     listener.on(
         new Event.Finished(
-            verdict.subject(),
-            verdict.isReproducible() ? Event.Outcome.REPRODUCIBLE : Event.Outcome.DIFFERENT,
-            String.join(
-                ", ", verdict.causes().stream().map(f -> f.influence().toString()).toList())));
-    return verdict;
+            ready.subject(),
+            verdicts.stream().allMatch(Verdict::isReproducible)
+                ? Event.Outcome.REPRODUCIBLE
+                : Event.Outcome.DIFFERENT,
+            verdicts.stream()
+                .flatMap(verdict -> verdict.causes().stream())
+                .map(f -> f.influence().toString())
+                .distinct()
+                .collect(Collectors.joining(", "))));
+    return verdicts;
   }
 
   private static Set<Variation> without(Variation one, Set<Variation> variations) {
@@ -96,6 +108,7 @@ public record Rebuilder(
   private final class Judgement {
     private final long began = System.nanoTime();
     private final BuiltWheel ready;
+    private final Release release;
     private final Rebuilt.Wheel base;
     private final RebuildComparer comparer = new RebuildComparer(store, false);
 
@@ -108,7 +121,8 @@ public record Rebuilder(
     /// Whether the package may build with a clock that stands still.
     private boolean clockStops;
 
-    Judgement(BuiltWheel ready) {
+    Judgement(BuiltWheel ready, Release release) {
+      this.release = release;
       this.ready = ready;
       this.base = new Rebuilt.Wheel(ready.fileName(), ready.digest(), ready.raw());
     }
@@ -127,15 +141,15 @@ public record Rebuilder(
     private Verdict verdict(
         Rebuilt.Wheel wheel, List<Finding> causes, Optional<List<Finding>> unprotected) {
       return new Verdict(
-          ready.name(),
-          ready.version(),
+          release.name().toString(),
+          release.version().toString(),
           wheel.fileName(),
           wheel.digest().hash(),
           made,
           causes,
           unprotected,
           notes,
-          Optional.of(rebuilds.record(ready)),
+          ready.source().isFolder() ? Optional.empty() : Optional.of(rebuilds.record(ready)),
           Optional.empty(),
           Duration.ofNanos(System.nanoTime() - began));
     }
@@ -207,7 +221,9 @@ public record Rebuilder(
       variations.retainAll(asked);
       List<Finding> causes = causes(variations);
       Optional<List<Finding>> unprotected =
-          naked ? Optional.of(causesWithoutProtection()) : Optional.empty();
+          naked && !ready.source().isFolder()
+              ? Optional.of(causesWithoutProtection())
+              : Optional.empty();
       notes.addAll(ready.remarks());
       return verdict(base, causes, unprotected);
     }
@@ -291,7 +307,8 @@ public record Rebuilder(
     }
 
     private void phase(String name) {
-      listener.on(new Event.Phase(ready.subject(), name));
+      listener.on(
+          new Event.Phase(release.subject(), ready.source().isFolder() ? "sdist: " + name : name));
     }
   }
 }

@@ -29,15 +29,19 @@ public record Stress(
     Map<Release, RecordedWheel> given =
         recorded.stream().collect(Collectors.toMap(RecordedWheel::release, wheel -> wheel));
     List<Verdict> verdicts =
-        service.rebuild(
-            request,
-            recorded,
-            place,
-            fresh,
-            (rebuilds, servers) ->
-                new Rebuilder(
-                    service.store(), rebuilds, vary, naked, sandbox, given, servers, listener),
-            listener);
+        service
+            .rebuild(
+                request,
+                recorded,
+                place,
+                fresh,
+                (rebuilds, servers) ->
+                    new Rebuilder(
+                        service.store(), rebuilds, vary, naked, sandbox, given, servers, listener),
+                listener)
+            .stream()
+            .flatMap(List::stream)
+            .toList();
     given.forEach((release, wheel) -> {
       if (verdicts.stream().noneMatch(verdict -> isOf(release, verdict))) {
         throw AsamanException.badFile(

@@ -61,4 +61,8 @@ public record Verdict(
   public String subject() {
     return name + " " + version;
   }
+
+  public boolean isSdist() {
+    return filename.endsWith(".tar.gz");
+  }
 }

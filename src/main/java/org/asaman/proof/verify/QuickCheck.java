@@ -98,8 +98,7 @@ final class QuickCheck {
     if (original instanceof Original.OnDisk wheel) {
       // A copy cannot change between hashing and comparing.
       Digest copy = store.putFile(wheel.path());
-      return new Fetched(
-          wheel.name(), store.path(copy), copy.hash(), hosted.sha256(wheel.name()), source);
+      return new Fetched(wheel.name(), store.path(copy), copy.hash(), hosted.sha256(wheel), source);
     }
     DistributionFile wheel = files.wheel().orElseThrow();
     Digest content = hosted.fetch(project, wheel);
@@ -167,7 +166,7 @@ final class QuickCheck {
         VerificationResult.of(artifact, failure.rebuild()).with(failure.publication());
     try {
       return original instanceof Original.OnDisk wheel && !problem.mayPass()
-          ? ifPublished(result, hosted.sha256(wheel.name()))
+          ? ifPublished(result, hosted.sha256(wheel))
           : result;
     } catch (AsamanException _) {
       return result; // it already says what is wrong with the index

@@ -41,12 +41,13 @@ record RebuildCheck(
     RecipeBuilds first = builds.builds().getFirst();
     String conditions =
         List.of(
-                options.program(),
-                builds.builds().stream().map(one -> one.interpreter().fingerprint()).toList(),
-                options.tries(),
-                first.root().map(RootFolder::digest),
-                builds.index().places())
-            .toString();
+                    options.program(),
+                    builds.builds().stream().map(one -> one.interpreter().fingerprint()).toList(),
+                    options.tries(),
+                    first.root().map(RootFolder::digest),
+                    builds.index().places())
+                .toString()
+            + first.askedDate().map(date -> " as of " + date).orElse("");
     return new RebuildCheck(
         new Reproducer(
             hosted.store(),

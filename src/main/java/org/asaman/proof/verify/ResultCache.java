@@ -6,6 +6,7 @@ import java.time.LocalDate;
 import java.time.ZoneOffset;
 import java.util.Optional;
 import java.util.function.Supplier;
+import org.asaman.engine.index.DistributionFile;
 import org.asaman.engine.store.Store;
 import org.asaman.formats.digest.Digest;
 import org.asaman.proof.model.Cause;
@@ -66,7 +67,15 @@ record ResultCache(Store store, String conditions, String scope, Supplier<String
               .map(source ->
                   String.join(" ", published.filename(), published.sha256(), source)
                       + published.lockedTime().map(time -> " " + time).orElse(""));
-      case Original.OnDisk file -> Optional.of(file.name() + " " + file.digest());
+      case Original.OnDisk file ->
+          Optional.of(
+              file.name()
+                  + " "
+                  + file.digest()
+                  + file.sdist()
+                      .flatMap(DistributionFile::sha256)
+                      .map(source -> " beside " + source)
+                      .orElse(""));
       case Original.ByRecipe _ -> Optional.empty();
     };
   }

@@ -148,7 +148,7 @@ public record ResultJson(
         outcome.summary(),
         outcome.timesCopied(),
         Optional.of(!wheel.isAltered())
-            .filter(_ -> publication.status() != Publication.Status.NOT_ASKED),
+            .filter(_ -> wheel.isAltered() || publication.status() == Publication.Status.PUBLISHED),
         attempt.recipe().map(Recipe::json),
         outcome.causes(),
         outcome.remarks(),

@@ -32,6 +32,7 @@ import org.asaman.proof.model.ContentOutcome;
 import org.asaman.proof.model.Coverage;
 import org.asaman.proof.model.Finding;
 import org.asaman.proof.model.Original;
+import org.asaman.proof.model.Publication;
 import org.asaman.proof.model.RepositoryOutcome;
 import org.asaman.proof.model.VerificationResult;
 import org.asaman.proof.model.Votes;
@@ -77,6 +78,10 @@ public record Verifier(BuildService service, VerifyOptions options, Listener lis
             new PublishedRun(
                 targets, builds, rebuilds(builds), repositories(builds), options, listener);
         results.addAll(run.run());
+        results.replaceAll(wheel ->
+            !wheel.isAltered() && targets.isUnpublished(wheel.artifact())
+                ? wheel.with(wheel.publication().with(Publication.Status.NOT_YET))
+                : wheel);
         coverage = run.coverage(builds.inputs(), results).with(targets.diff().map(LockDiff::since));
       }
     }

@@ -94,7 +94,7 @@ final class BuildRunTest {
             false,
             true,
             BuildDeps.BINARY,
-            false,
+            OutputLayout.WHEELS,
             Repair.NONE,
             ToolchainChoice.SYSTEM);
     return new BuildSetup(

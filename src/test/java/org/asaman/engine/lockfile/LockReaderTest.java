@@ -54,7 +54,8 @@ final class LockReaderTest {
     Release parsed = Release.parse(release);
     return new LockedPackage(
         parsed,
-        file(parsed.name() + "-1.0.tar.gz", "https://h.invalid/" + parsed.name() + ".tar.gz"),
+        Optional.of(
+            file(parsed.name() + "-1.0.tar.gz", "https://h.invalid/" + parsed.name() + ".tar.gz")),
         requested,
         Optional.of(
             new AsOf(Instant.parse("2024-01-02T03:04:05Z"), AsOf.Reason.INTERPRETER_RELEASE)),
@@ -124,7 +125,8 @@ final class LockReaderTest {
             List.of(
                 new LockedPackage(
                     Release.parse("p==1"),
-                    file("p-1.tar.gz", folder.resolve("sub/p-1.tar.gz").toUri().toString()),
+                    Optional.of(
+                        file("p-1.tar.gz", folder.resolve("sub/p-1.tar.gz").toUri().toString())),
                     true,
                     Optional.empty(),
                     new TreeSet<>(),

@@ -12,6 +12,7 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.asaman.engine.build.RecipeBuilds.Tools;
+import org.asaman.engine.build.Settings;
 import org.asaman.engine.environment.PythonReleases;
 import org.asaman.engine.fetch.SourcePackage;
 import org.asaman.formats.problem.Problem;
@@ -34,6 +35,7 @@ import org.asaman.proof.model.Imitation.SourceFiles;
 /// @param pythons the minor versions that may have built it, the likeliest first
 /// @param switches variables by which the build script is asked for extension modules
 /// @param repairs whether wheels can be repaired where they are built
+/// @param canonicalTime the time of its files, if asaman wrote the wheel
 /// @param setuptools the newest setuptools of a moment
 record Guesses(
     WheelName name,
@@ -44,6 +46,7 @@ record Guesses(
     List<String> pythons,
     List<String> switches,
     boolean repairs,
+    Optional<Long> canonicalTime,
     Function<Instant, Optional<Version>> setuptools) {
 
   /// Setuptools uses an installed `wheel` before its own copy: releases that wrote METADATA each in
@@ -90,13 +93,16 @@ record Guesses(
             List.of(),
             wheel
                 .lastTime()
-                .filter(time -> wheel.times().size() == 1 && !CONSTANT_TIMES.contains(time)),
+                .filter(time -> wheel.times().size() == 1 && !CONSTANT_TIMES.contains(time))
+                // ZIP has even seconds only, and the time of asaman is odd.
+                .map(time -> time + 1 == Settings.DEFAULT_EPOCH ? time + 1 : time),
             umask(),
             SourceFiles.FILTERED,
             wheel.zipSystem(),
             !isBuiltWithoutExtensions(),
             List.of(),
-            platform().filter(_ -> repairs)));
+            platform().filter(_ -> repairs),
+            canonicalTime));
   }
 
   /// The platform that the wheel was repaired for: the newest of those that it names.

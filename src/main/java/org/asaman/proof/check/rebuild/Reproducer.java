@@ -1,7 +1,6 @@
 package org.asaman.proof.check.rebuild;
 
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -13,15 +12,12 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.regex.Pattern;
-import java.util.stream.Stream;
 import org.asaman.engine.build.BuildVariant;
 import org.asaman.engine.build.RecipeBuilds;
 import org.asaman.engine.build.RecipeBuilds.Tools;
 import org.asaman.engine.environment.BuildPin;
 import org.asaman.engine.event.Event;
 import org.asaman.engine.event.Listener;
-import org.asaman.engine.exec.Folders;
 import org.asaman.engine.fetch.SdistRequest;
 import org.asaman.engine.fetch.SourcePackage;
 import org.asaman.engine.index.DistributionFile;
@@ -37,6 +33,7 @@ import org.asaman.formats.problem.Problem;
 import org.asaman.formats.problem.Wording;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
+import org.asaman.formats.wheel.CanonicalWheel;
 import org.asaman.formats.wheel.Tag;
 import org.asaman.formats.wheel.WheelName;
 import org.asaman.proof.check.rebuild.Guesses.Guess;
@@ -68,9 +65,6 @@ public record Reproducer(
     int mostTries,
     boolean machineCode,
     Listener listener) {
-  private static final Pattern WORD = Pattern.compile("[\"']([A-Z][A-Z0-9_]{2,60})[\"']");
-  private static final int MOST_SWITCHES = 5;
-  private static final long MOST_SCRIPT = 1L << 20;
 
   /// After so many tries that came no nearer none will.
   private static final int MOST_IN_VAIN = 12;
@@ -108,11 +102,16 @@ public record Reproducer(
         RecipeBuilds builds, Tools tools, Imitation imitation, Optional<Compilation> compilation)
         throws InterruptedException {
       BuildVariant variant = imitation.variant(source, listing);
-      return compilation.isEmpty()
-          ? builds.build(source, tools, variant)
-          : builds
-              .with(compilation.get().pinned())
-              .build(source, tools, compilation.get().applyTo(variant));
+      RecipeBuilds.Made made =
+          compilation.isEmpty()
+              ? builds.build(source, tools, variant)
+              : builds
+                  .with(compilation.get().pinned())
+                  .build(source, tools, compilation.get().applyTo(variant));
+      return imitation
+          .canonicalTime()
+          .map(time -> builds.canonical(source, made, time))
+          .orElse(made);
     }
 
     /// @param from names the recipe in messages
@@ -180,7 +179,7 @@ public record Reproducer(
                         folder.resolve("hosted"),
                         store));
         asked =
-            original instanceof Original.OnDisk(Path path, WheelName name)
+            original instanceof Original.OnDisk(Path path, WheelName name, _)
                 ? Optional.of(
                     HostedWheel.of(store.putFile(path), name, folder.resolve("given"), store))
                 : hosted;
@@ -236,8 +235,20 @@ public record Reproducer(
       DistributionFile sdist = task.files().sdist();
       Optional<Instant> locked =
           original instanceof Original.Published listed ? listed.lockedTime() : Optional.empty();
+      Optional<Long> canonicalTime =
+          CanonicalWheel.timeOf(wheel.file(), wheel.file().resolveSibling("canonical"));
+      SourceHints hints = new SourceHints(store, task.source());
       BuildDate date =
-          BuildDate.of(uploaded.or(() -> locked), wheel.facts(), sdist, task.listing());
+          BuildDate.of(
+              pythons
+                  .any()
+                  .askedDate()
+                  .or(() -> canonicalTime.flatMap(_ -> hints.lockDate()))
+                  .or(() -> uploaded)
+                  .or(() -> locked),
+              wheel.facts(),
+              sdist,
+              task.listing());
       buildDate = Optional.of(date);
       Optional<String> requiresPython = sdist.requiresPython();
       pythons.requireFor(wheel.name());
@@ -257,8 +268,9 @@ public record Reproducer(
               date,
               task.files().alsoNative(),
               likeliest,
-              switches(task.source()),
+              hints.switches(),
               pythons.any().root().flatMap(root -> root.program("auditwheel")).isPresent(),
+              canonicalTime,
               hostedWheels::setuptools);
       Optional<Nearest> shared = shared(task, likeliest);
       if (shared.isPresent()) {
@@ -402,26 +414,6 @@ public record Reproducer(
       return best.orElseThrow(failure::get);
     }
 
-    /// The variables by which the source's build script is asked for extension modules.
-    private List<String> switches(SourcePackage source) {
-      Folders folders = new Folders(store);
-      return Stream.concat(
-              folders.file(source.tree(), "setup.py").stream()
-                  .flatMap(script -> WORD.matcher(text(script)).results())
-                  .map(found -> found.group(1))
-                  .filter(name -> name.matches(Imitation.SWITCH)),
-              folders.file(source.tree(), "pyproject.toml").stream()
-                  .filter(project -> text(project).contains("hatch-mypyc"))
-                  .map(_ -> "HATCH_BUILD_HOOKS_ENABLE"))
-          .distinct()
-          .limit(MOST_SWITCHES)
-          .toList();
-    }
-
-    private String text(Digest file) {
-      return file.size() > MOST_SCRIPT ? "" : new String(store.read(file), StandardCharsets.UTF_8);
-    }
-
     private Recipe recipe(
         Task task, Guess guess, RecipeBuilds.Made made, Optional<Compilation> compilation) {
       SourcePackage source = task.source();
@@ -531,11 +523,12 @@ public record Reproducer(
     private VerificationResult notCompared(Cause cause, boolean isOther, List<String> lines) {
       boolean other = isOther;
       List<String> remarks = new ArrayList<>();
-      if (original instanceof Original.OnDisk(Path path, WheelName name)) {
+      if (original instanceof Original.OnDisk file) {
+        Path path = file.path();
         // Whether it is the published one needs no source to be told.
         try {
           Optional<String> own = Optional.of(Digest.ofFile(path).hash());
-          Optional<String> hosted = hostedWheels.sha256(name);
+          Optional<String> hosted = hostedWheels.sha256(file);
           if (!hosted.equals(own)) {
             published = false;
             remarks.add(Publication.mismatch(hosted));

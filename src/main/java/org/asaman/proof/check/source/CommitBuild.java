@@ -14,6 +14,7 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.asaman.engine.build.BuildVariant;
+import org.asaman.engine.build.ProjectSettings;
 import org.asaman.engine.build.RecipeBuilds;
 import org.asaman.engine.fetch.SourcePackage;
 import org.asaman.formats.config.Config;
@@ -36,14 +37,6 @@ import org.asaman.proof.model.Rule;
 /// The release decides only two inputs of the build: its version, and the version of Cython.
 record CommitBuild(
     Release release, ReleaseFiles files, ProjectTree project, RecipeBuilds builds, Leftovers left) {
-  /// The build sees no `.git`, so these give the version.
-  private static final List<String> VERSION_VARIABLES =
-      List.of(
-          "SETUPTOOLS_SCM_PRETEND_VERSION",
-          "PDM_BUILD_SCM_VERSION",
-          "PBR_VERSION",
-          "POETRY_DYNAMIC_VERSIONING_BYPASS",
-          "UV_DYNAMIC_VERSIONING_BYPASS");
 
   void run(Config config) throws InterruptedException {
     Path work = builds.store().temporaryFolder("commit");
@@ -79,7 +72,8 @@ record CommitBuild(
 
   private ReleaseFiles build(SourcePackage source, Path work) throws InterruptedException {
     BuildVariant variant = BuildVariant.NONE;
-    for (String name : VERSION_VARIABLES) {
+    // The build sees no `.git`.
+    for (String name : ProjectSettings.VERSION_VARIABLES) {
       variant = variant.withVariable(name, release.version().toString());
     }
     RecipeBuilds.Tools.Resolved tools =

@@ -4,14 +4,9 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.OutputStream;
 import java.nio.file.Path;
-import java.security.DigestOutputStream;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.Collections;
 import java.util.HashMap;
-import java.util.HexFormat;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -19,6 +14,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.BiConsumer;
+import org.asaman.engine.git.BlobId;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.requirements.MetadataHeaders;
 import org.asaman.proof.check.content.Fingerprint;
@@ -105,7 +101,7 @@ public final class ReleaseFiles {
     Map<Fingerprint, String> known = new HashMap<>();
     files.pass((path, in) -> {
       Fingerprint file = files.file(path).orElseThrow();
-      known.put(file, blobId(file.size(), in));
+      known.put(file, BlobId.sha1(file.size(), in));
     });
     known.forEach((file, id) -> byId.put(id, file));
     files.below("").forEach(path -> ids.put(path, files.file(path).map(known::get).orElseThrow()));
@@ -117,7 +113,7 @@ public final class ReleaseFiles {
       for (String path : wheel.paths().toList()) {
         Fingerprint file = wheel.fingerprint(path);
         try (InputStream in = wheel.open(path)) {
-          String id = blobId(file.size(), in);
+          String id = BlobId.sha1(file.size(), in);
           ids.put(path, id);
           byId.put(id, file);
         }
@@ -128,17 +124,6 @@ public final class ReleaseFiles {
           .orElse(new byte[0]);
     } catch (IOException e) {
       throw AsamanException.unreadable(fileName, e);
-    }
-  }
-
-  private static String blobId(long size, InputStream content) throws IOException {
-    try {
-      MessageDigest sha1 = MessageDigest.getInstance("SHA-1");
-      sha1.update(("blob " + size + "\0").getBytes(UTF_8));
-      content.transferTo(new DigestOutputStream(OutputStream.nullOutputStream(), sha1));
-      return HexFormat.of().formatHex(sha1.digest());
-    } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException(e);
     }
   }
 }

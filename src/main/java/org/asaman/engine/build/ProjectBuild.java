@@ -1,0 +1,168 @@
+package org.asaman.engine.build;
+
+import static org.asaman.formats.problem.AsamanException.refuseIf;
+
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import org.asaman.engine.checkout.Checkout;
+import org.asaman.engine.environment.AsOf;
+import org.asaman.engine.event.Event;
+import org.asaman.engine.fetch.SdistRequest;
+import org.asaman.engine.fetch.SourcePackage;
+import org.asaman.engine.lockfile.BuildLock;
+import org.asaman.engine.lockfile.LockFile;
+import org.asaman.engine.source.SdistReader;
+import org.asaman.engine.store.Owners;
+import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.Problem;
+
+/// Turns a project's folder into a source distribution, and warns of what another clone would build
+/// differently.
+final class ProjectBuild {
+  private static final int MOST_NAMED = 50;
+
+  private final RunParts parts;
+  private final Path project;
+  private final Checkout checkout;
+  private final SourcePackage folder;
+  private final boolean release;
+
+  ProjectBuild(RunParts parts, Path project) {
+    this.parts = parts;
+    this.project = project;
+    this.checkout =
+        Checkout.read(
+            project,
+            parts.settings.output(),
+            parts.store,
+            parts.setup.host().environment(),
+            parts.listener);
+    this.folder =
+        parts.sources.get(
+            checkout.files(),
+            checkout.directory(),
+            project,
+            ProjectSettings.forSdist(project, parts.setup.host().environment()));
+    this.release = parts.settings.layout() == OutputLayout.RELEASE;
+  }
+
+  Job job(Optional<BuildLock> lock, Optional<String> lockedBy) throws InterruptedException {
+    if (lock.isEmpty() && lockedBy.isPresent()) {
+      throw AsamanException.badFile(
+          LockFile.ofProject(project),
+          "not found, and " + lockedBy.get() + " needs it",
+          "make it with asaman lock " + project);
+    }
+    Job job = job(lock.map(pinned -> locked(pinned, lockedBy.isPresent())).orElseGet(this::dated));
+    if (release) {
+      warnOfLocalFiles(job.project().orElseThrow().built());
+    }
+    return job;
+  }
+
+  Job job(ProjectTools tools) throws InterruptedException {
+    SdistMaker maker = new SdistMaker(parts);
+    BuiltWheel built =
+        maker.make(folder, tools.of(folder, parts), tools.wheels(parts), BuildVariant.NONE);
+    parts.listener.on(new Event.Waiting(folder.subject()));
+    return new Job(
+        new SdistRequest.File(
+            maker.place(built, parts.store.temporaryFolder("project")),
+            Owners.settings(project.resolve("pyproject.toml"))),
+        Optional.empty(),
+        Optional.empty(),
+        Optional.of(new ProjectSdist(built, tools)));
+  }
+
+  private ProjectTools locked(BuildLock lock, boolean required) {
+    Path file = LockFile.ofProject(project);
+    Optional<AsOf> date = lock.project().asOf();
+    refuseIf(
+        date.isPresent()
+            && parts
+                .settings
+                .asOf()
+                .filter(asked -> !asked.instant().equals(date.get().instant()))
+                .isPresent(),
+        "--exclude-newer has no effect with the lock file " + file,
+        "use it with asaman lock " + project);
+    if (!parts.settings.toolchain().allows(lock.toolchain())) {
+      throw AsamanException.badFile(
+          file,
+          "does not pin this toolchain",
+          "run asaman lock "
+              + project
+              + " --toolchain "
+              + parts.settings.toolchain().spec().orElseThrow());
+    }
+    AsOf moment = date.orElse(AsOf.today(Instant.now()));
+    if (lock.isFor(parts.interpreter)) {
+      parts.listener.on(new Event.Note("using the build tools pinned in " + file));
+      return new ProjectTools(project, moment, Optional.of(lock));
+    }
+    if (required || lock.toolchain().isPresent()) {
+      throw new AsamanException(
+          new Problem.StaleLock(file.toString(), "it is for " + lock.interpreter(), ""));
+    }
+    warn(
+        file
+            + " is for "
+            + lock.interpreter()
+            + "; this Python gets the build tools of its date, without its hashes");
+    return new ProjectTools(project, moment, Optional.empty());
+  }
+
+  private ProjectTools dated() {
+    AsOf moment =
+        parts
+            .settings
+            .asOf()
+            .or(() ->
+                release
+                    ? checkout.commitTime().map(time -> AsOf.ofCommit(time, parts.interpreter))
+                    : Optional.empty())
+            .orElse(AsOf.today(Instant.now()));
+    if (moment.reason() == AsOf.Reason.TODAY
+        && parts.settings.isolation()
+        && !folder.requires().isEmpty()) {
+      warn(folder.subject() + " uses today's build tools; to pin them, run asaman lock " + project);
+    }
+    return new ProjectTools(project, moment, Optional.empty());
+  }
+
+  private void warnOfLocalFiles(BuiltWheel sdist) {
+    if (checkout.commitTime().isEmpty()) {
+      warn(
+          folder.subject()
+              + " has no git commit, so nobody can compare this release with a repository");
+      return;
+    }
+    name("uncommitted changes", checkout.uncommitted(), "commit or undo them");
+    name(
+        "untracked files in " + sdist.fileName(),
+        checkout.untrackedIn(
+            SdistReader.read(sdist.fileName(), sdist.fileName(), sdist.digest(), parts.store)),
+        "commit or remove them");
+  }
+
+  private void name(String what, List<String> files, String remedy) {
+    if (!files.isEmpty()) {
+      int more = files.size() - MOST_NAMED;
+      warn(
+          what
+              + ": "
+              + files.stream().limit(MOST_NAMED).collect(Collectors.joining(", "))
+              + (more > 0 ? " and " + more + " more" : "")
+              + "; "
+              + remedy
+              + ", or another clone may give other bytes");
+    }
+  }
+
+  private void warn(String text) {
+    parts.listener.on(new Event.Warning(text));
+  }
+}

@@ -1,0 +1,54 @@
+package org.asaman.engine.build;
+
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.TreeSet;
+import java.util.stream.Stream;
+import org.asaman.engine.environment.AsOf;
+import org.asaman.engine.environment.BuildRequirements;
+import org.asaman.engine.environment.IndexWheels;
+import org.asaman.engine.fetch.SourcePackage;
+import org.asaman.engine.lockfile.BuildLock;
+import org.asaman.engine.lockfile.LockFile;
+import org.asaman.engine.lockfile.LockedPackage;
+import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.Problem;
+
+/// The build tools of a project's folder: those of its lock, or else of a moment.
+record ProjectTools(Path project, AsOf moment, Optional<BuildLock> lock) {
+  RequirementSource of(SourcePackage source, RunParts parts) {
+    if (!parts.settings.isolation()) {
+      return new RequirementSource.Installed();
+    }
+    if (lock.isEmpty()) {
+      return new RequirementSource.Resolved(() -> List.of(moment));
+    }
+    LockedPackage entry = lock.get().project();
+    String file = LockFile.ofProject(project).toString();
+    // Settings can add tools for the wheel, so the folder may ask for fewer.
+    if (!source.buildSystem().backend().equals(entry.backend())
+        || !entry.requires().containsAll(source.requires())
+        || (!source.isFolder() && !requires(source).equals(entry.requires()))) {
+      throw new AsamanException(
+          new Problem.StaleLock(
+              file, "the project has another build backend or other build requirements", ""));
+    }
+    return new RequirementSource.Locked(
+        new BuildRequirements(List.of(), lock.get().pins(entry), entry.asOf(), new TreeSet<>()),
+        entry.dynamicRequires(),
+        file,
+        Optional.empty());
+  }
+
+  /// What the source distribution and the wheel need together.
+  static List<String> requires(SourcePackage sdist) {
+    return Stream.concat(sdist.buildSystem().requires().stream(), sdist.requires().stream())
+        .distinct()
+        .toList();
+  }
+
+  IndexWheels wheels(RunParts parts) {
+    return lock.map(pinned -> parts.offered.knowing(pinned::files)).orElse(parts.offered);
+  }
+}

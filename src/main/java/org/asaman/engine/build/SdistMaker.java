@@ -1,0 +1,97 @@
+package org.asaman.engine.build;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import org.asaman.engine.environment.ToolWheels;
+import org.asaman.engine.exec.ActionResult;
+import org.asaman.engine.fetch.SourcePackage;
+import org.asaman.engine.source.CanonicalSdist;
+import org.asaman.formats.digest.Digest;
+import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.Problem;
+
+/// Has a build backend make a source distribution in the sandbox, and writes it canonically.
+record SdistMaker(RunParts parts) {
+  private static final String SDIST = "sdist";
+
+  static BuildVariant variant(BuildVariant other) {
+    return other.telling(SDIST, true);
+  }
+
+  BuiltWheel make(
+      SourcePackage source, RequirementSource tools, ToolWheels wheels, BuildVariant variant)
+      throws InterruptedException {
+    long began = System.nanoTime();
+    Attempts.Attempt attempt = parts.attempts.build(source, tools, wheels, variant(variant));
+    Rebuilds.Rebuilt.Wheel sdist = read(source, attempt.result());
+    return new BuiltWheel(
+        source,
+        sdist.fileName(),
+        sdist.digest(),
+        sdist.raw(),
+        new Backend.Built(sdist.fileName(), sdist.digest()),
+        true,
+        List.of(),
+        List.of(),
+        attempt.withToolchain(),
+        attempt.cached(),
+        attempt,
+        Optional.empty(),
+        began);
+  }
+
+  /// The source distribution that an action left.
+  Rebuilds.Rebuilt.Wheel read(SourcePackage source, ActionResult result) {
+    String name =
+        Backend.json(result, "result.json", parts.store)
+            .map(answer -> answer.path(SDIST).asString(""))
+            .filter(text -> text.matches("[^/]+\\.tar\\.gz"))
+            .orElse("");
+    Digest raw =
+        result
+            .output(BuildActions.OUTPUT + "/" + name)
+            .orElseThrow(() ->
+                parts.logs.failed(
+                    source,
+                    result,
+                    result.exitCode() != 0
+                            && Backend.answer(result, parts.store)
+                                instanceof Backend.Failed(String why)
+                        ? why
+                        : "the build backend made no source distribution"))
+            .digest();
+    Path folder = parts.store.temporaryFolder(SDIST);
+    try {
+      parts.store.place(raw, folder.resolve(name), false);
+      Path canonical =
+          CanonicalSdist.write(
+                  folder.resolve(name),
+                  Files.createDirectory(folder.resolve("canonical")),
+                  parts.settings.epoch())
+              .file();
+      return new Rebuilds.Rebuilt.Wheel(name, parts.store.putFile(canonical), raw);
+    } catch (AsamanException e) {
+      throw e.problem() instanceof Problem.BadArchive(_, String member, String what)
+          ? new AsamanException(new Problem.BadArchive(name, member, what), e)
+          : e;
+    } catch (IOException e) {
+      throw AsamanException.badFile(folder, "cannot be written", e, "");
+    } finally {
+      parts.store.discard(folder);
+    }
+  }
+
+  /// Gives it its name in a temporary folder.
+  Path place(BuiltWheel sdist, Path folder) {
+    Path file = folder.resolve(sdist.fileName());
+    try {
+      parts.store.place(sdist.digest(), file, false);
+      return file;
+    } catch (IOException e) {
+      throw AsamanException.badFile(file, "cannot be written", e, "");
+    }
+  }
+}

@@ -1,0 +1,155 @@
+package org.asaman.engine.checkout;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.asaman.engine.event.Event;
+import org.asaman.formats.buildrecord.BuildRecord;
+
+/// Chooses the files of a checkout for a snapshot, and decides which links are followed.
+///
+/// @param output where this run writes
+/// @param inGit whether git decides the version, so that old metadata must not
+record CheckoutFiles(
+    Snapshot into, Path project, Path output, boolean inGit, Consumer<Event> events) {
+  /// Folders that tools made, besides those with a cache tag or a virtual environment.
+  private static final Set<String> MADE = Set.of("__pycache__", "node_modules", ".tox", ".nox");
+
+  private static final Pattern BUILT = Pattern.compile(".*\\.(whl(\\..*json.*)?|tar\\.gz)");
+
+  /// Adds the tracked files and the history of a work tree and its submodules, and returns all
+  /// these trees.
+  List<WorkTree> addTracked(WorkTree tree) throws IOException {
+    List<WorkTree> trees = new ArrayList<>(List.of(tree));
+    new GitFolder(tree, into).add();
+    for (var item : tree.tracked().entrySet()) {
+      Path path = tree.top().resolve(item.getKey());
+      if (into.isTooLarge() || !isPlainlyInside(path)) {
+        continue;
+      }
+      if (!item.getValue().isSubmodule() || Files.isSymbolicLink(path)) {
+        add(path);
+        if (!into.has(path) && Files.isSymbolicLink(path)) {
+          into.link(path, Files.readSymbolicLink(path)); // or git would see a change
+        }
+      } else if (Files.exists(path.resolve(".git"))) {
+        trees.addAll(addTracked(WorkTree.at(path, tree.git().environment())));
+      } else {
+        into.folder(path);
+      }
+    }
+    return trees;
+  }
+
+  /// git's index can name any path, also one behind a link.
+  private boolean isPlainlyInside(Path path) throws IOException {
+    Path folder = path.resolveSibling("");
+    return path.equals(path.normalize())
+        && folder.startsWith(into.top())
+        && Files.isDirectory(folder)
+        && folder.toRealPath().equals(folder);
+  }
+
+  /// Adds what lies in a folder, but for the results of earlier builds.
+  void addFolder(Path folder) throws IOException {
+    List<Path> paths;
+    try (Stream<Path> listed = Files.list(folder)) {
+      paths = listed.sorted().toList();
+    }
+    boolean hasResults =
+        (!folder.equals(project)
+                && (folder.equals(output) || folder.equals(project.resolve("dist"))))
+            || paths.stream()
+                .anyMatch(path -> path.toString().endsWith(".whl" + BuildRecord.SUFFIX));
+    for (Path path : paths) {
+      if (into.isTooLarge() || (path.endsWith(".git") && into.has(path.resolve("HEAD")))) {
+        continue;
+      }
+      if (Files.isDirectory(path, LinkOption.NOFOLLOW_LINKS)) {
+        if (!isMade(path) && isReadable(path)) {
+          addFolder(path);
+        }
+      } else if (!hasResults || !BUILT.matcher(String.valueOf(path.getFileName())).matches()) {
+        add(path);
+      }
+    }
+  }
+
+  private boolean isMade(Path folder) {
+    String name = String.valueOf(folder.getFileName());
+    return MADE.contains(name)
+        || (inGit && name.endsWith(".egg-info"))
+        || Stream.of("CACHEDIR.TAG", "pyvenv.cfg")
+            .anyMatch(file -> Files.exists(folder.resolve(file)));
+  }
+
+  private boolean isReadable(Path path) {
+    boolean readable = Files.isReadable(path);
+    if (!readable && Files.exists(path)) {
+      events.accept(
+          new Event.Warning(into.name(path) + " cannot be read, so the build does not see it"));
+    }
+    return readable;
+  }
+
+  private void add(Path path) throws IOException {
+    if (into.has(path)) {
+      return;
+    }
+    if (Files.isSymbolicLink(path)) {
+      addLink(path);
+    } else if (isReadable(path)) {
+      into.file(path, path);
+    }
+  }
+
+  /// A link must not show a build the user's other files. A shared licence or read-me in a folder
+  /// above is the exception.
+  private void addLink(Path link) throws IOException {
+    Path target = Files.readSymbolicLink(link);
+    if (!Files.exists(link)) {
+      if (!target.isAbsolute()) {
+        into.link(link, target);
+      }
+      return;
+    }
+    Path real = link.toRealPath();
+    if (real.startsWith(into.top())) {
+      into.link(
+          link,
+          target.isAbsolute()
+              ? link.resolveSibling("").relativize(real).resolve(Files.isDirectory(real) ? "." : "")
+              : target);
+      if (!real.startsWith(project) && !("/" + into.name(real)).contains("/.")) {
+        into.file(real, real);
+      }
+    } else if (isSharedText(real)) {
+      into.file(link, real);
+    } else {
+
+      if (link.startsWith(project)) {
+        events.accept(
+            new Event.Warning(
+                into.name(link)
+                    + " links to "
+                    + target
+                    + ", which the build may not read; copy it into the project if the build needs it"));
+      }
+    }
+  }
+
+  private boolean isSharedText(Path file) {
+    return Files.isRegularFile(file)
+        && project.startsWith(file.resolveSibling(""))
+        && String.valueOf(file.getFileName())
+            .matches(
+                "(?i)(licen[cs]e|copying|notice|authors|readme|change(s|log)|history|version)\\b.*");
+  }
+}

@@ -1,0 +1,32 @@
+package org.asaman.engine.git;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.security.DigestOutputStream;
+import java.security.MessageDigest;
+import java.util.HexFormat;
+import org.asaman.formats.digest.Digest;
+
+/// The name that git gives to content.
+public final class BlobId {
+  private BlobId() {}
+
+  public static String sha1(long size, InputStream content) throws IOException {
+    return of("sha1", size, content);
+  }
+
+  /// Whether content has this name, in a repository with SHA-1 or SHA-256.
+  public static boolean names(String id, long size, InputStream content) throws IOException {
+    return id.equals(of(id.length() == 40 ? "sha1" : "sha256", size, content));
+  }
+
+  private static String of(String algorithm, long size, InputStream content) throws IOException {
+    MessageDigest hash = Digest.by(algorithm);
+    hash.update(("blob " + size + "\0").getBytes(UTF_8));
+    content.transferTo(new DigestOutputStream(OutputStream.nullOutputStream(), hash));
+    return HexFormat.of().formatHex(hash.digest());
+  }
+}

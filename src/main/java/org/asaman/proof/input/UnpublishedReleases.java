@@ -1,0 +1,48 @@
+package org.asaman.proof.input;
+
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.function.Predicate;
+import org.asaman.engine.index.DistributionFile;
+import org.asaman.engine.index.PackageIndex;
+import org.asaman.engine.store.Owners;
+import org.asaman.engine.store.Store;
+import org.asaman.formats.digest.Digest;
+import org.asaman.formats.project.ProjectFiles;
+import org.asaman.formats.requirements.Hash;
+import org.asaman.formats.requirements.Release;
+import org.asaman.proof.model.Original;
+
+/// Pairs the wheels in a project's `dist` with the source distribution beside them, until the index
+/// has that release.
+record UnpublishedReleases(PackageIndex index, Store store) {
+  Original.OnDisk withSource(Original.OnDisk wheel) {
+    Release release = wheel.release();
+    Predicate<DistributionFile> own =
+        file -> file.version(release.name()).filter(release.version()::equals).isPresent();
+    Path folder = wheel.path().toAbsolutePath().resolveSibling("");
+    return ProjectFiles.matching(folder, "*.tar.gz").stream()
+        .filter(file -> own.test(DistributionFile.of(file.toUri())))
+        .findFirst()
+        .filter(_ -> index.everywhere(release.name()).stream().noneMatch(own))
+        .map(sdist -> {
+          Owners.require(sdist, folder);
+          return new Original.OnDisk(wheel.path(), wheel.name(), Optional.of(listed(sdist, store)));
+        })
+        .orElse(wheel);
+  }
+
+  /// Describes a file as an index would.
+  static DistributionFile listed(Path file, Store store) {
+    Digest content = store.putFile(file);
+    store.makeFindable(content);
+    return new DistributionFile(
+        String.valueOf(file.getFileName()),
+        file.toUri(),
+        List.of(new Hash("sha256", content.hash())),
+        Optional.empty(),
+        OptionalLong.of(content.size()));
+  }
+}
