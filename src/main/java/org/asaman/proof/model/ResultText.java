@@ -73,7 +73,7 @@ public final class ResultText {
     return switch (member.rule()) {
       case ADDED_FILE ->
           MACHINE_CODE.matcher(member.member()).matches()
-              ? "is compiled, and a rebuild compiles nothing: the publisher may have used a switch"
+              ? "is compiled, and a rebuild lacks it: the publisher may have used a switch"
               : "is not in the source distribution"
                   + (FileRole.of(member.member()) == FileRole.STARTUP
                       ? ", and runs whenever Python starts"

@@ -245,7 +245,10 @@ record Guesses(
     }
     if (imitation.sourceDateEpoch().filter(time -> time % 2 == 0).isPresent()
         && judged.members().stream().anyMatch(Finding::isInstalled)) {
-      next.addFirst(guess.with(imitation.oneSecondLater()));
+      // The time often explains a changed file, but rarely an added or missing one.
+      boolean changed =
+          judged.members().stream().anyMatch(m -> m.isInstalled() && m.hosted() && m.made());
+      next.add(changed ? 0 : next.size(), guess.with(imitation.oneSecondLater()));
     }
     if (judged.grade() == Grade.EQUIVALENT || judged.onlyHasMore()) {
       return next;
