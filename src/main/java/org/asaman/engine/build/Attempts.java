@@ -291,17 +291,16 @@ record Attempts(RunParts parts) {
       Optional<PreparedEnvironment> environment,
       Consumer<String> phases)
       throws InterruptedException {
-    restore(source, environment);
     Executor executor = parts.executor.get();
-    parts.toolchain.installed().ifPresent(tools -> tools.offer(executor));
-    environment.ifPresent(laid -> parts.environments.offer(executor, laid));
+    offer(executor, source, environment);
     return executor.execute(action, phases);
   }
 
-  /// The store may have lost something since it was remembered.
-  void restore(SourcePackage source, Optional<PreparedEnvironment> environment) {
-    parts.sources.restore(source);
-    environment.ifPresent(laid -> parts.environments.restore(source.subject(), laid));
+  /// Lets an executor prepare the large inputs in the form that it needs.
+  void offer(Executor executor, SourcePackage source, Optional<PreparedEnvironment> environment) {
+    executor.offer(parts.sources.input(source));
+    parts.toolchain.installed().ifPresent(executor::offer);
+    environment.ifPresent(laid -> executor.offer(parts.environments.input(source.subject(), laid)));
   }
 
   private static List<Requirement> parse(SourcePackage source, List<String> texts) {

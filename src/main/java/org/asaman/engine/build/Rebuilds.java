@@ -136,12 +136,12 @@ public final class Rebuilds {
                   + " may use the network (allow-network), and builds on a server have none",
               "run asaman stress without --remote"));
     }
-    parts.attempts.restore(wheel.source(), wheel.attempt().environment());
+
     Toolchains there = cluster.toolchains(parts.expected());
+    Executor executor = cluster.executor(parts.expected());
+    parts.attempts.offer(executor, wheel.source(), wheel.attempt().environment());
     ActionResult result =
-        cluster
-            .executor(parts.expected())
-            .execute(parts.actions.with(there, action(wheel, BuildVariant.NONE)), phases);
+        executor.execute(parts.actions.with(there, action(wheel, BuildVariant.NONE)), phases);
     return rebuilt(wheel, result, BuildVariant.NONE);
   }
 

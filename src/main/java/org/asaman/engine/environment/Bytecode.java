@@ -9,7 +9,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeoutException;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -22,72 +22,91 @@ import org.asaman.engine.store.Resource;
 import org.asaman.engine.store.Store;
 import org.asaman.formats.digest.Digest;
 
-/// The bytecode of modules, which only saves time: each module is compiled once for an interpreter,
-/// however many environments have it.
-record Bytecode(Store store, Interpreter interpreter) {
+/// The bytecode of modules, which only saves time: a run compiles equal modules once, whichever
+/// tools have them. No code of a tool or a build runs for it.
+final class Bytecode {
   private static final Duration LIMIT = Duration.ofMinutes(10);
 
   /// A fifth of setuptools and half of numpy, which no build imports.
   private static final Pattern TESTS = Pattern.compile("/tests?/", Pattern.CASE_INSENSITIVE);
 
+  private final Store store;
+  private final Interpreter interpreter;
+  private final Map<Digest, Path> compiled = new ConcurrentHashMap<>();
+
+  Bytecode(Store store, Interpreter interpreter) {
+    this.store = store;
+    this.interpreter = interpreter;
+  }
+
   /// Puts bytecode beside the modules of an environment that was laid out in a folder.
   void add(Environment environment, NewFolder folder) throws IOException {
-    if (interpreter.cacheTag().isEmpty()) {
-      return; // it has no use for bytecode
-    }
     List<Environment.Entry.File> missing = new ArrayList<>();
-    for (Environment.Entry entry : environment.entries()) {
-      if (entry instanceof Environment.Entry.File file
-          && file.path().startsWith(interpreter.sitePackages())
-          && file.path().endsWith(".py")
-          && !TESTS.matcher(file.path()).find()
-          && !place(file, folder)) {
-        missing.add(file);
+    for (Environment.Entry.File module : modules(environment)) {
+      if (!link(module, folder)) {
+        missing.add(module);
       }
     }
     if (!missing.isEmpty()) {
-      compile(folder.path(), missing);
-      for (Environment.Entry.File file : missing) {
-        boolean _ = place(file, folder);
+      compile(folder, missing);
+    }
+  }
+
+  /// Lets later folders use the bytecode of a finished one.
+  void share(Environment environment, Path folder) {
+    modules(environment)
+        .forEach(module ->
+            compiled.computeIfAbsent(module.content(), _ -> folder.resolve(pathOf(module))));
+  }
+
+  private List<Environment.Entry.File> modules(Environment environment) {
+    List<Environment.Entry.File> modules = new ArrayList<>();
+    for (Environment.Entry entry : environment.entries()) {
+      if (entry instanceof Environment.Entry.File file
+          && !interpreter.cacheTag().isEmpty()
+          && file.path().startsWith(interpreter.sitePackages())
+          && file.path().endsWith(".py")
+          && !TESTS.matcher(file.path()).find()) {
+        modules.add(file);
       }
     }
+    return modules;
   }
 
-  private boolean place(Environment.Entry.File module, NewFolder folder) throws IOException {
-    Optional<Digest> content = store.cachedDigest(key(module)).filter(store::has);
-    if (content.isPresent()) {
-      int name = module.path().lastIndexOf('/') + 1;
-      String stem = module.path().substring(name, module.path().length() - "py".length());
-      String beside = module.path().substring(0, name) + "__pycache__/";
-      Path target = folder.place(beside + stem + interpreter.cacheTag() + ".pyc");
-      Files.copy(store.path(content.get()), target, StandardCopyOption.REPLACE_EXISTING);
-      Permissions.readable(target);
+  private boolean link(Environment.Entry.File module, NewFolder folder) {
+    Path known = compiled.get(module.content());
+    if (known == null || !Files.exists(known)) {
+      return false;
     }
-    return content.isPresent();
+    try {
+      Files.createLink(folder.place(pathOf(module)), known);
+      return true;
+    } catch (IOException | UnsupportedOperationException _) {
+      return false; // it is compiled instead
+    }
   }
 
-  private Digest key(Environment.Entry.File module) {
-    return Digest.ofUtf8(
-        String.join(
-            "\n",
-            "bytecode 2",
-            interpreter.site().identity(),
-            interpreter.fingerprint(),
-            module.path(),
-            module.content().toString()));
+  private String pathOf(Environment.Entry.File module) {
+    String path = module.path();
+    int name = path.lastIndexOf('/') + 1;
+    return path.substring(0, name)
+        + "__pycache__/"
+        + path.substring(name, path.length() - "py".length())
+        + interpreter.cacheTag()
+        + ".pyc";
   }
 
   /// Packages hold files that are no Python of this version: those are left as they are, and tried
   /// again with the next environment.
-  private void compile(Path folder, List<Environment.Entry.File> modules) throws IOException {
+  private void compile(NewFolder into, List<Environment.Entry.File> modules) throws IOException {
+    Path folder = into.path();
     Site site = interpreter.site();
     Path made = store.temporaryFolder("bytecode");
     List<String> command =
         List.of(
             interpreter.binary().toString(),
             "-I",
-            "-W",
-            "ignore",
+            "-S",
             "-c",
             Resource.text(Bytecode.class, "compile.py"),
             site.inside(folder).toString(),
@@ -95,7 +114,7 @@ record Bytecode(Store store, Interpreter interpreter) {
     String names =
         modules.stream().map(Environment.Entry.File::path).collect(Collectors.joining("\0"));
     try {
-      ChildProcess.Ended _ =
+      ChildProcess.Ended ended =
           site.run(
               new ChildProcess(
                       command,
@@ -105,10 +124,12 @@ record Bytecode(Store store, Interpreter interpreter) {
                       LIMIT)
                   .limited(),
               List.of(Site.Shown.readOnly(folder), Site.Shown.writable(made)));
-      for (int i = 0; i < modules.size(); i++) {
+      // After a failure, a file may be half written.
+      for (int i = 0; ended.exitCode() == 0 && i < modules.size(); i++) {
         Path file = made.resolve("" + i);
         if (Files.isRegularFile(file, LinkOption.NOFOLLOW_LINKS)) {
-          store.cache(key(modules.get(i)), store.putFile(file));
+          Permissions.readable(
+              Files.move(file, into.place(pathOf(modules.get(i))), StandardCopyOption.ATOMIC_MOVE));
         }
       }
     } catch (TimeoutException _) {

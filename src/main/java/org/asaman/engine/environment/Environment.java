@@ -5,9 +5,10 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.asaman.engine.exec.Tree;
 import org.asaman.engine.store.NewFolder;
@@ -19,7 +20,7 @@ import org.asaman.formats.requirements.PortablePath;
 /// A build environment: a virtual environment as an immutable tree of files.
 ///
 /// @param digest of the tree alone: equal trees have equal digests, wherever and whenever made
-/// @param entries the tree, sorted by path; contents are in the store
+/// @param entries the tree, sorted by path; contents are in its wheels or in the store
 public record Environment(Digest digest, List<Entry> entries) {
   /// What uv leaves beside the packages.
   private static final Set<String> LEFT_OUT = Set.of(".lock", ".gitignore", "CACHEDIR.TAG");
@@ -51,8 +52,20 @@ public record Environment(Digest digest, List<Entry> entries) {
         }
       }
     }
-    entries.sort(Comparator.comparing(Entry::path));
-    return new Environment(store.put(listing(entries)), entries);
+    return of(entries, store);
+  }
+
+  /// Of entries with the same path, the last one counts.
+  static Environment of(List<Entry> entries, Store store) {
+    SortedMap<String, Entry> byPath = new TreeMap<>();
+    entries.forEach(entry -> byPath.put(entry.path(), entry));
+    List<Entry> sorted = List.copyOf(byPath.values());
+    return new Environment(store.put(listing(sorted)), sorted);
+  }
+
+  /// Some entries of an environment. Nothing is stored.
+  static Environment part(List<Entry> entries) {
+    return new Environment(Digest.of(listing(entries)), entries);
   }
 
   /// What [#take] gave, of which the store has at least the listing.
@@ -91,7 +104,7 @@ public record Environment(Digest digest, List<Entry> entries) {
   }
 
   /// The tree as a folder of an action's inputs.
-  Digest directory(Store store) {
+  Tree tree() {
     Tree tree = new Tree();
     for (Entry entry : entries) {
       switch (entry) {
@@ -100,18 +113,18 @@ public record Environment(Digest digest, List<Entry> entries) {
         case Entry.Link(String path, String target) -> tree.symlink(path, target);
       }
     }
-    return tree.store(store);
+    return tree;
   }
 
   /// Lays the tree out in an empty folder, for everyone to read.
-  void write(NewFolder folder, Store store) throws IOException {
+  void write(NewFolder folder, ToolFiles contents) throws IOException {
     for (Entry entry : entries) {
       Path path = folder.place(entry.path());
       switch (entry) {
         case Entry.Link(_, String target) -> Files.createSymbolicLink(path, Path.of(target));
-        case Entry.File(_, boolean executable, Digest content) -> {
-          Files.copy(store.path(content), path);
-          Permissions.set(path, executable ? "rwxr-xr-x" : "rw-r--r--");
+        case Entry.File file -> {
+          contents.write(file, path);
+          Permissions.set(path, file.executable() ? "rwxr-xr-x" : "rw-r--r--");
         }
       }
     }

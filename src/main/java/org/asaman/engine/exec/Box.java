@@ -4,6 +4,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;
+import java.util.stream.Collectors;
 
 /// What one build sees: the host's system folders, what is bound in beside them, and nothing else.
 ///
@@ -25,6 +26,9 @@ record Box(
   /// A file or folder of the host that is shown read-only at a path of the box.
   record Bind(Path source, String target) {}
 
+  /// Each tar archive in this folder is unpacked into the working directory, under its own name.
+  static final String ARCHIVES = "/run/inputs/";
+
   /// Runs the command. With an output folder, all that the command prints goes to standard error,
   /// and standard output is a tar archive of that folder, if the command succeeds: so nothing of
   /// the host need be writable.
@@ -44,7 +48,17 @@ record Box(
 
   /// The words that run the command in its environment and send out its output.
   List<String> words() {
-    List<String> words = new ArrayList<>(List.of("sh", "-c", RUN, "sh", output, "env", "-i"));
+    String unpack =
+        system.stream()
+            .map(Bind::target)
+            .filter(file -> file.startsWith(ARCHIVES))
+            .map(file ->
+                "mkdir %1$s && tar -C %1$s -xmf %2$s >&2 || exit\n"
+                    .formatted(
+                        Unshare.quote(file.substring(ARCHIVES.length())), Unshare.quote(file)))
+            .collect(Collectors.joining());
+    List<String> words =
+        new ArrayList<>(List.of("sh", "-c", unpack + RUN, "sh", output, "env", "-i"));
     environment.forEach((name, value) -> words.add(name + "=" + value));
     words.addAll(arguments);
     return words;

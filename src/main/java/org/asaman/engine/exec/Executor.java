@@ -1,9 +1,6 @@
 package org.asaman.engine.exec;
 
-import java.nio.file.Path;
 import java.util.function.Consumer;
-import java.util.function.Supplier;
-import org.asaman.formats.digest.Digest;
 
 /// Evaluates actions: here ([LocalExecutor]) or elsewhere, with the same result.
 public interface Executor {
@@ -18,11 +15,10 @@ public interface Executor {
   /// @throws InterruptedException when the calling thread is interrupted; the action is ended first
   ActionResult execute(Action action, Consumer<String> phases) throws InterruptedException;
 
-  /// Offers a folder that holds what a directory of some input root does, so that it need not be
-  /// written again; it may hold more that makes no difference, such as bytecode.
-  ///
-  /// @param folder asked for by each action that uses it
-  default void offer(Digest directory, Supplier<Path> folder) {}
+  /// Makes an input ready for the actions to come.
+  default void offer(InputFolder input) {
+    input.storeFiles();
+  }
 
   String RUNS = "build";
 

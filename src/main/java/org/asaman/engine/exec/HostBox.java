@@ -46,6 +46,7 @@ record HostBox(Box box, Path folder, Semaphore turn, FileChannel lock) implement
       Deletion.of(folder); // what a killed run left
       Files.createDirectory(folder);
       for (Bind bind : box.binds()) {
+        Files.deleteIfExists(Path.of(bind.target())); // the empty folder under a mount
         copy(bind.source(), Path.of(bind.target()));
       }
       return entered;

@@ -13,10 +13,7 @@ import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
-import java.util.function.Supplier;
 import org.asaman.engine.exec.ActionResult.OutputFile;
-import org.asaman.engine.exec.Box.Bind;
-import org.asaman.engine.exec.Directory.Node;
 import org.asaman.engine.process.ChildProcess;
 import org.asaman.engine.store.Permissions;
 import org.asaman.engine.store.Store;
@@ -53,7 +50,7 @@ public final class LocalExecutor implements Executor {
   private final Optional<Unprivileged> sandbox;
 
   private final BoxLimits limits;
-  private final Map<Digest, Supplier<Path>> offered = new ConcurrentHashMap<>();
+  private final Map<Digest, InputFolder> offered = new ConcurrentHashMap<>();
 
   private LocalExecutor(
       Store store, Optional<Path> rust, Optional<Unprivileged> sandbox, BoxLimits limits) {
@@ -99,8 +96,8 @@ public final class LocalExecutor implements Executor {
   }
 
   @Override
-  public void offer(Digest directory, Supplier<Path> folder) {
-    offered.put(directory, folder);
+  public void offer(InputFolder input) {
+    offered.put(input.directory(), input);
   }
 
   @Override
@@ -121,11 +118,15 @@ public final class LocalExecutor implements Executor {
       rust.ifPresent(
           root -> environment.merge("PATH", root + "/bin", (own, bin) -> own + ":" + bin));
       String place = command.getWorkingDirectory();
+      BoxInputs inputs =
+          new BoxInputs(
+              store, offered, sandbox.isPresent(), Permissions.folder(folder.resolve("inputs")));
+      inputs.add(action.inputRoot(), place);
       Box box =
           new Box(
               "/" + place,
-              List.of(),
-              inputs(action.inputRoot(), place, Permissions.folder(folder.resolve("inputs"))),
+              inputs.archives,
+              inputs.binds,
               environment,
               command.getArgumentsList(),
               command.getOutputPaths(0),
@@ -143,32 +144,6 @@ public final class LocalExecutor implements Executor {
     } finally {
       store.discard(folder);
     }
-  }
-
-  /// What the working directory holds, from folders that were [offered][#offer] or are laid out.
-  private List<Bind> inputs(Digest inputRoot, String path, Path folder) throws IOException {
-    Folders folders = new Folders(store);
-    if (!(folders.at(inputRoot, path).orElse(null) instanceof Node.Folder(Digest inputs))) {
-      throw new IOException("no folder " + path + " in the input root");
-    }
-    List<Bind> binds = new ArrayList<>();
-    for (var input : folders.read(inputs).entrySet()) {
-      String target = "/" + path + "/" + input.getKey();
-      switch (input.getValue()) {
-        case Node.File(Digest content, boolean _) ->
-            binds.add(new Bind(store.path(content), target));
-        case Node.Folder(Digest directory) -> {
-          Supplier<Path> ready = offered.get(directory);
-          Path source = ready == null ? folder.resolve(input.getKey()) : ready.get();
-          if (ready == null) {
-            folders.write(directory, source);
-          }
-          binds.add(new Bind(source, target));
-        }
-        case Node.Link _ -> {}
-      }
-    }
-    return binds;
   }
 
   /// A process with next to no environment.

@@ -37,6 +37,12 @@ public final class Tree {
     return fold(store::put);
   }
 
+  /// Stores only this folder's own message, so that its names can be looked up.
+  public Digest storeTop(Store store) {
+    folders.forEach((name, tree) -> nodes.put(name, new Node.Folder(tree.digest())));
+    return store.put(new Directory(nodes).toBytes());
+  }
+
   /// The digest of this folder's message, with nothing stored.
   public Digest digest() {
     return fold(Digest::of);

@@ -10,6 +10,7 @@ import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.asaman.engine.exec.InputFolder;
 import org.asaman.engine.exec.Tree;
 import org.asaman.engine.fetch.SourcePackage.SdistFile;
 import org.asaman.engine.index.DistributionFile;
@@ -129,6 +130,10 @@ public record Sources(
 
   /// Stores a source as a directory.
   public static Digest store(SourceTree source, Store store) {
+    return tree(source).store(store);
+  }
+
+  static Tree tree(SourceTree source) {
     Tree tree = new Tree();
     source
         .entries()
@@ -140,12 +145,12 @@ public record Sources(
             case Entry.Folder() -> tree.directory(path);
           }
         });
-    return tree.store(store);
+    return tree;
   }
 
-  /// Makes sure that the store holds all of a source that is to be built now.
-  public void restore(SourcePackage source) {
-    unpacked().restore(source);
+  /// A source as the input of a build.
+  public InputFolder input(SourcePackage source) {
+    return unpacked().input(source);
   }
 
   private Unpacked unpacked() {

@@ -2,11 +2,14 @@ package org.asaman.engine.fetch;
 
 import java.io.IOException;
 import java.nio.file.Files;
+import java.util.Optional;
 import java.util.function.Function;
+import org.asaman.engine.exec.InputFolder;
 import org.asaman.engine.exec.Tree;
 import org.asaman.engine.fetch.SourcePackage.SdistFile;
 import org.asaman.engine.source.BuildSystem;
 import org.asaman.engine.source.CargoFiles;
+import org.asaman.engine.source.PackedSource;
 import org.asaman.engine.source.PkgInfo;
 import org.asaman.engine.source.SdistReader;
 import org.asaman.engine.source.SourceTree;
@@ -25,20 +28,48 @@ import org.asaman.formats.requirements.Release;
 record Unpacked(Store store, Function<ExtraSource, Digest> fetch) {
 
   /// What is remembered of a source, or is read now. Whether the store still holds all of it is
-  /// looked at before it is built ([#restore]), or here where Cargo's files are read before that.
+  /// looked at before it is built ([#input]), or here where Cargo's files are read before that.
   ///
   /// @param settings the file that the settings stand in, for messages
   SourceFacts facts(SdistFile file, PackageConfig config, String settings) {
     return SourceFacts.remembered(key(file, config), SourceFacts.class, store)
         .filter(facts -> facts.cargo().isEmpty() || Tree.isWhole(facts.tree(), store))
+        .or(() -> config.changesSource() ? Optional.empty() : readPacked(file))
         .orElseGet(() -> read(file, config, settings));
   }
 
-  /// Reads the sdist again if the store has lost a part of its tree.
-  void restore(SourcePackage source) {
-    if (!source.isFolder() && !Tree.isWhole(source.tree(), store)) {
-      SourceFacts _ = read(source.sdist(), source.config(), source.subject());
-    }
+  InputFolder input(SourcePackage source) {
+    return new InputFolder() {
+      @Override
+      public Digest directory() {
+        return source.tree();
+      }
+
+      @Override
+      public void storeFiles() {
+        if (!source.isFolder() && !Tree.isWhole(source.tree(), store)) {
+          SourceFacts _ = read(source.sdist(), source.config(), source.subject());
+        }
+      }
+
+      @Override
+      public Optional<Form> here() {
+        return store.cachedDigest(tarKey(source.tree())).filter(store::has).map(Packed::new);
+      }
+    };
+  }
+
+  private static Digest tarKey(Digest tree) {
+    return Digest.ofUtf8("tar of source 1\n" + tree);
+  }
+
+  private Optional<SourceFacts> readPacked(SdistFile file) {
+    return PackedSource.read(file.fileName(), file.digest(), store)
+        .map(packed -> {
+          Digest directory = Sources.tree(packed.files()).storeTop(store);
+          store.cache(tarKey(directory), packed.tar());
+          return remember(file, PackageConfig.NONE, packed.files(), directory);
+        });
   }
 
   private static Digest key(SdistFile file, PackageConfig config) {
@@ -53,9 +84,14 @@ record Unpacked(Store store, Function<ExtraSource, Digest> fetch) {
     config.sources().forEach(source -> add(edit, source, file, settings));
     config.patches().forEach(patch -> apply(edit, patch, file, settings));
     SourceTree tree = edit.result();
+    return remember(file, config, tree, Sources.store(tree, store));
+  }
+
+  private SourceFacts remember(
+      SdistFile file, PackageConfig config, SourceTree tree, Digest directory) {
     SourceFacts facts =
         new SourceFacts(
-            Sources.store(tree, store),
+            directory,
             PkgInfo.read(tree, store, file.fileName()).map(Release::toString),
             PkgInfo.requiresPython(tree, store),
             BuildSystem.read(tree.below(config.directory()), store, file.fileName()),

@@ -22,19 +22,29 @@ import org.asaman.formats.requirements.ArchiveName;
 ///
 /// All members lie in one top folder, whose name does not matter and is dropped.
 public final class SdistReader implements MemberSink {
-  private final Store store;
+  /// Keeps the content of a file somewhere.
+  interface Keeper {
+    Digest keep(String path, boolean executable, InputStream content) throws IOException;
+  }
+
+  private final Keeper keeper;
   private final String shown;
   private final SortedMap<String, Entry> entries = new TreeMap<>();
   private String top = "";
 
-  private SdistReader(Store store, String shown) {
-    this.store = store;
+  private SdistReader(Keeper keeper, String shown) {
+    this.keeper = keeper;
     this.shown = shown;
   }
 
   /// The tree that an archive of the store holds.
   public static SourceTree read(String fileName, String shown, Digest content, Store store) {
-    SdistReader reader = new SdistReader(store, shown);
+    return read(fileName, shown, content, store, (_, _, file) -> store.put(file));
+  }
+
+  static SourceTree read(
+      String fileName, String shown, Digest content, Store store, Keeper keeper) {
+    SdistReader reader = new SdistReader(keeper, shown);
     give(reader, fileName, shown, content, store);
     if (reader.entries.isEmpty()) {
       throw reader.refuse("", "holds no source");
@@ -71,7 +81,9 @@ public final class SdistReader implements MemberSink {
 
   @Override
   public void file(String path, boolean executable, InputStream content) throws IOException {
-    entries.put(belowTop(path), new Entry.File(store.put(content), executable));
+    entries.put(
+        belowTop(path),
+        new Entry.File(keeper.keep(belowTop(path), executable, content), executable));
   }
 
   @Override

@@ -246,7 +246,11 @@ public final class Cleaning {
         size += size(entry);
       } else {
         Facts facts = Facts.of(entry);
-        size += facts.links() == 1 ? onDisk(facts) : 0;
+        // Build tools share bytecode among each other.
+        size +=
+            facts.links() == 1 || entry.toString().endsWith(".pyc")
+                ? onDisk(facts) / Math.max(1, facts.links())
+                : 0;
       }
     }
     return size;

@@ -65,4 +65,19 @@ public final class FileTimes {
   private static FileTime later(FileTime one, FileTime other) {
     return one.compareTo(other) < 0 ? other : one;
   }
+
+  /// The same for a folder whose bytecode does not depend on times.
+  public static void level(Path root) throws IOException {
+    try (Stream<Path> all =
+        Files.find(
+            root,
+            Integer.MAX_VALUE,
+            (_, facts) -> !facts.isSymbolicLink() && !facts.lastModifiedTime().equals(TIME))) {
+      for (Path file : all.toList()) {
+        if (!file.toFile().setLastModified(TIME.toMillis())) {
+          throw new IOException("cannot set the time of " + file);
+        }
+      }
+    }
+  }
 }

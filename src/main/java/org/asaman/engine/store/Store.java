@@ -14,6 +14,8 @@ import java.nio.file.LinkOption;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.security.DigestOutputStream;
+import java.security.MessageDigest;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.Optional;
@@ -95,12 +97,23 @@ public final class Store implements AutoCloseable {
 
   /// Stores what the stream gives, read to its end.
   public Digest put(InputStream content) {
+    return write(content::transferTo);
+  }
+
+  /// Produces content.
+  public interface Writer {
+    void write(OutputStream out) throws IOException;
+  }
+
+  /// Stores what a writer produces.
+  public Digest write(Writer writer) {
     Path temporary = workspace.newFile();
     try {
-      Digest digest;
-      try (OutputStream out = Files.newOutputStream(temporary)) {
-        digest = Digest.copy(content, out);
+      MessageDigest sha256 = Digest.sha256();
+      try (OutputStream out = new DigestOutputStream(Files.newOutputStream(temporary), sha256)) {
+        writer.write(out);
       }
+      Digest digest = new Digest(HexFormat.of().formatHex(sha256.digest()), Files.size(temporary));
       if (!has(digest)) {
         Permissions.set(temporary, "r--r--r--");
         move(temporary, file("cas", digest));
@@ -336,7 +349,8 @@ public final class Store implements AutoCloseable {
     return root.resolve(part).resolve(digest.hash().substring(0, 2)).resolve(digest.hash());
   }
 
-  private AsamanException failed(IOException e) {
+  /// The error for a cache that cannot be read or written.
+  public AsamanException failed(IOException e) {
     return AsamanException.badFile(root, "the cache cannot be read or written", e, HINT);
   }
 }

@@ -3,8 +3,10 @@ package org.asaman.engine.toolchain;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Optional;
+import java.util.TreeMap;
 import org.asaman.engine.exec.Executor;
 import org.asaman.engine.exec.Folders;
+import org.asaman.engine.exec.InputFolder;
 import org.asaman.engine.exec.Tree;
 import org.asaman.engine.index.Lazy;
 import org.asaman.engine.store.Store;
@@ -12,7 +14,7 @@ import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
 
 /// A toolchain in the store, ready to be an input of actions.
-public final class InstalledToolchain {
+public final class InstalledToolchain implements InputFolder {
   private static final String FOLDER = "/toolchain";
   private final Store store;
   private final Digest directory;
@@ -28,6 +30,7 @@ public final class InstalledToolchain {
     return "/" + work + FOLDER + "/" + ToolchainLayout.PROGRAMS;
   }
 
+  @Override
   public Digest directory() {
     return directory;
   }
@@ -38,7 +41,16 @@ public final class InstalledToolchain {
 
   /// Lets all actions share one copy on disk.
   public void offer(Executor executor) {
-    executor.offer(directory, folder);
+    executor.offer(this);
+  }
+
+  @Override
+  public void storeFiles() { // Installing stored them.
+  }
+
+  @Override
+  public Optional<Form> here() {
+    return Optional.of(new OnDisk(folder.get(), new TreeMap<>()));
   }
 
   private Path layOut() {

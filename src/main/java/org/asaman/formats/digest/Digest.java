@@ -18,7 +18,7 @@ public record Digest(String hash, long size) {
   private static final Pattern WRITTEN = Pattern.compile("[0-9a-f]{64}/[0-9]{1,18}");
 
   public Digest {
-    if (hash.length() != 64 || !hash.chars().allMatch(c -> "0123456789abcdef".indexOf(c) >= 0)) {
+    if (hash.length() != 64 || !isLowerHex(hash)) {
       throw new IllegalArgumentException("not a SHA-256 in lower-case hex: " + hash);
     }
     if (size < 0) {
@@ -71,5 +71,15 @@ public record Digest(String hash, long size) {
   @Override
   public String toString() {
     return hash + "/" + size;
+  }
+
+  private static boolean isLowerHex(String text) {
+    for (int i = 0; i < text.length(); i++) {
+      char c = text.charAt(i);
+      if ((c < '0' || c > '9') && (c < 'a' || c > 'f')) {
+        return false;
+      }
+    }
+    return true;
   }
 }

@@ -77,7 +77,11 @@ public final class Wheel implements AutoCloseable {
 
   /// Reads and checks all that stands in the wheel itself; what is wrong is reported together.
   public static Wheel open(Path file, Limits limits) {
-    WheelName name = nameOf(file);
+    return open(file, nameOf(file), limits);
+  }
+
+  /// The same for a file that is stored under another name.
+  public static Wheel open(Path file, WheelName name, Limits limits) {
     try {
       ZipArchive archive = ZipArchive.open(file, limits);
       try {
@@ -300,5 +304,18 @@ public final class Wheel implements AutoCloseable {
   @Override
   public void close() {
     archive.close();
+  }
+
+  /// The RECORD of the installed wheel, with the files that an installer adds.
+  public byte[] installedRecord(Map<String, Digest> added) {
+    SortedMap<String, Digest> all = new TreeMap<>(files);
+    all.putAll(added);
+    return RecordFile.canonical(distInfo, all);
+  }
+
+  /// The content of METADATA or entry_points.txt, whose sizes were checked; empty if there is none.
+  public byte[] info(String name) {
+    ZipMember member = byPath.get(distInfo + "/" + name);
+    return member == null ? new byte[0] : read(member, in -> in.readNBytes(MOST_TEXT));
   }
 }

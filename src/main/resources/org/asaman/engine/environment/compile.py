@@ -4,19 +4,22 @@ Names are parted by NUL. The bytecode of the first one becomes the file 0 of the
 on. Modules that cannot be compiled are passed over.
 """
 
-import os
-import py_compile
+import gc
+import marshal
 import sys
+from _frozen_importlib_external import MAGIC_NUMBER  # already loaded, unlike importlib and py_compile
 
+# Flag 1 means that Python does not compare the source with the hash that follows.
+HEADER = MAGIC_NUMBER + b"\1" + bytes(11)
+
+gc.disable()
 root, made = sys.argv[1:]
-for number, path in enumerate(os.fsdecode(sys.stdin.buffer.read()).split("\0")):
+for number, path in enumerate(sys.stdin.buffer.read().decode().split("\0")):
     try:
-        py_compile.compile(
-            os.path.join(root, path),
-            cfile=os.path.join(made, str(number)),
-            dfile="/env/" + path,
-            doraise=True,
-            invalidation_mode=py_compile.PycInvalidationMode.UNCHECKED_HASH,
-        )
+        with open(root + "/" + path, "rb", 0) as source:
+            # Equal modules share bytecode. Python sets the real file name on import.
+            code = marshal.dumps(compile(source.read(), "module.py", "exec", dont_inherit=True))
     except Exception:
-        pass
+        continue
+    with open("%s/%d" % (made, number), "wb") as bytecode:
+        bytecode.write(HEADER + code)

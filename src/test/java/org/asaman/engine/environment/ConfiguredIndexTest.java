@@ -11,6 +11,8 @@ import java.net.URI;
 import java.nio.file.Path;
 import java.time.InstantSource;
 import java.util.List;
+import org.asaman.engine.exec.InputFolder;
+import org.asaman.engine.exec.Tree;
 import org.asaman.engine.index.IndexConfiguration;
 import org.asaman.engine.store.Store;
 import org.asaman.formats.requirements.Version;
@@ -80,6 +82,35 @@ class ConfiguredIndexTest {
               .create("bar 1.0", LockFixture.wheels(store, indexes, resolved.pins()));
       assertThat(two.entries()).isEqualTo(one.entries());
       assertThat(two.digest()).isEqualTo(one.digest());
+      List<ToolWheel> wheels = LockFixture.wheels(store, indexes, resolved.pins());
+      toolsAreSharedAndMended(
+          new Environments(LockFixture.noUv(store, () -> indexes), PYTHON), store, wheels);
+      assertThat(new ToolInstaller(uv, PYTHON).byUv("foo 1.0", wheels))
+          .as("what uv installs")
+          .isEqualTo(two);
     }
+  }
+
+  private static void toolsAreSharedAndMended(
+      Environments withoutUv, Store store, List<ToolWheel> wheels) {
+    String setuptools = PYTHON.sitePackages() + "/setuptools";
+    List<ToolWheel> alone =
+        wheels.stream().filter(wheel -> wheel.name().value().equals("setuptools")).toList();
+    Path unpacked =
+        withoutUv.onDisk("a", withoutUv.create("a", alone), alone).mounts().get(setuptools);
+    Environment all = withoutUv.create("b", wheels);
+    assertThat(withoutUv.onDisk("b", all, wheels).mounts()).containsEntry(setuptools, unpacked);
+    assertThat(all.entries())
+        .filteredOn(entry -> entry.path().endsWith(".py"))
+        .noneMatch(entry -> store.has(((Environment.Entry.File) entry).content()));
+
+    assertThat(unpacked.resolve("dist.py").toFile().delete()).isTrue();
+    Environments later = new Environments(LockFixture.noUv(store, () -> null), PYTHON);
+    assertThat(later.onDisk("b", all, wheels).mounts().get(setuptools).resolve("dist.py"))
+        .isNotEmptyFile();
+
+    InputFolder input = later.input("b", later.of("b", wheels));
+    input.storeFiles();
+    assertThat(Tree.isWhole(input.directory(), store)).as("for a cluster").isTrue();
   }
 }

@@ -64,7 +64,7 @@ class EnvironmentsTest {
   }
 
   private static Path laidOut(Environments environments, List<ToolWheel> wheels) {
-    return environments.folder(environments.create("foo 1.0", wheels));
+    return environments.onDisk("foo 1.0", environments.create("foo 1.0", wheels), wheels).folder();
   }
 
   private Environments environments(Store store) {
@@ -113,6 +113,8 @@ class EnvironmentsTest {
     try (Store store = Store.open(folder.resolve("store"))) {
       Environment environment = environments(store).create("foo 1.0", wheels(store));
 
+      Environments environments = environments(store);
+      environments.input("foo 1.0", environments.of("foo 1.0", wheels(store))).storeFiles();
       assertThat(environment.entries())
           .extracting(Environment.Entry::path)
           .isSorted()
@@ -149,7 +151,7 @@ class EnvironmentsTest {
               run(
                   moved.resolve("bin/python"),
                   "-c",
-                  "import sys, low; print(sys.prefix, low.__file__)"))
+                  "import sys, low; print(sys.prefix, low.__loader__.get_code('low').co_filename)"))
           .isEqualTo(moved + " " + moved + "/" + PYTHON.sitePackages() + "/low.py\n");
     }
   }
@@ -195,7 +197,7 @@ class EnvironmentsTest {
               byte[] bytes = Files.readAllBytes(pyc);
               assertThat(bytes[4]).as("hash-based, unchecked").isEqualTo((byte) 1);
               assertThat(new String(bytes, StandardCharsets.ISO_8859_1))
-                  .contains("/env/" + PYTHON.sitePackages() + "/back.py")
+                  .contains("back 1.0")
                   .doesNotContain(folder.toString());
             });
       }
@@ -216,7 +218,7 @@ class EnvironmentsTest {
       Environment second = environments.create("bar 1.0", wheels.reversed());
 
       assertThat(second).isEqualTo(first);
-      assertThat(environments.folder(second).resolve("bin/back")).isExecutable();
+      assertThat(laidOut(environments, wheels).resolve("bin/back")).isExecutable();
     }
   }
 
@@ -225,7 +227,7 @@ class EnvironmentsTest {
     try (Store store = Store.open(folder.resolve("store"))) {
       Environments environments = withoutUv(store);
       Environment empty = environments.create("foo 1.0", List.of());
-      Path made = environments.folder(empty);
+      Path made = laidOut(environments, List.of());
 
       assertThat(
               run(
@@ -357,7 +359,7 @@ class EnvironmentsTest {
                     new Environment.Entry.Link(link, elsewhere.toString()),
                     new Environment.Entry.File(packages + "/module.py", false, module),
                     new Environment.Entry.File(packages + "/package/module.py", false, module)));
-        assertThatThrownBy(() -> withoutUv(store).folder(environment))
+        assertThatThrownBy(() -> withoutUv(store).onDisk("foo 1.0", environment, List.of()))
             .hasMessageContaining("cannot create a build environment there");
       }
       assertThat(elsewhere).isEmptyDirectory();

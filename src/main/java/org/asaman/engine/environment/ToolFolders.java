@@ -1,0 +1,117 @@
+package org.asaman.engine.environment;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import org.asaman.engine.exec.InputFolder;
+import org.asaman.engine.index.Once;
+import org.asaman.engine.python.Interpreter;
+import org.asaman.engine.store.FileTimes;
+import org.asaman.engine.store.NewFolder;
+import org.asaman.engine.store.Permissions;
+import org.asaman.engine.store.Store;
+import org.asaman.formats.digest.Digest;
+
+/// Lays environments out in `trees/`. Each large package is unpacked and compiled once, and mounted
+/// into every environment that has it.
+final class ToolFolders {
+  /// Fewer files are written faster than they are mounted for each build.
+  private static final int FEWEST_MOUNTED = 12;
+
+  /// The command line of a sandbox has a limited length.
+  private static final int MOST_MOUNTS = 32;
+
+  private final Store store;
+  private final Interpreter interpreter;
+  private final Bytecode bytecode;
+  private final Once<Digest, InputFolder.OnDisk> environments = new Once<>();
+  private final Once<String, Path> folders = new Once<>();
+
+  ToolFolders(Store store, Interpreter interpreter) {
+    this.store = store;
+    this.interpreter = interpreter;
+    this.bytecode = new Bytecode(store, interpreter);
+  }
+
+  InputFolder.OnDisk of(Environment environment, ToolFiles files) {
+    return environments.get(environment.digest(), () -> compose(environment, files));
+  }
+
+  private InputFolder.OnDisk compose(Environment environment, ToolFiles files) {
+    SortedMap<String, Path> mounts = new TreeMap<>();
+    List<Environment.Entry> rest = new ArrayList<>();
+    environment.entries().stream()
+        .collect(Collectors.groupingBy(this::packageOf, TreeMap::new, Collectors.toList()))
+        .forEach((path, entries) -> {
+          if (path.isEmpty() || entries.size() < FEWEST_MOUNTED || mounts.size() == MOST_MOUNTS) {
+            rest.addAll(entries);
+          } else {
+            mounts.put(path, folder(Environment.part(entries), Set.of(), files).resolve(path));
+          }
+        });
+    return new InputFolder.OnDisk(folder(Environment.part(rest), mounts.keySet(), files), mounts);
+  }
+
+  /// The folder at the top of site-packages that holds an entry; empty if there is none.
+  private String packageOf(Environment.Entry entry) {
+    String packages = interpreter.sitePackages() + "/";
+    return entry.path().startsWith(packages)
+        ? entry.path().substring(0, Math.max(0, entry.path().indexOf('/', packages.length())))
+        : "";
+  }
+
+  /// Bytecode that a root's interpreter made is for builds in that root alone.
+  private Path folder(Environment part, Set<String> mountPoints, ToolFiles files) {
+    String name =
+        Digest.ofUtf8(
+                String.join(
+                    "\0",
+                    part.digest().toString(),
+                    interpreter.fingerprint(),
+                    interpreter.site().identity(),
+                    String.join("\0", mountPoints)))
+            .hash();
+    return folders.get(
+        name,
+        () -> {
+          Optional<Path> there = store.folder("trees", name);
+          if (there
+              .filter(part::isIn)
+              .filter(
+                  folder -> mountPoints.stream().map(folder::resolve).allMatch(Files::isDirectory))
+              .isPresent()) {
+            return there.get();
+          }
+          there.ifPresent(store::removeFolder);
+          return write(name, part, mountPoints, files);
+        });
+  }
+
+  /// The folder is made beside and renamed, so that it is there as a whole or not at all.
+  private Path write(String name, Environment part, Set<String> mountPoints, ToolFiles files) {
+    NewFolder made = new NewFolder(store.temporaryFolder("tree"));
+    try {
+      part.write(made, files);
+      for (String point : mountPoints) {
+        made.folder(point);
+      }
+      bytecode.add(part, made);
+      Permissions.enterable(made.path());
+      FileTimes.level(made.path());
+      Path folder = store.keepFolder(made.path(), "trees", name);
+      bytecode.share(part, folder);
+      return folder;
+    } catch (IOException e) {
+      throw ToolInstaller.unwritten(store, e);
+    } finally {
+      store.discard(made.path());
+    }
+  }
+}

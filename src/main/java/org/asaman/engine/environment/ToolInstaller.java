@@ -1,0 +1,128 @@
+package org.asaman.engine.environment;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import org.asaman.engine.index.Once;
+import org.asaman.engine.process.ChildProcess;
+import org.asaman.engine.process.Site;
+import org.asaman.engine.python.Interpreter;
+import org.asaman.engine.store.NewFolder;
+import org.asaman.engine.store.Permissions;
+import org.asaman.engine.store.Store;
+import org.asaman.formats.archive.Limits;
+import org.asaman.formats.archive.ZipArchive;
+import org.asaman.formats.problem.AsamanException;
+
+/// Finds out which files an environment has. Each wheel is read once, and uv installs only the
+/// unusual ones.
+final class ToolInstaller {
+  /// Of a build requirement's wheel: some packages are built with torch, and none with a bomb.
+  static final Limits LIMITS = new Limits(8L << 30, 100_000, 100, Duration.ofMinutes(1));
+
+  private final UvTool uv;
+  private final Store store;
+  private final Interpreter interpreter;
+  private final Once<List<ToolWheel>, List<Environment.Entry>> installed = new Once<>();
+
+  ToolInstaller(UvTool uv, Interpreter interpreter) {
+    this.uv = uv;
+    this.store = uv.store();
+    this.interpreter = interpreter;
+  }
+
+  Environment environment(String subject, List<ToolWheel> wheels) {
+    List<Environment.Entry> entries =
+        new ArrayList<>(installed.get(List.of(), () -> byUv(subject, List.of()).entries()));
+    for (ToolWheel wheel : wheels.stream().sorted(ToolWheel.ORDER).toList()) {
+      entries.addAll(
+          installed.get(
+              List.of(wheel),
+              () ->
+                  new PlainWheel(store, interpreter)
+                      .entries(wheel)
+                      .orElseGet(() -> byUv(subject, List.of(wheel)).entries())));
+    }
+    return Environment.of(entries, store);
+  }
+
+  /// Makes all generated files again, whichever installer first wrote them.
+  void restore(String subject, List<ToolWheel> wheels) {
+    Environment _ = new ToolInstaller(uv, interpreter).environment(subject, wheels);
+    Environment _ = byUv(subject, wheels);
+  }
+
+  /// Installs into a real folder, and stores each file.
+  Environment byUv(String subject, List<ToolWheel> wheels) {
+    Path folder = store.temporaryFolder("environment");
+    try {
+      writeEmpty(new NewFolder(folder));
+      if (!wheels.isEmpty()) {
+        installWheels(subject, wheels, folder);
+      }
+      return Environment.take(folder, store);
+    } catch (IOException e) {
+      throw unwritten(store, e);
+    } finally {
+      store.discard(folder);
+    }
+  }
+
+  static AsamanException unwritten(Store store, IOException e) {
+    return AsamanException.badFile(
+        store.root(),
+        "cannot create a build environment there",
+        e,
+        "choose another folder with --cache-dir, or correct its permissions");
+  }
+
+  /// A virtual environment with nothing in it: what `python -m venv --without-pip` makes, without
+  /// anything that names the folder it lies in or the time.
+  private void writeEmpty(NewFolder made) throws IOException {
+    made.folder(interpreter.sitePackages());
+    Files.createSymbolicLink(made.place("bin/python"), interpreter.binary());
+    for (String name : List.of("bin/python3", "bin/python" + interpreter.minorVersion())) {
+      Files.createSymbolicLink(made.place(name), Path.of("python"));
+    }
+    if (interpreter.markers().getOrDefault("platform_machine", "").endsWith("64")) {
+      Files.createSymbolicLink(made.place("lib64"), Path.of("lib"));
+    }
+    String configuration =
+        """
+        home = %s
+        implementation = %s
+        version = %s
+        include-system-site-packages = false
+        relocatable = true
+        """
+            .formatted(
+                interpreter.binary().getParent(),
+                interpreter.markers().get("platform_python_implementation"),
+                interpreter.version());
+    Permissions.readable(Files.writeString(made.place("pyvenv.cfg"), configuration));
+  }
+
+  private void installWheels(String subject, List<ToolWheel> wheels, Path folder)
+      throws IOException {
+    Path links = store.temporaryFolder("wheels");
+    try {
+      List<String> names = new ArrayList<>();
+      for (ToolWheel wheel : wheels.stream().sorted(ToolWheel.ORDER).toList()) {
+        Path file = links.resolve(wheel.fileName());
+        store.place(wheel.digest(), file, false);
+        ZipArchive.open(file, LIMITS).close(); // uv would unpack it whatever it expands to
+        names.add(wheel.fileName());
+      }
+      Site site = interpreter.site();
+      ChildProcess.Ended ended = uv.install(site, interpreter.libraryPath(), folder, links, names);
+      if (ended.exitCode() != 0) {
+        throw UvRefusal.of(ended).without(site.inside(links) + "/").about(subject);
+      }
+    } finally {
+      store.discard(links);
+    }
+  }
+}
