@@ -4,6 +4,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import org.asaman.engine.event.Listener;
@@ -55,10 +56,10 @@ public record BuildSetup(
   }
 
   /// What a run with this setup gave before.
-  public RunMemory memory(String wanted, Listener listener) {
+  public RunMemory memory(String wanted, BooleanSupplier unchanged, Listener listener) {
     RunParts parts = new RunParts(this, _ -> {}, false);
     return new RunMemory(
-        host.store(), settings.output(), parts.conditions() + "\n" + wanted, listener);
+        host.store(), settings.output(), parts.conditions() + "\n" + wanted, unchanged, listener);
   }
 
   /// Builds all that is wanted, and gives each wheel to be built again.

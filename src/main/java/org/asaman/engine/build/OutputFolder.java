@@ -13,8 +13,10 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Collections;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import org.asaman.engine.event.Event;
 import org.asaman.engine.store.HostFiles;
 import org.asaman.engine.store.Permissions;
 import org.asaman.engine.store.Store;
@@ -28,6 +30,8 @@ import org.asaman.formats.problem.Problem;
 final class OutputFolder {
   private static final Set<PosixFilePermission> WRITABLE =
       Set.of(PosixFilePermission.GROUP_WRITE, PosixFilePermission.OTHERS_WRITE);
+  static final String REPLACED =
+      " had different content, such as from another Python; it is replaced";
   private static final Duration LONG_AGO = Duration.ofDays(1);
 
   private final Path folder;
@@ -111,6 +115,13 @@ final class OutputFolder {
     return !placed.containsKey(fileName)
         && Files.isRegularFile(target, NOFOLLOW_LINKS)
         && !isThere(target, content);
+  }
+
+  /// The note for the user, if [#place] will replace another file.
+  Optional<Event> replacing(String fileName, Digest content) {
+    return hasOther(fileName, content)
+        ? Optional.of(new Event.Note(fileName + REPLACED))
+        : Optional.empty();
   }
 
   private boolean isOwn(Path target) {

@@ -60,12 +60,7 @@ final class PackageBuild implements WheelHandler<Outcome> {
     SourcePackage source = made.source();
     warn(made);
     Digest record = parts.store.put(parts.record(made, parts.toolchains).toBytes());
-    if (output.hasOther(made.fileName(), made.digest())) {
-      parts.listener.on(
-          new Event.Note(
-              made.fileName()
-                  + " had different content, such as from another Python; it is replaced"));
-    }
+    output.replacing(made.fileName(), made.digest()).ifPresent(parts.listener::on);
     Path file = output.place(made.fileName(), made.digest(), record);
     if (parts.settings.layout() != OutputLayout.WHEELS) {
       Path _ = output.place(source.sdist().fileName(), source.sdist().digest());

@@ -1,35 +1,39 @@
 package org.asaman.engine.build;
 
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 import org.asaman.engine.event.Event;
 import org.asaman.engine.event.Listener;
 import org.asaman.engine.store.Store;
 import org.asaman.formats.digest.Digest;
 import tools.jackson.core.JacksonException;
+import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
 /// What a whole run gave: another one in which nothing changed only looks whether the wheels still
 /// lie there. It hears what a run says, to say it again then.
 public final class RunMemory implements Listener {
-  private static final JsonMapper JSON = new JsonMapper();
 
   private final Store store;
   private final Path output;
   private final Digest question;
+  private final BooleanSupplier unchanged;
   private final Listener listener;
   private final List<Line> said = Collections.synchronizedList(new ArrayList<>());
 
   /// @param question names all that decides what the run gives
-  RunMemory(Store store, Path output, String question, Listener listener) {
+  /// @param unchanged whether the inputs are still those that the question names
+  RunMemory(
+      Store store, Path output, String question, BooleanSupplier unchanged, Listener listener) {
+    this.unchanged = unchanged;
     this.store = store;
     this.output = output;
-    this.question = Digest.ofUtf8("run 2\n" + output.toAbsolutePath() + "\n" + question);
+    this.question = Digest.ofUtf8("run 3\n" + output.toAbsolutePath() + "\n" + question);
     this.listener = listener;
   }
 
@@ -46,7 +50,8 @@ public final class RunMemory implements Listener {
   @Override
   public void on(Event event) {
     switch (event) {
-      case Event.Note(String text) -> said.add(new Line(false, text));
+      case Event.Note(String text) when !text.endsWith(OutputFolder.REPLACED) ->
+          said.add(new Line(false, text));
       case Event.Warning(String text) -> said.add(new Line(true, text));
       default -> {}
     }
@@ -68,6 +73,7 @@ public final class RunMemory implements Listener {
           OutputFolder folder = new OutputFolder(output, store);
           List<Outcome> outcomes = new ArrayList<>();
           for (Wheel wheel : answer.wheels()) {
+            folder.replacing(wheel.fileName(), wheel.wheel()).ifPresent(listener::on);
             Path file = folder.place(wheel.fileName(), wheel.wheel(), wheel.record());
             listener.on(
                 new Event.Finished(
@@ -86,7 +92,7 @@ public final class RunMemory implements Listener {
         });
   }
 
-  /// Keeps what the run gave, if it gave every wheel.
+  /// Keeps what the run gave, if it gave every wheel and no input changed meanwhile.
   public void keep(List<Outcome> outcomes) {
     List<Wheel> wheels = new ArrayList<>();
     for (Outcome outcome : outcomes) {
@@ -97,13 +103,37 @@ public final class RunMemory implements Listener {
       wheels.add(
           new Wheel(wheel.name(), wheel.version(), fileName, wheel.digest(), wheel.record()));
     }
-    store.cache(question, JSON.writeValueAsBytes(new Answer(List.copyOf(said), wheels)));
+    if (unchanged.getAsBoolean()) {
+      store.cache(
+          question, JsonMapper.shared().writeValueAsBytes(new Answer(List.copyOf(said), wheels)));
+    }
   }
 
+  private static Digest digest(JsonNode node) {
+    return new Digest(node.required("hash").stringValue(), node.required("size").longValue());
+  }
+
+  /// Reads a tree, because binding records loads many more classes, and this run is short.
   private static Optional<Answer> read(byte[] bytes) {
     try {
-      return Optional.of(JSON.readValue(new String(bytes, StandardCharsets.UTF_8), Answer.class));
-    } catch (JacksonException _) {
+      JsonNode answer = JsonMapper.shared().readTree(bytes);
+      List<Line> lines = new ArrayList<>();
+      for (JsonNode line : answer.required("said")) {
+        lines.add(
+            new Line(line.required("warning").booleanValue(), line.required("text").stringValue()));
+      }
+      List<Wheel> wheels = new ArrayList<>();
+      for (JsonNode wheel : answer.required("wheels")) {
+        wheels.add(
+            new Wheel(
+                wheel.required("name").stringValue(),
+                wheel.required("version").stringValue(),
+                wheel.required("fileName").stringValue(),
+                digest(wheel.required("wheel")),
+                digest(wheel.required("record"))));
+      }
+      return Optional.of(new Answer(lines, wheels));
+    } catch (JacksonException | IllegalArgumentException _) {
       return Optional.empty(); // of another version of this program
     }
   }

@@ -1,6 +1,8 @@
 package org.asaman.engine.index;
 
 import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import org.asaman.formats.problem.AsamanException;
@@ -31,6 +33,11 @@ public record IndexOptions(
   /// A location as `--find-links` and `--index-url` take it: an address, or a path on this machine.
   public static URI location(String text) {
     return Urls.location(text);
+  }
+
+  /// The folder on this machine that such a location names, if it names one.
+  public static Optional<Path> folder(URI location) {
+    return Optional.of(location).filter(Urls::isFile).map(Urls::path).filter(Files::isDirectory);
   }
 
   /// The address of a file below such a location.

@@ -2,11 +2,7 @@ package org.asaman.engine.service;
 
 import static org.asaman.formats.problem.AsamanException.refuseIf;
 
-import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.LocalDate;
-import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -47,14 +43,12 @@ import org.asaman.engine.python.Interpreter;
 import org.asaman.engine.remote.Cluster;
 import org.asaman.engine.root.Roots;
 import org.asaman.engine.store.HostFiles;
-import org.asaman.engine.store.Owners;
 import org.asaman.engine.store.Store;
 import org.asaman.formats.config.Config;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.otherlocks.Selection;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
-import org.asaman.formats.requirements.RequirementLine;
 import org.asaman.formats.requirements.RequirementsFile;
 import org.asaman.formats.requirements.Version;
 
@@ -414,7 +408,7 @@ public final class BuildService implements AutoCloseable {
       }
       AsamanException.throwIfAny(problems);
       if (!request.sources().isEmpty()) {
-        Config config = Owners.settings(Path.of("pyproject.toml"));
+        Config config = RunInputs.sourceSettings();
         request
             .sources()
             .forEach(
@@ -430,40 +424,21 @@ public final class BuildService implements AutoCloseable {
     /// What such a turn gave before; empty where it may give something else each time.
     Optional<RunMemory> memory(Listener listener) {
       Settings settings = request.settings();
-      List<RequirementLine> lines =
-          inputs.stream().flatMap(input -> input.lines().stream()).toList();
-      BuildSetup setup = setup(settings, Optional.empty());
       if (root.isPresent()
           || request.bundle().isPresent()
           || !request.projects().isEmpty()
-          || !request.sources().isEmpty()
           || !settings.isolation()
           || settings.layout() != OutputLayout.WHEELS
           || settings.toolchain().spec().isPresent()
-          || !settings.repair().isNone()
-          || !setup.sdistIndex().findLinks().isEmpty()
-          || !lines.stream().allMatch(RequirementLine::isFixed)) {
+          || !settings.repair().isNone()) {
         return Optional.empty();
       }
-      List<String> wanted = new ArrayList<>();
-      wanted.add("on " + LocalDate.now(ZoneOffset.UTC)); // some answers of an index hold for a day
-      wanted.add("locked by " + request.lockedBy());
-      lines.forEach(
-          line -> wanted.add(line.target() + " " + line.hashes() + " " + line.configSettings()));
-      inputs.stream()
-          .flatMap(input -> input.read().stream())
-          .forEach(file -> wanted.add(file + " " + digest(file)));
-      return Optional.of(setup.memory(String.join("\n", wanted), listener));
-    }
-
-    private String digest(Path file) {
-      try {
-        return Files.exists(file)
-            ? HostFiles.remembered(host.store()).digest(file).toString()
-            : "not found";
-      } catch (IOException e) {
-        throw AsamanException.unreadable(file, e);
-      }
+      BuildSetup setup = setup(settings, Optional.empty());
+      RunInputs read =
+          new RunInputs(
+              request, inputs, setup.sdistIndex().findLinks(), HostFiles.remembered(host.store()));
+      Optional<String> before = read.state();
+      return before.map(state -> setup.memory(state, () -> read.state().equals(before), listener));
     }
 
     BuildSetup setup(Settings settings, Optional<Cluster> cluster) {

@@ -34,14 +34,21 @@ public record RequirementsInput(
   List<Path> read() {
     List<Path> read = new ArrayList<>(file.files());
     read.add(LockFile.of(path));
-    config
-        .entries()
-        .forEach(entry -> entry.settings().patches().forEach(patch -> read.add(patch.file())));
+    read.addAll(files(config));
     for (RequirementLine line : lines) {
       if (line.target() instanceof Target.ArchivePath archive) {
         read.add(archive.path());
       }
     }
+    return read;
+  }
+
+  /// The file of the settings, and the patches that it names.
+  static List<Path> files(Config config) {
+    List<Path> read = new ArrayList<>();
+    config
+        .entries()
+        .forEach(entry -> entry.settings().patches().forEach(patch -> read.add(patch.file())));
     if (!config.file().isEmpty()) {
       read.add(Path.of(config.file()));
     }

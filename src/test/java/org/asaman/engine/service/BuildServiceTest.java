@@ -7,9 +7,12 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -18,6 +21,7 @@ import java.util.stream.Stream;
 import org.asaman.engine.build.Outcome;
 import org.asaman.engine.event.Event;
 import org.asaman.engine.event.Listener;
+import org.asaman.engine.store.HostFiles;
 import org.asaman.formats.digest.Digest;
 import org.asaman.testing.Needed;
 import org.asaman.testing.SdistBuilder;
@@ -76,6 +80,65 @@ final class BuildServiceTest {
     List<Event> third = Collections.synchronizedList(new ArrayList<>());
     assertThat(wheel(service.run(request, third::add))).isEqualTo(wheel);
     assertThat(third).anyMatch(Event.Phase.class::isInstance);
+  }
+
+  @Test
+  void aNamedSdistIsRememberedByItsContent() throws Exception {
+    Path sdist = demo("first");
+    BuildRequest request = named(sdist);
+    assertThat(isRemembered(request)).isFalse();
+    assertThat(isRemembered(request)).isTrue();
+
+    FileTime time = Files.getLastModifiedTime(sdist);
+    Files.setLastModifiedTime(demo("other"), time);
+    Files.writeString(folder.resolve("wheels/demo-1.0-py3-none-any.whl"), "another wheel");
+    Event replaced =
+        new Event.Note(
+            "demo-1.0-py3-none-any.whl had different content, such as from another Python; it is replaced");
+    assertThat(events(request)).anyMatch(Event.Phase.class::isInstance).contains(replaced);
+    assertThat(events(request)).noneMatch(Event.Phase.class::isInstance).doesNotContain(replaced);
+    Files.writeString(folder.resolve("wheels/demo-1.0-py3-none-any.whl"), "another wheel");
+    assertThat(events(request)).noneMatch(Event.Phase.class::isInstance).contains(replaced);
+  }
+
+  @Test
+  void aRunIsNotRememberedIfItsSdistChangesMeanwhile() throws Exception {
+    Path sdist = demo("first");
+    byte[] first = Files.readAllBytes(sdist);
+    Listener changing =
+        event -> {
+          if (event instanceof Event.Planned) {
+            Path _ = demo("other");
+          }
+        };
+    assertThat(wheel(service.run(named(sdist), changing))).exists();
+    Files.write(sdist, first);
+    assertThat(isRemembered(named(sdist))).isFalse();
+  }
+
+  @Test
+  void aFindLinksFolderIsRememberedUntilItsFilesChange() throws Exception {
+    Path links = Files.createDirectory(folder.resolve("links"));
+    BuildRequest request = named(demo("first"), links.toString());
+    assertThat(isRemembered(request)).isFalse();
+    assertThat(isRemembered(request)).isTrue();
+    for (String content : List.of("added", "other")) {
+      Path tool = Files.writeString(links.resolve("tool-1.0.tar.gz"), content);
+      Files.setLastModifiedTime(tool, FileTime.fromMillis(0));
+      while (HostFiles.identity(tool).isEmpty()) {
+        Thread.sleep(100);
+      }
+      assertThat(isRemembered(request)).isFalse();
+      assertThat(isRemembered(request)).isTrue();
+    }
+  }
+
+  @Test
+  void aFindLinksPageIsNeverRemembered() throws Exception {
+    Path page = Files.writeString(folder.resolve("links.html"), "<html></html>");
+    BuildRequest request = named(demo("first"), page.toString());
+    assertThat(isRemembered(request)).isFalse();
+    assertThat(isRemembered(request)).isFalse();
   }
 
   @Test
@@ -167,5 +230,43 @@ final class BuildServiceTest {
         place.resolve("requirements.txt"),
         "--no-index --find-links %s\ndemo==1.0 --hash=sha256:%s\n"
             .formatted(place, Digest.of(Files.readAllBytes(sdist)).hash()));
+  }
+
+  private Path demo(String note) {
+    return new SdistBuilder("demo", "1.0").backend("").file("note.txt", note).write(folder);
+  }
+
+  private BuildRequest named(Path sdist, String... links) {
+    BuildRequest usual = BuildRequest.of(sdist, folder.resolve("wheels"));
+    return new BuildRequest(
+        List.of(),
+        List.of(sdist),
+        List.of(),
+        false,
+        Optional.empty(),
+        Optional.empty(),
+        usual.settings(),
+        List.of(),
+        usual.sandbox(),
+        Optional.empty(),
+        new IndexChoice(
+            Optional.empty(),
+            List.of(),
+            Optional.empty(),
+            List.of(),
+            List.of(links),
+            true,
+            OptionalInt.empty()),
+        ServerChoice.NONE);
+  }
+
+  private List<Event> events(BuildRequest request) throws InterruptedException {
+    List<Event> events = Collections.synchronizedList(new ArrayList<>());
+    assertThat(wheel(service.run(request, events::add))).exists();
+    return events;
+  }
+
+  private boolean isRemembered(BuildRequest request) throws InterruptedException {
+    return events(request).stream().noneMatch(Event.Phase.class::isInstance);
   }
 }
