@@ -38,7 +38,7 @@ class Builds:
         self.sdists = [self.work / "all" / record["sdist"]["filename"] for record in self.records]
         self.sources = [word for sdist in self.sdists for word in ("-s", sdist)]
 
-    def prepare(self):
+    def prepare(self, compiled=True):
         """For each record the environment that it names, and the unpacked source."""
         self.hooks = []
         for record, sdist in zip(self.records, self.sdists):
@@ -47,7 +47,7 @@ class Builds:
             if not environment.exists():
                 subprocess.run([self.bench.tool("uv"), "venv", "-q", "--python", sys.executable, environment], check=True)
                 if pins:
-                    subprocess.run([self.bench.tool("uv"), "pip", "install", "-q", "--no-deps", "--compile-bytecode", "--python",
+                    subprocess.run([self.bench.tool("uv"), "pip", "install", "-q", "--no-deps", *(["--compile-bytecode"] if compiled else []), "--python",
                                     environment / "bin/python", *pins], check=True)
             source = self.work / "source" / record["name"]
             with tarfile.open(sdist) as archive:
@@ -57,12 +57,12 @@ class Builds:
             self.hooks.append((folder, [environment / "bin/python", "-c", HOOK, system["build-backend"], self.work / "out",
                                         *(folder / path for path in system["backend-path"])]))
 
-    def floor(self, run):
+    def floor(self, run, **options):
         (self.work / "out").mkdir(exist_ok=True)
         for folder, _ in self.hooks:
             for made in ("build", "dist"):
                 shutil.rmtree(folder / made, ignore_errors=True)
-        return Figures(self.hooks, PROCESSORS)
+        return Figures(self.hooks, PROCESSORS, **options)
 
     def ours(self, store, epoch):
         return Figures([[self.bench.asaman, "-q", "--store", store, "--sde", epoch, "-o", self.work / "ours", *self.sources]])

@@ -1,10 +1,13 @@
 """Commands and what they take."""
 
+import contextlib
 import ctypes
 import os
 import resource
 import statistics
 import subprocess
+import sys
+import tempfile
 import threading
 import time
 from concurrent.futures import ThreadPoolExecutor
@@ -19,14 +22,24 @@ def used():
     return usage.ru_utime + usage.ru_stime
 
 
+def own_seconds(pid: int) -> float:
+    """Wait until a process ends, and return the CPU time of its threads without that of its children."""
+    os.waitid(os.P_PID, pid, os.WEXITED | os.WNOWAIT)
+    with open("/proc/%d/stat" % pid) as file:
+        user, system = file.read().rpartition(")")[2].split()[11:13]
+    return (int(user) + int(system)) / os.sysconf("SC_CLK_TCK")
+
+
 class Figures:
     """Wall and CPU seconds, and the memory of the largest process, of commands that run side by side."""
+
+    all_failed = 0
 
     def __init__(self, commands, wide=1, fine=0, **options):
         # A sandbox leaves its processes to whoever waits for them: so none of their time is lost.
         ctypes.CDLL(None).prctl(PR_SET_CHILD_SUBREAPER, 1)
-        self.memory = self.failed = 0
-        self.fine = fine
+        self.memory = self.failed = self.own_cpu = 0
+        self.fine = fine if callable(fine) else lambda code: code == fine
         self.lock = threading.Lock()
         self.wait_for_rest()
         self.own = set()
@@ -44,20 +57,29 @@ class Figures:
 
     def run(self, command, options):
         folder, words = command if isinstance(command, tuple) else (None, command)
+        errors = tempfile.TemporaryFile()
         with self.lock:
             process = subprocess.Popen([str(word) for word in words], cwd=folder, stdin=subprocess.DEVNULL,
-                                       stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL, **options)
+                                       stdout=subprocess.DEVNULL, stderr=errors, **options)
             self.own.add(process.pid)
+        own_cpu = own_seconds(process.pid)
         _, status, usage = os.wait4(process.pid, 0)
         process.returncode = status
-        with self.lock:
+        with self.lock, errors:
+            self.own_cpu += own_cpu
             self.memory = max(self.memory, usage.ru_maxrss / 1024)
-            self.failed += os.waitstatus_to_exitcode(status) != self.fine
+            code = os.waitstatus_to_exitcode(status)
+            if not self.fine(code):
+                self.failed += 1
+                Figures.all_failed += 1
+                errors.seek(0)
+                print("FAILED with exit code %d in %s: %s\n%s" % (
+                    code, folder or ".", " ".join(process.args), errors.read()[-2000:].decode(errors="replace")), file=sys.stderr, flush=True)
 
     def wait_for_orphans(self):
         """Without this thousands of ended processes would be in the way of whoever looks through all."""
         while not self.over.wait(0.2):
-            with self.lock:
+            with self.lock, contextlib.suppress(ChildProcessError):
                 while (ended := os.waitid(os.P_ALL, 0, os.WEXITED | os.WNOHANG | os.WNOWAIT)) and ended.si_pid not in self.own:
                     os.waitpid(ended.si_pid, 0)
 

@@ -1,11 +1,11 @@
 #!/usr/bin/env python3
-"""Measures asaman beside its peers, and beside the build backends alone; writes bench/benchmarks.md.
+"""Measures asaman beside its peers, and beside the build backends alone.
 
-Usage: bench/run.py [-n RUNS] [-o FILE] [--requirements FILE] [PART...]; parts are builds, start, generate, archives, chain and
-many. Let nothing else run.
+The default part, goals, writes bench/benchmarks.md after each row. The other parts print their tables, unless you pass -o.
+Let nothing else run. The exit code is 1 if a measured command failed.
 
 The peers are installed by the hashes in bench/peers.txt; strip-nondeterminism is taken from the system if it is there. asaman is the
-installed wheel of dist/ (./package).
+installed wheel of dist/ (./package), unless you pass --asaman.
 """
 
 import argparse
@@ -15,6 +15,7 @@ import hashlib
 import os
 import pathlib
 import platform
+import re
 import shutil
 import statistics
 import subprocess
@@ -24,6 +25,7 @@ import zipfile
 
 import projects
 from builds import Builds
+from goals import Goals
 from measure import EPOCH, PROCESSORS, Figures, in_turn, table
 
 HOME = pathlib.Path(__file__).resolve().parent.parent
@@ -164,12 +166,14 @@ PARTS = {"builds": Builds, "start": Starts, "generate": Generate, "archives": Ar
 
 
 class Bench:
-    def __init__(self, work):
+    def __init__(self, work, asaman, peers):
         self.work = work
         self.tools = work / "tools"
-        self.install("--require-hashes", "-r", HOME / "bench/peers.txt", into=self.tools)
-        self.install(*HOME.glob("dist/asaman-*linux*.whl"), into=work / "asaman")
-        self.asaman = work / "asaman/bin/asaman"
+        (work / "peers.txt").write_text("\n".join(peers))
+        self.install("--require-hashes", "-r", work / "peers.txt", into=self.tools)
+        if not asaman:
+            self.install(*HOME.glob("dist/asaman-*linux*.whl"), into=work / "asaman")
+        self.asaman = asaman or work / "asaman/bin/asaman"
         self.environment = dict(os.environ, PATH="%s:%s" % (self.tools / "bin", os.environ["PATH"]))
 
     @staticmethod
@@ -187,25 +191,53 @@ def machine():
     return "%d processors (%s), Python %s, %s" % (PROCESSORS, model, platform.python_version(), platform.platform(terse=True))
 
 
+def existing(text: str) -> pathlib.Path:
+    if not os.path.isfile(text):
+        raise argparse.ArgumentTypeError("%s is not a file" % text)
+    return pathlib.Path(text).absolute()
+
+
 def main():
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument("-n", type=int, default=3, help="counted runs of each tool")
-    parser.add_argument("--requirements", default=str(HOME / "bench/pure.txt"))
-    parser.add_argument("-o", "--output", default=str(HOME / "bench/benchmarks.md"))
-    parser.add_argument("parts", nargs="*", choices=[[], *PARTS], default=[])
+    parser.add_argument("--asaman", type=existing, metavar="PATH", help="the program to measure")
+    parser.add_argument("--released", type=existing, metavar="PATH", help="the released program, to compare verify with")
+    parser.add_argument("--requirements", type=existing, metavar="FILE", help="what to build (default: the example for goals, else pure.txt)")
+    parser.add_argument("--verify", type=existing, metavar="FILE", default=HOME / "bench/web-app.txt", help="what goals verifies")
+    parser.add_argument("--packages", type=int, metavar="N", default=100, help="goals compares N packages with ten times as many")
+    parser.add_argument("-o", "--output", type=pathlib.Path)
+    parser.add_argument("parts", nargs="*", choices=[[], "goals", *PARTS], default=[])
     arguments = parser.parse_args()
+    if not arguments.asaman and not any(HOME.glob("dist/asaman-*linux*.whl")):
+        parser.error("dist/ has no wheel; run ./package, or pass --asaman")
+    parts, output = arguments.parts or ["goals"], arguments.output
+    peers = re.split(r"\n(?=\w)", (HOME / "bench/peers.txt").read_text())
+    if parts == ["goals"]:
+        peers = [peer for peer in peers if peer.startswith("uv==")]
+        output = output or HOME / "bench/benchmarks.md"
     with tempfile.TemporaryDirectory(prefix="asaman-bench-") as folder:
-        bench = Bench(pathlib.Path(folder))
-        versions = [line.split(" ")[0] for line in (HOME / "bench/peers.txt").read_text().splitlines()
+        bench = Bench(pathlib.Path(folder), arguments.asaman, peers)
+        versions = [line.split(" ")[0] for line in peers
                     if line.startswith(("asaman==", "build==", "uv==", "pip==", "diffoscope==", "fromager=="))]
         texts = [
             "# Benchmarks",
             "Made by `bench/run.py` on %s: %s; %s. Medians of runs in turn, with the least and the most. What lies behind these figures:"
             " [performance.md](performance.md)." % (
                 datetime.date.today().strftime("%d %B %Y").lstrip("0"), machine(), ", ".join(versions))]
-        for name in arguments.parts or PARTS:
-            texts.append(PARTS[name](bench, arguments.requirements).text(arguments.n))
-            pathlib.Path(arguments.output).write_text("\n\n".join(texts) + "\n")
+        for name in parts:
+            if name == "goals":
+                requirements = arguments.requirements or HOME / "examples/requirements.txt"
+                goals = Goals(bench.work / "goals", bench.asaman, bench.tool, requirements, arguments.n)
+                drafts = goals.pages(arguments.released, arguments.verify, arguments.packages)
+            else:
+                drafts = [PARTS[name](bench, arguments.requirements or HOME / "bench/pure.txt").text(arguments.n)]
+            for text in drafts:
+                if output:
+                    output.write_text("\n\n".join([*texts, text]) + "\n")
+            texts.append(text)
+            print(text, flush=True)
+    if Figures.all_failed:
+        sys.exit("%d of the measured commands failed; see FAILED above" % Figures.all_failed)
 
 
 if __name__ == "__main__":
