@@ -62,8 +62,11 @@ record ReleaseChecks(
             });
     if (!options.quick()) {
       results =
-          Parallel.build(
-              options.request().settings().jobs(), plans, plan -> finish(plan, compared));
+          LongestFirst.run(
+              options.request().settings().jobs(),
+              plans,
+              rebuilds.cache().store(),
+              plan -> finish(plan, compared));
     }
     return results.stream().flatMap(List::stream).toList();
   }

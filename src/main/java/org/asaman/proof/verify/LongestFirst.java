@@ -1,0 +1,48 @@
+package org.asaman.proof.verify;
+
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.IntStream;
+import org.asaman.engine.build.Parallel;
+import org.asaman.engine.store.Store;
+import org.asaman.formats.digest.Digest;
+import org.asaman.formats.wheel.Tag;
+import org.asaman.proof.model.Original;
+
+/// Starts the releases that take longest first, so that none of them runs alone at the end.
+final class LongestFirst {
+  private LongestFirst() {}
+
+  private record Job(int place, boolean compiles, long bytes) {}
+
+  /// Returns the results in the order of the plans.
+  static <R> List<R> run(
+      int jobs, List<ReleasePlan> plans, Store store, Parallel.Work<ReleasePlan, R> work)
+      throws InterruptedException {
+    List<Job> queue =
+        IntStream.range(0, plans.size())
+            .mapToObj(place -> job(place, plans.get(place), store))
+            .sorted(Comparator.comparing(Job::compiles).thenComparingLong(Job::bytes).reversed())
+            .toList();
+    return Parallel.build(
+            jobs, queue, job -> Map.entry(job.place(), work.on(plans.get(job.place()))))
+        .stream()
+        .sorted(Map.Entry.comparingByKey())
+        .map(Map.Entry::getValue)
+        .toList();
+  }
+
+  /// Sizes come from the files that were already downloaded, so this asks no index.
+  private static Job job(int place, ReleasePlan plan, Store store) {
+    boolean compiles = false;
+    long bytes = 0;
+    for (Original original : plan.wheels()) {
+      if (original instanceof Original.Published wheel) {
+        compiles |= !wheel.name().tags().stream().allMatch(Tag::isAnyPlatform);
+        bytes += wheel.source().flatMap(store::named).map(Digest::size).orElse(0L);
+      }
+    }
+    return new Job(place, compiles, bytes);
+  }
+}
