@@ -55,6 +55,15 @@ record Generator(String name, String version) {
     };
   }
 
+  /// Whether this is a setuptools that lets an installed `wheel` write METADATA.
+  boolean usesInstalledWheel() {
+    return name.equals("setuptools")
+        && Version.tryParse(version)
+            .filter(own ->
+                own.compareTo(Version.parse("71")) >= 0 && own.compareTo(Version.parse("75.6")) < 0)
+            .isPresent();
+  }
+
   @Override
   public String toString() {
     return version.isEmpty() ? name : name + " " + version;

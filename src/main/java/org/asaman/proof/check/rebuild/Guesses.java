@@ -25,7 +25,6 @@ import org.asaman.proof.model.Cause;
 import org.asaman.proof.model.Finding;
 import org.asaman.proof.model.Imitation;
 import org.asaman.proof.model.Imitation.FrontEnd;
-import org.asaman.proof.model.Imitation.SourceFiles;
 
 /// Which recipes are plausible for one hosted wheel: the first from what it tells of its making,
 /// the further ones from what differs when one was tried.
@@ -40,6 +39,7 @@ import org.asaman.proof.model.Imitation.SourceFiles;
 record Guesses(
     WheelName name,
     WheelFacts wheel,
+    Permissions permissions,
     SourcePackage source,
     BuildDate date,
     boolean alsoNative,
@@ -96,13 +96,33 @@ record Guesses(
                 .filter(time -> wheel.times().size() == 1 && !CONSTANT_TIMES.contains(time))
                 // ZIP has even seconds only, and the time of asaman is odd.
                 .map(time -> time + 1 == Settings.DEFAULT_EPOCH ? time + 1 : time),
-            umask(),
-            SourceFiles.FILTERED,
+            permissions.umask(),
+            permissions.sourceFiles(),
             wheel.zipSystem(),
             !isBuiltWithoutExtensions(),
             List.of(),
             platform().filter(_ -> repairs),
             canonicalTime));
+  }
+
+  /// The first guess with the tool that the style of METADATA points to. A style can mislead, so
+  /// this is left out where a wrong guess would cost a compilation.
+  Optional<Guess> styled() {
+    Guess plain = first();
+    List<String> pins = plain.tools().pins();
+    return wheel
+        .style()
+        .filter(_ -> !pins.isEmpty() && !wheel.hasMachineCode())
+        .map(style -> plain.withPins(List.of(pins.getFirst(), style.pin), false));
+  }
+
+  /// Whether a rebuild has all that the choice of tools can give.
+  boolean hasRightTools(Judged judged) {
+    // The named `wheel` writes the requirements. Debian's old setuptools sorts them first, and no
+    // index has that one.
+    return judged.grade().compareTo(Grade.EQUIVALENT) <= 0
+        || (wheel.style().filter(MetadataStyle::isOfOldSetuptools).isPresent()
+            && judged.onlyListsRequirementsDifferently());
   }
 
   /// The platform that the wheel was repaired for: the newest of those that it names.
@@ -131,17 +151,6 @@ record Guesses(
         && usesSetuptools()
         && !wheel.hasMachineCode()
         && name.tags().stream().allMatch(Tag::isAnyPlatform);
-  }
-
-  private String umask() {
-    return wheel.zipSystem() == 0
-        ? "000"
-        : switch (wheel.usualMode() & 066) {
-          case 064 -> "002";
-          case 066 -> "000";
-          case 0 -> "077";
-          default -> "022";
-        };
   }
 
   /// What may be meant if this one gave no wheel.
@@ -221,8 +230,8 @@ record Guesses(
     }
     Imitation imitation = guess.imitation();
     if (judged.grade() == Grade.IDENTICAL_WITH_CLOCK) {
-      // One time for all files may be the backend's own.
-      if (imitation.sourceDateEpoch().isPresent()) {
+      // One time for all files may be the backend's own. Setuptools has none.
+      if (imitation.sourceDateEpoch().isPresent() && !usesSetuptools()) {
         next.add(guess.with(imitation.withoutEpoch()));
       }
       return next;
@@ -241,7 +250,7 @@ record Guesses(
       }
     }
     if (judged.causes().contains(Cause.MODES)) {
-      modes(guess, next);
+      permissions.alternatives(imitation).forEach(other -> next.add(guess.with(other)));
     }
     if (imitation.sourceDateEpoch().filter(time -> time % 2 == 0).isPresent()
         && judged.members().stream().anyMatch(Finding::isInstalled)) {
@@ -250,11 +259,12 @@ record Guesses(
           judged.members().stream().anyMatch(m -> m.isInstalled() && m.hosted() && m.made());
       next.add(changed ? 0 : next.size(), guess.with(imitation.oneSecondLater()));
     }
-    if (judged.grade() == Grade.EQUIVALENT || judged.onlyHasMore()) {
+    if (hasRightTools(judged) || judged.onlyHasMore()) {
       return next;
     }
     List<String> pins = guess.tools().pins();
-    if (pins.stream().anyMatch(pin -> pin.startsWith("setuptools=="))) {
+    if (wheel.generator().filter(Generator::usesInstalledWheel).isPresent()
+        && pins.stream().anyMatch(pin -> pin.startsWith("setuptools=="))) {
       OLDER_WHEELS.forEach(
           older -> next.add(guess.withPins(List.of(pins.getFirst(), older), false)));
     }
@@ -305,13 +315,5 @@ record Guesses(
     return madeName.contains("-" + language + "-") || !language.matches(Imitation.LANGUAGE)
         ? Optional.empty()
         : Optional.of(List.of("--python-tag", language));
-  }
-
-  private static void modes(Guess guess, List<Guess> next) {
-    for (String umask : List.of("022", "002", "077", "000")) {
-      for (SourceFiles files : SourceFiles.values()) {
-        next.add(guess.with(guess.imitation().withModes(umask, files)));
-      }
-    }
   }
 }

@@ -50,22 +50,24 @@ record Judge(Store store, HostedWheel hosted, SdistContent sdist) {
 
   private Judged judge(RecipeBuilds.Made result, Path file, WheelPair wheels, boolean proves)
       throws IOException {
-    WheelFacts made = WheelFacts.of(file);
+    boolean identical = result.wheel().equals(hosted.digest());
+    boolean sameButTimes = identical || identicalWithClock(file);
+    WheelFacts made = sameButTimes ? hosted.facts() : WheelFacts.of(file);
     List<Finding> members =
         Findings.of(
             wheels,
             hosted.facts(),
             made,
-            new Comparer().compare(hosted.file(), file).differences());
+            identical ? List.of() : new Comparer().compare(hosted.file(), file).differences());
     if (proves) {
       members = members.stream().map(wheels::prove).sorted(Finding.WORST_FIRST).toList();
     }
     String hostedName = hosted.name().fileName();
     boolean sameName = result.fileName().equals(hostedName);
     Grade grade;
-    if (result.wheel().equals(hosted.digest())) {
+    if (identical) {
       grade = sameName ? Grade.IDENTICAL : Grade.EQUIVALENT;
-    } else if (identicalWithClock(file)) {
+    } else if (sameButTimes) {
       grade = sameName ? Grade.IDENTICAL_WITH_CLOCK : Grade.EQUIVALENT;
     } else {
       grade = grade(members);

@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.asaman.engine.build.RecipeBuilds;
+import org.asaman.proof.compare.Difference;
 import org.asaman.proof.model.Cause;
 import org.asaman.proof.model.Concern;
 import org.asaman.proof.model.Finding;
@@ -64,6 +65,21 @@ record Judged(
                       && !member.made()
                       && !WheelFacts.isMachineCode(member.member())
                       && !Causes.isVersionFile(member.member());
+              default -> false;
+            });
+  }
+
+  /// Whether the files differ only in the order or spelling of the same requirements.
+  boolean onlyListsRequirementsDifferently() {
+    return members.stream()
+        .allMatch(member ->
+            switch (member.rule()) {
+              case RECORD, ARCHIVE -> true;
+              case METADATA ->
+                  member.differences().stream()
+                      .map(Difference::place)
+                      .toList()
+                      .equals(List.of("field Requires-Dist"));
               default -> false;
             });
   }

@@ -8,8 +8,10 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.Deque;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import org.asaman.engine.build.BuildVariant;
@@ -77,6 +79,7 @@ public record Reproducer(
   /// The builds of one release so far, which its other wheels may match too.
   public static final class Siblings {
     private final List<Nearest> built = new ArrayList<>();
+    private final Map<Digest, SdistListing> listings = new HashMap<>();
   }
 
   /// Rebuilds one wheel and compares it.
@@ -165,7 +168,9 @@ public record Reproducer(
                       Config.NONE,
                       Optional.of(files.sdist())));
       SdistListing listing =
-          SdistListing.read(source.sdist().fileName(), source.sdist().digest(), store);
+          siblings.listings.computeIfAbsent(
+              source.sdist().digest(),
+              digest -> SdistListing.read(source.sdist().fileName(), digest, store));
       SdistContent sdist = SdistContent.of(listing);
       Path folder = store.temporaryFolder("hosted");
       try {
@@ -264,6 +269,7 @@ public record Reproducer(
           new Guesses(
               wheel.name(),
               wheel.facts(),
+              new Permissions(wheel.facts(), task.listing()),
               task.source(),
               date,
               task.files().alsoNative(),
@@ -376,6 +382,8 @@ public record Reproducer(
       int bestTry = 0;
       Optional<AsamanException> failure = Optional.empty();
       Deque<Guess> open = new ArrayDeque<>(List.of(guesses.first()));
+      Optional<Guess> styled = guesses.styled().filter(_ -> mostTries > 1);
+      styled.ifPresent(open::addFirst);
       Set<Guess> tried = new HashSet<>();
       while (!open.isEmpty() && tries < mostTries && tries < bestTry + MOST_IN_VAIN) {
         Guess guess = open.remove();
@@ -383,6 +391,7 @@ public record Reproducer(
           continue;
         }
         tries++;
+        boolean byStyle = styled.equals(Optional.of(guess));
         listener.on(new Event.Phase(source.subject(), "recipe " + tries));
         RecipeBuilds builds = pythons.of(guess.python()).orElseThrow();
         try {
@@ -396,12 +405,15 @@ public record Reproducer(
             if (!judged.confirms(unexplained)) {
               open.addAll(guesses.after(guess, judged));
             }
+            if (byStyle && !guesses.hasRightTools(judged)) {
+              open.addFirst(guesses.first());
+            }
           }
         } catch (AsamanException e) {
           if (e.problem().mayPass()) {
             throw e; // this may be the right recipe
           }
-          if (best.isEmpty() && failure.isEmpty()) {
+          if (best.isEmpty() && failure.isEmpty() && !byStyle) {
             failure = Optional.of(e);
             olderPython =
                 pythons

@@ -28,17 +28,19 @@ import org.asaman.formats.wheel.WheelMetadata;
 ///
 /// @param generator what wrote it, from the `Generator` of WHEEL
 /// @param times of the members, in seconds since 1970, as if they were in UTC
-/// @param usualMode the permission bits that most modules have
+/// @param modes the permission bits of each file, by path
 /// @param zipSystem the system that entries name: 3 is Unix, 0 FAT
 /// @param files the SHA-256 of each, by path
 record WheelFacts(
     Optional<Generator> generator,
+    Optional<MetadataStyle> style,
     SortedSet<Long> times,
-    int usualMode,
+    SortedMap<String, Integer> modes,
     int zipSystem,
     SortedMap<String, String> files) {
 
   private static final int MOST_TEXT = 16 << 20;
+  private static final int MOST_METADATA = 1 << 20;
 
   private static final Pattern MACHINE_CODE =
       Pattern.compile("\\.(so|pyd|dll|dylib)(\\.[0-9.]+)?$");
@@ -52,17 +54,22 @@ record WheelFacts(
     try (ZipArchive archive = ZipArchive.open(wheel, Limits.DEFAULT)) {
       List<ZipMember> members = archive.members().stream().filter(m -> !m.directory()).toList();
       SortedMap<String, String> files = new TreeMap<>();
+      SortedMap<String, Integer> modes = new TreeMap<>();
       for (ZipMember member : members) {
+        modes.put(member.name(), member.unixMode() & 0777);
         try (InputStream in = archive.read(member)) {
           files.put(member.name(), Digest.copy(in, OutputStream.nullOutputStream()).hash());
         }
       }
+      Optional<Generator> generator = Generator.of(text(archive, "WHEEL", MOST_TEXT));
+      String metadata = text(archive, "METADATA", MOST_METADATA);
       return new WheelFacts(
-          Generator.of(text(archive, "WHEEL")),
+          generator,
+          generator.flatMap(tool -> MetadataStyle.of(tool, metadata, files.keySet())),
           members.stream()
               .map(member -> member.modified().toEpochSecond(ZoneOffset.UTC))
               .collect(Collectors.toCollection(TreeSet::new)),
-          usualMode(members),
+          modes,
           members.stream().allMatch(member -> member.system() == 0) ? 0 : 3,
           files);
     } catch (IOException e) {
@@ -74,10 +81,11 @@ record WheelFacts(
     return times.isEmpty() ? Optional.empty() : Optional.of(times.last());
   }
 
-  private static int usualMode(List<ZipMember> members) {
-    return members.stream()
-        .filter(member -> member.name().endsWith(".py"))
-        .map(member -> member.unixMode() & 0777)
+  /// The permission bits that most modules have.
+  int usualMode() {
+    return modes.entrySet().stream()
+        .filter(file -> file.getKey().endsWith(".py"))
+        .map(Map.Entry::getValue)
         .collect(Collectors.groupingBy(Function.identity(), TreeMap::new, Collectors.counting()))
         .entrySet()
         .stream()
@@ -95,14 +103,14 @@ record WheelFacts(
   }
 
   /// A file of `.dist-info`; empty if there is none.
-  private static String text(ZipArchive archive, String name) throws IOException {
+  private static String text(ZipArchive archive, String name, int most) throws IOException {
     Optional<ZipMember> member = WheelMetadata.member(archive, name);
     if (member.isEmpty()) {
       return "";
     }
 
     try (InputStream in = archive.read(member.get())) {
-      return new String(in.readNBytes(MOST_TEXT), StandardCharsets.UTF_8);
+      return new String(in.readNBytes(most), StandardCharsets.UTF_8);
     }
   }
 }

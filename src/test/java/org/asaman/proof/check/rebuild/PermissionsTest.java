@@ -1,0 +1,53 @@
+package org.asaman.proof.check.rebuild;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import org.asaman.engine.source.SdistListing;
+import org.asaman.proof.model.Imitation;
+import org.asaman.proof.model.Imitation.SourceFiles;
+import org.junit.jupiter.api.Test;
+
+final class PermissionsTest {
+  @Test
+  void modulesShowTheUmaskAndOtherFilesShowTheFilter() {
+    assertThat(of(0664, 0644, 0664).umask()).isEqualTo("022");
+    assertThat(of(0664, 0644, 0664).sourceFiles()).isEqualTo(SourceFiles.AS_PACKED);
+    assertThat(of(0664, 0664, 0644).umask()).isEqualTo("002");
+    assertThat(of(0664, 0664, 0644).sourceFiles()).isEqualTo(SourceFiles.FILTERED);
+  }
+
+  @Test
+  void leavesOutSettingsThatCannotHelp() {
+    Imitation any =
+        new Imitation(
+            Imitation.FrontEnd.PEP517,
+            List.of(),
+            Optional.empty(),
+            "022",
+            SourceFiles.FILTERED,
+            3,
+            true,
+            List.of(),
+            Optional.empty(),
+            Optional.empty());
+    assertThat(of(0644, 0644, 0600).alternatives(any))
+        .map(one -> one.umask() + " " + one.sourceFiles())
+        .containsExactly("022 filtered", "022 plain", "077 filtered", "077 plain");
+  }
+
+  private static Permissions of(int packed, int module, int licence) {
+    TreeMap<String, String> hashes = new TreeMap<>(Map.of("a.py", "1", "LICENSE", "2"));
+    TreeMap<String, SdistListing.Member> source = new TreeMap<>();
+    hashes.forEach((path, hash) ->
+        source.put(path, new SdistListing.Member(hash, Optional.of(packed), Optional.empty())));
+    TreeMap<String, Integer> modes = new TreeMap<>(Map.of("a.py", module, "LICENSE", licence));
+    return new Permissions(
+        new WheelFacts(Optional.empty(), Optional.empty(), new TreeSet<>(), modes, 3, hashes),
+        new SdistListing(source));
+  }
+}
