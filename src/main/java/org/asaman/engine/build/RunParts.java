@@ -96,7 +96,7 @@ final class RunParts {
         new Sources(store, sdistIndex, setup.prereleases(), Version.parse(interpreter.version()));
     this.offered = new IndexWheels(store, buildIndex, interpreter);
     this.uv = UvTool.of(setup.host().uv(), store, configuration, environment);
-    this.resolver = new Resolver(uv, interpreter, Clock.systemUTC(), anew);
+    this.resolver = new Resolver(uv, buildIndex, interpreter, Clock.systemUTC(), anew);
     this.environments = new Environments(uv, interpreter);
 
     Lazy<Toolchains> tools =

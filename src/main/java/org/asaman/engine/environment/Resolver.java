@@ -35,7 +35,8 @@ import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Requirement;
 import org.asaman.formats.requirements.Version;
 
-/// Turns build requirements into pins with hashes, as of a date.
+/// Turns build requirements into pins with hashes, as of a date. [PlainResolver] answers where it
+/// can, and uv otherwise.
 ///
 /// What was resolved is remembered in the store under all that went in, so that doing it again
 /// needs neither uv nor a network. One resolver serves one run: what was refused is not tried
@@ -77,16 +78,30 @@ public final class Resolver {
   private final UvTool uv;
   private final Store store;
   private final PackageIndex index;
+  private final PlainResolver plain;
   private final Interpreter interpreter;
   private final InstantSource clock;
   private final boolean anew;
   private final Once<String, Resolution> resolutions = new Once<>();
 
+  /// With an index client of its own.
+  Resolver(UvTool uv, Interpreter interpreter, InstantSource clock, boolean anew) {
+    this(
+        uv,
+        new PackageIndex(IndexOptions.NONE, uv.indexes(), uv.environment()),
+        interpreter,
+        clock,
+        anew);
+  }
+
+  /// @param index the run's client for the indexes that `uv` is configured with
   /// @param anew whether earlier runs' answers are passed over
-  public Resolver(UvTool uv, Interpreter interpreter, InstantSource clock, boolean anew) {
+  public Resolver(
+      UvTool uv, PackageIndex index, Interpreter interpreter, InstantSource clock, boolean anew) {
     this.anew = anew;
     this.uv = uv;
-    this.index = new PackageIndex(IndexOptions.NONE, uv.indexes(), uv.environment());
+    this.index = index.withoutLinks();
+    this.plain = new PlainResolver(index, uv.store(), interpreter);
     this.store = uv.store();
     this.interpreter = interpreter;
     this.clock = clock;
@@ -163,7 +178,7 @@ public final class Resolver {
         question,
         () -> {
           Optional<Resolution> remembered = anew ? Optional.empty() : remembered(question);
-          return remembered.isPresent() ? remembered.get() : ask(texts, asOf, question);
+          return remembered.isPresent() ? remembered.get() : ask(asked, texts, asOf, question);
         });
   }
 
@@ -215,8 +230,13 @@ public final class Resolver {
         .flatMap(Resolution.Resolved::fromBytes);
   }
 
-  private Resolution ask(List<String> texts, Instant asOf, String question) {
-    Resolution first = compile(texts, asOf, Set.of(), List.of());
+  private Resolution ask(
+      List<Requirement> asked, List<String> texts, Instant asOf, String question) {
+    Resolution first =
+        plain
+            .resolve(asked, asOf)
+            .<Resolution>map(pins -> new Resolution.Resolved(pins, new TreeSet<>()))
+            .orElseGet(() -> compile(texts, asOf, Set.of(), List.of()));
     if (!(first instanceof Resolution.Resolved newest)) {
       return first;
     }

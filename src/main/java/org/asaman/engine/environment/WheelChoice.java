@@ -48,6 +48,11 @@ public final class WheelChoice {
         .map(Candidate::file);
   }
 
+  /// Whether the file is a wheel that the interpreter can install.
+  boolean fits(DistributionFile file) {
+    return file.isWheel() && candidate(file).findAny().isPresent();
+  }
+
   private Stream<Candidate> candidate(DistributionFile file) {
     WheelName name;
     try {

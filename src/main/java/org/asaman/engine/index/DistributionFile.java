@@ -6,8 +6,6 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
-import java.util.Set;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.requirements.Hash;
@@ -110,8 +108,21 @@ public record DistributionFile(
   /// Whether it may be the file that has one of these hashes: the index says so, or states none
   /// that would decide it.
   public boolean mayHave(List<Hash> listed) {
-    Set<String> stated = hashes.stream().map(Hash::algorithm).collect(Collectors.toSet());
-    return has(listed) || !listed.stream().map(Hash::algorithm).allMatch(stated::contains);
+    for (Hash hash : listed) {
+      if (hashes.contains(hash) || !states(hash.algorithm())) {
+        return true;
+      }
+    }
+    return listed.isEmpty();
+  }
+
+  private boolean states(String algorithm) {
+    for (Hash hash : hashes) {
+      if (hash.algorithm().equals(algorithm)) {
+        return true;
+      }
+    }
+    return false;
   }
 
   /// What its bytes must be, as far as its SHA-256 and size are known.

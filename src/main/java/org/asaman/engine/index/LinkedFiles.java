@@ -32,6 +32,10 @@ final class LinkedFiles {
         .toList();
   }
 
+  boolean covers(List<URI> others) {
+    return locations.containsAll(others);
+  }
+
   List<String> shown() {
     return locations.stream().map(Urls::shown).toList();
   }

@@ -42,8 +42,7 @@ public final class PackageIndex {
   private final ConcurrentMap<Index, LinkedFiles> flat = new ConcurrentHashMap<>();
   private final Optional<String> offline;
   private final Map<ProjectName, ReleaseFilter> filters = new ConcurrentHashMap<>();
-  private final ConcurrentMap<ProjectName, Lazy<Optional<Project>>> indexed =
-      new ConcurrentHashMap<>();
+  private final ConcurrentMap<ProjectName, Lazy<Optional<Project>>> indexed;
   private final ConcurrentMap<ProjectName, Lazy<List<DistributionFile>>> further =
       new ConcurrentHashMap<>();
 
@@ -87,6 +86,34 @@ public final class PackageIndex {
         new Lazy<>(() -> new Transport(this.configuration.get(), environment, pause, Map.of()));
     this.findLinks = new LinkedFiles(options.findLinks(), transport);
     this.noIndex = options.noIndex();
+    this.indexed = new ConcurrentHashMap<>();
+  }
+
+  private PackageIndex(PackageIndex shared) {
+    this.offline = shared.offline;
+    this.configuration = shared.configuration;
+    this.transport = shared.transport;
+    this.findLinks = new LinkedFiles(List.of(), transport);
+    this.noIndex = shared.noIndex;
+    this.indexed = shared.indexed;
+  }
+
+  /// The indexes without `--find-links`. Both clients share their pages and connections.
+  public PackageIndex withoutLinks() {
+    return new PackageIndex(this);
+  }
+
+  /// The whole page of a project, if there is just one index and nothing else offers the project.
+  public Optional<Project> onOnlyIndex(ProjectName name) {
+    IndexConfiguration places = configuration.get();
+    boolean only =
+        !places.noIndex()
+            && places.indexes().size() == 1
+            && !places.needsRouting()
+            && !filters.containsKey(name)
+            && findLinks.covers(places.findLinks())
+            && linked(name).isEmpty();
+    return only ? indexed(name) : Optional.empty();
   }
 
   /// The files of a project: those found by `--find-links`, then those of the first index that has

@@ -25,6 +25,7 @@ final class Urls {
   /// As much as web servers take; resolving a path takes time that grows with its square.
   private static final int MOST_CHARACTERS = 8 << 10;
 
+  private static final Pattern NUMERIC_HOST = Pattern.compile("[0-9.]+|\\[.*]");
   private static final Pattern NAMED_HOST = Pattern.compile("[^:]+\\.[A-Za-z][^.:]*\\.?");
   private static final Pattern LOCAL_HOST =
       Pattern.compile("(?i)(.*\\.)?(localhost|localdomain)\\.?");
@@ -111,7 +112,8 @@ final class Urls {
     }
     try {
       // Numbers have many spellings; they are read without asking anyone.
-      InetAddress address = host.matches("[0-9.]+|\\[.*]") ? InetAddress.getByName(host) : null;
+      InetAddress address =
+          NUMERIC_HOST.matcher(host).matches() ? InetAddress.getByName(host) : null;
       return address != null && (address.isLoopbackAddress() || address.isAnyLocalAddress());
     } catch (UnknownHostException _) {
       return false;
