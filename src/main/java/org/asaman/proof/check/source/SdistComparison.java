@@ -71,6 +71,8 @@ final class SdistComparison {
     // On Windows, git checks out a link as a file that holds the target.
     return project.entry(path).filter(same).isPresent()
         || project.file(path).filter(same).isPresent()
+        // uv_build rewrites pyproject.toml, and keeps the original.
+        || (path.equals("pyproject.toml.orig") && isCopy("pyproject.toml", id))
         || (BuildReach.isDocument(path) && project.above(path).stream().anyMatch(same));
   }
 

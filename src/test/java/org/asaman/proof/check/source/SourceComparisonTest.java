@@ -229,6 +229,8 @@ class SourceComparisonTest {
     accepts("pyproject.toml", project);
     finds("pyproject.toml", project + "[build-system]\nrequires = ['marker']\n");
     finds("pyproject.toml", project + "[tool.hatch.build.hooks.custom]\n");
+    accepts("pyproject.toml.orig", PROJECT);
+    finds("pyproject.toml.orig", PROJECT + "[tool.marker]\n");
     String cargo = "[workspace]\nmembers = ['a']\n[package]\nname = 'tool'\nreadme = 'README.md'\n";
     accepts("Cargo.toml", cargo);
     finds("Cargo.toml", cargo + "build = 'README.md'\n");
