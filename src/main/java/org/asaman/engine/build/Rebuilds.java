@@ -149,7 +149,7 @@ public final class Rebuilds {
       throws InterruptedException {
     if (before.source().isFolder() && result.exitCode() == 0) {
       try {
-        return new SdistMaker(parts).read(before.source(), result);
+        return new SdistMaker(parts).read(before.source(), result, before.attempt().requirements());
       } catch (AsamanException e) {
         return new Rebuilt.Nothing(Wording.oneLine(e.problem()));
       }

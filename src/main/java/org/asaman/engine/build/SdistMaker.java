@@ -5,6 +5,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import org.asaman.engine.environment.AsOf;
+import org.asaman.engine.environment.BuildRequirements;
 import org.asaman.engine.environment.ToolWheels;
 import org.asaman.engine.exec.ActionResult;
 import org.asaman.engine.fetch.SourcePackage;
@@ -26,7 +28,7 @@ record SdistMaker(RunParts parts) {
       throws InterruptedException {
     long began = System.nanoTime();
     Attempts.Attempt attempt = parts.attempts.build(source, tools, wheels, variant(variant));
-    Rebuilds.Rebuilt.Wheel sdist = read(source, attempt.result());
+    Rebuilds.Rebuilt.Wheel sdist = read(source, attempt.result(), attempt.requirements());
     return new BuiltWheel(
         source,
         sdist.fileName(),
@@ -44,7 +46,7 @@ record SdistMaker(RunParts parts) {
   }
 
   /// The source distribution that an action left.
-  Rebuilds.Rebuilt.Wheel read(SourcePackage source, ActionResult result) {
+  Rebuilds.Rebuilt.Wheel read(SourcePackage source, ActionResult result, BuildRequirements tools) {
     String name =
         Backend.json(result, "result.json", parts.store)
             .map(answer -> answer.path(SDIST).asString(""))
@@ -70,7 +72,7 @@ record SdistMaker(RunParts parts) {
           CanonicalSdist.write(
                   folder.resolve(name),
                   Files.createDirectory(folder.resolve("canonical")),
-                  parts.settings.epoch())
+                  fileTime(tools))
               .file();
       return new Rebuilds.Rebuilt.Wheel(name, parts.store.putFile(canonical), raw);
     } catch (AsamanException e) {
@@ -93,5 +95,20 @@ record SdistMaker(RunParts parts) {
     } catch (IOException e) {
       throw AsamanException.badFile(file, "cannot be written", e, "");
     }
+  }
+
+  /// The files of a release carry the date that its commit chose for the build tools, so that a
+  /// verifier can take the same tools.
+  private long fileTime(BuildRequirements tools) {
+    Settings settings = parts.settings;
+    if (settings.layout() != OutputLayout.RELEASE || settings.epoch() != Settings.DEFAULT_EPOCH) {
+      return settings.epoch();
+    }
+    return tools
+        .asOf()
+        .filter(date ->
+            date.reason() == AsOf.Reason.COMMIT || date.reason() == AsOf.Reason.INTERPRETER_RELEASE)
+        .map(date -> date.instant().getEpochSecond())
+        .orElse(settings.epoch());
   }
 }

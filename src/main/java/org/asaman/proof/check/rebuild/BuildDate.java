@@ -9,6 +9,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
+import org.asaman.engine.build.Settings;
 import org.asaman.engine.environment.ReleaseDates;
 import org.asaman.engine.index.DistributionFile;
 import org.asaman.engine.source.SdistListing;
@@ -60,5 +61,13 @@ record BuildDate(Instant moment, Basis basis) {
           Optional.of(
               "neither the index nor the archives have a date; its build tools are a guess");
     };
+  }
+
+  /// The date that `asaman build --release` gives all files of the source distribution. Its wheel
+  /// keeps the default time, which ZIP rounds to an even second.
+  static Optional<Instant> ofRelease(long wheelTime, SdistListing listing) {
+    return wheelTime / 2 == Settings.DEFAULT_EPOCH / 2 && listing.times().distinct().count() == 1
+        ? ReleaseDates.newest(listing.times())
+        : Optional.empty();
   }
 }

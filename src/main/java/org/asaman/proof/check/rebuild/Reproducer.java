@@ -249,6 +249,8 @@ public record Reproducer(
                   .any()
                   .askedDate()
                   .or(() -> canonicalTime.flatMap(_ -> hints.lockDate()))
+                  .or(() ->
+                      canonicalTime.flatMap(time -> BuildDate.ofRelease(time, task.listing())))
                   .or(() -> uploaded)
                   .or(() -> locked),
               wheel.facts(),
