@@ -6,6 +6,7 @@ Usage: frontends.py DIST: a folder with the wheel of asaman; the programs pip, b
 """
 
 import hashlib
+import json
 import os
 import shutil
 import subprocess
@@ -107,6 +108,16 @@ def compare(scratch, dist, backend):
     return "%s: one hash by %s and asaman -s" % (backend, ", ".join(front_ends)), good and good_sdists, "\n".join([str(wheels), str(sdists), *outputs])
 
 
+def verified(scratch, dist, backend):
+    """Verifies what uv built, as a user of a folder of releases."""
+    out, answer = scratch / "out/uv" / backend, scratch / (backend + ".json")
+    links = ["--find-links", str(out), "--find-links", dist]
+    code, output = run(["asaman", "verify", "demo==1.0", *links, "--python", sys.executable, "--json", str(answer)], scratch)
+    wheels = json.loads(answer.read_text())["wheels"] if code == 0 else []
+    found = [(wheel["result"], wheel["tries"], wheel["times-copied"]) for wheel in wheels]
+    return found == [("match", 1, False)], output + str(found)
+
+
 def editable(scratch, dist):
     """PEP 660: what is imported is the source itself."""
     folder = scratch / "editable"
@@ -123,6 +134,9 @@ def main():
         with ThreadPoolExecutor(os.cpu_count()) as pool:
             for name, good, output in pool.map(lambda backend: compare(scratch, dist, backend), BACKENDS):
                 report(good, name, output)
+        for backend in ("hatchling", "setuptools"):
+            good, output = verified(scratch, dist, backend)
+            report(good, backend + ": the wheel matches at the first try", output)
         good, output = editable(scratch, dist)
         report(good, "an editable install is the source itself", output)
     finally:

@@ -12,14 +12,22 @@ PROGRAM = Path(sys.argv[1]).resolve() if sys.argv[1:] else CHECKOUT / "asaman"
 STATIC, DYNAMIC = 'version = "1.3"\n', 'dynamic = ["version"]\n'
 BACKENDS = {
     "setuptools": (["setuptools"], "setuptools.build_meta", STATIC),
-    "scm": (["setuptools", "setuptools-scm"], "setuptools.build_meta", DYNAMIC + '[tool.setuptools_scm]\nsearch_parent_directories = true\nversion_file = "NAME/_version.py"\n'),
-    "hatch": (["hatchling", "hatch-vcs"], "hatchling.build", DYNAMIC + '[tool.hatch.version]\nsource = "vcs"\n'),
+    "scm": (
+        ["setuptools", "setuptools-scm"],
+        "setuptools.build_meta",
+        DYNAMIC + '[tool.setuptools_scm]\nsearch_parent_directories = true\nversion_file = "NAME/_version.py"\n',
+    ),
+    "hatch": (
+        ["hatchling", "hatch-vcs"],
+        "hatchling.build",
+        DYNAMIC + '[tool.hatch.version]\nsource = "vcs"\n[tool.hatch.build.hooks.vcs]\nversion-file = "NAME/_version.py"\n',
+    ),
     "flit": (["flit_core"], "flit_core.buildapi", STATIC),
     "poetry": (["poetry-core"], "poetry.core.masonry.api", STATIC),
     "pdm": (["pdm-backend"], "pdm.backend", DYNAMIC + '[tool.pdm.version]\nsource = "scm"\n'),
     "uv": (["uv_build"], "uv_build", STATIC + '[tool.uv.build-backend]\nmodule-root = ""\n'),
 }
-COMMIT_TIME = "2026-06-01T12:00:00Z"
+COMMIT_TIME = "2026-12-01T12:00:00Z"
 
 
 def say(good, name, detail=""):
@@ -37,9 +45,12 @@ def run(folder, *command, code=0, **options):
 
 def begin(scratch):
     run(scratch, PROGRAM, "--version")
-    os.environ.update(XDG_CACHE_HOME=f"{scratch}/cache", GIT_CONFIG_GLOBAL=f"{scratch}/gitconfig", GIT_COMMITTER_DATE=COMMIT_TIME, GIT_AUTHOR_DATE=COMMIT_TIME)
+    os.environ.update(
+        XDG_CACHE_HOME=f"{scratch}/cache", GIT_CONFIG_GLOBAL=f"{scratch}/gitconfig", GIT_COMMITTER_DATE=COMMIT_TIME, GIT_AUTHOR_DATE=COMMIT_TIME
+    )
     Path(scratch, "gitconfig").write_text(
-        f'[user]\nname = test\nemail = test@example.org\n[protocol "file"]\nallow = always\n[url "file://{scratch}/"]\ninsteadOf = https://code.example/team/\n'
+        f'[user]\nname = test\nemail = test@example.org\n[protocol "file"]\nallow = always\n'
+        f'[url "file://{scratch}/"]\ninsteadOf = https://code.example/team/\n'
     )
     return Path(scratch)
 
@@ -64,9 +75,9 @@ def project(folder, kind, name="demo"):
     return folder
 
 
-def commit(folder, tag):
+def commit(folder, tag, time=COMMIT_TIME):
     for line in ("init -q", "add .", "commit -q --allow-empty -m release", f"tag {tag}"):
-        run(folder, "git", *line.split())
+        run(folder, "git", *line.split(), env=dict(os.environ, GIT_COMMITTER_DATE=time))
 
 
 def contents(folder):

@@ -24,7 +24,10 @@ def versions_from_git(top):
     uv_build(lib, "--sdist", "-o", top / "old")
     commit(main, "v1.3")
     asaman(lib, "build", ".", "--release")
-    say("demo-1.3.dist-info/licenses/LICENSE" in members(lib / "dist").get(WHEEL, ()), "a subfolder gets the tag's version, not an old egg-info's, and its linked licence")
+    say(
+        "demo-1.3.dist-info/licenses/LICENSE" in members(lib / "dist").get(WHEEL, ()),
+        "a subfolder gets the tag's version, not an old egg-info's, and its linked licence",
+    )
     asaman(lib, "build", ".", "-o", top / "named", env=dict(os.environ, SETUPTOOLS_SCM_PRETEND_VERSION="7"))
     say("demo-7-py3-none-any.whl" in contents(top / "named"), "a variable can name the version")
     run(main, "git", "worktree", "add", "-q", "--detach", top / "linked")
@@ -55,7 +58,11 @@ def private_files(top):
     (folder / "demo/leak.py").symlink_to("../../secret")
     said = asaman(folder, "build", ".")
     files = members(folder / "wheels")[WHEEL]
-    say("demo-1.3.dist-info/licenses/LICENSE" in files and "demo/leak.py" not in files and "demo/leak.py links to" in said, "without git, only a shared licence is followed", said)
+    say(
+        "demo-1.3.dist-info/licenses/LICENSE" in files and "demo/leak.py" not in files and "demo/leak.py links to" in said,
+        "without git, only a shared licence is followed",
+        said,
+    )
     commit(folder, "v1.3")
     run(folder, "git", "config", "http.extraheader", "AUTHORIZATION: hidden")
     run(folder, "git", "remote", "add", "origin", "https://me:hidden@code.example/demo")
@@ -73,7 +80,11 @@ def local_changes(top):
     for name in ("README.md", "demo/new.py", "notes.txt"):
         (folder / name).write_text("# new\n")
     said = asaman(folder, "build", ".", "--release")
-    say("uncommitted changes: README.md;" in said and f"untracked files in {SDIST}: demo/new.py;" in said, "a release names what the commit lacks", said)
+    say(
+        "uncommitted changes: README.md;" in said and f"untracked files in {SDIST}: demo/new.py;" in said,
+        "a release names what the commit lacks",
+        said,
+    )
 
 
 def locks(top):
@@ -98,7 +109,11 @@ def stress(top):
     (folder / "MANIFEST.in").write_text("include stamp.txt\n")
     (folder / "setup.py").write_text("import os, setuptools\nopen('stamp.txt', 'w').write(str(os.cpu_count()))\nsetuptools.setup()\n")
     said = asaman(folder, "stress", ".", "--vary", "cpu-count", "--html", "report.html", code=1)
-    say(f"{SDIST}: different" in said and "stamp.txt" in said and "1 of 1 wheel is reproducible" in said, "and names what changes only the sdist", said)
+    say(
+        f"{SDIST}: different" in said and "stamp.txt" in said and "1 of 1 wheel is reproducible" in said,
+        "and names what changes only the sdist",
+        said,
+    )
 
 
 if __name__ == "__main__":

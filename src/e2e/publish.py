@@ -17,6 +17,9 @@ import zipfile
 
 from maintainer import BACKENDS, CHECKOUT, COMMIT_TIME, asaman, begin, commit, contents, members, project, run, say, uv_build
 
+# The setuptools-scm of this date writes another version file than later ones, and no wheel names its version.
+OLD_TOOLS = "2025-04-01T00:00:00Z"
+
 
 @contextlib.contextmanager
 def index(scratch, tools):
@@ -40,19 +43,24 @@ def release(scratch, kind):
     folder = project(scratch / name, kind, name)
     if kind == "scm":
         commit(folder, "v1.2")
-        asaman(folder, "lock", ".", "--exclude-newer", "2025-04-01")
-    commit(folder, "v1.3")
+        asaman(folder, "lock", ".", "--exclude-newer", OLD_TOOLS)
+    commit(folder, "v1.3", OLD_TOOLS if kind == "hatch" else COMMIT_TIME)
     said = asaman(folder, "build", ".", "--release")
     say("untracked" not in said and "uncommitted" not in said and "today" not in said, f"{kind}: a clean commit gets no warning", said)
     date = json.loads(next(folder.glob("dist/.records/*.json")).read_text())["run"]["as-of"]
-    say(date == ("2025-04-01T00:00:00Z" if kind == "scm" else COMMIT_TIME), f"{kind}: the commit decides the build tools, not the day", date)
+    say(date == (OLD_TOOLS if kind in ("scm", "hatch") else COMMIT_TIME), f"{kind}: the commit decides the build tools, not the day", date)
     clone = scratch / f"clone of {kind}"
     run(scratch, "git", "clone", "-q", "--depth=1", folder.as_uri(), clone, umask=0o077)
     asaman(clone, "build", "--release", "--cache-dir", scratch / "other cache", env=dict(os.environ, TZ="Asia/Tokyo"), umask=0o077)
     say(len(contents(folder / "dist")) == 2 and contents(folder / "dist") == contents(clone / "dist"), f"{kind}: another clone gives the same bytes")
     shutil.rmtree(clone / "dist")
-    uv_build(clone, "--exclude-newer", date)
-    say(members(folder / "dist") == members(clone / "dist"), f"{kind}: uv build gives the same version and files", (members(folder / "dist"), members(clone / "dist")))
+    # Without --force-pep517, uv uses its built-in uv_build, whatever the date.
+    uv_build(clone, "--force-pep517", "--exclude-newer", date)
+    say(
+        members(folder / "dist") == members(clone / "dist"),
+        f"{kind}: uv build gives the same version and files",
+        (members(folder / "dist"), members(clone / "dist")),
+    )
     return folder
 
 
@@ -71,7 +79,13 @@ def verify(scratch, *words, code=0):
 
 def before_upload(scratch, folders):
     said, wheels = verify(scratch, *(folder / "dist" for folder in folders), "--repository")
-    say([wheel["result"] for wheel in wheels] == ["match"] * len(folders) and "not published yet" in said, "verify dist/ checks a release before its upload", said)
+    say(
+        [wheel["result"] for wheel in wheels] == ["match"] * len(folders) and "not published yet" in said,
+        "verify dist/ checks a release before its upload",
+        said,
+    )
+    said, wheels = verify(scratch, *(folder / "dist" for folder in folders), "--repository", "--quick")
+    say([wheel["repository"]["result"] for wheel in wheels] == ["verified"] * len(folders), "so does --quick", said)
     shutil.copytree(folders[0] / "dist", scratch / "downloads")
     say(verify(scratch, "downloads", code=1)[1][0]["result"] == "unknown", "a downloaded sdist does not vouch for its wheel")
     shutil.copytree(folders[0] / "dist", scratch / "dist")
@@ -92,10 +106,12 @@ def main(scratch):
     with index(scratch, tools) as url:
         run(scratch, sys.executable, "-m", "twine", "upload", "--repository-url", url, *files, env=tools)
         there = ("--extra-index-url", url + "simple")
-        said, wheels = verify(scratch, *(f"{folder.name}==1.3" for folder in folders), *there, "--repository", "--recipes", "recipes", "--cache-dir", "user")
+        said, wheels = verify(
+            scratch, *(f"{folder.name}==1.3" for folder in folders), *there, "--repository", "--recipes", "recipes", "--cache-dir", "user"
+        )
         say(len(wheels) == len(folders), "every release has a result", said)
         for wheel in wheels:
-            found = wheel["result"], wheel["tries"], wheel["times-copied"], wheel["repository"]["status"]
+            found = wheel["result"], wheel["tries"], wheel["times-copied"], wheel["repository"]["result"]
             say(found == ("match", 1, False, "verified"), f"{wheel['name']} matches at the first try, and comes from its commit", found)
         say(verify(scratch, min(scratch.glob("recipes/*")), *there)[1][0]["result"] == "match", "a recipe repeats that")
         say("not the published file" in verify(scratch, "dist", *there, code=1)[0], "after the upload, the index decides")

@@ -152,7 +152,7 @@ final class LockCommandTest {
     assertThat(world.build("--as-of", "2024-01-01").err())
         .contains("--exclude-newer has no effect with the lock file");
     assertThat(world.run("-s", folder.resolve("demo-1.0.tar.gz").toString(), "--locked").err())
-        .contains("--locked needs a lock file, and only requirements files have one");
+        .contains("--locked needs a lock file, and a source distribution has none");
   }
 
   @ParameterizedTest
