@@ -29,4 +29,6 @@ if ! installed || ! unchanged; then
 fi
 # What only a server needs would cost every other command a tenth of its start.
 [ "${1-}" != serve ] || server=1
-run_java "-XX:SharedArchiveFile=$app/classes.jsa" org.asaman.apps.cli.Main "$@"
+short=@$home/src/main/resources/short-runs.options
+[ "${1-}" != serve ] || short=
+run_java ${short:+"$short"} "-XX:SharedArchiveFile=$app/classes.jsa" org.asaman.apps.cli.Main "$@"

@@ -100,7 +100,7 @@ PYTHON
   mv "$work/uv" "$tools/$uv_folder"
 }
 
-# The classes of a start, and all of the program and of Jackson, as the JVM has them in memory: a short run takes half the time.
+# The classes of a start, and those that ArchivedClasses lists, as the JVM has them in memory: a short run takes half the time.
 # It also works without.
 archive_classes() {
   [ ! -s "$app/classes.jsa" ] || [ "$java_home" != "$previous_java" ] \
@@ -114,9 +114,8 @@ archive_classes() {
       verify --quick --no-index --cache-dir "$work/cache" --format json sample.txt) || :
     # Their numbers hold in this one list only.
     sed 's/ id: .*//' "$work/loaded" "$work/verifying" > "$work/listed"
-    for jar in "$app/asaman.jar" "$app"/lib/jackson-*.jar "$app"/lib/tomlj-*.jar; do
-      "$java_home/bin/jar" tf "$jar" | sed -n -e '/^META-INF/d' -e '/module-info/d' -e 's/\.class$//p' >> "$work/listed"
-    done
+    (run_java org.asaman.apps.cli.ArchivedClasses "$work/more" "$app/asaman.jar" "$app"/lib/*.jar)
+    cat "$work/more" >> "$work/listed"
     awk '!seen[$0]++' "$work/listed" > "$work/archived"
     (run_java -Xshare:dump "-XX:SharedClassListFile=$work/archived" "-XX:SharedArchiveFile=$work/classes.jsa")
   } > "$tools/archive.log" 2>&1 || return 0

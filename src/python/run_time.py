@@ -21,8 +21,7 @@ OLDEST_JDK = 25
 MODULE = "org.asaman"
 MAIN = "org.asaman.apps.cli.Main"
 
-# In the class archive beside what a start loads: the program, and the libraries that most runs use.
-ARCHIVED = ("org/asaman", "picocli", "tools/jackson", "org/tomlj", "com/jcraft/jzlib")
+CLASS_LIST = "org.asaman.apps.cli.ArchivedClasses"
 
 # What libraries look up by reflection or load only where it is there is not required.
 REQUIRES = ["java.logging", "java.naming", "java.net.http", "java.sql", "java.xml", "jdk.httpserver", "jdk.management", "jdk.unsupported"]
@@ -233,20 +232,21 @@ class RunTime(BuildHookInterface):
             *("--no-header-files", "--no-man-pages", "--compress", "zip-0", "--output", image),
         )
         shutil.copytree(work / "legal", image / "legal" / MODULE)
+        shutil.copy(classes / "short-runs.options", image)
         self.archive_classes(classes, image, work)
         return image
 
     def archive_classes(self, classes, image, work):
         """The classes as the JVM has them in memory, in the place where it looks: a start takes half the time.
 
-        Equal lists give equal archives. So this one holds no more of the platform than a plain start loads, which is always
-        the same, and of the program everything. What was resolved of each class (`@cp`) changes from run to run, and is left out.
+        Equal lists give equal archives. So this one holds what a plain start loads, which is always
+        the same, and what ArchivedClasses lists. What was resolved of each class (`@cp`) changes from run to run, and is left out.
         """
         java = [image / "bin/java", "-Xshare:off", "-XX:DumpLoadedClassList=%s" % (work / "loaded"), "-m", MODULE + "/" + MAIN]
         self.run(*java, "--help")
         loaded = (work / "loaded").read_text().splitlines()
         listed = {line.partition(" id: ")[0] for line in loaded if not line.startswith(("#", "@cp"))}
-        for folder in ARCHIVED:
-            listed.update(path.relative_to(classes).with_suffix("").as_posix() for path in (classes / folder).rglob("*.class"))
+        self.run(image / "bin/java", "-m", MODULE + "/" + CLASS_LIST, work / "more", classes)
+        listed.update((work / "more").read_text().splitlines())
         (work / "archived").write_text("\n".join(sorted(listed)) + "\n")
         self.run(image / "bin/java", "-Xshare:dump", "-XX:SharedClassListFile=%s" % (work / "archived"), "-m", MODULE + "/" + MAIN)

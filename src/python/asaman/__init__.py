@@ -37,4 +37,6 @@ def command(*arguments, program="asaman"):
     environment = {name: value for name, value in os.environ.items() if name not in ignored}
     environment["LC_ALL"] = "C.UTF-8"
     options = ["-Dasaman.program=" + program, "-Dasaman.uv=" + _uv(), "-m", "org.asaman/org.asaman.apps.cli.Main"]
+    if arguments[:1] != ("serve",):
+        options.insert(0, "@" + os.path.join(_home(), "short-runs.options"))
     return [java, *options, *arguments], environment

@@ -27,8 +27,16 @@ import org.asaman.formats.digest.Digest;
 final class Bytecode {
   private static final Duration LIMIT = Duration.ofMinutes(10);
 
-  /// A fifth of setuptools and half of numpy, which no build imports.
-  private static final Pattern TESTS = Pattern.compile("/tests?/", Pattern.CASE_INSENSITIVE);
+  /// What builds of wheels do not import: tests, and what setuptools has for other systems and
+  /// commands. Python compiles it if one does.
+  private static final Pattern UNUSED =
+      Pattern.compile(
+          "/[Tt]ests?/|/setuptools/(_vendor/(inflect|typeguard|autocommand|wheel/cli)/|msvc\\.py|_distutils/(_?msvc9?|bcpp|zosc)compiler"
+              + "|(_distutils/)?command/(bdist_(rpm|dumb|msi|wininst)|config|editable_wheel|register|upload))");
+
+  /// The compiler would otherwise get and return its memory for each module.
+  private static final Map<String, String> VARIABLES =
+      Map.of("LC_ALL", "C.UTF-8", "MALLOC_TOP_PAD_", "67108864");
 
   private final Store store;
   private final Interpreter interpreter;
@@ -66,7 +74,7 @@ final class Bytecode {
           && !interpreter.cacheTag().isEmpty()
           && file.path().startsWith(interpreter.sitePackages())
           && file.path().endsWith(".py")
-          && !TESTS.matcher(file.path()).find()) {
+          && !UNUSED.matcher(file.path()).find()) {
         modules.add(file);
       }
     }
@@ -117,11 +125,7 @@ final class Bytecode {
       ChildProcess.Ended ended =
           site.run(
               new ChildProcess(
-                      command,
-                      interpreter.libraryPath().addTo(Map.of("LC_ALL", "C.UTF-8")),
-                      folder,
-                      names,
-                      LIMIT)
+                      command, interpreter.libraryPath().addTo(VARIABLES), folder, names, LIMIT)
                   .limited(),
               List.of(Site.Shown.readOnly(folder), Site.Shown.writable(made)));
       // After a failure, a file may be half written.

@@ -104,7 +104,7 @@ final class MemberTree {
         && Character.isLetter(part.charAt(0))) {
       throw reading.refused(path, "starts with a drive letter");
     }
-    if (part.codePoints().anyMatch(this::isForbidden)) {
+    if (!isPlain(part) && part.codePoints().anyMatch(this::isForbidden)) {
       throw reading.refused(path, "has a backslash, NUL or control character in its name");
     }
     if (utf8Length(part) > Limits.PART_LENGTH) {
@@ -131,10 +131,21 @@ final class MemberTree {
     if (reading.kind() == TreeKind.ROOT) {
       return name;
     }
-    if (name.chars().allMatch(c -> c < 0x80)) {
+    if (isPlain(name)) {
       return name.toLowerCase(Locale.ROOT);
     }
     String upper = Normalizer.normalize(name, Normalizer.Form.NFD).toUpperCase(Locale.ROOT);
     return Normalizer.normalize(upper.toLowerCase(Locale.ROOT), Normalizer.Form.NFC);
+  }
+
+  /// Whether a name is printable ASCII without a backslash, as nearly all are.
+  private static boolean isPlain(String name) {
+    for (int i = 0; i < name.length(); i++) {
+      char c = name.charAt(i);
+      if (c < ' ' || c > '~' || c == '\\') {
+        return false;
+      }
+    }
+    return true;
   }
 }

@@ -9,8 +9,6 @@ import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.Optional;
 import java.util.OptionalLong;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 
 /// One 512-byte tar header (POSIX.1-1988 ustar, GNU, or the older v7 form).
 ///
@@ -23,8 +21,6 @@ record TarHeader(String name, String link, char type, long size, boolean old, Ta
   private static final byte[] USTAR = "ustar\00000".getBytes(StandardCharsets.US_ASCII);
   private static final byte[] GNU = "ustar  \0".getBytes(StandardCharsets.US_ASCII);
   private static final byte[] V7 = new byte[8];
-  private static final Pattern TEXT = Pattern.compile("([^\\x00]*)\\x00*");
-  private static final Pattern OCTAL = Pattern.compile(" *([0-7]*)[ \\x00]*");
 
   static TarHeader parse(byte[] block, ArchiveReading reading) {
     if (!hasValidChecksum(block)) {
@@ -103,10 +99,12 @@ record TarHeader(String name, String link, char type, long size, boolean old, Ta
   /// UTF-8 up to the first NUL or the field's end; after a NUL there may be NULs only.
   private static String text(
       byte[] block, int offset, int length, String what, ArchiveReading reading) {
-    return utf8(Arrays.copyOfRange(block, offset, offset + length))
-        .map(TEXT::matcher)
-        .filter(Matcher::matches)
-        .map(matcher -> matcher.group(1))
+    int end = offset + length;
+    while (end > offset && block[end - 1] == 0) {
+      end--;
+    }
+    return (end == offset ? Optional.of("") : utf8(Arrays.copyOfRange(block, offset, end)))
+        .filter(text -> text.indexOf(0) < 0)
         .orElseThrow(() ->
             reading.refused(
                 new String(block, offset, length, StandardCharsets.US_ASCII)
@@ -139,9 +137,18 @@ record TarHeader(String name, String link, char type, long size, boolean old, Ta
           ? OptionalLong.of(value.longValue())
           : OptionalLong.empty();
     }
-    Matcher octal = OCTAL.matcher(new String(block, offset, length, StandardCharsets.ISO_8859_1));
-    return octal.matches()
-        ? OptionalLong.of(Long.parseLong("0" + octal.group(1), 8))
-        : OptionalLong.empty();
+    int end = offset + length;
+    int at = offset;
+    long value = 0;
+    while (at < end && block[at] == ' ') {
+      at++;
+    }
+    for (; at < end && block[at] >= '0' && block[at] <= '7'; at++) {
+      value = 8 * value + block[at] - '0';
+    }
+    while (at < end && (block[at] == ' ' || block[at] == 0)) {
+      at++;
+    }
+    return at == end ? OptionalLong.of(value) : OptionalLong.empty();
   }
 }

@@ -17,6 +17,9 @@ import java.util.regex.Pattern;
 public record Digest(String hash, long size) {
   private static final Pattern WRITTEN = Pattern.compile("[0-9a-f]{64}/[0-9]{1,18}");
 
+  /// A copy of this is made much faster than the algorithm is looked up.
+  private static final MessageDigest UNUSED = by("sha256");
+
   public Digest {
     if (hash.length() != 64 || !isLowerHex(hash)) {
       throw new IllegalArgumentException("not a SHA-256 in lower-case hex: " + hash);
@@ -56,7 +59,11 @@ public record Digest(String hash, long size) {
 
   /// A new SHA-256 computation.
   public static MessageDigest sha256() {
-    return by("sha256");
+    try {
+      return (MessageDigest) UNUSED.clone();
+    } catch (CloneNotSupportedException _) {
+      return by("sha256");
+    }
   }
 
   /// A new computation of `sha256`, `sha384` or `sha512`, which every Java platform has.

@@ -35,10 +35,10 @@ final class OwnProcessor {
   /// The switch that names the processor which the code of a file was compiled for, if it was that
   /// of the machine.
   static Optional<String> of(InputStream content) throws IOException {
-    InputStream in = new BufferedInputStream(content, 1 << 16);
-    if (!isElf(in)) {
+    if (!isElf(content)) {
       return Optional.empty();
     }
+    InputStream in = new BufferedInputStream(content, 1 << 16);
     int matched = 0;
     for (int b = in.read(); b >= 0; b = in.read()) {
       matched = b == PRODUCER[matched] ? matched + 1 : b == PRODUCER[0] ? 1 : 0;

@@ -1,8 +1,10 @@
 package org.asaman.formats.wheel;
 
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.io.SequenceInputStream;
 import java.nio.file.Path;
 import java.security.DigestOutputStream;
 import java.security.MessageDigest;
@@ -59,6 +61,7 @@ public final class Wheel implements AutoCloseable {
   private final String distInfo;
   private final Map<String, ZipMember> byPath;
   private final SortedMap<String, Digest> files = new TreeMap<>(RecordFile.BYTEWISE);
+  private final Set<String> elfFiles = new HashSet<>();
   private boolean rootIsPurelib;
 
   private Wheel(Path file, WheelName name, ZipArchive archive) {
@@ -117,8 +120,7 @@ public final class Wheel implements AutoCloseable {
     if (byPath.containsKey(entryPoints)) {
       check(entryPoints, MOST_TEXT, texts::checkEntryPoints);
     }
-    byPath.forEach((path, member) ->
-        files.put(path, read(member, in -> Digest.copy(in, OutputStream.nullOutputStream()))));
+    byPath.forEach((path, member) -> files.put(path, read(member, in -> digest(path, in))));
     check(RecordFile.path(distInfo), MOST_RECORD, (_, content) -> checkRecord(content));
   }
 
@@ -251,7 +253,7 @@ public final class Wheel implements AutoCloseable {
   private Optional<String> machineCode() {
     return members().stream()
         .filter(member -> !member.directory())
-        .filter(member -> NATIVE.matcher(member.name()).find() || read(member, OwnProcessor::isElf))
+        .filter(member -> NATIVE.matcher(member.name()).find() || elfFiles.contains(member.name()))
         .map(ZipMember::name)
         .min(RecordFile.BYTEWISE);
   }
@@ -278,7 +280,8 @@ public final class Wheel implements AutoCloseable {
   /// The first file that was compiled for the processor of the machine that built it.
   private Optional<String> ownProcessor() {
     for (ZipMember member : members()) {
-      Optional<String> processor = read(member, OwnProcessor::of);
+      Optional<String> processor =
+          elfFiles.contains(member.name()) ? read(member, OwnProcessor::of) : Optional.empty();
       if (processor.isPresent()) {
         return Optional.of(
             member.name()
@@ -317,5 +320,16 @@ public final class Wheel implements AutoCloseable {
   public byte[] info(String name) {
     ZipMember member = byPath.get(distInfo + "/" + name);
     return member == null ? new byte[0] : read(member, in -> in.readNBytes(MOST_TEXT));
+  }
+
+  /// Hashes a member, and notes on the way whether it is machine code.
+  private Digest digest(String path, InputStream content) throws IOException {
+    byte[] start = content.readNBytes(4);
+    if (OwnProcessor.isElf(new ByteArrayInputStream(start))) {
+      elfFiles.add(path);
+    }
+    return Digest.copy(
+        new SequenceInputStream(new ByteArrayInputStream(start), content),
+        OutputStream.nullOutputStream());
   }
 }

@@ -1,5 +1,6 @@
 package org.asaman.apps.cli;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -134,8 +135,16 @@ final class AsamanCommandTest {
   void whatTheStoreLostIsMadeAnew() throws IOException {
     Path sdist = new SdistBuilder("demo", "1.0").file("extra.txt", "lost").write(folder);
     assertThat(run("-s", sdist.toString()).exitCode()).isZero();
-    String lost = Digest.ofUtf8("lost").hash();
-    Files.delete(folder.resolve("store/cas").resolve(lost.substring(0, 2)).resolve(lost));
+    int lost = 0;
+    try (Stream<Path> blobs = Files.walk(folder.resolve("store/cas"))) {
+      for (Path blob : blobs.filter(Files::isRegularFile).toList()) {
+        if (Files.readString(blob, ISO_8859_1).contains("extra.txt")) {
+          Files.delete(blob);
+          lost++;
+        }
+      }
+    }
+    assertThat(lost).isPositive();
     Result result = run("-s", sdist.toString(), "--sde", "1500000000");
     assertThat(result.exitCode()).as(result.err()).isZero();
   }

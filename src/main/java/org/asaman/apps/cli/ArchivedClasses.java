@@ -1,0 +1,88 @@
+package org.asaman.apps.cli;
+
+import java.io.IOException;
+import java.lang.classfile.ClassFile;
+import java.lang.classfile.constantpool.InvokeDynamicEntry;
+import java.lang.classfile.constantpool.MethodHandleEntry;
+import java.lang.classfile.constantpool.MethodTypeEntry;
+import java.lang.invoke.MethodHandleInfo;
+import java.net.URI;
+import java.nio.file.FileSystem;
+import java.nio.file.FileSystems;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Set;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/// Lists the classes and lambdas for the JVM's class archive, when asaman itself is built. A list
+/// from a training run would need a network and a sandbox, and would differ each time.
+public final class ArchivedClasses {
+  private static final Pattern USED =
+      Pattern.compile(
+          "(org/asaman|picocli|tools/jackson|com/fasterxml|org/tomlj|org/antlr|com/jcraft/jzlib|com/google/protobuf|jdk/internal/net/http|java/net/http)/.*"
+              + "|(sun/security/(ssl|x509|util|rsa|ec)|java/util/(stream|regex)|java/time/format|sun/nio/fs)/[^/]*");
+
+  private ArchivedClasses() {}
+
+  /// Takes the file to write, then the program's jars or folders.
+  public static void main(String[] args) throws IOException {
+    SortedSet<String> lines = new TreeSet<>();
+    for (String module : List.of("java.base", "java.net.http")) {
+      add(Path.of(URI.create("jrt:/" + module)), lines);
+    }
+    for (Path root : Stream.of(args).skip(1).map(Path::of).toList()) {
+      if (Files.isDirectory(root)) {
+        add(root, lines);
+      } else {
+        try (FileSystem jar = FileSystems.newFileSystem(root)) {
+          add(jar.getPath("/"), lines);
+        }
+      }
+    }
+    Files.write(Path.of(args[0]), lines);
+  }
+
+  private static void add(Path root, Set<String> lines) throws IOException {
+    try (Stream<Path> files = Files.walk(root)) {
+      for (Path file : files.filter(path -> path.toString().endsWith(".class")).toList()) {
+        String name = root.relativize(file).toString().replaceFirst("\\.class$", "");
+        if (USED.matcher(name).matches()) {
+          lines.add(name);
+          if (name.matches("org/asaman/(?!apps/serve/|engine/remote/).*")) {
+            addLambdas(name, Files.readAllBytes(file), lines);
+          }
+        }
+      }
+    }
+  }
+
+  /// In the form of `-XX:DumpLoadedClassList`. Otherwise each run generates a class for each
+  /// lambda.
+  private static void addLambdas(String name, byte[] classFile, Set<String> lines) {
+    for (var entry : ClassFile.of().parse(classFile).constantPool()) {
+      if (entry instanceof InvokeDynamicEntry call
+          && call.bootstrap().bootstrapMethod().reference().name().equalsString("metafactory")
+          && call.bootstrap().arguments().get(0) instanceof MethodTypeEntry erased
+          && call.bootstrap().arguments().get(1) instanceof MethodHandleEntry body
+          && call.bootstrap().arguments().get(2) instanceof MethodTypeEntry exact) {
+        lines.add(
+            String.join(
+                " ",
+                "@lambda-proxy",
+                name,
+                call.name(),
+                call.type(),
+                erased.descriptor(),
+                "REF_" + MethodHandleInfo.referenceKindToString(body.kind()),
+                body.reference().owner().asInternalName(),
+                body.reference().name(),
+                body.reference().type(),
+                exact.descriptor()));
+      }
+    }
+  }
+}
