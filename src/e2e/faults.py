@@ -244,6 +244,10 @@ def tools(scratch, requirements, expected):
     """A copy of the program whose uv does not do its work."""
     copy = scratch / "program"
     copy.mkdir()
+    # tomlkit permits a pre-release of its backend, so uv must resolve that.
+    more = re.search(r"^tomlkit==.*\n.*\n", (CHECKOUT / "examples/requirements.txt").read_text(), re.MULTILINE).group()
+    (scratch / "with-uv.txt").write_text(requirements.read_text() + more)
+    requirements = scratch / "with-uv.txt"
     needed = [CHECKOUT / name for name in ("asaman", "pom.xml", ".mvn", "src", "tools", ".tools")]
     subprocess.run(["cp", "-a", *needed, copy], check=True)
     for what, script in (("uv that ends at once", "exit 3"), ("uv that is killed", 'kill -9 "$$"'), ("uv that is not there", None)):
@@ -261,7 +265,7 @@ def damage(folder, requirements, expected, chance):
     """Files of the store are cut off, changed and deleted; one at a time, and then many at once."""
     def harm(count):
         files = [file for part in ("cas", "ac") for file in (folder / "store" / part).glob("*/*")]
-        for file in chance.sample(files, count):
+        for file in chance.sample(files, min(count, len(files))):
             content = bytearray(file.read_bytes())
             file.unlink()
             how = chance.choice(("cut", "changed", "deleted"))
