@@ -33,10 +33,12 @@ final class ProjectBuild {
   ProjectBuild(RunParts parts, Path project) {
     this.parts = parts;
     this.project = project;
+    this.release = parts.settings.layout() == OutputLayout.RELEASE;
     this.checkout =
         Checkout.read(
             project,
             parts.settings.output(),
+            release,
             parts.store,
             parts.setup.host().environment(),
             parts.listener);
@@ -46,7 +48,6 @@ final class ProjectBuild {
             checkout.directory(),
             project,
             ProjectSettings.forSdist(project, parts.setup.host().environment()));
-    this.release = parts.settings.layout() == OutputLayout.RELEASE;
   }
 
   Job job(Optional<BuildLock> lock, Optional<String> lockedBy) throws InterruptedException {

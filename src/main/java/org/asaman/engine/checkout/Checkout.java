@@ -44,8 +44,15 @@ public final class Checkout {
   /// Reads a project into the store.
   ///
   /// @param output where this run writes its results
+  /// @param detached whether to hide the current branch, which differs between clones of a commit
+  ///   and which setuptools-scm writes down
   public static Checkout read(
-      Path folder, Path output, Store store, Map<String, String> environment, Listener listener) {
+      Path folder,
+      Path output,
+      boolean detached,
+      Store store,
+      Map<String, String> environment,
+      Listener listener) {
     try {
       Path project = folder.toRealPath();
       Optional<Path> top = WorkTree.topOf(project);
@@ -65,7 +72,8 @@ public final class Checkout {
                 Files.exists(output) ? output.toRealPath() : output,
                 inGit,
                 events::add);
-        List<WorkTree> trees = withGit ? chosen.addTracked(tree.orElseThrow()) : List.of();
+        List<WorkTree> trees =
+            withGit ? chosen.addTracked(tree.orElseThrow(), detached) : List.of();
         if (extent != Extent.TRACKED_ONLY) {
           chosen.addFolder(project);
         }

@@ -26,9 +26,9 @@ record CheckoutFiles(
 
   /// Adds the tracked files and the history of a work tree and its submodules, and returns all
   /// these trees.
-  List<WorkTree> addTracked(WorkTree tree) throws IOException {
+  List<WorkTree> addTracked(WorkTree tree, boolean detached) throws IOException {
     List<WorkTree> trees = new ArrayList<>(List.of(tree));
-    new GitFolder(tree, into).add();
+    new GitFolder(tree, into, detached).add();
     for (var item : tree.tracked().entrySet()) {
       Path path = tree.top().resolve(item.getKey());
       if (into.isTooLarge() || !isPlainlyInside(path)) {
@@ -40,7 +40,7 @@ record CheckoutFiles(
           into.link(path, Files.readSymbolicLink(path)); // or git would see a change
         }
       } else if (Files.exists(path.resolve(".git"))) {
-        trees.addAll(addTracked(WorkTree.at(path, tree.git().environment())));
+        trees.addAll(addTracked(WorkTree.at(path, tree.git().environment()), detached));
       } else {
         into.folder(path);
       }

@@ -16,7 +16,9 @@ import org.asaman.formats.requirements.PortablePath;
 
 /// Makes a self-contained `.git` for the sandbox, also of a linked work tree, a submodule or a
 /// shared clone. It has history, names and index, but no hooks and no credentials.
-record GitFolder(WorkTree tree, Snapshot into) {
+///
+/// @param detached whether to hide which branch is checked out
+record GitFolder(WorkTree tree, Snapshot into, boolean detached) {
   private static final String SETTINGS =
       "^(core\\.(filemode|autocrlf|eol|symlinks|ignorecase|abbrev)|extensions\\.objectformat)$";
 
@@ -27,7 +29,10 @@ record GitFolder(WorkTree tree, Snapshot into) {
     Git git = tree.git();
     into.folder(inside("refs"));
     into.folder(inside("objects"));
-    Optional<String> branch = git.find("symbolic-ref", "--quiet", "HEAD");
+    Optional<String> branch =
+        detached && tree.head().isPresent()
+            ? Optional.empty()
+            : git.find("symbolic-ref", "--quiet", "HEAD");
     into.text(inside("HEAD"), branch.map(name -> "ref: " + name).or(tree::head).orElse("") + "\n");
     into.text(
         inside("packed-refs"),
