@@ -4,6 +4,8 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.util.Optional;
 import java.util.function.Function;
+import org.asaman.engine.exec.Directory;
+import org.asaman.engine.exec.Folders;
 import org.asaman.engine.exec.InputFolder;
 import org.asaman.engine.exec.Tree;
 import org.asaman.engine.fetch.SourcePackage.SdistFile;
@@ -34,8 +36,24 @@ record Unpacked(Store store, Function<ExtraSource, Digest> fetch) {
   SourceFacts facts(SdistFile file, PackageConfig config, String settings) {
     return SourceFacts.remembered(key(file, config), SourceFacts.class, store)
         .filter(facts -> facts.cargo().isEmpty() || Tree.isWhole(facts.tree(), store))
+        .filter(facts -> config.changesSource() || hasTop(facts.tree()))
         .or(() -> config.changesSource() ? Optional.empty() : readPacked(file))
         .orElseGet(() -> read(file, config, settings));
+  }
+
+  /// Whether the store has the files that asaman reads itself. A build from the tar neither
+  /// restores them nor marks them as used.
+  private boolean hasTop(Digest tree) {
+    try {
+      return new Folders(store)
+          .read(tree).entrySet().stream()
+              .filter(top -> PackedSource.READ_HERE.contains(top.getKey()))
+              .allMatch(top ->
+                  !(top.getValue() instanceof Directory.Node.File file)
+                      || store.has(file.content()));
+    } catch (AsamanException _) {
+      return false; // the listing is lost or damaged
+    }
   }
 
   InputFolder input(SourcePackage source) {

@@ -16,7 +16,8 @@ import org.asaman.formats.digest.Digest;
 ///
 /// @param files of these, only the few that asaman reads itself are single blobs too
 public record PackedSource(SourceTree files, Digest tar) {
-  private static final Set<String> READ_HERE =
+  /// The top files that are single blobs too.
+  public static final Set<String> READ_HERE =
       Set.of("PKG-INFO", "pyproject.toml", "setup.py", "pyproject.build.toml");
 
   /// The unpacked archive takes memory of the sandbox, so larger sources stay on disk.

@@ -9,11 +9,14 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import org.asaman.engine.exec.Folders;
 import org.asaman.engine.index.IndexConfiguration;
 import org.asaman.engine.index.IndexOptions;
 import org.asaman.engine.index.PackageIndex;
 import org.asaman.engine.store.Store;
 import org.asaman.formats.config.Config;
+import org.asaman.formats.config.PackageConfig;
+import org.asaman.formats.digest.Digest;
 import org.asaman.formats.requirements.Hash;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
@@ -83,5 +86,25 @@ class SourcesTest {
                 List.of(new Hash("sha256", FakeIndex.sha256(sdist))),
                 Config.NONE,
                 Optional.empty())));
+  }
+
+  @Test
+  void theTopFilesOfASourceComeBackAfterPruning() throws IOException {
+    Unpacked unpacked =
+        new Unpacked(
+            store,
+            _ -> {
+              throw new AssertionError("no extra source");
+            });
+    var file =
+        new SourcePackage.SdistFile(
+            "foo-1.0.tar.gz", store.put(sdist), Optional.empty(), Optional.empty());
+    Digest tree = unpacked.facts(file, PackageConfig.NONE, "").tree();
+    for (Digest lost :
+        List.of(tree, new Folders(store).file(tree, "pyproject.toml").orElseThrow())) {
+      Files.delete(store.path(lost));
+      assertThat(unpacked.facts(file, PackageConfig.NONE, "").tree()).isEqualTo(tree);
+      assertThat(store.has(lost)).isTrue();
+    }
   }
 }
