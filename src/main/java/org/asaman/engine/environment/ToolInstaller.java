@@ -5,7 +5,12 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
 import org.asaman.engine.index.Once;
 import org.asaman.engine.process.ChildProcess;
 import org.asaman.engine.process.Site;
@@ -46,7 +51,25 @@ final class ToolInstaller {
                       .entries(wheel)
                       .orElseGet(() -> byUv(subject, List.of(wheel)).entries())));
     }
-    return Environment.of(entries, store);
+    return clash(entries) ? byUv(subject, wheels) : Environment.of(entries, store);
+  }
+
+  /// Whether a file or link has the name of a folder, or two differ only in case. Only a real
+  /// installation shows the result then, and it never has a file below a link.
+  private static boolean clash(List<Environment.Entry> entries) {
+    Map<String, String> spellings = new HashMap<>();
+    Set<String> folders = new HashSet<>();
+    for (Environment.Entry entry : entries) {
+      String path = entry.path().toLowerCase(Locale.ROOT);
+      if (!spellings.computeIfAbsent(path, _ -> entry.path()).equals(entry.path())) {
+        return true;
+      }
+      int slash = path.lastIndexOf('/');
+      while (slash > 0 && folders.add(path.substring(0, slash))) {
+        slash = path.lastIndexOf('/', slash - 1);
+      }
+    }
+    return folders.stream().anyMatch(spellings::containsKey);
   }
 
   /// Makes all generated files again, whichever installer first wrote them.

@@ -11,6 +11,7 @@ import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.FileSystems;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
@@ -363,6 +364,18 @@ class EnvironmentsTest {
             .hasMessageContaining("cannot create a build environment there");
       }
       assertThat(elsewhere).isEmptyDirectory();
+    }
+  }
+
+  @Test
+  void aFileWhereAnotherToolHasAFolderIsRefused() throws IOException {
+    try (var low = FileSystems.newFileSystem(links.resolve("low-2.0-py3-none-any.whl"))) {
+      Files.writeString(Files.createDirectory(low.getPath("back.py")).resolve("inner.py"), "");
+    }
+    try (Store store = Store.open(folder.resolve("store"))) {
+      List<ToolWheel> wheels = wheels(store);
+      assertThatThrownBy(() -> environments(store).create("foo 1.0", wheels))
+          .hasMessage("foo 1.0: cannot install its build tools");
     }
   }
 }
