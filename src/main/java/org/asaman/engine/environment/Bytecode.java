@@ -8,6 +8,7 @@ import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeoutException;
@@ -62,6 +63,11 @@ final class Bytecode {
 
   /// Lets later folders use the bytecode of a finished one.
   void share(Environment environment, Path folder) {
+    // On a disk that ignores case, a wheel's own file could pass for our bytecode.
+    if (environment.entries().stream()
+        .anyMatch(entry -> entry.path().toLowerCase(Locale.ROOT).contains("/__pycache__"))) {
+      return;
+    }
     modules(environment)
         .forEach(module ->
             compiled.computeIfAbsent(module.content(), _ -> folder.resolve(pathOf(module))));

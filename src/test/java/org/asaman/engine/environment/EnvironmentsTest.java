@@ -378,4 +378,24 @@ class EnvironmentsTest {
           .hasMessage("foo 1.0: cannot install its build tools");
     }
   }
+
+  @Test
+  void bytecodeThatAToolBringsIsNotShared() throws IOException {
+    try (Store store = Store.open(folder.resolve("store"))) {
+      String pyc = PYTHON.sitePackages() + "/__pycache__/a." + PYTHON.cacheTag() + ".pyc";
+      var module =
+          new Environment.Entry.File(
+              PYTHON.sitePackages() + "/a.py", false, store.put(new byte[0]));
+      var planted =
+          new Environment.Entry.File(pyc.replace("pycache", "PYCACHE"), false, module.content());
+      NewFolder hostile = new NewFolder(store.temporaryFolder("hostile"));
+      NewFolder other = new NewFolder(store.temporaryFolder("other"));
+      Files.createFile(hostile.place(pyc));
+      Files.createFile(other.place(module.path()));
+      Bytecode bytecode = new Bytecode(store, PYTHON);
+      bytecode.share(Environment.part(List.of(module, planted)), hostile.path());
+      bytecode.add(Environment.part(List.of(module)), other);
+      assertThat(other.path().resolve(pyc)).isNotEmptyFile();
+    }
+  }
 }
