@@ -113,10 +113,16 @@ record Attempts(RunParts parts) {
     return asks ? List.of("wheel") : List.of();
   }
 
-  /// Has the build requirements of a package resolved and fetched before their turn comes.
+  /// Has the build requirements of a package resolved, fetched and unpacked before their turn
+  /// comes.
   void prepare(SourcePackage source, RequirementSource from, ToolWheels wheels) {
-    List<ToolWheel> _ =
+    List<ToolWheel> tools =
         wheels.of(source.subject(), requirements(source, expected(source, from), from).pins());
+    if (parts.setup.cluster().isEmpty()
+        && parts.settings.isolation()
+        && parts.settings.jobs() > 1) {
+      parts.environments.layOutAhead(source.subject(), tools);
+    }
   }
 
   /// @param expected what the backend will ask for, which saves asking it in a smaller environment

@@ -3,6 +3,7 @@ package org.asaman.engine.environment;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.locks.ReentrantLock;
 import org.asaman.engine.exec.InputFolder;
 import org.asaman.engine.exec.Tree;
 import org.asaman.engine.index.Once;
@@ -23,6 +24,7 @@ public final class Environments {
   private final Once<Digest, Environment> environments = new Once<>();
   private final ToolInstaller installer;
   private final ToolFolders folders;
+  private final ReentrantLock ahead = new ReentrantLock(true);
 
   public Environments(UvTool uv, Interpreter interpreter) {
     this.uv = uv;
@@ -52,6 +54,19 @@ public final class Environments {
               return made;
             });
     return new PreparedEnvironment(directory, environment, wheels);
+  }
+
+  /// Lays out an environment that no earlier run had, while other packages are built. It does one
+  /// at a time, so that each can use the bytecode of the last.
+  public void layOutAhead(String subject, List<ToolWheel> wheels) {
+    if (store.cachedDigest(key(wheels)).isEmpty()) {
+      ahead.lock();
+      try {
+        var _ = onDisk(subject, of(subject, wheels).environment(), wheels);
+      } finally {
+        ahead.unlock();
+      }
+    }
   }
 
   /// The environment as the input of a build.

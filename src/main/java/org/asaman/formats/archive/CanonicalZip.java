@@ -49,8 +49,7 @@ public final class CanonicalZip {
   /// A regular file to be written.
   public record Item(String name, boolean executable, Content content) {}
 
-  /// Writes the items in the given order, all with the given time (not before 1980), and through to
-  /// the disk.
+  /// Writes the items in the given order, all with the given time (not before 1980).
   ///
   /// @param file is written over
   /// @param items of different names
@@ -71,7 +70,6 @@ public final class CanonicalZip {
       deflation.finish();
       zip.write(zip.directory.toByteArray(), zip.end);
       zip.write(zip.endRecords(items.size()), zip.end + zip.directory.size());
-      out.force(true);
     }
   }
 
