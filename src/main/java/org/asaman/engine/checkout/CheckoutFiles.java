@@ -59,6 +59,12 @@ record CheckoutFiles(
 
   /// Adds what lies in a folder, but for the results of earlier builds.
   void addFolder(Path folder) throws IOException {
+    if (!folder.equals(project)
+        && !into.has(folder.resolve("config"))
+        && UnreadGitFolder.isAt(folder)) {
+      new UnreadGitFolder(into, events).add(folder);
+      return;
+    }
     List<Path> paths;
     try (Stream<Path> listed = Files.list(folder)) {
       paths = listed.sorted().toList();

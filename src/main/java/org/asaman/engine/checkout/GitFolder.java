@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -19,8 +20,6 @@ import org.asaman.formats.requirements.PortablePath;
 ///
 /// @param detached whether to hide which branch is checked out
 record GitFolder(WorkTree tree, Snapshot into, boolean detached) {
-  private static final String SETTINGS =
-      "^(core\\.(filemode|autocrlf|eol|symlinks|ignorecase|abbrev)|extensions\\.objectformat)$";
 
   /// As many shared clones in a row as git follows.
   private static final int MOST_ALTERNATES = 5;
@@ -69,18 +68,13 @@ record GitFolder(WorkTree tree, Snapshot into, boolean detached) {
   }
 
   private String settings() {
-    StringBuilder text = new StringBuilder("[core]\nrepositoryformatversion = 1\n");
-    tree.git().find("config", "--get-regexp", SETTINGS).stream()
+    Map<String, String> settings = new LinkedHashMap<>();
+    tree.git().find("config", "--get-regexp", GitSettings.NAMES).stream()
         .flatMap(String::lines)
-        .map(line -> line.split("[. ]"))
-        .filter(words -> words.length == 3)
-        .forEach(words -> text.append("[%s]\n%s = %s\n".formatted(words[0], words[1], words[2])));
-    tree.git()
-        .find("config", "--get", "remote.origin.url")
-        .map(url -> url.replaceFirst("//.*@", "//"))
-        .filter(url -> url.matches("[\\w@:/.~+-]+"))
-        .ifPresent(url -> text.append("[remote \"origin\"]\nurl = ").append(url).append('\n'));
-    return text.toString();
+        .map(line -> line.split(" ", 2))
+        .filter(words -> words.length == 2)
+        .forEach(words -> settings.put(words[0], words[1]));
+    return GitSettings.filtered(settings);
   }
 
   /// The user's own list. The repository must not name a file of this machine.
@@ -122,7 +116,7 @@ record GitFolder(WorkTree tree, Snapshot into, boolean detached) {
     }
   }
 
-  private static String text(Path file) throws IOException {
+  static String text(Path file) throws IOException {
     return Files.isRegularFile(file, LinkOption.NOFOLLOW_LINKS) && Files.size(file) < 1 << 20
         ? new String(Files.readAllBytes(file), UTF_8)
         : "";

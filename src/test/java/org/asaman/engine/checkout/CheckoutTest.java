@@ -1,0 +1,109 @@
+package org.asaman.engine.checkout;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.asaman.engine.git.Repositories.commit;
+import static org.asaman.engine.git.Repositories.git;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.asaman.engine.process.ChildProcess;
+import org.asaman.engine.source.SourceTree;
+import org.asaman.engine.store.Store;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/// A build gets the history of each repository in a project, and never its logins.
+final class CheckoutTest {
+  private static final String SECRET = "s3cret";
+  private static final String ORIGIN = "https://me:" + SECRET + "@code.example/demo";
+  private static final Map<String, String> WITH_GIT = Map.of("PATH", System.getenv("PATH"));
+
+  @TempDir Path folder;
+
+  private Path repository(String name) throws Exception {
+    Path top = Files.createDirectories(folder.resolve(name));
+    Files.writeString(top.resolve("module.py"), "");
+    commit(top);
+    git(top, "tag", "v1.3");
+    git(top, "remote", "add", "origin", ORIGIN);
+    git(top, "config", "http.extraheader", "AUTHORIZATION: " + SECRET);
+    for (String file : List.of("FETCH_HEAD", "config.worktree", "logs/HEAD", "credentials")) {
+      Files.writeString(top.resolve(".git").resolve(file), ORIGIN);
+    }
+    return top;
+  }
+
+  /// Writes out what a build sees, and checks that no file has the login.
+  private Path seen(Path project, Map<String, String> environment) throws IOException {
+    Path copy = folder.resolve("copy");
+    try (Store store = Store.open(folder.resolve("store"))) {
+      SourceTree files =
+          Checkout.read(project, folder.resolve("out"), false, store, environment, _ -> {}).files();
+      for (var entry : files.entries().entrySet()) {
+        Path path = copy.resolve(entry.getKey());
+        if (entry.getValue() instanceof SourceTree.Entry.File file) {
+          byte[] content = store.read(file.content());
+          assertThat(new String(content, UTF_8)).as(entry.getKey()).doesNotContain(SECRET);
+          Files.createDirectories(path.resolveSibling(""));
+          Files.write(path, content);
+        } else {
+          Files.createDirectories(path);
+        }
+      }
+    }
+    return copy;
+  }
+
+  /// As setuptools-scm asks for it.
+  private static String version(Path top) throws Exception {
+    return new ChildProcess(
+            List.of("git", "describe", "--dirty", "--tags"),
+            WITH_GIT,
+            top,
+            "",
+            Duration.ofMinutes(1))
+        .run()
+        .output()
+        .strip();
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"PATH", "GIT_TEST_ASSUME_DIFFERENT_OWNER"})
+  void keepsTheVersionIfGitIsMissingOrRefuses(String variable) throws Exception {
+    Path project = repository("project");
+    var _ = repository("project/vendor/lib");
+    git(project, "submodule", "add", "https://code.example/lib", "vendor/lib");
+    git(project, "submodule", "absorbgitdirs");
+    commit(project);
+    git(project, "tag", "v2.0");
+    git(project, "pack-refs", "--all");
+    Map<String, String> environment = new HashMap<>(WITH_GIT);
+    environment.put(variable, "1");
+    Path copy = seen(project, environment);
+    assertThat(version(copy)).isEqualTo("v2.0");
+    assertThat(version(copy.resolve("vendor/lib"))).isEqualTo("v1.3");
+    assertThat(copy.resolve(".git/config")).content().contains("https://code.example/demo");
+  }
+
+  @Test
+  void filtersUntrackedRepositories() throws Exception {
+    Path project = repository("project");
+    git(repository("project/nested"), "tag", "-am", "release", "v3.0");
+    Files.move(repository("other").resolve(".git"), project.resolve("mirror"));
+    git(project, "init", "--bare", "sample");
+    Path copy = seen(project, WITH_GIT);
+    assertThat(version(copy)).isEqualTo("v1.3");
+    assertThat(version(copy.resolve("nested"))).isEqualTo("v3.0");
+    assertThat(copy.resolve("mirror/refs/tags/v1.3")).exists();
+    assertThat(copy.resolve("sample/config"))
+        .hasSameBinaryContentAs(project.resolve("sample/config"));
+  }
+}
