@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.zip.GZIPOutputStream;
@@ -117,5 +118,27 @@ public final class SdistBuilder {
   /// The text of each file, by its path.
   public Map<String, String> files() {
     return new TreeMap<>(files);
+  }
+
+  /// Writes the files as a project folder, whose backend also makes a source distribution.
+  public Path writeProject(Path project) throws IOException {
+    for (var file : files.entrySet()) {
+      Path path = project.resolve(file.getKey());
+      Files.createDirectories(path.resolveSibling(""));
+      Files.writeString(path, file.getValue());
+    }
+    Files.writeString(
+        project.resolve("backend/own.py"),
+        """
+
+        def build_sdist(folder, settings=None):
+            import tarfile
+            stem = NAME + "-" + VERSION
+            with tarfile.open(folder + "/" + stem + ".tar.gz", "w:gz") as archive:
+                archive.add(".", stem, filter=lambda one: None if one.name.endswith(".lock") else one)
+            return stem + ".tar.gz"
+        """,
+        StandardOpenOption.APPEND);
+    return project;
   }
 }

@@ -102,7 +102,8 @@ public record BuildSetup(
   /// wheel.
   ///
   /// @param lockedBy the option that requires the project's lock
-  public Job job(Path project, Optional<String> lockedBy, Listener listener)
+  /// @param earlier the job of an earlier Python, whose source distribution is used instead
+  public Job job(Path project, Optional<String> lockedBy, Optional<Job> earlier, Listener listener)
       throws InterruptedException {
     Optional<BuildLock> lock =
         settings.isolation() ? LockFile.readProject(project) : Optional.empty();
@@ -111,7 +112,8 @@ public record BuildSetup(
             .filter(pinned -> settings.toolchain().allows(Optional.of(pinned)))
             .map(this::with)
             .orElse(this);
-    return new ProjectBuild(new RunParts(setup, listener, false), project).job(lock, lockedBy);
+    return new ProjectBuild(new RunParts(setup, listener, false), project)
+        .job(lock, lockedBy, earlier);
   }
 
   /// Pins the build tools of a project's folder.

@@ -40,4 +40,9 @@ public record Job(
         .or(() -> recorded.flatMap(Recorded::toolchain))
         .or(() -> project.flatMap(sdist -> sdist.tools().lock()).flatMap(BuildLock::toolchain));
   }
+
+  /// Whether it builds the wheel of this project folder.
+  public boolean builds(Path folder) {
+    return project.filter(sdist -> sdist.tools().project().equals(folder)).isPresent();
+  }
 }

@@ -63,7 +63,7 @@ final class PackageBuild implements WheelHandler<Outcome> {
     output.replacing(made.fileName(), made.digest()).ifPresent(parts.listener::on);
     Path file = output.place(made.fileName(), made.digest(), record);
     if (parts.settings.layout() != OutputLayout.WHEELS) {
-      Path _ = output.place(source.sdist().fileName(), source.sdist().digest());
+      placeSdist(source.sdist());
     }
     Event.Outcome how = made.cached() ? Event.Outcome.CACHED : Event.Outcome.BUILT;
     parts.listener.on(new Event.Finished(source.subject(), how, file.toString()));
@@ -78,6 +78,17 @@ final class PackageBuild implements WheelHandler<Outcome> {
             Duration.ofNanos(System.nanoTime() - made.began()));
     earlier.add(source, wheel);
     return wheel;
+  }
+
+  private void placeSdist(SourcePackage.SdistFile sdist) {
+    if (parts.settings.layout() == OutputLayout.RELEASE
+        && output.hasOther(sdist.fileName(), sdist.digest())) {
+      parts.listener.on(
+          new Event.Note(
+              sdist.fileName()
+                  + " had different content and is replaced; build all wheels of a release in one run, with --python for each Python"));
+    }
+    Path _ = output.place(sdist.fileName(), sdist.digest());
   }
 
   private void warn(BuiltWheel made) {

@@ -50,14 +50,26 @@ final class ProjectBuild {
             ProjectSettings.forSdist(project, parts.setup.host().environment()));
   }
 
-  Job job(Optional<BuildLock> lock, Optional<String> lockedBy) throws InterruptedException {
+  /// Makes the source distribution, unless the job of an earlier Python has it.
+  Job job(Optional<BuildLock> lock, Optional<String> lockedBy, Optional<Job> earlier)
+      throws InterruptedException {
     if (lock.isEmpty() && lockedBy.isPresent()) {
       throw AsamanException.badFile(
           LockFile.ofProject(project),
           "not found, and " + lockedBy.get() + " needs it",
           "make it with asaman lock " + project);
     }
-    Job job = job(lock.map(pinned -> locked(pinned, lockedBy.isPresent())).orElseGet(this::dated));
+    Optional<ProjectSdist> made = earlier.flatMap(Job::project);
+    ProjectTools tools =
+        lock.map(pinned -> locked(pinned, lockedBy.isPresent())).orElseGet(() -> dated(made));
+    if (made.isPresent()) {
+      return new Job(
+          earlier.orElseThrow().wanted(),
+          Optional.empty(),
+          Optional.empty(),
+          Optional.of(new ProjectSdist(made.get().built(), tools)));
+    }
+    Job job = job(tools);
     if (release) {
       warnOfLocalFiles(job.project().orElseThrow().built());
     }
@@ -116,7 +128,7 @@ final class ProjectBuild {
     return new ProjectTools(project, moment, Optional.empty());
   }
 
-  private ProjectTools dated() {
+  private ProjectTools dated(Optional<ProjectSdist> made) {
     AsOf moment =
         parts
             .settings
@@ -126,6 +138,10 @@ final class ProjectBuild {
                     ? checkout.commitTime().map(time -> AsOf.ofCommit(time, parts.interpreter))
                     : Optional.empty())
             .orElse(AsOf.today(Instant.now()));
+    // A verifier takes the date from the source distribution, so no wheel gets older tools.
+    if (made.isPresent() && !made.get().tools().moment().instant().isBefore(moment.instant())) {
+      return new ProjectTools(project, made.get().tools().moment(), Optional.empty());
+    }
     if (moment.reason() == AsOf.Reason.TODAY
         && parts.settings.isolation()
         && !folder.requires().isEmpty()) {

@@ -124,8 +124,10 @@ public final class BuildService implements AutoCloseable {
     Listener listener = memory.<Listener>map(heard -> heard).orElse(said);
     try (Servers servers = Servers.open(server.stream().toList(), false, host, listener)) {
       List<List<Job>> jobs = new ArrayList<>();
+      // The output folder holds one sdist of a project, so all its wheels must come from that one.
+      boolean oneSdist = request.settings().layout() != OutputLayout.WHEELS;
       for (Turn turn : turns) {
-        jobs.add(turn.jobs(listener));
+        jobs.add(turn.jobs(oneSdist && !jobs.isEmpty() ? jobs.getFirst() : List.of(), listener));
       }
       List<BuildResult.Python> results = new ArrayList<>();
       EarlierWheels earlier = new EarlierWheels();
@@ -396,6 +398,11 @@ public final class BuildService implements AutoCloseable {
     /// All that is to be built: the lines of requirements files, each with its place in the lock
     /// beside its file, and the sdists that were named.
     List<Job> jobs(Listener listener) throws InterruptedException {
+      return jobs(List.of(), listener);
+    }
+
+    /// The same, with the sdists that earlier jobs made of project folders.
+    List<Job> jobs(List<Job> earlier, Listener listener) throws InterruptedException {
       Optional<BuildLock> bundled = request.bundle().map(file -> Bundle.take(file, host.store()));
       List<Job> jobs = new ArrayList<>();
       List<Problem> problems = new ArrayList<>();
@@ -415,8 +422,10 @@ public final class BuildService implements AutoCloseable {
                 file -> jobs.add(new Job(new SdistRequest.File(file, config), Optional.empty())));
       }
       for (Path project : request.projects()) {
+        Optional<Job> made = earlier.stream().filter(job -> job.builds(project)).findFirst();
         jobs.add(
-            setup(request.settings(), Optional.empty()).job(project, request.lockedBy(), listener));
+            setup(request.settings(), Optional.empty())
+                .job(project, request.lockedBy(), made, listener));
       }
       return jobs;
     }

@@ -100,4 +100,26 @@ final class SeveralInterpretersTest {
     assertThat(result.exitCode()).isEqualTo(2);
     assertThat(result.err()).contains("--python is given several times");
   }
+
+  /// The backend makes another sdist each time.
+  @Test
+  void allWheelsOfAReleaseComeFromOneSdist() throws IOException {
+    String project =
+        new SdistBuilder("demo", "1.0")
+            .backend("open('stamp', 'w').write(repr(os.urandom(9)))")
+            .writeProject(folder.resolve("project"))
+            .toString();
+    Result result = run("build", project, "--release", "--python", "python3", "--python", second());
+    assertThat(result.exitCode()).as(result.err()).isZero();
+    assertThat(result.out()).containsOnlyOnce(" built\n");
+    Path sdist = folder.resolve("wheels/demo-1.0.tar.gz");
+    String published = LockWorld.sha256(sdist);
+    assertThat(folder.resolve("wheels/.records/demo-1.0-py3-none-any.whl.build.json"))
+        .content()
+        .contains(published);
+
+    assertThat(run("build", project, "--release", "--python", second()).err())
+        .contains("demo-1.0.tar.gz had different content", "in one run");
+    assertThat(LockWorld.sha256(sdist)).isNotEqualTo(published);
+  }
 }
