@@ -1,5 +1,6 @@
 package org.asaman.proof.compare;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -9,17 +10,20 @@ import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.asaman.proof.machine.CodeComparison;
 import org.asaman.proof.machine.CodeProof;
+import org.asaman.proof.machine.Side;
 
 /// How far the machine code of one file is proven.
 ///
 /// @param cause why it is not; empty if it is
 /// @param where the function, section or field that the cause is about
+/// @param side the file that could not be read, if that is the cause
 /// @param functions how many the rebuilt file has: the project's own code
 /// @param additional how many functions only the published file has
 /// @param libraries known libraries that only the published file contains
 public record CodeReport(
     Optional<CodeComparison.Cause> cause,
     String where,
+    @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Side> side,
     int equal,
     int functions,
     int additional,
@@ -38,6 +42,7 @@ public record CodeReport(
     return new CodeReport(
         Optional.ofNullable(comparison.cause()),
         ShortTexts.text(comparison.where()),
+        Optional.ofNullable(comparison.side()),
         comparison.equalFunctions(),
         comparison.totalFunctions(),
         comparison.onlyPublished().size(),
@@ -54,6 +59,7 @@ public record CodeReport(
     return new CodeReport(
         first.cause,
         first.where,
+        first.side,
         reports.stream().mapToInt(CodeReport::equal).sum(),
         reports.stream().mapToInt(CodeReport::functions).sum(),
         reports.stream().mapToInt(CodeReport::additional).sum(),
@@ -93,11 +99,17 @@ public record CodeReport(
             "functions",
             "",
             "",
-            List.of(of(comparison, left, right).sentence()));
+            List.of(of(comparison, left, right).sentence("the first file", "the second file")));
     return Stream.concat(Stream.of(count), listings(member, comparison).stream()).toList();
   }
 
   public String sentence() {
+    return sentence("the published file", "the rebuilt file");
+  }
+
+  private String sentence(String published, String rebuilt) {
+    String file =
+        side.map(one -> one == Side.PUBLISHED ? published : rebuilt).orElse("one of the files");
     List<String> parts = new ArrayList<>();
     if (functions > 0) {
       parts.add(
@@ -111,23 +123,24 @@ public record CodeReport(
     if (!libraries.isEmpty()) {
       parts.add("not counted or checked: " + String.join(" and ", libraries));
     } else if (additional > 0) {
-      parts.add(additional + " more in the published file");
+      parts.add(additional + " more in " + published);
     }
     cause
         .filter(one -> one != CodeComparison.Cause.FUNCTIONS || equal == functions)
-        .ifPresent(one -> parts.add(words(one) + (where.isEmpty() ? "" : " (" + where + ")")));
+        .ifPresent(one ->
+            parts.add(words(one, file, rebuilt) + (where.isEmpty() ? "" : " (" + where + ")")));
     return String.join("; ", parts);
   }
 
-  private static String words(CodeComparison.Cause cause) {
+  private static String words(CodeComparison.Cause cause, String file, String rebuilt) {
     return switch (cause) {
       case NOT_X86_64 -> ONLY_X86_64;
-      case MALFORMED -> "the file is malformed";
-      case UNSUPPORTED -> "the proof does not cover a feature of the file";
+      case MALFORMED -> file + " is malformed";
+      case UNSUPPORTED -> "the proof does not cover a feature of " + file;
       case REBUILT_WITHOUT_STRUCTURE ->
-          "no proof, as the second file lacks symbols or the linker's relocations";
+          "no proof, as " + rebuilt + " lacks symbols or the linker's relocations";
       case FUNCTIONS -> "the functions differ";
-      case START_UP_CODE -> "the start-up code is unknown";
+      case START_UP_CODE -> "the start-up code of " + file + " is unknown";
       case DATA -> "data differs";
       case UNWIND_TABLES -> "unwind tables differ";
       case LINKING -> "it is linked differently";

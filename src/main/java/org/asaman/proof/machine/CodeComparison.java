@@ -7,12 +7,14 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param cause why there is no proof, or null if the files are equivalent
 /// @param where the function, section, symbol or field that the cause is about; may be empty
+/// @param side the file that could not be read, or null if the cause is about both
 /// @param totalFunctions the functions of the rebuilt file, without start-up code
 /// @param different the first 50 functions that are not equal
 /// @param onlyPublished up to 10,000 functions that only the published file has, as it names them
 public record CodeComparison(
     @Nullable Cause cause,
     String where,
+    @Nullable Side side,
     int equalFunctions,
     int totalFunctions,
     List<Function> different,

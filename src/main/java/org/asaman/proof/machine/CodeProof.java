@@ -37,10 +37,12 @@ public final class CodeProof {
   /// Compares two files. Bad input is a cause in the result, never an exception.
   public static CodeComparison compare(byte[] published, byte[] rebuilt) {
     try {
-      return new CodeProof(new Correspondence(Library.read(published), Library.read(rebuilt)))
+      Library theirs = Library.read(published, Side.PUBLISHED);
+      Library ours = Library.read(rebuilt, Side.REBUILT);
+      return new CodeProof(NoProof.reading(Side.REBUILT, () -> new Correspondence(theirs, ours)))
           .run();
     } catch (NoProof e) {
-      return new CodeComparison(e.reason, e.where, 0, 0, List.of(), List.of());
+      return new CodeComparison(e.reason, e.where, e.side, 0, 0, List.of(), List.of());
     }
   }
 
@@ -70,10 +72,11 @@ public final class CodeProof {
     step(() -> pair.published.relocations().checkAllUsed());
     step(() -> Padding.checkRest(published));
     return failure == null
-        ? new CodeComparison(null, "", equal, functions.size(), List.of(), List.of())
+        ? new CodeComparison(null, "", null, equal, functions.size(), List.of(), List.of())
         : new CodeComparison(
             failure.reason,
             failure.where,
+            failure.side,
             equal,
             functions.size(),
             List.copyOf(different),

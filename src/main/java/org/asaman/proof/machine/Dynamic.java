@@ -125,9 +125,9 @@ final class Dynamic {
 
   String text(long index) {
     long size = get(Tag.STRSZ);
-    require(index >= 0 && index < size, MALFORMED, "DT_STRTAB");
+    image.require(index >= 0 && index < size, MALFORMED, "DT_STRTAB");
     String text = image.rawText(image.offset(get(Tag.STRTAB), size) + index);
-    require(index + text.length() < size, MALFORMED, "DT_STRTAB");
+    image.require(index + text.length() < size, MALFORMED, "DT_STRTAB");
     usedText.set((int) index, (int) index + text.length() + 1);
     return text;
   }

@@ -5,7 +5,6 @@ import static org.asaman.proof.machine.CodeComparison.Cause.MALFORMED;
 import static org.asaman.proof.machine.CodeComparison.Cause.NOT_X86_64;
 import static org.asaman.proof.machine.CodeComparison.Cause.UNEXPLAINED_BYTES;
 import static org.asaman.proof.machine.CodeComparison.Cause.UNSUPPORTED;
-import static org.asaman.proof.machine.NoProof.require;
 
 import java.util.ArrayList;
 import java.util.BitSet;
@@ -44,9 +43,11 @@ final class Image {
   final List<Segment> segments = new ArrayList<>();
   final List<Segment> loads = new ArrayList<>();
   final BitSet explained = new BitSet();
+  private final Side side;
   private long textBudget;
 
-  Image(byte[] file) {
+  Image(byte[] file, Side side) {
+    this.side = side;
     this.file = file;
     textBudget = 4L * file.length;
     require(file.length >= 64 && raw(0, 6) == 0x0102464c457fL && raw(18, 2) == 62, NOT_X86_64, "");
@@ -142,7 +143,7 @@ final class Image {
   Segment load(long address, long length) {
     Segment load = find(address, length);
     if (load == null) {
-      throw new NoProof(MALFORMED, "address 0x" + Long.toHexString(address));
+      throw new NoProof(MALFORMED, "address 0x" + Long.toHexString(address), side);
     }
     return load;
   }
@@ -209,5 +210,12 @@ final class Image {
       throw new NoProof(UNEXPLAINED_BYTES, "two uses of 0x" + Long.toHexString(address));
     }
     explained.set((int) address, (int) (address + length));
+  }
+
+  /// Ends the step with a cause that is about this file.
+  void require(boolean holds, CodeComparison.Cause reason, String where) {
+    if (!holds) {
+      throw new NoProof(reason, where, side);
+    }
   }
 }

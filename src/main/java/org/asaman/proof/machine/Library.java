@@ -13,8 +13,11 @@ record Library(
     Plt plt,
     StartUp startUp,
     List<Frame> frames) {
-  static Library read(byte[] file) {
-    var image = new Image(file);
+  static Library read(byte[] file, Side side) {
+    return NoProof.reading(side, () -> read(new Image(file, side)));
+  }
+
+  private static Library read(Image image) {
     image.explain(0, 64);
     var dynamic = new Dynamic(image);
     var symbols = Symbols.read(image, dynamic);

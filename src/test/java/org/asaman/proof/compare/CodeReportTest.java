@@ -3,10 +3,13 @@ package org.asaman.proof.compare;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.file.Path;
+import java.util.Arrays;
 import java.util.List;
 import org.asaman.proof.machine.CodeProof;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.json.JsonMapper;
+import tools.jackson.databind.node.ObjectNode;
 
 final class CodeReportTest {
   @TempDir Path folder;
@@ -23,5 +26,24 @@ final class CodeReportTest {
     assertThat(found.getLast().place()).isEqualTo("function b");
     assertThat(found.getLast().lines()).anyMatch(line -> line.matches("! add .*5.*\\| add .*7.*"));
     assertThat(CodeProof.compare(left, left).proven()).isFalse();
+  }
+
+  @Test
+  void namesTheMalformedFile() throws Exception {
+    byte[] whole = Tools.compiled(folder, "int a(void) { return 1; }");
+    byte[] cut = Arrays.copyOf(whole, 5000);
+    assertThat(CodeReport.of(CodeProof.compare(cut, whole), cut, whole).sentence())
+        .startsWith("the published file is malformed");
+    CodeReport report = CodeReport.of(CodeProof.compare(whole, cut), whole, cut);
+    assertThat(report.sentence()).startsWith("the rebuilt file is malformed");
+    assertThat(CodeReport.differences("x.so", whole, cut).getFirst().lines().getFirst())
+        .startsWith("the second file is malformed");
+
+    JsonMapper json = new JsonMapper();
+    ObjectNode stored = json.valueToTree(report);
+    assertThat(json.treeToValue(stored, CodeReport.class)).isEqualTo(report);
+    stored.remove("side");
+    assertThat(json.treeToValue(stored, CodeReport.class).sentence())
+        .startsWith("one of the files is malformed");
   }
 }

@@ -35,7 +35,7 @@ final class ChangedBytesTest {
             ? Files.readAllBytes(Path.of(System.getProperty("rebuilt")))
             : Samples.rebuilt(folder, Samples.SOURCE);
     assertThat(CodeProof.compare(published, rebuilt).cause()).isNull();
-    var image = new Image(published);
+    var image = new Image(published, Side.PUBLISHED);
     var sections = Sections.read(image);
     var mapped = new BitSet();
     image.loads.forEach(

@@ -85,7 +85,7 @@ final class ForgedLayoutTest {
   @Test
   void refusesABuildIdThatCanRun() throws Exception {
     byte[] rebuilt = Samples.rebuilt(folder, PLAIN, "-Wl,--build-id");
-    var image = new Image(rebuilt);
+    var image = new Image(rebuilt, Side.REBUILT);
     long start = Samples.section(rebuilt, ".note.gnu.build-id").start();
     var note =
         image.segments.stream()

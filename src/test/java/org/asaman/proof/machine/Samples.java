@@ -88,7 +88,7 @@ final class Samples {
   }
 
   static Sections.Header section(byte[] file, String name) {
-    return Sections.read(new Image(file)).headers().stream()
+    return Sections.read(new Image(file, Side.PUBLISHED)).headers().stream()
         .filter(header -> header.name().equals(name))
         .findFirst()
         .orElseThrow();
