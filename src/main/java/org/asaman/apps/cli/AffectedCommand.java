@@ -83,7 +83,10 @@ final class AffectedCommand extends ProgramCommand {
             .distinct()
             .collect(Collectors.joining(", "));
     if (lines.isEmpty()) {
-      console.line("none of " + known.size() + " wheels was built with " + wanted);
+      console.line(
+          (known.size() == 1 ? "the wheel was not" : "none of " + known.size() + " wheels was")
+              + " built with "
+              + wanted);
     }
     if (!unknown.isEmpty()) {
       console.line("not known what these were built with: " + unknown);

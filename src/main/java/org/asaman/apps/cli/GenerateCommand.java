@@ -30,6 +30,7 @@ import org.asaman.formats.otherlocks.InputReader;
 import org.asaman.formats.otherlocks.Selection;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
+import org.asaman.formats.problem.Wording;
 import org.asaman.formats.requirements.Hash;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
@@ -230,7 +231,10 @@ final class GenerateCommand extends ProgramCommand {
                     "--quorum needs builders that you trust", "name them in [tool.asaman.trust]"));
     refuseIf(
         count < 1 || count > trust.builders().size(),
-        "--quorum " + count + " cannot be met: you trust " + trust.builders().size() + " builders",
+        "--quorum "
+            + count
+            + " cannot be met: you trust "
+            + Wording.count(trust.builders().size(), "builder"),
         "add others to [tool.asaman.trust]; a build here does not count");
     Witnesses witnesses =
         new Witnesses(

@@ -13,6 +13,7 @@ import org.asaman.engine.lockfile.LockFile;
 import org.asaman.engine.service.BuildRequest;
 import org.asaman.engine.service.LockChoice;
 import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.Wording;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -129,8 +130,8 @@ final class LockCommand extends ProgramCommand {
     String chain = " (" + more + " built from source)";
     console.line(
         start
-            + (named.project().isPresent() ? "" : packages + " packages, ")
-            + (lock.requirements().size() + " build tools")
+            + (named.project().isPresent() ? "" : Wording.count(packages, "package") + ", ")
+            + Wording.count(lock.requirements().size(), "build tool")
             + (lock.fromSource() ? chain : ""));
   }
 

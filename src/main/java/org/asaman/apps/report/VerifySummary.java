@@ -11,6 +11,7 @@ import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.asaman.formats.config.VerifyConfig;
+import org.asaman.formats.problem.Wording;
 import org.asaman.proof.evidence.Witnesses;
 import org.asaman.proof.model.Cause;
 import org.asaman.proof.model.ContentOutcome;
@@ -166,7 +167,7 @@ record VerifySummary(Verification verification, Consumer<String> out) {
     }
   }
 
-  private static String total(List<VerificationResult> all) {
+  private String total(List<VerificationResult> all) {
     List<VerificationResult> wheels = all.stream().filter(wheel -> !isStray(wheel)).toList();
     Map<String, Long> counts =
         wheels.stream()
@@ -192,6 +193,21 @@ record VerifySummary(Verification verification, Consumer<String> out) {
             .filter(word -> !word.equals(best) && counts.containsKey(word))
             .map(word -> counted(word, counts.getOrDefault(word, 0L)))
             .collect(Collectors.joining(", "));
+    if (!quick
+        && good < wheels.size()
+        && verification.with(Decision.Passes.class).size() == all.size()) {
+      String matching =
+          good
+              + (good == 1 ? " matches" : " match")
+              + (copied == 0 ? "" : " (" + copied + " except for timestamps)");
+      return all.size()
+          + " of "
+          + Wording.count(all.size(), "wheel")
+          + (all.size() == 1 ? " passes" : " pass")
+          + " the comparison with a rebuild: "
+          + (good == 0 ? "" : matching + ", ")
+          + others;
+    }
     return good
         + " of "
         + wheels.size()

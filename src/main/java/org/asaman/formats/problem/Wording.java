@@ -141,4 +141,9 @@ public final class Wording {
     return (p.upgrade().isEmpty() ? "" : "--upgrade " + p.upgrade() + " ")
         + (p.lock().endsWith(".toml") ? "FILE" : "FILE and asaman bundle FILE");
   }
+
+  /// A number with its noun, such as `1 wheel` or `2 wheels`.
+  public static String count(long number, String noun) {
+    return number + " " + noun + (number == 1 ? "" : "s");
+  }
 }

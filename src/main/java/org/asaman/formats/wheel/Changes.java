@@ -23,6 +23,7 @@ import java.util.stream.Collectors;
 import org.asaman.formats.archive.Limits;
 import org.asaman.formats.archive.ZipArchive;
 import org.asaman.formats.archive.ZipMember;
+import org.asaman.formats.problem.Wording;
 
 /// Tells what canonical writing changed.
 final class Changes {
@@ -93,7 +94,7 @@ final class Changes {
     List<String> signatures =
         names(before, member -> member.regular() && !kept.contains(member.name()));
     if (!signatures.isEmpty()) {
-      String all = count(signatures.size(), "signature");
+      String all = Wording.count(signatures.size(), "signature");
       add("signatures", "left out " + all + " of the old RECORD" + shown(signatures));
     }
   }
@@ -109,7 +110,7 @@ final class Changes {
           "times",
           String.format(
               "set the time of %s from %s to %s",
-              count(times.size(), "file"),
+              Wording.count(times.size(), "file"),
               first.equals(last) ? first : first + " - " + last,
               TIME.format(times.getFirst().now().modified())));
     }
@@ -121,7 +122,7 @@ final class Changes {
           "modes",
           String.format(
               "set the mode of %s: %s had %s, has %06o",
-              count(modes.size(), "file"),
+              Wording.count(modes.size(), "file"),
               one.now().name(),
               was == 0 ? "none" : String.format("%06o", was),
               one.now().unixMode()));
@@ -136,16 +137,21 @@ final class Changes {
       long now = packed.stream().mapToLong(pair -> pair.now().compressedSize()).sum();
       add(
           "compression",
-          "packed " + count(packed.size(), "file") + " again: " + was + " bytes became " + now);
+          "packed "
+              + Wording.count(packed.size(), "file")
+              + " again: "
+              + was
+              + " bytes became "
+              + now);
     }
     List<String> dropped = new ArrayList<>();
     int extras = different(kept, ZipMember::extras).size();
     if (extras > 0) {
-      dropped.add("the extra fields of " + count(extras, "file"));
+      dropped.add("the extra fields of " + Wording.count(extras, "file"));
     }
     int descriptors = different(kept, ZipMember::descriptor).size();
     if (descriptors > 0) {
-      dropped.add("the data descriptors of " + count(descriptors, "file"));
+      dropped.add("the data descriptors of " + Wording.count(descriptors, "file"));
     }
     if (!dropped.isEmpty()) {
       add("headers", "left out " + String.join(" and ", dropped));
@@ -194,10 +200,6 @@ final class Changes {
     return kept.stream()
         .filter(pair -> !property.apply(pair.was()).equals(property.apply(pair.now())))
         .toList();
-  }
-
-  private static String count(int number, String noun) {
-    return number + " " + noun + (number == 1 ? "" : "s");
   }
 
   private static List<String> names(List<ZipMember> members, Predicate<ZipMember> wanted) {
