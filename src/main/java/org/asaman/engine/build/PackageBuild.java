@@ -19,14 +19,13 @@ final class PackageBuild implements WheelHandler<Outcome> {
   private final RunParts parts;
   private final EarlierWheels earlier;
   private final boolean locked;
-  private final Set<Digest> projects;
+
   private final OutputFolder output;
   private final Supplier<Set<Tag>> tags;
 
   PackageBuild(RunParts parts, EarlierWheels earlier, List<Job> jobs) {
     this.parts = parts;
     this.locked = jobs.stream().allMatch(job -> job.locked().isPresent());
-    this.projects = ProjectSdist.byDigest(jobs).keySet();
     this.earlier = earlier;
     this.output = new OutputFolder(parts.settings.output(), parts.settings.layout(), parts.store);
     this.tags = new Lazy<>(() -> Set.copyOf(parts.interpreter.tags()));
@@ -97,7 +96,7 @@ final class PackageBuild implements WheelHandler<Outcome> {
         .requirements()
         .asOf()
         .filter(asOf -> !locked && asOf.reason() == AsOf.Reason.TODAY)
-        .filter(_ -> !projects.contains(made.source().sdist().digest()))
+        .filter(_ -> made.source().kind() == SourcePackage.Kind.ARCHIVE)
         .ifPresent(asOf ->
             warnings.add(
                 "its upload date is not known, so it uses the build tools of "

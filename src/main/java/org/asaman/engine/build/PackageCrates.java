@@ -60,10 +60,19 @@ final class PackageCrates {
       listener.on(
           new Event.Warning(
               source.subject()
-                  + ": has no Cargo.lock, so asaman chose the versions of its crates; pin them with"
-                  + " asaman lock"));
+                  + ": has no Cargo.lock, so asaman chose the versions of its crates; "
+                  + howToPin(source)));
     }
     return Optional.of(found);
+  }
+
+  /// A project's lock holds for later commits, so it leaves crates to Cargo.
+  private static String howToPin(SourcePackage source) {
+    return switch (source.kind()) {
+      case ARCHIVE -> "pin them with asaman lock and a requirements file";
+      case FOLDER -> "to pin them, run cargo generate-lockfile and commit Cargo.lock";
+      case PROJECT_SDIST -> "to pin them, include Cargo.lock in your source distribution";
+    };
   }
 
   Map<Crate, Digest> files(SourcePackage source, LockedCrates locked, String lock)

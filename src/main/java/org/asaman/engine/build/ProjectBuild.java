@@ -84,7 +84,8 @@ final class ProjectBuild {
     return new Job(
         new SdistRequest.File(
             maker.place(built, parts.store.temporaryFolder("project")),
-            Owners.settings(project.resolve("pyproject.toml"))),
+            Owners.settings(project.resolve("pyproject.toml")),
+            SourcePackage.Kind.PROJECT_SDIST),
         Optional.empty(),
         Optional.empty(),
         Optional.of(new ProjectSdist(built, tools)));

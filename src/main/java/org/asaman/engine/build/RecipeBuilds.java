@@ -176,7 +176,8 @@ public final class RecipeBuilds {
         source.buildSystem(),
         source.cargo(),
         config,
-        source.lockedTime());
+        source.lockedTime(),
+        source.kind());
   }
 
   /// The date for build tools that the user named.

@@ -43,8 +43,12 @@ public sealed interface SdistRequest {
     }
   }
 
-  /// An sdist on this machine, named on the command line.
-  record File(Path path, Config config) implements SdistRequest {
+  /// An sdist on this machine: named on the command line, or made of a project's folder.
+  record File(Path path, Config config, SourcePackage.Kind kind) implements SdistRequest {
+    public File(Path path, Config config) {
+      this(path, config, SourcePackage.Kind.ARCHIVE);
+    }
+
     @Override
     public String subject() {
       return String.valueOf(path.getFileName());

@@ -33,7 +33,18 @@ public record SourcePackage(
     BuildSystem buildSystem,
     CargoFiles cargo,
     PackageConfig config,
-    Optional<Instant> lockedTime) {
+    Optional<Instant> lockedTime,
+    Kind kind) {
+  /// What the source is.
+  public enum Kind {
+    /// An archive that the user or an index gave.
+    ARCHIVE,
+    /// A project's folder.
+    FOLDER,
+    /// The source distribution that this run made of a project's folder.
+    PROJECT_SDIST
+  }
+
   /// Stands for the name and version of a project's folder.
   public static final Release FOLDER = Release.parse("project==0");
 
@@ -52,7 +63,8 @@ public record SourcePackage(
         files.stream()
             .filter(file -> file.hash().equals(hash))
             .flatMap(file -> file.uploaded().stream())
-            .findFirst());
+            .findFirst(),
+        kind);
   }
 
   /// An sdist in the store, and where it came from.
@@ -91,6 +103,6 @@ public record SourcePackage(
 
   /// Whether this is a project's folder, whose backend has yet to name it.
   public boolean isFolder() {
-    return sdist.digest().equals(tree);
+    return kind == Kind.FOLDER;
   }
 }

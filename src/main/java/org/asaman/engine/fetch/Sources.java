@@ -12,6 +12,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.asaman.engine.exec.InputFolder;
 import org.asaman.engine.exec.Tree;
+import org.asaman.engine.fetch.SourcePackage.Kind;
 import org.asaman.engine.fetch.SourcePackage.SdistFile;
 import org.asaman.engine.index.DistributionFile;
 import org.asaman.engine.index.Hashes;
@@ -48,8 +49,8 @@ public record Sources(
 
   public SourcePackage get(SdistRequest wanted) {
     return switch (wanted) {
-      case SdistRequest.File(Path path, Config config) ->
-          read(local(path, List.of()), Optional.empty(), Optional.empty(), config, Map.of());
+      case SdistRequest.File(Path path, Config config, Kind kind) ->
+          read(kind, local(path, List.of()), Optional.empty(), Optional.empty(), config, Map.of());
       case SdistRequest.Line(
               RequirementLine line,
               Config config,
@@ -59,7 +60,7 @@ public record Sources(
                 ? requirement.specifier().pin()
                 : Optional.empty();
         SdistFile file = known.isPresent() ? known(line, known.get()) : get(line);
-        yield read(file, line.target().name(), pin, config, line.configSettings())
+        yield read(Kind.ARCHIVE, file, line.target().name(), pin, config, line.configSettings())
             .datedBy(line.files());
       }
       case SdistRequest.ForBuild(
@@ -72,7 +73,7 @@ public record Sources(
             known.isPresent()
                 ? known(known.get(), hashes, name)
                 : fromIndex(release.name(), SpecifierSet.parse("==" + release.version()), hashes);
-        yield read(file, name, Optional.of(release.version()), config, Map.of());
+        yield read(Kind.ARCHIVE, file, name, Optional.of(release.version()), config, Map.of());
       }
     };
   }
@@ -80,7 +81,7 @@ public record Sources(
   /// Reads an archive of a repository. Its top folder need not hold a project.
   public SourcePackage get(Path archive, Release release, PackageConfig config) {
     SdistFile file = local(archive, List.of());
-    return sourcePackage(release, file, unpacked().facts(file, config, ""), config);
+    return sourcePackage(Kind.ARCHIVE, release, file, unpacked().facts(file, config, ""), config);
   }
 
   /// Takes the files of a checkout as a source.
@@ -94,6 +95,7 @@ public record Sources(
             ? "the project"
             : "the project in " + folder.normalize();
     return sourcePackage(
+        Kind.FOLDER,
         SourcePackage.FOLDER,
         new SdistFile(shown, tree, Optional.empty(), Optional.empty()),
         new SourceFacts(
@@ -263,6 +265,7 @@ public record Sources(
   }
 
   private SourcePackage read(
+      Kind kind,
       SdistFile file,
       Optional<ProjectName> name,
       Optional<Version> version,
@@ -272,11 +275,11 @@ public record Sources(
     Release release = identity(file, facts, name, version);
     PackageConfig own = config.of(release.name(), release.version()).withConfigSettings(settings);
     SourceFacts built = own.changesSource() ? unpacked().facts(file, own, config.file()) : facts;
-    return sourcePackage(release, file, built, own);
+    return sourcePackage(kind, release, file, built, own);
   }
 
   private static SourcePackage sourcePackage(
-      Release release, SdistFile file, SourceFacts built, PackageConfig own) {
+      Kind kind, Release release, SdistFile file, SourceFacts built, PackageConfig own) {
     return new SourcePackage(
         release.name(),
         release.version(),
@@ -286,7 +289,8 @@ public record Sources(
         built.buildSystem(),
         built.cargo(),
         own,
-        Optional.empty());
+        Optional.empty(),
+        kind);
   }
 
   /// The name and version of an sdist; all that states them must agree.

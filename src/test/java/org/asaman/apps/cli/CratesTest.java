@@ -131,4 +131,30 @@ class CratesTest {
   private Path wheel() {
     return folder.resolve("wheels/rusty-1.0-py3-none-any.whl");
   }
+
+  @Test
+  void aProjectIsToldToCommitItsCargoLock() throws Exception {
+    SdistBuilder files =
+        new SdistBuilder("rusty", "1.0")
+            .file("Cargo.toml", MANIFEST.replaceFirst("itoa.*", ""))
+            .file("src/main.rs", "fn main() {}");
+    Path _ = world.sdist(files, "rusty", "1.0", "maturin");
+    Result locked = world.run("lock", files.writeProject(folder.resolve("project")).toString());
+    assertThat(locked.exitCode()).as(locked.err()).isZero();
+    assertThat(locked.err())
+        .contains("run cargo generate-lockfile", "include Cargo.lock in your source distribution")
+        .doesNotContain("asaman lock");
+    assertThat(locked.out()).endsWith(": 1 build tool\n");
+
+    Path project = folder.resolve("project");
+    assertThat(
+            new ProcessBuilder("cargo", "generate-lockfile", "--offline")
+                .directory(project.toFile())
+                .start()
+                .waitFor())
+        .isZero();
+    assertThat(world.run("lock", project.toString()).err())
+        .contains("include Cargo.lock")
+        .doesNotContain("generate-lockfile");
+  }
 }

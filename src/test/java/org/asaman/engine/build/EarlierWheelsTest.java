@@ -32,7 +32,8 @@ final class EarlierWheelsTest {
         new BuildSystem(List.of(), "own", List.of()),
         new CargoFiles(List.of(), List.of(), List.of()),
         PackageConfig.NONE,
-        Optional.empty());
+        Optional.empty(),
+        SourcePackage.Kind.ARCHIVE);
   }
 
   private static Outcome.Wheel wheel(String tags) {
