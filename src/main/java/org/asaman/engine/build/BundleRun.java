@@ -22,6 +22,7 @@ import org.asaman.engine.lockfile.LockedPackage;
 import org.asaman.formats.config.Config;
 import org.asaman.formats.config.PackageConfig.ExtraSource;
 import org.asaman.formats.digest.Digest;
+import org.asaman.formats.problem.PinFile;
 
 /// Fetches all that the builds of a lock need: every sdist, the extra sources, and the wheels of
 /// the build requirements; of these only the seeds and those allowed when the rest is to be built.
@@ -64,7 +65,7 @@ final class BundleRun {
         Parallel.build(
             parts.settings.jobs(),
             List.copyOf(packages.entrySet()),
-            one -> crates(one.getKey(), one.getValue().crates(), first.file().toString()))
+            one -> crates(one.getKey(), one.getValue().crates(), first.pinFile()))
             .stream());
     parts
         .toolchain
@@ -114,7 +115,7 @@ final class BundleRun {
     return add("wheels", wheel.fileName(), wheel.digest());
   }
 
-  private Result<Integer> crates(SdistRequest wanted, LockedCrates locked, String lock)
+  private Result<Integer> crates(SdistRequest wanted, LockedCrates locked, PinFile lock)
       throws InterruptedException {
     return Result.of(
         wanted.subject(),

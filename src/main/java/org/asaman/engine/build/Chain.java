@@ -64,7 +64,7 @@ record Chain(
     LockedPackage entry = Optional.ofNullable(user.lock().packages().get(release)).orElseThrow();
     return new Job(
         new SdistRequest.ForBuild(release, List.of(), user.config(), Optional.of(entry.sdist())),
-        Optional.of(new Job.Locked(user.file(), user.lock(), entry, user.config())));
+        Optional.of(new Job.Locked(user.pinFile(), user.lock(), entry, user.config())));
   }
 
   /// Whether nobody asked for it.

@@ -8,18 +8,15 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.SimpleFileVisitor;
 import java.nio.file.attribute.BasicFileAttributes;
-import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.stream.Stream;
+import org.asaman.engine.checkout.MadeFolders;
 import org.asaman.formats.archive.CanonicalTarGz;
 import org.asaman.formats.archive.CanonicalTarGz.Item;
 import org.asaman.formats.problem.AsamanException;
 
 /// Packs the exported files of a commit, so that they are read with the checks of any archive.
 record CommitArchive(RunParts parts) {
-  /// Folders that hold what tools made, besides those with a tag or a virtual environment.
-  private static final Set<String> MADE = Set.of("__pycache__", "node_modules", ".tox", ".nox");
 
   Path pack(Path project, Path folder, String name) {
     Path archive = folder.resolve(name);
@@ -39,11 +36,7 @@ record CommitArchive(RunParts parts) {
         new SimpleFileVisitor<>() {
           @Override
           public FileVisitResult preVisitDirectory(Path folder, BasicFileAttributes facts) {
-            boolean made =
-                MADE.contains(String.valueOf(folder.getFileName()))
-                    || Stream.of("CACHEDIR.TAG", "pyvenv.cfg")
-                        .anyMatch(file -> Files.exists(folder.resolve(file)));
-            return made && !folder.equals(project)
+            return MadeFolders.includes(folder) && !folder.equals(project)
                 ? FileVisitResult.SKIP_SUBTREE
                 : FileVisitResult.CONTINUE;
           }

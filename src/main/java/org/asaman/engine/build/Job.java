@@ -7,6 +7,7 @@ import org.asaman.engine.lockfile.BuildLock;
 import org.asaman.engine.lockfile.LockedPackage;
 import org.asaman.engine.toolchain.PinnedToolchain;
 import org.asaman.formats.config.Config;
+import org.asaman.formats.problem.PinFile;
 
 /// One thing to be built, with its place in a lock or a record if it has one.
 public record Job(
@@ -25,7 +26,11 @@ public record Job(
   /// A package of a lock.
   ///
   /// @param config the settings that the lock was checked against
-  public record Locked(Path file, BuildLock lock, LockedPackage entry, Config config) {}
+  public record Locked(PinFile pinFile, BuildLock lock, LockedPackage entry, Config config) {
+    Path file() {
+      return pinFile.path();
+    }
+  }
 
   /// A package that was built before.
   ///

@@ -19,6 +19,7 @@ import org.asaman.engine.fetch.SourcePackage;
 import org.asaman.engine.store.Store;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.PinFile;
 import org.asaman.formats.problem.Problem;
 
 /// The crates of the packages of one run, each package's brought into the store once.
@@ -75,7 +76,7 @@ final class PackageCrates {
     };
   }
 
-  Map<Crate, Digest> files(SourcePackage source, LockedCrates locked, String lock)
+  Map<Crate, Digest> files(SourcePackage source, LockedCrates locked, PinFile lock)
       throws InterruptedException {
     Map<Crate, Digest> files = new TreeMap<>();
     vendored(source, locked, lock)
@@ -84,7 +85,7 @@ final class PackageCrates {
     return files;
   }
 
-  private Vendored vendored(SourcePackage source, LockedCrates locked, String lock)
+  private Vendored vendored(SourcePackage source, LockedCrates locked, PinFile lock)
       throws InterruptedException {
     Vendored found = vendored(source, locked.madeLocks());
     if (!found.crates().equals(locked.crates())) {

@@ -14,9 +14,10 @@ import org.asaman.engine.fetch.SdistRequest;
 import org.asaman.engine.fetch.SourcePackage;
 import org.asaman.engine.lockfile.BuildLock;
 import org.asaman.engine.lockfile.LockFile;
-import org.asaman.engine.source.SdistReader;
+import org.asaman.engine.source.SdistListing;
 import org.asaman.engine.store.Owners;
 import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.PinFile;
 import org.asaman.formats.problem.Problem;
 
 /// Turns a project's folder into a source distribution, and warns of what another clone would build
@@ -45,9 +46,9 @@ final class ProjectBuild {
     this.folder =
         parts.sources.get(
             checkout.files(),
-            checkout.directory(),
             project,
-            ProjectSettings.forSdist(project, parts.setup.host().environment()));
+            ProjectSettings.forSdist(
+                project, checkout.directory(), parts.setup.host().environment()));
   }
 
   /// Makes the source distribution, unless the job of an earlier Python has it.
@@ -119,7 +120,8 @@ final class ProjectBuild {
     }
     if (required || lock.toolchain().isPresent()) {
       throw new AsamanException(
-          new Problem.StaleLock(file.toString(), "it is for " + lock.interpreter(), ""));
+          new Problem.StaleLock(
+              new PinFile(file, PinFile.Kind.PROJECT_LOCK), "it is for " + lock.interpreter(), ""));
     }
     warn(
         file
@@ -161,8 +163,7 @@ final class ProjectBuild {
     name("uncommitted changes", checkout.uncommitted(), "commit or undo them");
     name(
         "untracked files in " + sdist.fileName(),
-        checkout.untrackedIn(
-            SdistReader.read(sdist.fileName(), sdist.fileName(), sdist.digest(), parts.store)),
+        checkout.untrackedIn(SdistListing.read(sdist.fileName(), sdist.digest(), parts.store)),
         "commit or remove them");
   }
 

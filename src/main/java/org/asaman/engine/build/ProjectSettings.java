@@ -27,7 +27,7 @@ public final class ProjectSettings {
 
   private ProjectSettings() {}
 
-  static PackageConfig forSdist(Path project, Map<String, String> caller) {
+  static PackageConfig forSdist(Path project, String directory, Map<String, String> caller) {
     Path file = project.resolve("pyproject.toml");
     Config config = Owners.settings(file);
     PackageConfig own =
@@ -50,7 +50,7 @@ public final class ProjectSettings {
         new TreeMap<>(),
         List.of(),
         List.of(),
-        "",
+        directory,
         own.timeout(),
         own.network());
   }

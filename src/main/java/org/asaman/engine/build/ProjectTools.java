@@ -13,6 +13,7 @@ import org.asaman.engine.lockfile.BuildLock;
 import org.asaman.engine.lockfile.LockFile;
 import org.asaman.engine.lockfile.LockedPackage;
 import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.PinFile;
 import org.asaman.formats.problem.Problem;
 
 /// The build tools of a project's folder: those of its lock, or else of a moment.
@@ -25,7 +26,7 @@ record ProjectTools(Path project, AsOf moment, Optional<BuildLock> lock) {
       return new RequirementSource.Resolved(() -> List.of(moment));
     }
     LockedPackage entry = lock.get().project();
-    String file = LockFile.ofProject(project).toString();
+    PinFile file = new PinFile(LockFile.ofProject(project), PinFile.Kind.PROJECT_LOCK);
     // Settings can add tools for the wheel, so the folder may ask for fewer.
     if (!source.buildSystem().backend().equals(entry.backend())
         || !entry.requires().containsAll(source.requires())

@@ -137,20 +137,21 @@ public final class RecipeBuilds {
     Attempts.Attempt attempt = parts.attempts.build(source, requirements, parts.offered, variant);
     Backend.Built built = parts.logs.built(source, attempt.result());
     Action action = parts.attempts.remember(attempt, built.isForAnyPlatform());
-    Digest wheel = built.wheel();
-    if (source.buildSystem().canonical()) {
-      long epoch =
-          variant.variable("SOURCE_DATE_EPOCH").map(Long::valueOf).orElse(Settings.DEFAULT_EPOCH);
-      wheel = new CanonicalForms(parts.store, epoch).of(source, built).digest();
-    }
-    return new Made(
-        built.fileName(),
-        wheel,
-        attempt.wheels(),
-        action.digest(),
-        PackageCrates.locked(attempt.crates(), parts.store).crates().stream()
-            .map(Object::toString)
-            .toList());
+    Made made =
+        new Made(
+            built.fileName(),
+            built.wheel(),
+            attempt.wheels(),
+            action.digest(),
+            PackageCrates.locked(attempt.crates(), parts.store).crates().stream()
+                .map(Object::toString)
+                .toList());
+    return source.buildSystem().canonical()
+        ? canonical(
+            source,
+            made,
+            variant.variable("SOURCE_DATE_EPOCH").map(Long::valueOf).orElse(Settings.DEFAULT_EPOCH))
+        : made;
   }
 
   /// The source with these pins beside what it asks for, or instead of that.

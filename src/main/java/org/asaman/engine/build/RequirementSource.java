@@ -16,6 +16,7 @@ import org.asaman.engine.lockfile.LockedPackage;
 import org.asaman.engine.python.Interpreter;
 import org.asaman.engine.source.BuildSystem;
 import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.PinFile;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.requirements.Requirement;
 
@@ -36,7 +37,7 @@ sealed interface RequirementSource {
   record Locked(
       BuildRequirements requirements,
       List<String> dynamic,
-      String file,
+      PinFile file,
       Optional<LockedCrates> crates)
       implements RequirementSource {
 
@@ -46,7 +47,7 @@ sealed interface RequirementSource {
       return new Locked(
           new BuildRequirements(List.of(), pins, Optional.empty(), new TreeSet<>()),
           dynamic,
-          file.toString(),
+          new PinFile(file, PinFile.Kind.RECORD_OR_RECIPE),
           crates);
     }
 
@@ -83,16 +84,13 @@ sealed interface RequirementSource {
         }
       }
       return new Locked(
-          requirements,
-          entry.dynamicRequires(),
-          locked.file().toString(),
-          Optional.of(entry.crates()));
+          requirements, entry.dynamicRequires(), locked.pinFile(), Optional.of(entry.crates()));
     }
 
     private static AsamanException stale(Job.Locked locked, String what) {
       return new AsamanException(
           new Problem.StaleLock(
-              locked.file().toString(),
+              locked.pinFile(),
               locked.entry().release().subject() + ": " + what,
               locked.entry().release().name().value()));
     }

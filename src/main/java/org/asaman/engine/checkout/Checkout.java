@@ -11,8 +11,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.asaman.engine.event.Event;
 import org.asaman.engine.event.Listener;
+import org.asaman.engine.source.SdistListing;
 import org.asaman.engine.source.SourceTree;
 import org.asaman.engine.store.Store;
 import org.asaman.formats.problem.AsamanException;
@@ -144,16 +146,22 @@ public final class Checkout {
   }
 
   /// The files of a source distribution that are copies of files which git does not track.
-  public List<String> untrackedIn(SourceTree sdist) {
+  public List<String> untrackedIn(SdistListing sdist) {
     Set<Path> tracked = new HashSet<>();
     trees.forEach(
         tree -> tree.tracked().keySet().forEach(path -> tracked.add(tree.top().resolve(path))));
     SourceTree own = files.below(directory);
-    return sdist.entries().keySet().stream()
+    Stream<String> copies =
+        sdist.files().entrySet().stream()
+            .filter(file ->
+                own.file(file.getKey()).stream()
+                    .allMatch(content -> content.hash().equals(file.getValue().sha256())))
+            .map(Map.Entry::getKey);
+    return Stream.concat(copies, sdist.links().stream())
         .filter(path ->
             own.entries().containsKey(path)
                 && !tracked.contains(top.resolve(directory).resolve(path)))
-        .filter(path -> own.file(path).isEmpty() || own.file(path).equals(sdist.file(path)))
+        .sorted()
         .toList();
   }
 }

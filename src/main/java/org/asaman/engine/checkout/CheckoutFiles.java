@@ -6,7 +6,6 @@ import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Set;
 import java.util.function.Consumer;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -19,8 +18,6 @@ import org.asaman.formats.buildrecord.BuildRecord;
 /// @param inGit whether git decides the version, so that old metadata must not
 record CheckoutFiles(
     Snapshot into, Path project, Path output, boolean inGit, Consumer<Event> events) {
-  /// Folders that tools made, besides those with a cache tag or a virtual environment.
-  private static final Set<String> MADE = Set.of("__pycache__", "node_modules", ".tox", ".nox");
 
   private static final Pattern BUILT = Pattern.compile(".*\\.(whl(\\..*json.*)?|tar\\.gz)");
 
@@ -89,11 +86,7 @@ record CheckoutFiles(
   }
 
   private boolean isMade(Path folder) {
-    String name = String.valueOf(folder.getFileName());
-    return MADE.contains(name)
-        || (inGit && name.endsWith(".egg-info"))
-        || Stream.of("CACHEDIR.TAG", "pyvenv.cfg")
-            .anyMatch(file -> Files.exists(folder.resolve(file)));
+    return MadeFolders.includes(folder) || (inGit && folder.toString().endsWith(".egg-info"));
   }
 
   private boolean isReadable(Path path) {

@@ -86,9 +86,9 @@ public record Sources(
 
   /// Takes the files of a checkout as a source.
   ///
-  /// @param directory where the project lies in them
   /// @param folder the project as the user named it
-  public SourcePackage get(SourceTree files, String directory, Path folder, PackageConfig own) {
+  /// @param own its `directory` is where the project lies in the files
+  public SourcePackage get(SourceTree files, Path folder, PackageConfig own) {
     Digest tree = store(files, store);
     String shown =
         folder.normalize().toString().isEmpty()
@@ -102,18 +102,9 @@ public record Sources(
             tree,
             Optional.empty(),
             Optional.empty(),
-            BuildSystem.ofFolder(files, directory, store, folder),
-            CargoFiles.of(files, directory)),
-        new PackageConfig(
-            Optional.empty(),
-            List.of(),
-            own.environment(),
-            own.configSettings(),
-            List.of(),
-            List.of(),
-            directory,
-            own.timeout(),
-            own.network()));
+            BuildSystem.ofFolder(files, own.directory(), store, folder),
+            CargoFiles.of(files, own.directory())),
+        own);
   }
 
   /// An extra source, checked against its hashes.

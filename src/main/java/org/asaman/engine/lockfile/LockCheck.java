@@ -15,6 +15,7 @@ import org.asaman.engine.index.PackageIndex;
 import org.asaman.engine.python.Interpreter;
 import org.asaman.formats.config.Config;
 import org.asaman.formats.digest.Digest;
+import org.asaman.formats.problem.PinFile;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.requirements.Hash;
 import org.asaman.formats.requirements.ProjectName;
@@ -33,7 +34,7 @@ public record LockCheck(
   ///
   /// @param shown the lock's file, for messages
   public static LockCheck of(
-      String shown,
+      PinFile shown,
       BuildLock lock,
       List<RequirementLine> lines,
       Config config,

@@ -25,6 +25,7 @@ import org.asaman.engine.python.Interpreter;
 import org.asaman.engine.toolchain.ToolchainChoice;
 import org.asaman.formats.config.Config;
 import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.PinFile;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.RequirementLine;
@@ -67,7 +68,12 @@ public record LockChoice(
           config.with(
               lock.binaries(ToolWheel.Origin.SEED), lock.binaries(ToolWheel.Origin.ALLOWED));
       LockCheck check =
-          LockCheck.of(file.toString(), lock, input.lines(), input.config(), interpreter);
+          LockCheck.of(
+              new PinFile(file, PinFile.Kind.REQUIREMENTS_LOCK),
+              lock,
+              input.lines(),
+              input.config(),
+              interpreter);
       kept.putAll(LockMaker.kept(lock, check, interpreter, upgrades));
       asOf.ifPresent(moment ->
           kept.values()

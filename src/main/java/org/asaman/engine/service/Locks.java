@@ -21,6 +21,7 @@ import org.asaman.engine.python.Interpreter;
 import org.asaman.engine.toolchain.ToolchainChoice;
 import org.asaman.formats.config.Config;
 import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.PinFile;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
@@ -57,7 +58,7 @@ record Locks(
                   new SdistRequest.Line(line, input.config(), Optional.empty()), Optional.empty()))
           .toList();
     }
-    Path shown = request.bundle().orElse(file);
+    Path shown = pinFile().path();
     if (request.bundle().isPresent()) {
       requireNoNetwork(lock.get());
     }
@@ -72,11 +73,11 @@ record Locks(
         "--exclude-newer has no effect with the lock file " + shown,
         "use it with asaman lock");
     LockCheck check =
-        LockCheck.of(shown.toString(), lock.get(), input.lines(), input.config(), interpreter);
+        LockCheck.of(pinFile(), lock.get(), input.lines(), input.config(), interpreter);
     AsamanException.throwIfAny(check.stale());
     requireToolchain(shown, lock.get());
     listener.on(new Event.Note("using the build tools pinned in " + shown));
-    return input.lines().stream().map(line -> job(line, shown, lock.get(), check)).toList();
+    return input.lines().stream().map(line -> job(line, lock.get(), check)).toList();
   }
 
   private void requireToolchain(Path shown, BuildLock lock) {
@@ -88,11 +89,11 @@ record Locks(
     }
   }
 
-  private Job job(RequirementLine line, Path shown, BuildLock lock, LockCheck check) {
+  private Job job(RequirementLine line, BuildLock lock, LockCheck check) {
     LockedPackage entry = Optional.ofNullable(check.found().get(line)).orElseThrow();
     return new Job(
         new SdistRequest.Line(line, input.config(), Optional.of(entry.sdist())),
-        Optional.of(new Job.Locked(shown, lock, entry, input.config())));
+        Optional.of(new Job.Locked(pinFile(), lock, entry, input.config())));
   }
 
   private Optional<BuildLock> lock(Path file) {
@@ -103,10 +104,7 @@ record Locks(
     if (own.isPresent()
         && !LockWriter.portable(own.get()).equals(LockWriter.portable(bundled.get()))) {
       throw new AsamanException(
-          new Problem.StaleLock(
-              String.valueOf(request.bundle().orElse(file)),
-              "it was made with a different " + file,
-              ""));
+          new Problem.StaleLock(pinFile(), "it was made with a different " + file, ""));
     }
     return bundled;
   }
@@ -140,5 +138,12 @@ record Locks(
     return "asaman lock "
         + (request.settings().fromSource() ? "--build-deps=source " : "")
         + input.path();
+  }
+
+  private PinFile pinFile() {
+    return request
+        .bundle()
+        .map(bundle -> new PinFile(bundle, PinFile.Kind.BUNDLE))
+        .orElse(new PinFile(LockFile.of(input.path()), PinFile.Kind.REQUIREMENTS_LOCK));
   }
 }

@@ -5,8 +5,10 @@ import java.io.InputStream;
 import java.io.OutputStream;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.asaman.engine.store.Store;
 import org.asaman.formats.archive.MemberSink;
@@ -16,7 +18,8 @@ import org.asaman.formats.digest.Digest;
 /// The files of an sdist as its archive has them, by path below the top folder.
 ///
 /// @param files what each holds, with the permission bits and the time that a tar states
-public record SdistListing(SortedMap<String, Member> files) {
+/// @param links the paths of symbolic links
+public record SdistListing(SortedMap<String, Member> files, Set<String> links) {
   /// One file.
   ///
   /// @param mode permission bits; none of a zip archive
@@ -27,7 +30,7 @@ public record SdistListing(SortedMap<String, Member> files) {
   public static SdistListing read(String fileName, Digest content, Store store) {
     Members members = new Members();
     SdistReader.give(members, fileName, fileName, content, store);
-    return new SdistListing(members.files);
+    return new SdistListing(members.files, members.links);
   }
 
   /// The timestamps of the files, in seconds since 1970.
@@ -38,6 +41,7 @@ public record SdistListing(SortedMap<String, Member> files) {
   private static final class Members implements MemberSink {
     private final SortedMap<String, Member> files = new TreeMap<>();
     private final SortedMap<String, TarFacts> facts = new TreeMap<>();
+    private final Set<String> links = new TreeSet<>();
 
     @Override
     public void directory(String path) {}
@@ -59,7 +63,9 @@ public record SdistListing(SortedMap<String, Member> files) {
     }
 
     @Override
-    public void symlink(String path, String target) {}
+    public void symlink(String path, String target) {
+      links.add(path.substring(path.indexOf('/') + 1));
+    }
 
     @Override
     public void tarFacts(String path, TarFacts stated) {

@@ -78,7 +78,7 @@ public sealed interface Problem {
 
   /// A build lock that does not fit what is asked, or the source. `what` says what changed;
   /// `upgrade` is the one project to lock again, or empty.
-  record StaleLock(String lock, String what, String upgrade) implements Problem {}
+  record StaleLock(PinFile lock, String what, String upgrade) implements Problem {}
 
   /// A generated file that is not what would be generated now; `differences` are told below it.
   record Outdated(String file, String what, List<String> differences, String hint)

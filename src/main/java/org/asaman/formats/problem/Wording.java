@@ -7,6 +7,7 @@ import java.nio.file.FileSystemException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.NotDirectoryException;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
@@ -71,11 +72,11 @@ public final class Wording {
           told(p.subject() + ": cannot install its build tools" + hint(p.hint()), p.detail());
       case Problem.StaleLock p ->
           Stream.of(
-              p.lock()
+              p.lock().path()
                   + ": is out of date: "
                   + p.what()
-                  + "; check what changed, then run asaman lock "
-                  + lockArguments(p));
+                  + "; check what changed, then "
+                  + renewal(p));
       case Problem.Outdated p -> told(p.file() + ": " + p.what() + hint(p.hint()), p.differences());
       case Problem.Cycle p -> {
         boolean one = p.subjects().size() == 1;
@@ -133,13 +134,17 @@ public final class Wording {
     return hint.isEmpty() ? "" : "; " + hint;
   }
 
-  private static String lockArguments(Problem.StaleLock p) {
-    String project = p.lock().replaceFirst("(^|/)pyproject\\.build\\.toml$", "");
-    if (!project.equals(p.lock())) {
-      return project.isEmpty() ? "." : project;
-    }
-    return (p.upgrade().isEmpty() ? "" : "--upgrade " + p.upgrade() + " ")
-        + (p.lock().endsWith(".toml") ? "FILE" : "FILE and asaman bundle FILE");
+  private static String renewal(Problem.StaleLock p) {
+    String lock =
+        "run asaman lock "
+            + (p.upgrade().isEmpty() ? "" : "--upgrade " + p.upgrade() + " ")
+            + "FILE";
+    return switch (p.lock().kind()) {
+      case PROJECT_LOCK -> "run asaman lock " + Objects.toString(p.lock().path().getParent(), ".");
+      case REQUIREMENTS_LOCK -> lock;
+      case BUNDLE -> lock + " and asaman bundle FILE";
+      case RECORD_OR_RECIPE -> "make this file again";
+    };
   }
 
   /// A number with its noun, such as `1 wheel` or `2 wheels`.

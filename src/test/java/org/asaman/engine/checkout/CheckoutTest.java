@@ -12,9 +12,14 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
 import org.asaman.engine.process.ChildProcess;
+import org.asaman.engine.source.SdistListing;
 import org.asaman.engine.source.SourceTree;
 import org.asaman.engine.store.Store;
+import org.asaman.formats.digest.Digest;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -105,5 +110,23 @@ final class CheckoutTest {
     assertThat(copy.resolve("mirror/refs/tags/v1.3")).exists();
     assertThat(copy.resolve("sample/config"))
         .hasSameBinaryContentAs(project.resolve("sample/config"));
+  }
+
+  @Test
+  void namesUntrackedCopiesAndLinksButNotGeneratedFiles() throws Exception {
+    Path project = repository("project");
+    Files.writeString(project.resolve("new.py"), "");
+    Files.writeString(project.resolve("PKG-INFO"), "old");
+    Files.createSymbolicLink(project.resolve("link.py"), Path.of("module.py"));
+    var empty =
+        new SdistListing.Member(Digest.ofUtf8("").hash(), Optional.empty(), Optional.empty());
+    var sdist =
+        new SdistListing(
+            new TreeMap<>(Map.of("module.py", empty, "new.py", empty, "PKG-INFO", empty)),
+            Set.of("link.py"));
+    try (Store store = Store.open(folder.resolve("store"))) {
+      assertThat(Checkout.read(project, folder, true, store, WITH_GIT, _ -> {}).untrackedIn(sdist))
+          .containsExactly("link.py", "new.py");
+    }
   }
 }

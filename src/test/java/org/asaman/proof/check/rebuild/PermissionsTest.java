@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import org.asaman.engine.source.SdistListing;
@@ -48,6 +49,6 @@ final class PermissionsTest {
     TreeMap<String, Integer> modes = new TreeMap<>(Map.of("a.py", module, "LICENSE", licence));
     return new Permissions(
         new WheelFacts(Optional.empty(), Optional.empty(), new TreeSet<>(), modes, 3, hashes),
-        new SdistListing(source));
+        new SdistListing(source, Set.of()));
   }
 }

@@ -1,0 +1,22 @@
+package org.asaman.formats.problem;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.nio.file.Path;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+final class PinFileTest {
+  @ParameterizedTest
+  @CsvSource({
+    "pyproject.build.toml, PROJECT_LOCK, run asaman lock .",
+    "lib/pyproject.build.toml, PROJECT_LOCK, run asaman lock lib",
+    "pyproject.build.toml, REQUIREMENTS_LOCK, run asaman lock --upgrade a FILE",
+    "all.toml, BUNDLE, run asaman lock --upgrade a FILE and asaman bundle FILE",
+    "a.json, RECORD_OR_RECIPE, make this file again"
+  })
+  void theKindDecidesTheAdvice(Path path, PinFile.Kind kind, String advice) {
+    assertThat(Wording.oneLine(new Problem.StaleLock(new PinFile(path, kind), "why", "a")))
+        .isEqualTo(path + ": is out of date: why; check what changed, then " + advice);
+  }
+}
