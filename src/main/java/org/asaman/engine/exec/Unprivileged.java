@@ -96,7 +96,12 @@ record Unprivileged(HostSystem host, Sandbox sandbox, BoxLimits limits, boolean 
         sandbox.commandLine(
             shown, box, STAGE.resolve("scratch"), source -> reachable(source, staged)));
     line.addAll(List.of("unshare", "--mount", "--propagation", "private", "--", "sh", "-c"));
-    line.add(start(filter) + staging(staged, scratch) + "exec " + Unshare.quote(words) + "\n");
+    line.add(
+        start(filter)
+            + staging(staged, scratch, folder.resolve("fstab"))
+            + "exec "
+            + Unshare.quote(words)
+            + "\n");
     return line;
   }
 
@@ -146,15 +151,41 @@ record Unprivileged(HostSystem host, Sandbox sandbox, BoxLimits limits, boolean 
     }
   }
 
-  private static String staging(Map<Path, Path> staged, Path scratch) {
-    StringBuilder script = new StringBuilder();
-    script.append("S=").append(Unshare.quote(scratch.toString())).append('\n');
-    script.append("mount -t tmpfs -o mode=0755 tmpfs \"$S\"\nmkdir \"$S/scratch\"\n");
+  /// One `mount` makes all binds from a table, because starting it costs more than mounting.
+  private static String staging(Map<Path, Path> staged, Path scratch, Path table)
+      throws IOException {
+    StringBuilder folders = new StringBuilder("mkdir scratch");
+    StringBuilder files = new StringBuilder();
+    StringBuilder binds = new StringBuilder();
     staged.forEach((source, place) -> {
-      String target = "\"$S/" + place.getFileName() + "\"";
-      script.append(Files.isDirectory(source) ? "mkdir " : ": > ").append(target).append('\n');
-      script.append("mount --rbind " + Unshare.quote(source.toString()) + " " + target + "\n");
+      Path name = STAGE.relativize(place);
+      if (Files.isDirectory(source)) {
+        folders.append(" " + name);
+      } else {
+        files.append(": > " + name + "\n");
+      }
+      binds.append(field(source) + " " + field(scratch.resolve(name)) + " none rbind 0 0\n");
     });
-    return script.append("mount --rbind \"$S\" ").append(STAGE).append("\ncd /\n").toString();
+    Files.writeString(table, binds);
+    return "S="
+        + Unshare.quote(scratch.toString())
+        + "\nmount -n -t tmpfs -o mode=0755 tmpfs \"$S\"\ncd \"$S\"\n"
+        + folders
+        + "\n"
+        + files
+        + "cd /\nmount -n --all --fstab "
+        + Unshare.quote(table.toString())
+        + "\nmount -n --move \"$S\" "
+        + STAGE
+        + "\n";
+  }
+
+  /// A path as fstab(5) spells it.
+  private static String field(Path path) {
+    return path.toString()
+        .replace("\\", "\\134")
+        .replace(" ", "\\040")
+        .replace("\t", "\\011")
+        .replace("\n", "\\012");
   }
 }
