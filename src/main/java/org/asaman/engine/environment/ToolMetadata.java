@@ -1,7 +1,5 @@
 package org.asaman.engine.environment;
 
-import java.io.IOException;
-import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -11,10 +9,7 @@ import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.asaman.engine.index.DistributionFile;
-import org.asaman.formats.archive.Limits;
-import org.asaman.formats.archive.ZipArchive;
 import org.asaman.formats.digest.Digest;
-import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.requirements.Marker;
 import org.asaman.formats.requirements.MetadataHeaders;
 import org.asaman.formats.requirements.ProjectName;
@@ -39,7 +34,7 @@ record ToolMetadata(ProjectName name, List<Requirement> requirements, Set<String
 
   /// @throws NeedsUvException if the wheel disagrees with its index, or is for another Python
   static ToolMetadata read(Path wheel, DistributionFile listed, Version python) {
-    byte[] content = content(wheel);
+    byte[] content = WheelMetadata.content(wheel, MOST_BYTES).orElseThrow(NeedsUvException::new);
     MetadataHeaders headers = MetadataHeaders.parse(content);
     WheelName name = WheelName.parse(listed.filename());
     List<String> requirements = headers.all("Requires-Dist");
@@ -61,17 +56,6 @@ record ToolMetadata(ProjectName name, List<Requirement> requirements, Set<String
         headers.all("Provides-Extra").stream()
             .map(ProjectName::normalise)
             .collect(Collectors.toSet()));
-  }
-
-  private static byte[] content(Path wheel) {
-    try (ZipArchive archive = ZipArchive.open(wheel, Limits.DEFAULT);
-        InputStream in =
-            archive.read(
-                WheelMetadata.member(archive, "METADATA").orElseThrow(NeedsUvException::new))) {
-      return in.readNBytes(MOST_BYTES);
-    } catch (IOException e) {
-      throw AsamanException.unreadable(wheel, e);
-    }
   }
 
   /// The requirements that apply to an interpreter with these extras.

@@ -154,11 +154,12 @@ public record DistributionFile(
 
   /// A file's name, as an index may give it: not a path.
   public static boolean isFileName(String name) {
-    return !name.isEmpty()
-        && !name.equals(".")
-        && !name.equals("..")
-        && name.length() <= 255
-        && name.chars().noneMatch(c -> c == '/' || c == '\\' || Character.isISOControl(c));
+    for (char c : name.toCharArray()) {
+      if (c == '/' || c == '\\' || Character.isISOControl(c)) {
+        return false;
+      }
+    }
+    return !name.isEmpty() && !name.equals(".") && !name.equals("..") && name.length() <= 255;
   }
 
   /// The hashes in `#sha256=...`; md5 and other weak ones count as none.

@@ -8,6 +8,8 @@ import java.nio.charset.Charset;
 import java.nio.charset.IllegalCharsetNameException;
 import java.time.Instant;
 import java.time.format.DateTimeParseException;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -269,13 +271,16 @@ final class SimplePage implements Transport.Exchange<Optional<SimplePage.Listing
   }
 
   private static List<Hash> hashes(JsonNode hashes) {
-    return hashes
-        .propertyStream()
-        .flatMap(entry ->
-            entry.getValue().stringValueOpt().stream()
-                .flatMap(hex -> DistributionFile.hash(entry.getKey(), hex).stream()))
-        .sorted()
-        .toList();
+    List<Hash> found = new ArrayList<>();
+    for (var entry : hashes.properties()) {
+      entry
+          .getValue()
+          .stringValueOpt()
+          .flatMap(hex -> DistributionFile.hash(entry.getKey(), hex))
+          .ifPresent(found::add);
+    }
+    Collections.sort(found);
+    return List.copyOf(found);
   }
 
   private static Optional<Instant> instant(String text) {

@@ -70,6 +70,9 @@ final class Urls {
   }
 
   private static String escape(String text) {
+    if (isPlain(text)) {
+      return text;
+    }
     int hash = text.indexOf('#') + 1;
     String fragment = text.substring(hash).replace("#", "%23");
     return ILLEGAL
@@ -191,7 +194,9 @@ final class Urls {
 
   /// `%XX` unescaped, nothing else.
   static String decode(String escaped) {
-    return URLDecoder.decode(escaped.replace("+", "%2B"), StandardCharsets.UTF_8);
+    return escaped.indexOf('%') < 0
+        ? escaped
+        : URLDecoder.decode(escaped.replace("+", "%2B"), StandardCharsets.UTF_8);
   }
 
   /// The address for a message: without credentials, query and fragment.
@@ -210,5 +215,18 @@ final class Urls {
     int start = bare.indexOf("://") + 3;
     int at = bare.lastIndexOf('@');
     return at < 0 ? bare : (start < 3 ? "" : bare.substring(0, start)) + bare.substring(at + 1);
+  }
+
+  /// Whether an address surely needs no escaping, as most of the thousands on a page.
+  private static boolean isPlain(String text) {
+    for (char c : text.toCharArray()) {
+      if (!(c >= 'a' && c <= 'z')
+          && !(c >= '-' && c <= ':')
+          && !(c >= 'A' && c <= 'Z')
+          && c != '_') {
+        return false;
+      }
+    }
+    return true;
   }
 }

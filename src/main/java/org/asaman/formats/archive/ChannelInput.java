@@ -20,12 +20,9 @@ final class ChannelInput extends BulkInput {
 
   /// Reads exactly these bytes, as a little-endian buffer; `length` must be small.
   static ByteBuffer readFully(FileChannel channel, long position, int length) throws IOException {
-    byte[] bytes = new ChannelInput(channel, position, position + length).readNBytes(length);
+    byte[] bytes = new byte[length];
+    int _ = new ChannelInput(channel, position, position + length).readNBytes(bytes, 0, length);
     return ByteBuffer.wrap(bytes).order(ByteOrder.LITTLE_ENDIAN);
-  }
-
-  long position() {
-    return position;
   }
 
   @Override

@@ -90,7 +90,7 @@ final class Deflation {
 
   private static void deflate(Deflater deflater, byte[] input, int flush, OutputStream out)
       throws IOException {
-    byte[] output = new byte[INPUT];
+    byte[] output = new byte[Math.min(INPUT, 2 * input.length + 64)];
     int from = 0;
     boolean ends;
     do {

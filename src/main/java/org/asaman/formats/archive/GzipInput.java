@@ -26,7 +26,7 @@ public final class GzipInput extends InflaterInputStream {
 
   /// Reads the header; the stream is closed with this one.
   public GzipInput(InputStream in) throws IOException {
-    super(in, new Inflater(true), 1 << 13);
+    super(in, new Inflater(true), 1 << 16);
     this.header = readHeader();
     crc.reset();
   }

@@ -11,7 +11,7 @@ import java.util.zip.ZipException;
 
 /// The unpacked content of one ZIP member; what does not fit its header is refused while it is
 /// read, and before its last byte is given.
-final class MemberInput extends BulkInput {
+final class MemberInput extends SizedInput {
   private final ZipMember member;
   private final ArchiveReading reading;
   private final Inflater inflater = new Inflater(true);
@@ -29,7 +29,8 @@ final class MemberInput extends BulkInput {
         new CheckedInputStream(
             member.method() == ZipFormat.STORED
                 ? packed
-                : new InflaterInputStream(packed, inflater, 1 << 13),
+                : new InflaterInputStream(
+                    packed, inflater, Math.clamp(member.compressedSize(), 1, 1 << 15)),
             new CRC32());
   }
 
@@ -48,6 +49,11 @@ final class MemberInput extends BulkInput {
       checkEnd();
     }
     return n == 0 ? -1 : n;
+  }
+
+  @Override
+  long left() {
+    return left;
   }
 
   @Override

@@ -32,6 +32,11 @@ final class MemberTree {
 
   private final ArchiveReading reading;
   private final Node root = new Node("", Kind.FOLDER);
+
+  /// Neighbours mostly share their folder, whose path is then not checked again.
+  private String lastFolder = "";
+
+  private Node lastParent = root;
   private int nodes;
   private long nameBytes;
 
@@ -42,23 +47,33 @@ final class MemberTree {
   /// Adds a member, and the folders its path implies.
   void add(String path, Kind kind) {
     checkLengths(path);
-    String[] parts = path.split("/", -1);
-    reading.refuseIf(
-        parts.length > Limits.DEPTH, path, "is nested more than " + Limits.DEPTH + " folders deep");
-    Node node = root;
-    for (int i = 0; i < parts.length; i++) {
-      checkPart(path, parts[i], i == 0);
-      if (node.kind != Kind.FOLDER) {
-        String found = node.kind.name().toLowerCase(Locale.ROOT);
-        throw reading.refused(path, "lies under a " + found + ", not a folder");
-      }
-      node = child(node, path, parts[i], i == parts.length - 1 ? kind : Kind.FOLDER);
+    int start = path.lastIndexOf('/') + 1;
+    if (start != lastFolder.length() || !path.startsWith(lastFolder)) {
+      lastParent = parent(path);
+      lastFolder = path.substring(0, start);
     }
+    Node node = child(lastParent, path, path.substring(start), kind);
     reading.refuseIf(node.given || node.kind != kind, path, "appears more than once");
     node.given = true;
   }
 
+  private Node parent(String path) {
+    String[] parts = path.split("/", -1);
+    reading.refuseIf(
+        parts.length > Limits.DEPTH, path, "is nested more than " + Limits.DEPTH + " folders deep");
+    Node node = root;
+    for (int i = 0; i < parts.length - 1; i++) {
+      node = child(node, path, parts[i], Kind.FOLDER);
+    }
+    return node;
+  }
+
   private Node child(Node parent, String path, String part, Kind kind) {
+    checkPart(path, part, parent.name.isEmpty());
+    if (parent.kind != Kind.FOLDER) {
+      String found = parent.kind.name().toLowerCase(Locale.ROOT);
+      throw reading.refused(path, "lies under a " + found + ", not a folder");
+    }
     Node child = parent.children.computeIfAbsent(fold(part), _ -> grow(path, part, kind));
     if (!child.name.equals(part)) {
       throw reading.refused(path, "differs from '" + child.name + "' only in case or Unicode form");
@@ -140,8 +155,7 @@ final class MemberTree {
 
   /// Whether a name is printable ASCII without a backslash, as nearly all are.
   private static boolean isPlain(String name) {
-    for (int i = 0; i < name.length(); i++) {
-      char c = name.charAt(i);
+    for (char c : name.toCharArray()) {
       if (c < ' ' || c > '~' || c == '\\') {
         return false;
       }

@@ -43,11 +43,7 @@ public record PlainTar(OutputStream out) {
     octal(header, 136, 11, 0);
     header[156] = (byte) type;
     System.arraycopy(MAGIC, 0, header, 257, MAGIC.length);
-    int sum = 8 * ' ';
-    for (byte b : header) {
-      sum += b & 255;
-    }
-    octal(header, 148, 7, sum);
+    octal(header, 148, 7, TarHeader.checksum(header));
     out.write(header);
     out.write(content);
     out.write(ZEROS, 0, -content.length & (BLOCK - 1));

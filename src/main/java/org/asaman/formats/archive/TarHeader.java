@@ -9,6 +9,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.zip.Adler32;
 
 /// One 512-byte tar header (POSIX.1-1988 ustar, GNU, or the older v7 form).
 ///
@@ -20,6 +21,7 @@ record TarHeader(String name, String link, char type, long size, boolean old, Ta
   private static final int MAGIC = 257;
   private static final byte[] USTAR = "ustar\00000".getBytes(StandardCharsets.US_ASCII);
   private static final byte[] GNU = "ustar  \0".getBytes(StandardCharsets.US_ASCII);
+  private static final byte[] ZEROS = new byte[BLOCK];
   private static final byte[] V7 = new byte[8];
 
   static TarHeader parse(byte[] block, ArchiveReading reading) {
@@ -89,21 +91,37 @@ record TarHeader(String name, String link, char type, long size, boolean old, Ta
   }
 
   private static boolean hasValidChecksum(byte[] block) {
-    long sum = 8 * ' ';
-    for (int i = 0; i < BLOCK; i++) {
-      sum += i >= CHECKSUM && i < CHECKSUM + 8 ? 0 : block[i] & 0xff;
+    return number(block, CHECKSUM, 8).equals(OptionalLong.of(checksum(block)));
+  }
+
+  /// The sum of a header's bytes, with spaces in place of the checksum itself.
+  static int checksum(byte[] block) {
+    // The low half of an Adler-32 is 1 plus the sum of up to 256 bytes, and native code computes
+    // it.
+    Adler32 adler = new Adler32();
+    int sum = 0;
+    for (int at = 0; at < BLOCK; at += 256) {
+      adler.reset();
+      adler.update(block, at, 256);
+      sum += ((int) adler.getValue() & 0xffff) - 1;
     }
-    return number(block, CHECKSUM, 8).equals(OptionalLong.of(sum));
+    for (int at = CHECKSUM; at < CHECKSUM + 8; at++) {
+      sum += ' ' - (block[at] & 0xff);
+    }
+    return sum;
   }
 
   /// UTF-8 up to the first NUL or the field's end; after a NUL there may be NULs only.
   private static String text(
       byte[] block, int offset, int length, String what, ArchiveReading reading) {
+    if (Arrays.equals(block, offset, offset + length, ZEROS, 0, length)) {
+      return "";
+    }
     int end = offset + length;
     while (end > offset && block[end - 1] == 0) {
       end--;
     }
-    return (end == offset ? Optional.of("") : utf8(Arrays.copyOfRange(block, offset, end)))
+    return utf8(Arrays.copyOfRange(block, offset, end))
         .filter(text -> text.indexOf(0) < 0)
         .orElseThrow(() ->
             reading.refused(
@@ -114,6 +132,10 @@ record TarHeader(String name, String link, char type, long size, boolean old, Ta
 
   /// Empty where the bytes are no UTF-8.
   static Optional<String> utf8(byte[] bytes) {
+    String lenient = new String(bytes, StandardCharsets.UTF_8);
+    if (lenient.indexOf('\ufffd') < 0) {
+      return Optional.of(lenient);
+    }
     try {
       return Optional.of(
           StandardCharsets.UTF_8.newDecoder().decode(ByteBuffer.wrap(bytes)).toString());

@@ -204,8 +204,9 @@ final class TarReader {
   }
 
   private byte[] read(int length) throws IOException {
-    byte[] bytes = in.readNBytes(length);
-    reading.refuseIf(bytes.length < length, "", "is cut short: the tar archive has no end");
+    byte[] bytes = new byte[length];
+    reading.refuseIf(
+        in.readNBytes(bytes, 0, length) < length, "", "is cut short: the tar archive has no end");
     return bytes;
   }
 
@@ -214,13 +215,18 @@ final class TarReader {
   }
 
   /// One member's content, for as long as the member is the current one.
-  private final class Content extends BulkInput {
+  private final class Content extends SizedInput {
     private final String path;
     private long left;
 
     Content(String path, long size) {
       this.path = path;
       this.left = size;
+    }
+
+    @Override
+    long left() {
+      return left;
     }
 
     @Override

@@ -91,7 +91,7 @@ public final class ZipArchive implements AutoCloseable {
     long left = reading.limits().unpackedBytesOf(channel.size());
     List<ZipMember> directory = new ArrayList<>();
     long start = end.directoryOffset();
-    ChannelInput headers = new ChannelInput(channel, start, start + end.directorySize());
+    HeaderInput headers = new HeaderInput(channel, start, start + end.directorySize(), 1 << 16);
     for (long i = 0; i < end.entries(); i++) {
       reading.checkTime();
       ZipMember member = new ZipHeaders(channel, reading).next(headers);
@@ -107,7 +107,9 @@ public final class ZipArchive implements AutoCloseable {
       directory.add(member);
     }
     reading.refuseIf(
-        headers.read() >= 0, "", "has more in its central directory than its end record says");
+        headers.take(1).length > 0,
+        "",
+        "has more in its central directory than its end record says");
     return directory;
   }
 

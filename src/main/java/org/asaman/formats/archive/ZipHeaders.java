@@ -17,7 +17,7 @@ record ZipHeaders(FileChannel channel, ArchiveReading reading) {
       ZipFormat.FLAGS_DEFLATE_LEVEL | ZipFormat.FLAG_DESCRIPTOR | ZipFormat.FLAG_UTF8;
 
   /// The next member of a central directory, without what only its local header says.
-  ZipMember next(ChannelInput headers) throws IOException {
+  ZipMember next(HeaderInput headers) throws IOException {
     String tooShort = "has a central directory that is too short";
     long offset = headers.position();
     ByteBuffer head = part(headers, ZipFormat.CENTRAL_SIZE, "", tooShort);
@@ -60,9 +60,9 @@ record ZipHeaders(FileChannel channel, ArchiveReading reading) {
   /// The next bytes of a header, as a little-endian buffer.
   ///
   /// @param tooShort why the member is refused if there are fewer
-  private ByteBuffer part(ChannelInput header, int length, String member, String tooShort)
+  private ByteBuffer part(HeaderInput header, int length, String member, String tooShort)
       throws IOException {
-    byte[] bytes = header.readNBytes(length);
+    byte[] bytes = header.take(length);
     if (bytes.length < length) {
       throw reading.refused(member, tooShort);
     }
@@ -111,7 +111,7 @@ record ZipHeaders(FileChannel channel, ArchiveReading reading) {
   ZipMember located(ZipMember central, long limit) throws IOException {
     String member = central.name();
     String overlaps = "overlaps what follows it";
-    ChannelInput header = new ChannelInput(channel, central.localOffset(), limit);
+    HeaderInput header = new HeaderInput(channel, central.localOffset(), limit, 256);
     ByteBuffer head = part(header, ZipFormat.LOCAL_SIZE, member, overlaps);
     if (head.getInt(0) != ZipFormat.LOCAL) {
       throw reading.refused(member, "has no local header where the central directory says");

@@ -1,8 +1,10 @@
 package org.asaman.formats.requirements;
 
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /// The header fields of core metadata (METADATA, PKG-INFO) and WHEEL, as Python's email parser
@@ -16,14 +18,19 @@ public record MetadataHeaders(List<Field> fields) {
   public record Field(String name, String value) {}
 
   private static final Pattern FIELD =
-      Pattern.compile("\\G([!-9;-~]+):([^\n]*+(?:\n[ \t][^\n]*+)*+)(?:\n|\\z)");
+      Pattern.compile("([!-9;-~]+):([^\n]*+(?:\n[ \t][^\n]*+)*+)(?:\n|\\z)");
 
   /// Reads UTF-8; bytes that are none become replacement characters, which no name or version
   /// holds.
   public static MetadataHeaders parse(byte[] content) {
-    String text = new String(content, StandardCharsets.UTF_8).replaceAll("\r\n?", "\n");
-    return new MetadataHeaders(
-        FIELD.matcher(text).results().map(m -> new Field(m.group(1), m.group(2))).toList());
+    String text =
+        new String(content, StandardCharsets.UTF_8).replace("\r\n", "\n").replace('\r', '\n');
+    List<Field> fields = new ArrayList<>();
+    Matcher field = FIELD.matcher(text);
+    for (int at = 0; field.region(at, text.length()).lookingAt(); at = field.end()) {
+      fields.add(new Field(field.group(1), field.group(2)));
+    }
+    return new MetadataHeaders(List.copyOf(fields));
   }
 
   /// The values of every field of that name, in order, without the white space around them.

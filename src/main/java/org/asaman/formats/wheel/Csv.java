@@ -56,7 +56,11 @@ final class Csv {
   }
 
   private static String quoted(String field) {
-    boolean plain = field.chars().noneMatch(c -> c == ',' || c == '"' || c == '\r' || c == '\n');
+    boolean plain =
+        field.indexOf(',') < 0
+            && field.indexOf('"') < 0
+            && field.indexOf('\r') < 0
+            && field.indexOf('\n') < 0;
     return plain ? field : '"' + field.replace("\"", "\"\"") + '"';
   }
 }

@@ -23,13 +23,18 @@ public final class WheelMetadata {
 
   /// The fields; none if the wheel has no METADATA.
   public static MetadataHeaders of(Path wheel) {
+    return MetadataHeaders.parse(content(wheel, LIMIT).orElse(new byte[0]));
+  }
+
+  /// The first bytes of METADATA, if the wheel has one.
+  public static Optional<byte[]> content(Path wheel, int most) {
     try (ZipArchive archive = ZipArchive.open(wheel, Limits.DEFAULT)) {
       Optional<ZipMember> metadata = member(archive, "METADATA");
       if (metadata.isEmpty()) {
-        return MetadataHeaders.parse(new byte[0]);
+        return Optional.empty();
       }
       try (InputStream in = archive.read(metadata.get())) {
-        return MetadataHeaders.parse(in.readNBytes(LIMIT));
+        return Optional.of(in.readNBytes(most));
       }
     } catch (IOException e) {
       throw AsamanException.unreadable(wheel, e);
@@ -38,8 +43,10 @@ public final class WheelMetadata {
 
   /// A file of `.dist-info`, if there is one of that name.
   public static Optional<ZipMember> member(ZipArchive archive, String name) {
+    String ending = ".dist-info/" + name;
     return archive.members().stream()
-        .filter(member -> member.name().matches("[^/]+\\.dist-info/" + Pattern.quote(name)))
+        .filter(member -> member.name().endsWith(ending))
+        .filter(member -> member.name().matches("[^/]+" + Pattern.quote(ending)))
         .findFirst();
   }
 
