@@ -113,16 +113,9 @@ record Attempts(RunParts parts) {
     return asks ? List.of("wheel") : List.of();
   }
 
-  /// Has the build requirements of a package resolved, fetched and unpacked before their turn
-  /// comes.
-  void prepare(SourcePackage source, RequirementSource from, ToolWheels wheels) {
-    List<ToolWheel> tools =
-        wheels.of(source.subject(), requirements(source, expected(source, from), from).pins());
-    if (parts.setup.cluster().isEmpty()
-        && parts.settings.isolation()
-        && parts.settings.jobs() > 1) {
-      parts.environments.layOutAhead(source.subject(), tools);
-    }
+  /// Resolves and fetches the tools of a package's first attempt.
+  List<ToolWheel> firstTools(SourcePackage source, RequirementSource from, ToolWheels wheels) {
+    return wheels.of(source.subject(), requirements(source, expected(source, from), from).pins());
   }
 
   /// @param expected what the backend will ask for, which saves asking it in a smaller environment

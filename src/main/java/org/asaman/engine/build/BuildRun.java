@@ -28,6 +28,8 @@ import org.asaman.formats.problem.SetupException;
 /// One run: fetches and reads every sdist, then builds, so many at once and each after those that
 /// it needs; no failure stops another package that does not need the one that failed.
 final class BuildRun<T> {
+  private static final long LARGE = 256 << 10;
+
   private final RunParts parts;
   private final WheelHandler<T> handler;
   private final Chain chain;
@@ -53,23 +55,21 @@ final class BuildRun<T> {
   List<T> run() throws InterruptedException {
     int tasks = chain.jobs().size();
     parts.listener.on(new Event.Planned(tasks));
-    List<Optional<SourcePackage>> sources =
-        Parallel.fetch(IntStream.range(0, tasks).boxed().toList(), this::fetch);
-    for (int task = 0; task < chain.asked(); task++) {
-      if (sources.get(task).isPresent() && !chain.isNeeded(task)) {
-        Optional<T> known = handler.known(sources.get(task).get());
-        if (known.isPresent()) {
-          ended.put(task, new Ended.Known<>(known.get()));
-        }
-      }
-    }
-    Optional<Instant> newest =
-        sources.stream()
-            .flatMap(Optional::stream)
-            .flatMap(source -> source.sdist().uploadTime().stream())
-            .max(Comparator.naturalOrder());
-    try (Parallel.Begun _ = Parallel.begin(ahead(sources, newest))) {
-      new Schedule(chain.before())
+    try (Preparation preparation = new Preparation(parts)) {
+      List<Optional<SourcePackage>> sources =
+          Parallel.fetch(
+              IntStream.range(0, tasks).boxed().toList(),
+              task -> {
+                Optional<SourcePackage> source = fetch(task);
+                source.ifPresent(found -> prepare(task, found, preparation));
+                return source;
+              });
+      Optional<Instant> newest =
+          sources.stream()
+              .flatMap(Optional::stream)
+              .flatMap(source -> source.sdist().uploadTime().stream())
+              .max(Comparator.naturalOrder());
+      new Schedule(chain.before(), task -> effort(sources.get(task)))
           .run(
               parts.settings.jobs(),
               task -> {
@@ -96,18 +96,25 @@ final class BuildRun<T> {
     return Objects.requireNonNull(ended.get(task), "the task did not run");
   }
 
-  /// What is waited for before a package can be built: begun while others are.
-  private List<Runnable> ahead(List<Optional<SourcePackage>> sources, Optional<Instant> newest) {
-    List<Runnable> all = new ArrayList<>();
-    for (int task = 0; task < sources.size(); task++) {
-      Job job = chain.jobs().get(task);
-      if (chain.graph(job).isEmpty() && !ended.containsKey(task)) {
-        SourcePackage source = sources.get(task).orElseThrow();
-        all.add(() ->
-            parts.attempts.prepare(source, requirements(job, source, newest), parts.wheels(job)));
-      }
+  /// Takes the wheel of an earlier interpreter, or else begins to get the package's tools.
+  private void prepare(int task, SourcePackage source, Preparation preparation) {
+    Job job = chain.jobs().get(task);
+    Optional<T> known =
+        task < chain.asked() && !chain.isNeeded(task) ? handler.known(source) : Optional.empty();
+    if (known.isPresent()) {
+      ended.put(task, new Ended.Known<>(known.get()));
+    } else if (chain.graph(job).isEmpty()) {
+      preparation.begin(
+          source, () -> requirements(job, source, Optional.empty()), parts.wheels(job));
     }
-    return all;
+  }
+
+  /// Large sdists start first, so that no processor waits for one at the end. Small ones keep the
+  /// order of their lines.
+  private long effort(Optional<SourcePackage> source) {
+    return parts.settings.jobs() == 1
+        ? 0
+        : source.map(one -> one.sdist().digest().size() / LARGE).orElse(0L);
   }
 
   /// Says what a chain came to: the table at the end has only what was asked for.

@@ -22,41 +22,14 @@ public final class Parallel {
 
   /// For work that mostly waits for others.
   public static <T, R> List<R> fetch(List<T> all, Work<T, R> work) throws InterruptedException {
-    return run(waiting(FETCHES_AT_ONCE), all, work);
+    return run(
+        Executors.newFixedThreadPool(FETCHES_AT_ONCE, Thread.ofVirtual().factory()), all, work);
   }
 
   /// For work that starts programs, which end with the thread that started them.
   public static <T, R> List<R> build(int jobs, List<T> all, Work<T, R> work)
       throws InterruptedException {
     return run(Executors.newFixedThreadPool(jobs), all, work);
-  }
-
-  /// Begins tasks that mostly wait for others; what they do not get done until this is closed is
-  /// left. Work that needs what a task was for meets its failure itself.
-  static Begun begin(List<Runnable> tasks) {
-    ExecutorService pool = waiting(FETCHES_AT_ONCE / 2);
-    tasks.forEach(task -> pool.execute(() -> attempt(task)));
-    return () -> {
-      List<Runnable> _ = pool.shutdownNow();
-      pool.close();
-    };
-  }
-
-  interface Begun extends AutoCloseable {
-    @Override
-    void close();
-  }
-
-  private static void attempt(Runnable task) {
-    try {
-      task.run();
-    } catch (RuntimeException | OutOfMemoryError _) {
-      // Told by the work that needs it.
-    }
-  }
-
-  private static ExecutorService waiting(int atOnce) {
-    return Executors.newFixedThreadPool(atOnce, Thread.ofVirtual().factory());
   }
 
   private static <T, R> List<R> run(ExecutorService pool, List<T> all, Work<T, R> work)

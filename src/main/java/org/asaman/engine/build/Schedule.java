@@ -6,6 +6,7 @@ import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.ToLongFunction;
 import java.util.stream.IntStream;
 
 /// Tasks of which some must run after others: as many at once as may, and of those that can start
@@ -19,12 +20,16 @@ final class Schedule {
   private final Set<Integer> done = new HashSet<>();
 
   /// @param before for each task those that must have run; free of cycles
-  Schedule(List<Set<Integer>> before) {
+  /// @param effort of tasks with chains of one length, the greatest starts first
+  Schedule(List<Set<Integer>> before, ToLongFunction<Integer> effort) {
     this.before = before;
     int[] lengths = chains(before);
     IntStream.range(0, before.size())
         .boxed()
-        .sorted(Comparator.comparingInt(task -> -lengths[task]))
+        .sorted(
+            Comparator.<Integer>comparingInt(task -> lengths[task])
+                .thenComparingLong(effort)
+                .reversed())
         .forEach(left::add);
   }
 

@@ -5,54 +5,46 @@ import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.TimeoutException;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
-import org.asaman.engine.process.ChildProcess;
-import org.asaman.engine.process.Site;
 import org.asaman.engine.python.Interpreter;
-import org.asaman.engine.store.NewFolder;
+import org.asaman.engine.store.FileTimes;
 import org.asaman.engine.store.Permissions;
-import org.asaman.engine.store.Resource;
 import org.asaman.engine.store.Store;
 import org.asaman.formats.digest.Digest;
 
 /// The bytecode of modules, which only saves time: a run compiles equal modules once, whichever
 /// tools have them. No code of a tool or a build runs for it.
 final class Bytecode {
-  private static final Duration LIMIT = Duration.ofMinutes(10);
 
-  /// What builds of wheels do not import: tests, and what setuptools has for other systems and
-  /// commands. Python compiles it if one does.
+  /// What setuptools has for other systems and commands, or for type checkers.
   private static final Pattern UNUSED =
       Pattern.compile(
-          "/[Tt]ests?/|/setuptools/(_vendor/(inflect|typeguard|autocommand|wheel/cli)/|msvc\\.py|_distutils/(_?msvc9?|bcpp|zosc)compiler"
-              + "|(_distutils/)?command/(bdist_(rpm|dumb|msi|wininst)|config|editable_wheel|register|upload))");
-
-  /// The compiler would otherwise get and return its memory for each module.
-  private static final Map<String, String> VARIABLES =
-      Map.of("LC_ALL", "C.UTF-8", "MALLOC_TOP_PAD_", "67108864");
+          "/setuptools/(_vendor/(inflect|typeguard|autocommand|wheel/cli/[a-z])|msvc\\.py|_distutils/(_?msvc9?|bcpp|zosc|cygwinc)compiler"
+              + "|(_distutils/)?command/(bdist_(rpm|dumb|msi|wininst)|config|editable_wheel|register|upload))"
+              + "|/(setuptools|pkg_resources)/_vendor/typing_extensions|/wheel/cli/[a-z]");
 
   private final Store store;
   private final Interpreter interpreter;
+  private final ModuleCompiler compiler;
   private final Map<Digest, Path> compiled = new ConcurrentHashMap<>();
 
   Bytecode(Store store, Interpreter interpreter) {
     this.store = store;
     this.interpreter = interpreter;
+    this.compiler = new ModuleCompiler(interpreter);
   }
 
   /// Puts bytecode beside the modules of an environment that was laid out in a folder.
-  void add(Environment environment, NewFolder folder) throws IOException {
+  void add(Environment environment, GrowingFolder folder) throws IOException {
     List<Environment.Entry.File> missing = new ArrayList<>();
     for (Environment.Entry.File module : modules(environment)) {
-      if (!link(module, folder)) {
+      Path known = compiled.get(module.content());
+      if (known == null || !folder.link(pathOf(module), known)) {
         missing.add(module);
       }
     }
@@ -80,24 +72,11 @@ final class Bytecode {
           && !interpreter.cacheTag().isEmpty()
           && file.path().startsWith(interpreter.sitePackages())
           && file.path().endsWith(".py")
-          && !UNUSED.matcher(file.path()).find()) {
+          && isUsed(file.path().substring(interpreter.sitePackages().length()))) {
         modules.add(file);
       }
     }
     return modules;
-  }
-
-  private boolean link(Environment.Entry.File module, NewFolder folder) {
-    Path known = compiled.get(module.content());
-    if (known == null || !Files.exists(known)) {
-      return false;
-    }
-    try {
-      Files.createLink(folder.place(pathOf(module)), known);
-      return true;
-    } catch (IOException | UnsupportedOperationException _) {
-      return false; // it is compiled instead
-    }
   }
 
   private String pathOf(Environment.Entry.File module) {
@@ -112,40 +91,32 @@ final class Bytecode {
 
   /// Packages hold files that are no Python of this version: those are left as they are, and tried
   /// again with the next environment.
-  private void compile(NewFolder into, List<Environment.Entry.File> modules) throws IOException {
-    Path folder = into.path();
-    Site site = interpreter.site();
+  private void compile(GrowingFolder into, List<Environment.Entry.File> modules)
+      throws IOException {
     Path made = store.temporaryFolder("bytecode");
-    List<String> command =
-        List.of(
-            interpreter.binary().toString(),
-            "-I",
-            "-S",
-            "-c",
-            Resource.text(Bytecode.class, "compile.py"),
-            site.inside(folder).toString(),
-            site.inside(made).toString());
-    String names =
-        modules.stream().map(Environment.Entry.File::path).collect(Collectors.joining("\0"));
     try {
-      ChildProcess.Ended ended =
-          site.run(
-              new ChildProcess(
-                      command, interpreter.libraryPath().addTo(VARIABLES), folder, names, LIMIT)
-                  .limited(),
-              List.of(Site.Shown.readOnly(folder), Site.Shown.writable(made)));
-      // After a failure, a file may be half written.
-      for (int i = 0; ended.exitCode() == 0 && i < modules.size(); i++) {
+      boolean whole =
+          compiler.compile(
+              into.path(), modules.stream().map(Environment.Entry.File::path).toList(), made);
+      for (int i = 0; whole && i < modules.size(); i++) {
         Path file = made.resolve("" + i);
         if (Files.isRegularFile(file, LinkOption.NOFOLLOW_LINKS)) {
-          Permissions.readable(
-              Files.move(file, into.place(pathOf(modules.get(i))), StandardCopyOption.ATOMIC_MOVE));
+          Permissions.readable(file);
+          FileTimes.level(file);
+          Files.move(file, into.place(pathOf(modules.get(i))), StandardCopyOption.ATOMIC_MOVE);
         }
       }
-    } catch (TimeoutException _) {
-      // The modules without bytecode are compiled when they are imported.
     } finally {
       store.discard(made);
     }
+  }
+
+  /// Whether builds of wheels are likely to import a module. If they import another, Python
+  /// compiles it then.
+  private static boolean isUsed(String path) {
+    return !path.contains("/test/")
+        && !path.contains("/tests/")
+        && !path.contains("/Tests/")
+        && !UNUSED.matcher(path).lookingAt();
   }
 }

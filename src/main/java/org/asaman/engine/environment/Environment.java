@@ -11,7 +11,6 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.asaman.engine.exec.Tree;
-import org.asaman.engine.store.NewFolder;
 import org.asaman.engine.store.Permissions;
 import org.asaman.engine.store.Store;
 import org.asaman.formats.digest.Digest;
@@ -114,20 +113,6 @@ public record Environment(Digest digest, List<Entry> entries) {
       }
     }
     return tree;
-  }
-
-  /// Lays the tree out in an empty folder, for everyone to read.
-  void write(NewFolder folder, ToolFiles contents) throws IOException {
-    for (Entry entry : entries) {
-      Path path = folder.place(entry.path());
-      switch (entry) {
-        case Entry.Link(_, String target) -> Files.createSymbolicLink(path, Path.of(target));
-        case Entry.File file -> {
-          contents.write(file, path);
-          Permissions.set(path, file.executable() ? "rwxr-xr-x" : "rw-r--r--");
-        }
-      }
-    }
   }
 
   /// The tree as bytes: of every entry its fields, each ended by a NUL.

@@ -3,7 +3,6 @@ package org.asaman.engine.environment;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.locks.ReentrantLock;
 import org.asaman.engine.exec.InputFolder;
 import org.asaman.engine.exec.Tree;
 import org.asaman.engine.index.Once;
@@ -24,7 +23,6 @@ public final class Environments {
   private final Once<Digest, Environment> environments = new Once<>();
   private final ToolInstaller installer;
   private final ToolFolders folders;
-  private final ReentrantLock ahead = new ReentrantLock(true);
 
   public Environments(UvTool uv, Interpreter interpreter) {
     this.uv = uv;
@@ -56,16 +54,10 @@ public final class Environments {
     return new PreparedEnvironment(directory, environment, wheels);
   }
 
-  /// Lays out an environment that no earlier run had, while other packages are built. It does one
-  /// at a time, so that each can use the bytecode of the last.
+  /// Lays out an environment that no earlier run had.
   public void layOutAhead(String subject, List<ToolWheel> wheels) {
     if (store.cachedDigest(key(wheels)).isEmpty()) {
-      ahead.lock();
-      try {
-        var _ = onDisk(subject, of(subject, wheels).environment(), wheels);
-      } finally {
-        ahead.unlock();
-      }
+      var _ = onDisk(subject, of(subject, wheels).environment(), wheels);
     }
   }
 

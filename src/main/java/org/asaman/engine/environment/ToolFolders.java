@@ -5,16 +5,17 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
 import org.asaman.engine.exec.InputFolder;
 import org.asaman.engine.index.Once;
 import org.asaman.engine.python.Interpreter;
 import org.asaman.engine.store.FileTimes;
-import org.asaman.engine.store.NewFolder;
 import org.asaman.engine.store.Permissions;
 import org.asaman.engine.store.Store;
 import org.asaman.formats.digest.Digest;
@@ -33,6 +34,10 @@ final class ToolFolders {
   private final Bytecode bytecode;
   private final Once<Digest, InputFolder.OnDisk> environments = new Once<>();
   private final Once<String, Path> folders = new Once<>();
+
+  /// A folder of this run that has the entry. Versions of a tool share most files. The path is part
+  /// of the key, so a build never sees two names of one file.
+  private final Map<Environment.Entry, Path> written = new ConcurrentHashMap<>();
 
   ToolFolders(Store store, Interpreter interpreter) {
     this.store = store;
@@ -96,22 +101,44 @@ final class ToolFolders {
 
   /// The folder is made beside and renamed, so that it is there as a whole or not at all.
   private Path write(String name, Environment part, Set<String> mountPoints, ToolFiles files) {
-    NewFolder made = new NewFolder(store.temporaryFolder("tree"));
+    GrowingFolder made = new GrowingFolder(store.temporaryFolder("tree"));
     try {
-      part.write(made, files);
+      for (Environment.Entry entry : part.entries()) {
+        write(entry, made, files);
+      }
       for (String point : mountPoints) {
         made.folder(point);
       }
       bytecode.add(part, made);
       Permissions.enterable(made.path());
-      FileTimes.level(made.path());
+      for (Path inner : made.folders()) {
+        FileTimes.level(inner);
+      }
       Path folder = store.keepFolder(made.path(), "trees", name);
       bytecode.share(part, folder);
+      part.entries().forEach(entry -> written.putIfAbsent(entry, folder));
       return folder;
     } catch (IOException e) {
       throw ToolInstaller.unwritten(store, e);
     } finally {
       store.discard(made.path());
+    }
+  }
+
+  private void write(Environment.Entry entry, GrowingFolder folder, ToolFiles contents)
+      throws IOException {
+    switch (entry) {
+      case Environment.Entry.Link(String path, String target) ->
+          Files.createSymbolicLink(folder.place(path), Path.of(target));
+      case Environment.Entry.File file -> {
+        Path other = written.get(file);
+        if (other == null || !folder.link(file.path(), other.resolve(file.path()))) {
+          Path path = folder.place(file.path());
+          contents.write(file, path);
+          Permissions.set(path, file.executable() ? "rwxr-xr-x" : "rw-r--r--");
+          FileTimes.level(path);
+        }
+      }
     }
   }
 }

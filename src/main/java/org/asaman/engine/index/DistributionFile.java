@@ -154,7 +154,8 @@ public record DistributionFile(
 
   /// A file's name, as an index may give it: not a path.
   public static boolean isFileName(String name) {
-    for (char c : name.toCharArray()) {
+    for (int i = 0; i < name.length(); i++) {
+      char c = name.charAt(i);
       if (c == '/' || c == '\\' || Character.isISOControl(c)) {
         return false;
       }

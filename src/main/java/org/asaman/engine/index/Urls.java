@@ -219,7 +219,7 @@ final class Urls {
 
   /// Whether an address surely needs no escaping, as most of the thousands on a page.
   private static boolean isPlain(String text) {
-    for (char c : text.toCharArray()) {
+    for (byte c : text.getBytes(StandardCharsets.UTF_8)) {
       if (!(c >= 'a' && c <= 'z')
           && !(c >= '-' && c <= ':')
           && !(c >= 'A' && c <= 'Z')

@@ -103,13 +103,17 @@ public record ChildProcess(
     };
   }
 
-  private Ended runHere(Reader reader, Predicate<Process> usesTooMuch)
-      throws IOException, TimeoutException, InterruptedException {
+  ProcessBuilder builder() {
     ProcessBuilder builder =
         new ProcessBuilder(command).directory(folder.toAbsolutePath().toFile());
     builder.environment().clear();
     builder.environment().putAll(environment);
-    Process process = builder.start();
+    return builder;
+  }
+
+  private Ended runHere(Reader reader, Predicate<Process> usesTooMuch)
+      throws IOException, TimeoutException, InterruptedException {
+    Process process = builder().start();
     try {
       FutureTask<String> output = drain(process.getInputStream(), reader);
       FutureTask<String> errors = drain(process.getErrorStream(), ChildProcess::text);

@@ -66,18 +66,11 @@ public final class FileTimes {
     return one.compareTo(other) < 0 ? other : one;
   }
 
-  /// The same for a folder whose bytecode does not depend on times.
-  public static void level(Path root) throws IOException {
-    try (Stream<Path> all =
-        Files.find(
-            root,
-            Integer.MAX_VALUE,
-            (_, facts) -> !facts.isSymbolicLink() && !facts.lastModifiedTime().equals(TIME))) {
-      for (Path file : all.toList()) {
-        if (!file.toFile().setLastModified(TIME.toMillis())) {
-          throw new IOException("cannot set the time of " + file);
-        }
-      }
+  /// Gives one file or folder the common time. It is for folders whose bytecode does not depend on
+  /// times.
+  public static void level(Path file) throws IOException {
+    if (!file.toFile().setLastModified(TIME.toMillis())) {
+      throw new IOException("cannot set the time of " + file);
     }
   }
 }

@@ -153,10 +153,11 @@ final class MemberTree {
     return Normalizer.normalize(upper.toLowerCase(Locale.ROOT), Normalizer.Form.NFC);
   }
 
-  /// Whether a name is printable ASCII without a backslash, as nearly all are.
+  /// Whether a name is printable ASCII without a backslash, as nearly all are. Half a surrogate
+  /// pair is encoded as `?`.
   private static boolean isPlain(String name) {
-    for (char c : name.toCharArray()) {
-      if (c < ' ' || c > '~' || c == '\\') {
+    for (byte c : name.getBytes(StandardCharsets.UTF_8)) {
+      if (c < ' ' || c > '~' || c == '?' || c == '\\') {
         return false;
       }
     }

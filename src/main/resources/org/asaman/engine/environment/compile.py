@@ -1,7 +1,8 @@
-"""Compiles the modules that standard input names, relative to the environment that the first argument names.
+"""Compiles batches of modules until standard input ends, and prints an empty line after each batch.
 
-Names are parted by NUL. The bytecode of the first one becomes the file 0 of the folder that the second argument names, and so
-on. Modules that cannot be compiled are passed over.
+A batch is the folder of an environment, a folder for the bytecode, and the paths of modules in the environment. NUL ends each
+field, and another NUL ends the batch. The bytecode of the first module becomes the file 0, and so on. Modules that cannot be
+compiled are passed over.
 """
 
 import gc
@@ -12,14 +13,26 @@ from _frozen_importlib_external import MAGIC_NUMBER  # already loaded, unlike im
 # Flag 1 means that Python does not compare the source with the hash that follows.
 HEADER = MAGIC_NUMBER + b"\1" + bytes(11)
 
+
+def compile_batch(root: bytes, made: bytes, *paths: bytes) -> None:
+    for number, path in enumerate(paths):
+        try:
+            with open(root + b"/" + path, "rb", 0) as source:
+                # Equal modules share bytecode. Python sets the real file name on import.
+                code = marshal.dumps(compile(source.read(), "module.py", "exec", dont_inherit=True))
+        except Exception:
+            continue
+        with open(b"%s/%d" % (made, number), "wb") as bytecode:
+            bytecode.write(HEADER + code)
+
+
 gc.disable()
-root, made = sys.argv[1:]
-for number, path in enumerate(sys.stdin.buffer.read().decode().split("\0")):
-    try:
-        with open(root + "/" + path, "rb", 0) as source:
-            # Equal modules share bytecode. Python sets the real file name on import.
-            code = marshal.dumps(compile(source.read(), "module.py", "exec", dont_inherit=True))
-    except Exception:
-        continue
-    with open("%s/%d" % (made, number), "wb") as bytecode:
-        bytecode.write(HEADER + code)
+batch = b""
+with open(0, "rb", 0) as requests:
+    while piece := requests.read(1 << 16):
+        batch += piece
+        if batch.endswith(b"\0\0"):
+            compile_batch(*batch[:-2].split(b"\0"))
+            batch = b""
+            sys.stdout.write("\n")
+            sys.stdout.flush()

@@ -34,7 +34,7 @@ final class ScheduleTest {
     }
     List<Integer> done = new CopyOnWriteArrayList<>();
 
-    new Schedule(before)
+    new Schedule(before, _ -> 0)
         .run(
             jobs,
             task -> {
@@ -49,7 +49,8 @@ final class ScheduleTest {
   void theLongestChainStartsFirst() throws InterruptedException {
     List<Integer> order = Collections.synchronizedList(new ArrayList<>());
 
-    new Schedule(List.of(Set.of(), Set.of(), Set.of(1), Set.of(2), Set.of())).run(1, order::add);
+    new Schedule(List.of(Set.of(), Set.of(), Set.of(1), Set.of(2), Set.of()), _ -> 0)
+        .run(1, order::add);
 
     assertThat(order).containsExactly(1, 2, 0, 3, 4);
   }
@@ -57,7 +58,7 @@ final class ScheduleTest {
   @Test
   void aBugInOneTaskEndsTheRun() {
     assertThatThrownBy(() ->
-            new Schedule(List.of(Set.of(), Set.of(0), Set.of()))
+            new Schedule(List.of(Set.of(), Set.of(0), Set.of()), _ -> 0)
                 .run(
                     2,
                     task -> {
@@ -74,7 +75,7 @@ final class ScheduleTest {
         Thread.ofPlatform()
             .start(() -> {
               try {
-                new Schedule(List.of(Set.of(), Set.of(0)))
+                new Schedule(List.of(Set.of(), Set.of(0)), _ -> 0)
                     .run(
                         2,
                         task -> {
@@ -94,6 +95,6 @@ final class ScheduleTest {
 
   @Test
   void nothingToDoIsDoneAtOnce() throws InterruptedException {
-    new Schedule(List.of()).run(4, task -> fail("runs " + task));
+    new Schedule(List.of(), _ -> 0).run(4, task -> fail("runs " + task));
   }
 }

@@ -26,7 +26,6 @@ import java.util.zip.ZipEntry;
 import java.util.zip.ZipOutputStream;
 import org.asaman.engine.index.IndexConfiguration;
 import org.asaman.engine.process.ChildProcess;
-import org.asaman.engine.store.NewFolder;
 import org.asaman.engine.store.Store;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
@@ -166,7 +165,7 @@ class EnvironmentsTest {
       String path = PYTHON.sitePackages() + "/a\n" + other;
       Environment environment =
           new Environment(content, List.of(new Environment.Entry.File(path, false, content)));
-      new Bytecode(store, PYTHON).add(environment, new NewFolder(tree));
+      new Bytecode(store, PYTHON).add(environment, new GrowingFolder(tree));
     }
     assertThat(folder.resolve("__pycache__")).doesNotExist();
   }
@@ -388,8 +387,8 @@ class EnvironmentsTest {
               PYTHON.sitePackages() + "/a.py", false, store.put(new byte[0]));
       var planted =
           new Environment.Entry.File(pyc.replace("pycache", "PYCACHE"), false, module.content());
-      NewFolder hostile = new NewFolder(store.temporaryFolder("hostile"));
-      NewFolder other = new NewFolder(store.temporaryFolder("other"));
+      GrowingFolder hostile = new GrowingFolder(store.temporaryFolder("hostile"));
+      GrowingFolder other = new GrowingFolder(store.temporaryFolder("other"));
       Files.createFile(hostile.place(pyc));
       Files.createFile(other.place(module.path()));
       Bytecode bytecode = new Bytecode(store, PYTHON);

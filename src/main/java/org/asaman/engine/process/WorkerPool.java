@@ -1,0 +1,108 @@
+package org.asaman.engine.process;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.util.Deque;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedDeque;
+// with its input, so it does not outlive a killed asaman.
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+
+/// Keeps processes of one program between tasks, where starting it takes as long as a task.
+///
+/// A worker reads a task from its standard input, and writes one line feed when it is done. It ends
+public final class WorkerPool {
+  private static final Duration LONGEST_IDLE = Duration.ofSeconds(3);
+  private final ChildProcess program;
+  private final Deque<Idle> idle = new ConcurrentLinkedDeque<>();
+
+  private record Idle(Worker worker, long since) {}
+
+  private record Worker(Process process, Thread atExit) {
+    void end() {
+      ChildProcess.end(process);
+      try {
+        boolean _ = Runtime.getRuntime().removeShutdownHook(atExit);
+      } catch (IllegalStateException _) {
+        // asaman is ending.
+      }
+    }
+
+    boolean run(String task) throws IOException {
+      process.getOutputStream().write(task.getBytes(UTF_8));
+      process.getOutputStream().flush();
+      return process.getInputStream().read() == '\n';
+    }
+  }
+
+  /// @param program its time limit holds for each task
+  public WorkerPool(ChildProcess program) {
+    this.program = program;
+  }
+
+  /// Returns whether a worker finished the task. One that did not is killed.
+  public boolean run(String task) throws IOException {
+    Worker worker = take();
+    boolean done = false;
+    try {
+      done =
+          ChildProcess.beside(() -> worker.run(task))
+              .get(program.limit().toNanos(), TimeUnit.NANOSECONDS);
+      if (!done) {
+        Thread.sleep(
+            Duration.ofSeconds(1)); // Ctrl-C ends the worker before it interrupts this thread
+      }
+      return done;
+    } catch (ExecutionException | TimeoutException _) {
+      return false;
+    } catch (InterruptedException _) {
+      Thread.currentThread().interrupt();
+      throw interrupted();
+    } finally {
+      if (done) {
+        keep(worker);
+      } else {
+        worker.end();
+      }
+    }
+  }
+
+  private Worker take() throws IOException {
+    for (Idle next = idle.poll(); next != null; next = idle.poll()) {
+      if (next.worker.process.isAlive()) {
+        return next.worker;
+      }
+      next.worker.end();
+    }
+    Process process = program.builder().redirectError(ProcessBuilder.Redirect.DISCARD).start();
+    Worker worker = new Worker(process, new Thread(() -> ChildProcess.end(process)));
+    try {
+      Runtime.getRuntime().addShutdownHook(worker.atExit);
+    } catch (IllegalStateException _) {
+      worker.end();
+      throw interrupted();
+    }
+    return worker;
+  }
+
+  private void keep(Worker worker) {
+    Idle waiting = new Idle(worker, System.nanoTime());
+    idle.push(waiting);
+    CompletableFuture.delayedExecutor(LONGEST_IDLE.toMillis(), TimeUnit.MILLISECONDS)
+        .execute(() -> {
+          if (idle.remove(waiting)) {
+            worker.end();
+          }
+        });
+  }
+
+  private CancellationException interrupted() {
+    return new CancellationException(
+        "interrupted while " + program.command().getFirst() + " was running");
+  }
+}
