@@ -2,6 +2,7 @@ package org.asaman.apps.cli;
 
 import java.io.IOException;
 import java.lang.classfile.ClassFile;
+import java.lang.classfile.ClassModel;
 import java.lang.classfile.constantpool.InvokeDynamicEntry;
 import java.lang.classfile.constantpool.MethodHandleEntry;
 import java.lang.classfile.constantpool.MethodTypeEntry;
@@ -24,7 +25,14 @@ public final class ArchivedClasses {
   private static final Pattern USED =
       Pattern.compile(
           "(org/asaman|picocli|tools/jackson|com/fasterxml|org/tomlj|org/antlr|com/jcraft/jzlib|com/google/protobuf|jdk/internal/net/http|java/net/http)/.*"
-              + "|(sun/security/(ssl|x509|util|rsa|ec)|java/util/(stream|regex)|java/time/format|sun/nio/fs)/[^/]*");
+              + "|(sun/security/(ssl|x509|util|rsa|ec)|java/util/(stream|regex)|java/time/format|sun/nio/fs)/[^/]*"
+              + "|(java/util/(function|concurrent|concurrent/locks)|java/lang/(invoke|runtime)|sun/security/(pkcs|jca|validator)|build/bazel/remote/execution/v2)/[^/]*");
+
+  private static final Pattern WITH_LAMBDAS =
+      Pattern.compile(
+          "org/asaman/(?!apps/serve/).*|tools/jackson/(core/util|databind(/ext/javatime/.*|/introspect|/util)?)/[^/]*|"
+              + "org/tomlj/[^/]*|java/net/http/.*|sun/security/(pkcs|util)/.*"
+              + "|jdk/internal/net/http/(common/)?[^/]*|java/util/(function|regex|stream)/(?!Double|Long|Gather).*");
 
   private ArchivedClasses() {}
 
@@ -43,6 +51,7 @@ public final class ArchivedClasses {
         }
       }
     }
+    addInvokers(lines);
     Files.write(Path.of(args[0]), lines);
   }
 
@@ -52,8 +61,9 @@ public final class ArchivedClasses {
         String name = root.relativize(file).toString().replaceFirst("\\.class$", "");
         if (USED.matcher(name).matches()) {
           lines.add(name);
-          if (name.matches("org/asaman/(?!apps/serve/|engine/remote/).*")) {
-            addLambdas(name, Files.readAllBytes(file), lines);
+
+          if (WITH_LAMBDAS.matcher(name).matches()) {
+            addLambdas(name, ClassFile.of().parse(file), lines);
           }
         }
       }
@@ -62,8 +72,8 @@ public final class ArchivedClasses {
 
   /// In the form of `-XX:DumpLoadedClassList`. Otherwise each run generates a class for each
   /// lambda.
-  private static void addLambdas(String name, byte[] classFile, Set<String> lines) {
-    for (var entry : ClassFile.of().parse(classFile).constantPool()) {
+  private static void addLambdas(String name, ClassModel model, Set<String> lines) {
+    for (var entry : model.constantPool()) {
       if (entry instanceof InvokeDynamicEntry call
           && call.bootstrap().bootstrapMethod().reference().name().equalsString("metafactory")
           && call.bootstrap().arguments().get(0) instanceof MethodTypeEntry erased
@@ -82,6 +92,25 @@ public final class ArchivedClasses {
                 body.reference().name(),
                 body.reference().type(),
                 exact.descriptor()));
+      }
+    }
+  }
+
+  /// The code that calls a method handle, for the usual shapes: some objects in, and an object, an
+  /// int or nothing out.
+  private static void addInvokers(Set<String> lines) {
+    String form = "@lambda-form-invoker [LF_RESOLVE] java.lang.invoke.";
+    for (String in : List.of("LL", "L3", "L4", "L5", "L6", "L7", "L8", "LLI", "L3I", "LLIL")) {
+      lines.add(form + "DirectMethodHandle$Holder newInvokeSpecial " + in + "_L");
+      for (String out : List.of("_L", "_I", "_V")) {
+        for (String kind :
+            List.of("Static", "StaticInit", "Special", "SpecialIFC", "Virtual", "Interface")) {
+          lines.add(form + "DirectMethodHandle$Holder invoke" + kind + " " + in + out);
+        }
+        lines.add(form + "DelegatingMethodHandle$Holder delegate " + in + out);
+        if (!in.endsWith("I")) {
+          lines.add(form + "Invokers$Holder linkToTargetMethod " + in + out);
+        }
       }
     }
   }

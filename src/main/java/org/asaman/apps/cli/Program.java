@@ -126,12 +126,13 @@ public final class Program {
   }
 
   private int execute(List<String> words, boolean generates) {
-    CommandLine commandLine =
-        generates ? generate(console) : asaman(console, words.stream().limit(1).toList());
-    showHelp(commandLine, words.contains(HELP_ALL));
-    commandLine.setParameterExceptionHandler((e, _) -> usage(e));
-    commandLine.setExecutionExceptionHandler((e, _, _) -> failure(e));
-    try {
+    CommandLine commandLine;
+    try (Preload _ = new Preload(!words.isEmpty() && Collections.disjoint(words, OWN))) {
+      commandLine =
+          generates ? generate(console) : asaman(console, words.stream().limit(1).toList());
+      showHelp(commandLine, words.contains(HELP_ALL));
+      commandLine.setParameterExceptionHandler((e, _) -> usage(e));
+      commandLine.setExecutionExceptionHandler((e, _, _) -> failure(e));
       words.addAll(Math.min(1, words.size()), settings(commandLine, words));
     } catch (AsamanException e) {
       return failure(e);
