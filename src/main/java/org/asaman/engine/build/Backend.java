@@ -25,7 +25,7 @@ sealed interface Backend {
 
   String REQUIRES = "requires.json";
   long ANSWER_LIMIT = 1L << 20;
-  JsonMapper JSON = new JsonMapper();
+  JsonMapper JSON = JsonMapper.shared();
 
   /// What it asks for may be a megabyte long: so much of a requirement, and so many, are shown.
   int SHOWN = 200;

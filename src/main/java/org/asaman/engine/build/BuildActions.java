@@ -32,7 +32,7 @@ final class BuildActions {
   static final String OUTPUT = "out";
   private static final String ENVIRONMENT = "env";
   private static final SortedMap<String, Digest> NO_LOCKS = new TreeMap<>();
-  private static final JsonMapper JSON = new JsonMapper();
+  private static final JsonMapper JSON = JsonMapper.shared();
 
   private final Store store;
   private final Interpreter interpreter;

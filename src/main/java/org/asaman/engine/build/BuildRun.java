@@ -69,7 +69,7 @@ final class BuildRun<T> {
               .flatMap(Optional::stream)
               .flatMap(source -> source.sdist().uploadTime().stream())
               .max(Comparator.naturalOrder());
-      new Schedule(chain.before(), task -> effort(sources.get(task)))
+      new Schedule(chain.before(), task -> sources.get(task).map(this::effort).orElse(0L))
           .run(
               parts.settings.jobs(),
               task -> {
@@ -109,12 +109,11 @@ final class BuildRun<T> {
     }
   }
 
-  /// Large sdists start first, so that no processor waits for one at the end. Small ones keep the
-  /// order of their lines.
-  private long effort(Optional<SourcePackage> source) {
-    return parts.settings.jobs() == 1
-        ? 0
-        : source.map(one -> one.sdist().digest().size() / LARGE).orElse(0L);
+  /// Large sdists and the slowest backend start first, so that no processor waits for them at the
+  /// end.
+  private long effort(SourcePackage source) {
+    boolean slow = source.buildSystem().backend().startsWith("setuptools.");
+    return parts.settings.jobs() == 1 ? 0 : source.sdist().digest().size() / LARGE + (slow ? 1 : 0);
   }
 
   /// Says what a chain came to: the table at the end has only what was asked for.

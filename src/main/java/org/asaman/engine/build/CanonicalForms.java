@@ -2,7 +2,6 @@ package org.asaman.engine.build;
 
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -21,7 +20,7 @@ import tools.jackson.databind.json.JsonMapper;
 /// The canonical forms of the wheels that backends wrote, remembered so that each is checked and
 /// written once.
 record CanonicalForms(Store store, long epoch) {
-  private static final JsonMapper JSON = new JsonMapper();
+  private static final JsonMapper JSON = JsonMapper.shared();
 
   record Form(Digest digest, boolean pure, List<Change> changes, List<String> remarks) {}
 
@@ -65,7 +64,7 @@ record CanonicalForms(Store store, long epoch) {
     Path folder = store.temporaryFolder("wheel");
     Path raw = folder.resolve(built.fileName());
     try {
-      Files.copy(store.path(built.wheel()), raw);
+      store.place(built.wheel(), raw, false);
       try (Wheel wheel = Wheel.open(raw, Limits.DEFAULT)) {
         wheel.checkRequested(source.name(), source.version());
         CanonicalWheel canonical = CanonicalWheel.write(wheel, folder.resolve("canonical"), epoch);

@@ -184,7 +184,7 @@ final class RunParts {
   /// @param newest the newest upload time of all sdists of the run
   RequirementSource resolved(SourcePackage source, Optional<Instant> newest) {
     return new RequirementSource.Resolved(
-        () -> settings.asOf().map(List::of).orElseGet(() -> dates(source, newest)));
+        new Lazy<>(() -> settings.asOf().map(List::of).orElseGet(() -> dates(source, newest))));
   }
 
   /// The lock's date stands in for the index's. A mirror may lack the tools of that day, so today

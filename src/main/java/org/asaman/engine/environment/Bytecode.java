@@ -24,8 +24,8 @@ final class Bytecode {
   /// What setuptools has for other systems and commands, or for type checkers.
   private static final Pattern UNUSED =
       Pattern.compile(
-          "/setuptools/(_vendor/(inflect|typeguard|autocommand|wheel/cli/[a-z])|msvc\\.py|_distutils/(_?msvc9?|bcpp|zosc|cygwinc)compiler"
-              + "|(_distutils/)?command/(bdist_(rpm|dumb|msi|wininst)|config|editable_wheel|register|upload))"
+          "/setuptools/(_vendor/(inflect|typeguard|autocommand|wheel/cli/[a-z])|_distutils/(_?msvc9?|bcpp|zosc|cygwinc)compiler"
+              + "|(_distutils/)?command/(bdist_(dumb|msi|wininst)|config|register|upload))"
               + "|/(setuptools|pkg_resources)/_vendor/typing_extensions|/wheel/cli/[a-z]");
 
   private final Store store;

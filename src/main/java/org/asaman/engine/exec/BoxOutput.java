@@ -30,6 +30,8 @@ final class BoxOutput {
   /// Of the archive; its bytes are counted as they come, and its time is the action's.
   private static final Limits LIMITS = new Limits(Long.MAX_VALUE, 4096, 1000, Duration.ofDays(365));
 
+  private static final long SHORT_LOG = 1 << 20;
+
   private final Store store;
   private final Metered logged;
   private final Metered archived;
@@ -44,7 +46,7 @@ final class BoxOutput {
     this.store = store;
     this.logged = new Metered(process.getErrorStream(), limits.log());
     this.archived = new Metered(process.getInputStream(), limits.output());
-    this.log = ChildProcess.beside(() -> logged.transferTo(end));
+    this.log = ChildProcess.beside(() -> readLog(process));
     this.outputs =
         ChildProcess.beside(() -> {
           try {
@@ -53,6 +55,20 @@ final class BoxOutput {
             long _ = archived.transferTo(OutputStream.nullOutputStream()); // or it never ends
           }
         });
+  }
+
+  /// Lets a slow log gather in the pipe. Waking up for each line would slow the build down.
+  private long readLog(Process process) throws IOException, InterruptedException {
+    byte[] buffer = new byte[1 << 16];
+    long sum = 0;
+    for (int n = logged.read(buffer); n >= 0; n = logged.read(buffer)) {
+      end.write(buffer, 0, n);
+      sum += n;
+      if (n < buffer.length / 8 && sum < SHORT_LOG) {
+        boolean _ = process.waitFor(20, TimeUnit.MILLISECONDS);
+      }
+    }
+    return sum;
   }
 
   /// Whether it is more than a box may send.

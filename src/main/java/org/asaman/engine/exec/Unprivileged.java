@@ -7,6 +7,7 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermission;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -91,10 +92,11 @@ record Unprivileged(HostSystem host, Sandbox sandbox, BoxLimits limits, boolean 
       return line;
     }
     Map<Path, Path> staged = new LinkedHashMap<>();
+    Map<Path, Boolean> open = new HashMap<>();
     List<String> words = new ArrayList<>(demotion());
     words.addAll(
         sandbox.commandLine(
-            shown, box, STAGE.resolve("scratch"), source -> reachable(source, staged)));
+            shown, box, STAGE.resolve("scratch"), source -> reachable(source, staged, open)));
     line.addAll(List.of("unshare", "--mount", "--propagation", "private", "--", "sh", "-c"));
     line.add(
         start(filter)
@@ -123,10 +125,10 @@ record Unprivileged(HostSystem host, Sandbox sandbox, BoxLimits limits, boolean 
   }
 
   /// Where everyone reaches a file: at its own path, or below a folder that is bound to the stage.
-  private static Path reachable(Path source, Map<Path, Path> staged) {
+  private static Path reachable(Path source, Map<Path, Path> staged, Map<Path, Boolean> open) {
     Path real = real(source);
     for (Path folder = real.getParent(); folder != null; folder = folder.getParent()) {
-      if (folder.equals(STAGE) || !isOpen(folder)) {
+      if (folder.equals(STAGE) || !open.computeIfAbsent(folder, Unprivileged::isOpen)) {
         Path top = folder.resolve(folder.relativize(real).getName(0));
         Path place = staged.computeIfAbsent(top, _ -> STAGE.resolve("" + staged.size()));
         return place.resolve(top.relativize(real));

@@ -20,7 +20,7 @@ record SourceFacts(
     BuildSystem buildSystem,
     CargoFiles cargo) {
 
-  private static final JsonMapper JSON = new JsonMapper();
+  private static final JsonMapper JSON = JsonMapper.shared();
 
   Optional<Release> release() {
     return stated.map(Release::parse);

@@ -250,7 +250,9 @@ public record Sources(
       throw AsamanException.badFile(path, "is not a file", "name an sdist");
     }
     Digest digest = store.putFile(path);
-    Hashes.check(path.toString(), store.path(digest), hashes);
+    if (!hashes.isEmpty()) {
+      Hashes.check(path.toString(), store.path(digest), hashes);
+    }
     return new SdistFile(
         String.valueOf(path.getFileName()), digest, Optional.empty(), Optional.empty());
   }

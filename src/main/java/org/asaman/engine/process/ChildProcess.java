@@ -144,15 +144,19 @@ public record ChildProcess(
 
   /// Gives a program its whole input, as fast as it wants it.
   public static void feed(Process process, String input) {
-    Thread.ofPlatform()
-        .daemon()
-        .start(() -> {
+    Runnable write =
+        () -> {
           try (OutputStream out = process.getOutputStream()) {
             out.write(input.getBytes(StandardCharsets.UTF_8));
           } catch (IOException _) {
             // The program does not want its input; its exit code tells what it thinks of it.
           }
-        });
+        };
+    if (input.isEmpty()) {
+      write.run();
+    } else {
+      Thread.ofPlatform().daemon().start(write);
+    }
   }
 
   private static FutureTask<String> drain(InputStream stream, Reader reader) {

@@ -32,7 +32,7 @@ record Probe(String asked, Map<String, String> environment, Site site, LibraryPa
   private static final String HINT = "pass a Python 3.8 or newer with --python";
   private static final int NO_PROGRAM = 127;
   private static final int LONGEST_SAYING = 200;
-  private static final JsonMapper JSON = new JsonMapper();
+  private static final JsonMapper JSON = JsonMapper.shared();
 
   Probe {
     environment = site.environment(environment);

@@ -47,9 +47,16 @@ public record Digest(String hash, long size) {
   }
 
   public static Digest ofFile(Path file) throws IOException {
+    MessageDigest sha256 = sha256();
+    long size = 0;
+    byte[] buffer = new byte[Math.clamp(Files.size(file), 1 << 12, 1 << 17)];
     try (InputStream in = Files.newInputStream(file)) {
-      return copy(in, OutputStream.nullOutputStream());
+      for (int n = in.read(buffer); n >= 0; n = in.read(buffer)) {
+        sha256.update(buffer, 0, n);
+        size += n;
+      }
     }
+    return of(sha256.digest(), size);
   }
 
   /// The digest of all that is read, which is written on as it comes.
