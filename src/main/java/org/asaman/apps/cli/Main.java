@@ -3,6 +3,7 @@ package org.asaman.apps.cli;
 import java.util.Locale;
 import java.util.Map;
 import java.util.stream.Collectors;
+import org.asaman.engine.index.HttpClients;
 import org.asaman.engine.process.OperatingSystem;
 
 /// The entry point of `asaman` and `asaman-generate`: the system property `asaman.program` says
@@ -14,7 +15,9 @@ public final class Main {
     String name = System.getProperty("asaman.program", "asaman");
     try {
       Map<String, String> environment = environment(System.getenv(), OperatingSystem.current());
-      System.exit(new Program(name, new Console(environment, System.out, System.err)).run(args));
+      int exitCode = new Program(name, new Console(environment, System.out, System.err)).run(args);
+      HttpClients.closeAll();
+      System.exit(exitCode);
     } catch (LinkageError e) {
       System.err.println(
           "error: asaman cannot read its own program ("

@@ -86,13 +86,13 @@ final class Transport {
     if (System.getProperty("jdk.http.auth.tunneling.disabledSchemes") == null) {
       System.setProperty("jdk.http.auth.tunneling.disabledSchemes", "");
     }
-    return HttpClient.newBuilder()
-        .version(HttpClient.Version.HTTP_1_1)
-        .followRedirects(HttpClient.Redirect.NEVER)
-        .connectTimeout(configuration.timeout())
-        .sslContext(TrustedHosts.sslContext(configuration, environment))
-        .proxy(proxy)
-        .build();
+    return HttpClients.build(
+        HttpClient.newBuilder()
+            .version(HttpClient.Version.HTTP_1_1)
+            .followRedirects(HttpClient.Redirect.NEVER)
+            .connectTimeout(configuration.timeout())
+            .sslContext(TrustedHosts.sslContext(configuration, environment))
+            .proxy(proxy));
   }
 
   /// With the login that the user has for the address.

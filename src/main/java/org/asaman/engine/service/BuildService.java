@@ -12,6 +12,9 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiFunction;
 import org.asaman.engine.build.BuildHost;
@@ -33,6 +36,7 @@ import org.asaman.engine.event.Listener;
 import org.asaman.engine.exec.RootSystem;
 import org.asaman.engine.exec.SandboxCheck;
 import org.asaman.engine.exec.SandboxChoice;
+import org.asaman.engine.exec.Toolchains;
 import org.asaman.engine.fetch.SdistRequest;
 import org.asaman.engine.index.IndexOptions;
 import org.asaman.engine.index.PackageIndex;
@@ -94,7 +98,8 @@ public final class BuildService implements AutoCloseable {
     begin(request, said);
     Optional<RootSystem> root = root(request);
     List<Turn> turns = new ArrayList<>();
-    for (Interpreter interpreter : interpreters(request, root)) {
+    for (Interpreter interpreter :
+        root.isPresent() ? interpreters(request, root) : probeHost(request)) {
       Turn turn = turn(request, root, interpreter, Selection.TO_BUILD);
       if (turn.isEmpty()) {
         said.on(new Event.Note("nothing to build: no line applies to " + interpreter.binary()));
@@ -328,6 +333,15 @@ public final class BuildService implements AutoCloseable {
                 where,
                 request.sandbox(),
                 host.environment()));
+  }
+
+  /// Asks the interpreters and the compilers at the same time. The cache keeps the compilers'
+  /// answer for the builds.
+  private List<Interpreter> probeHost(BuildRequest request) {
+    try (ExecutorService beside = Executors.newSingleThreadExecutor()) {
+      Future<?> _ = beside.submit(() -> Toolchains.find(host.environment(), files()));
+      return interpreters(request, Optional.empty());
+    }
   }
 
   /// All that are named, each once.
