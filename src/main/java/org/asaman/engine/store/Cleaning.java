@@ -28,6 +28,8 @@ public final class Cleaning {
 
   private static final long BLOCK = 4096;
 
+  private static final int OWNER_WRITES = 0200;
+
   /// So many things are moved before others may go on.
   private static final int AT_ONCE = 500;
 
@@ -238,7 +240,8 @@ public final class Cleaning {
     }
   }
 
-  /// Files with a further name in the store count there.
+  /// Links to blobs, which are read-only, count in `cas`. Folders that share another file each
+  /// count a part of it.
   private static long size(Path folder) throws IOException {
     long size = 0;
     for (Path entry : Workspace.entries(folder, "*")) {
@@ -246,11 +249,8 @@ public final class Cleaning {
         size += size(entry);
       } else {
         Facts facts = Facts.of(entry);
-        // Build tools share bytecode among each other.
-        size +=
-            facts.links() == 1 || entry.toString().endsWith(".pyc")
-                ? onDisk(facts) / Math.max(1, facts.links())
-                : 0;
+        boolean isBlob = facts.links() > 1 && (facts.mode() & OWNER_WRITES) == 0;
+        size += isBlob ? 0 : onDisk(facts) / Math.max(1, facts.links());
       }
     }
     return size;

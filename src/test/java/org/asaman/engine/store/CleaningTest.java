@@ -167,4 +167,18 @@ final class CleaningTest {
     Thread.sleep(20);
     return store.put(content.getBytes(UTF_8));
   }
+
+  @Test
+  void aFileWithSeveralNamesCountsOnce() throws Exception {
+    try (Store store = Store.open(folder)) {
+      Path one = Files.createDirectory(folder.resolve("trees/one"));
+      Path two = Files.createDirectory(folder.resolve("trees/two"));
+      Files.createLink(two.resolve("a.py"), Files.writeString(one.resolve("a.py"), "shared"));
+      store.place(put(store, "blob"), one.resolve("b.py"), false);
+
+      assertThat(store.cleaning().sizes())
+          .containsEntry("trees", new Size(2, BLOCK))
+          .containsEntry("cas", new Size(1, BLOCK));
+    }
+  }
 }
