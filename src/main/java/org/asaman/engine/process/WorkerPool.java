@@ -8,7 +8,6 @@ import java.util.Deque;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedDeque;
-// with its input, so it does not outlive a killed asaman.
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -16,6 +15,7 @@ import java.util.concurrent.TimeoutException;
 /// Keeps processes of one program between tasks, where starting it takes as long as a task.
 ///
 /// A worker reads a task from its standard input, and writes one line feed when it is done. It ends
+/// with its input, so it does not outlive a killed asaman.
 public final class WorkerPool {
   private static final Duration LONGEST_IDLE = Duration.ofSeconds(3);
   private final ChildProcess program;
@@ -33,10 +33,14 @@ public final class WorkerPool {
       }
     }
 
-    boolean run(String task) throws IOException {
-      process.getOutputStream().write(task.getBytes(UTF_8));
-      process.getOutputStream().flush();
-      return process.getInputStream().read() == '\n';
+    boolean run(String task) {
+      try {
+        process.getOutputStream().write(task.getBytes(UTF_8));
+        process.getOutputStream().flush();
+        return process.getInputStream().read() == '\n';
+      } catch (IOException _) {
+        return false; // it has ended
+      }
     }
   }
 
@@ -54,8 +58,8 @@ public final class WorkerPool {
           ChildProcess.beside(() -> worker.run(task))
               .get(program.limit().toNanos(), TimeUnit.NANOSECONDS);
       if (!done) {
-        Thread.sleep(
-            Duration.ofSeconds(1)); // Ctrl-C ends the worker before it interrupts this thread
+        // Ctrl-C ends the worker before it interrupts this thread.
+        Thread.sleep(Duration.ofSeconds(1));
       }
       return done;
     } catch (ExecutionException | TimeoutException _) {
