@@ -46,6 +46,10 @@ interface Progress extends Listener, AutoCloseable {
             case FAILED -> word(finished, "failed") + finished.subject();
           };
       case Event.Note note -> "note: " + note.text();
+      case Event.Replaced(String fileName) ->
+          "note: "
+              + fileName
+              + " had different content, such as from another Python; it is replaced";
       case Event.Warning warning -> "warning: " + warning.text();
     };
   }

@@ -30,8 +30,7 @@ import org.asaman.formats.problem.Problem;
 final class OutputFolder {
   private static final Set<PosixFilePermission> WRITABLE =
       Set.of(PosixFilePermission.GROUP_WRITE, PosixFilePermission.OTHERS_WRITE);
-  static final String REPLACED =
-      " had different content, such as from another Python; it is replaced";
+
   private static final Duration LONG_AGO = Duration.ofDays(1);
 
   private final Path folder;
@@ -120,7 +119,7 @@ final class OutputFolder {
   /// The note for the user, if [#place] will replace another file.
   Optional<Event> replacing(String fileName, Digest content) {
     return hasOther(fileName, content)
-        ? Optional.of(new Event.Note(fileName + REPLACED))
+        ? Optional.of(new Event.Replaced(fileName))
         : Optional.empty();
   }
 

@@ -50,8 +50,7 @@ public final class RunMemory implements Listener {
   @Override
   public void on(Event event) {
     switch (event) {
-      case Event.Note(String text) when !text.endsWith(OutputFolder.REPLACED) ->
-          said.add(new Line(false, text));
+      case Event.Note(String text) -> said.add(new Line(false, text));
       case Event.Warning(String text) -> said.add(new Line(true, text));
       default -> {}
     }

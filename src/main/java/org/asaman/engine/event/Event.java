@@ -21,6 +21,9 @@ public sealed interface Event {
   /// Something that the user should know and need not act on.
   record Note(String text) implements Event {}
 
+  /// A wheel takes the place of a different file in the output folder.
+  record Replaced(String fileName) implements Event {}
+
   /// Something that makes a result weaker than it could be.
   record Warning(String text) implements Event {}
 

@@ -92,9 +92,7 @@ final class BuildServiceTest {
     FileTime time = Files.getLastModifiedTime(sdist);
     Files.setLastModifiedTime(demo("other"), time);
     Files.writeString(folder.resolve("wheels/demo-1.0-py3-none-any.whl"), "another wheel");
-    Event replaced =
-        new Event.Note(
-            "demo-1.0-py3-none-any.whl had different content, such as from another Python; it is replaced");
+    Event replaced = new Event.Replaced("demo-1.0-py3-none-any.whl");
     assertThat(events(request)).anyMatch(Event.Phase.class::isInstance).contains(replaced);
     assertThat(events(request)).noneMatch(Event.Phase.class::isInstance).doesNotContain(replaced);
     Files.writeString(folder.resolve("wheels/demo-1.0-py3-none-any.whl"), "another wheel");
