@@ -22,7 +22,6 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.asaman.engine.index.Index;
 import org.asaman.engine.index.IndexConfiguration;
-import org.asaman.engine.index.IndexOptions;
 import org.asaman.engine.index.Once;
 import org.asaman.engine.index.PackageIndex;
 import org.asaman.engine.process.ChildProcess;
@@ -83,16 +82,6 @@ public final class Resolver {
   private final InstantSource clock;
   private final boolean anew;
   private final Once<String, Resolution> resolutions = new Once<>();
-
-  /// With an index client of its own.
-  Resolver(UvTool uv, Interpreter interpreter, InstantSource clock, boolean anew) {
-    this(
-        uv,
-        new PackageIndex(IndexOptions.NONE, uv.indexes(), uv.environment()),
-        interpreter,
-        clock,
-        anew);
-  }
 
   /// @param index the run's client for the indexes that `uv` is configured with
   /// @param anew whether earlier runs' answers are passed over

@@ -58,7 +58,7 @@ class ConfiguredIndexTest {
     try (Store store = Store.open(folder.resolve("one"))) {
       UvTool uv = LockFixture.uv(store, () -> indexes);
       resolved =
-          new Resolver(uv, PYTHON, InstantSource.system(), false)
+          LockFixture.resolver(uv, InstantSource.system())
               .resolve("foo 1.0", requirements("setuptools>=61", "hatchling"), () -> NEW_YEAR);
       one =
           new Environments(uv, PYTHON)

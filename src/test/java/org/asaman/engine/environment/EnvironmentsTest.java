@@ -53,8 +53,7 @@ class EnvironmentsTest {
 
   private List<BuildPin> pins(Store store) {
     IndexConfiguration indexes = LockFixture.folder(links);
-    return new Resolver(
-            LockFixture.uv(store, () -> indexes), PYTHON, InstantSource.fixed(NOW), false)
+    return LockFixture.resolver(LockFixture.uv(store, () -> indexes), InstantSource.fixed(NOW))
         .resolve("foo 1.0", requirements("back"), () -> NEW)
         .pins();
   }

@@ -8,6 +8,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.InstantSource;
 import java.time.LocalDateTime;
 import java.util.List;
 import java.util.Map;
@@ -132,5 +133,11 @@ final class LockFixture {
     zip.putNextEntry(entry);
     zip.write(text.getBytes(StandardCharsets.UTF_8));
     zip.closeEntry();
+  }
+
+  /// A resolver with an index client of its own.
+  static Resolver resolver(UvTool uv, InstantSource clock) {
+    PackageIndex index = new PackageIndex(IndexOptions.NONE, uv.indexes(), uv.environment());
+    return new Resolver(uv, index, PYTHON, clock, false);
   }
 }

@@ -2,7 +2,6 @@ package org.asaman.engine.environment;
 
 import static org.asaman.engine.environment.LockFixture.NEW;
 import static org.asaman.engine.environment.LockFixture.NOW;
-import static org.asaman.engine.environment.LockFixture.PYTHON;
 import static org.asaman.engine.environment.LockFixture.requirements;
 import static org.asaman.engine.environment.LockFixture.wheel;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -56,11 +55,8 @@ class ResolverTest {
       throw new UncheckedIOException(e);
     }
     assertThat(uv.toFile().setExecutable(true)).isTrue();
-    return new Resolver(
-        new UvTool(uv, "test", store, () -> indexes, System.getenv()),
-        PYTHON,
-        InstantSource.fixed(NOW),
-        false);
+    return LockFixture.resolver(
+        new UvTool(uv, "test", store, () -> indexes, System.getenv()), InstantSource.fixed(NOW));
   }
 
   private Path runs() {
@@ -112,7 +108,7 @@ class ResolverTest {
             () -> {
               throw new AssertionError("asked for");
             });
-    Resolver resolver = new Resolver(none, PYTHON, InstantSource.fixed(NOW), false);
+    Resolver resolver = LockFixture.resolver(none, InstantSource.fixed(NOW));
 
     var resolved =
         resolver.resolve(
@@ -131,8 +127,7 @@ class ResolverTest {
     IndexConfiguration indexes = LockFixture.folder(links);
     var first = resolver(indexes).resolve("foo 1.0", requirements("back"), () -> NEW);
     Resolver later =
-        new Resolver(
-            LockFixture.noUv(store, () -> indexes), PYTHON, InstantSource.fixed(NOW), false);
+        LockFixture.resolver(LockFixture.noUv(store, () -> indexes), InstantSource.fixed(NOW));
 
     assertThat(later.resolve("bar 2.0", requirements("back"), () -> NEW)).isEqualTo(first);
 
@@ -208,7 +203,7 @@ class ResolverTest {
           catchThrowableOfType(
               AsamanException.class,
               () ->
-                  new Resolver(none, PYTHON, tomorrow, false)
+                  LockFixture.resolver(none, tomorrow)
                       .resolve("foo", requirements("back"), () -> NEW));
       assertThat(e.problem()).isInstanceOf(Problem.BadTool.class);
     }

@@ -110,7 +110,7 @@ class UvToolTest {
               store,
               () -> LockFixture.index(index.index().url().toString()),
               caller);
-      Resolver resolver = new Resolver(uv, LockFixture.PYTHON, InstantSource.system(), false);
+      Resolver resolver = LockFixture.resolver(uv, InstantSource.system());
 
       BuildRequirements resolved =
           resolver.resolve("x 1.0", LockFixture.requirements("foo"), () -> LockFixture.NEW);
