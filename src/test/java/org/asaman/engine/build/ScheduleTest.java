@@ -97,4 +97,15 @@ final class ScheduleTest {
   void nothingToDoIsDoneAtOnce() throws InterruptedException {
     new Schedule(List.of(), _ -> 0).run(4, task -> fail("runs " + task));
   }
+
+  @Test
+  void effortDecidesBetweenChainsOfOneLength() throws InterruptedException {
+    List<Integer> order = new CopyOnWriteArrayList<>();
+    List<Long> efforts = List.of(1L, 5L, 0L, 3L, 5L);
+
+    new Schedule(List.of(Set.of(), Set.of(), Set.of(), Set.of(2), Set.of()), efforts::get)
+        .run(1, order::add);
+
+    assertThat(order).containsExactly(2, 1, 4, 3, 0);
+  }
 }

@@ -332,6 +332,18 @@ final class LocalExecutorTest {
         .isEqualTo(run(choice, "/usr/bin/env"));
   }
 
+  @ParameterizedTest
+  @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "AUTO")
+  void theCacheMayHaveAnyPath(SandboxChoice choice) throws Exception {
+    Path odd = Files.createDirectory(folder.resolve("a b #c,d\\e\\040'f\"$g%s\th\ni\rj=k"));
+    Path link = Files.createSymbolicLink(folder.resolve("link"), odd);
+    for (Path parent : List.of(odd, link)) {
+      store.close();
+      store = Store.open(parent.resolve("store"));
+      assertThat(run(choice, "cat input/a.txt")).isEqualTo("content of a\n");
+    }
+  }
+
   private static Conditions clock(String clock) {
     return Conditions.USUAL.with(Conditions.CLOCK, clock);
   }

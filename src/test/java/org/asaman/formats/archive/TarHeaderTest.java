@@ -1,0 +1,28 @@
+package org.asaman.formats.archive;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.Arrays;
+import java.util.Random;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+
+final class TarHeaderTest {
+  @Test
+  void theChecksumIsThePlainSum() {
+    Random random = new Random(1);
+    byte[] block = new byte[TarHeader.BLOCK];
+    for (int value = 0; value <= 0xff; value++) {
+      Arrays.fill(block, (byte) value);
+      assertThat(TarHeader.checksum(block)).isEqualTo(plainSum(block));
+      random.nextBytes(block);
+      assertThat(TarHeader.checksum(block)).isEqualTo(plainSum(block));
+    }
+  }
+
+  private static int plainSum(byte[] block) {
+    return IntStream.range(0, block.length)
+        .map(i -> i >= 148 && i < 156 ? ' ' : block[i] & 0xff)
+        .sum();
+  }
+}
