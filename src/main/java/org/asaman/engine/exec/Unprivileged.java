@@ -169,6 +169,8 @@ record Unprivileged(HostSystem host, Sandbox sandbox, BoxLimits limits, boolean 
       binds.append(field(source) + " " + field(scratch.resolve(name)) + " none rbind 0 0\n");
     });
     Files.writeString(table, binds);
+    // Moving halves the list of mounts that bubblewrap reads for each bind. Not every container
+    // allows it.
     return "S="
         + Unshare.quote(scratch.toString())
         + "\nmount -n -t tmpfs -o mode=0755 tmpfs \"$S\"\ncd \"$S\"\n"
@@ -177,9 +179,8 @@ record Unprivileged(HostSystem host, Sandbox sandbox, BoxLimits limits, boolean 
         + files
         + "cd /\nmount -n --all --fstab "
         + Unshare.quote(table.toString())
-        + "\nmount -n --move \"$S\" "
-        + STAGE
-        + "\n";
+        + "\nmount -n --move \"$S\" %1$s 2> /dev/null || mount -n --rbind \"$S\" %1$s\n"
+            .formatted(STAGE);
   }
 
   /// A path as fstab(5) spells it.

@@ -178,4 +178,9 @@ final class LogExplanationTest {
     assertThat(explanation.lines()).singleElement().asString().hasSize(1000);
     assertThat(explanation.hint()).isEmpty();
   }
+
+  @Test
+  void damagedBytecodeNamesTheRepair() {
+    assertThat(hint("EOFError: marshal data too short")).endsWith("run asaman cache --repair");
+  }
 }
