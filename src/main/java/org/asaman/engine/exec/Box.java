@@ -53,7 +53,7 @@ record Box(
             .map(Bind::target)
             .filter(file -> file.startsWith(ARCHIVES))
             .map(file ->
-                "mkdir %1$s && TAR_OPTIONS=--record-size=128K tar -C %1$s -xmf %2$s >&2 || exit\n"
+                "mkdir %1$s && tar -C %1$s -xmf %2$s >&2 || exit\n"
                     .formatted(
                         Unshare.quote(file.substring(ARCHIVES.length())), Unshare.quote(file)))
             .collect(Collectors.joining());
