@@ -21,6 +21,7 @@ public final class WorkerPool {
   private final ChildProcess program;
   private final Deque<Idle> idle = new ConcurrentLinkedDeque<>();
 
+  /// @param since keeps the timer of an earlier pause from ending this one
   private record Idle(Worker worker, long since) {}
 
   private record Worker(Process process, Thread atExit) {

@@ -113,7 +113,7 @@ public final class Store implements AutoCloseable {
       try (OutputStream out = new DigestOutputStream(Files.newOutputStream(temporary), sha256)) {
         writer.write(out);
       }
-      Digest digest = new Digest(HexFormat.of().formatHex(sha256.digest()), Files.size(temporary));
+      Digest digest = Digest.of(sha256, Files.size(temporary));
       if (!has(digest)) {
         Permissions.set(temporary, "r--r--r--");
         move(temporary, file("cas", digest));

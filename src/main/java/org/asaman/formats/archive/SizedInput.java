@@ -7,15 +7,17 @@ import java.util.Arrays;
 /// The content of a member, whose header states its size. Most members are small, so buffers are no
 /// larger than needed.
 abstract class SizedInput extends BulkInput {
-  /// The header is untrusted, so no buffer is larger than this.
   private static final int BUFFER = 1 << 16;
+
+  /// The header is untrusted, so no more than this is allocated before it is read.
+  private static final int MOST_AHEAD = 1 << 20;
 
   /// The bytes that are still to come. If they are not there, reading fails.
   abstract long left();
 
   @Override
   public final byte[] readNBytes(int most) throws IOException {
-    if (left() == 0 || Math.min(most, left()) > 16 * BUFFER) {
+    if (left() == 0 || Math.min(most, left()) > MOST_AHEAD) {
       return super.readNBytes(left() == 0 ? Math.min(most, 1) : most);
     }
     byte[] bytes = new byte[(int) Math.min(most, left())];

@@ -71,6 +71,11 @@ record TarHeader(String name, String link, char type, long size, boolean old, Ta
     return ChannelInput.readFully(channel, 0, (int) Math.min(channel.size(), BLOCK));
   }
 
+  /// Whether a range of at most one block holds only zeros.
+  static boolean isZero(byte[] bytes, int offset, int length) {
+    return Arrays.equals(bytes, offset, offset + length, ZEROS, 0, length);
+  }
+
   boolean executable() {
     return (facts.mode() & 0111) != 0;
   }
@@ -114,7 +119,7 @@ record TarHeader(String name, String link, char type, long size, boolean old, Ta
   /// UTF-8 up to the first NUL or the field's end; after a NUL there may be NULs only.
   private static String text(
       byte[] block, int offset, int length, String what, ArchiveReading reading) {
-    if (Arrays.equals(block, offset, offset + length, ZEROS, 0, length)) {
+    if (isZero(block, offset, length)) {
       return "";
     }
     int end = offset + length;

@@ -4,7 +4,6 @@ import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
-import java.util.Arrays;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.Map;
@@ -16,7 +15,6 @@ import java.util.Set;
 /// to the sink. Nothing that other readers might take differently is skipped or mended.
 final class TarReader {
   private static final int PAX_LIMIT = 1 << 20;
-  private static final byte[] ZEROS = new byte[TarHeader.BLOCK];
 
   private final InputStream in;
   private final ArchiveReading reading;
@@ -49,7 +47,7 @@ final class TarReader {
   private void read() throws IOException {
     TarExtensions extensions = new TarExtensions(reading);
     byte[] block = read(TarHeader.BLOCK);
-    while (!isZero(block, block.length)) {
+    while (!TarHeader.isZero(block, 0, block.length)) {
       TarHeader header = TarHeader.parse(block, reading);
       switch (header.type()) {
         case 'L', 'K' -> extensions.add(header.type(), extension(header, Limits.PATH_LENGTH + 1));
@@ -71,7 +69,8 @@ final class TarReader {
   private void requireEnd() throws IOException {
     byte[] bytes = read(TarHeader.BLOCK);
     for (int n = bytes.length; n >= 0; n = in.read(bytes)) {
-      reading.refuseIf(!isZero(bytes, n), "", "has bytes after the end of the tar archive");
+      reading.refuseIf(
+          !TarHeader.isZero(bytes, 0, n), "", "has bytes after the end of the tar archive");
     }
   }
 
@@ -200,7 +199,8 @@ final class TarReader {
 
   private void skipPadding(String member, long size) throws IOException {
     int length = (int) (-size & (TarHeader.BLOCK - 1));
-    reading.refuseIf(!isZero(read(length), length), member, "has hidden bytes after its content");
+    reading.refuseIf(
+        !TarHeader.isZero(read(length), 0, length), member, "has hidden bytes after its content");
   }
 
   private byte[] read(int length) throws IOException {
@@ -208,10 +208,6 @@ final class TarReader {
     reading.refuseIf(
         in.readNBytes(bytes, 0, length) < length, "", "is cut short: the tar archive has no end");
     return bytes;
-  }
-
-  private static boolean isZero(byte[] bytes, int length) {
-    return Arrays.equals(bytes, 0, length, ZEROS, 0, length);
   }
 
   /// One member's content, for as long as the member is the current one.

@@ -9,12 +9,13 @@ import java.nio.file.Path;
 import java.security.DigestOutputStream;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
+import java.util.HexFormat;
 import java.util.Optional;
 import java.util.regex.Pattern;
 
 /// The SHA-256 (64 lower-case hex characters) and size in bytes of some content: REAPI's `Digest`.
 public record Digest(String hash, long size) {
-  private static final byte[] DIGITS = "0123456789abcdef".getBytes(StandardCharsets.ISO_8859_1);
+
   private static final Pattern WRITTEN = Pattern.compile("[0-9a-f]{64}/[0-9]{1,18}");
 
   /// A copy of this is made much faster than the algorithm is looked up.
@@ -30,16 +31,14 @@ public record Digest(String hash, long size) {
   }
 
   public static Digest of(byte[] content) {
-    return of(sha256().digest(content), content.length);
+    MessageDigest sha256 = sha256();
+    sha256.update(content);
+    return of(sha256, content.length);
   }
 
-  private static Digest of(byte[] hash, long size) {
-    byte[] hex = new byte[2 * hash.length];
-    for (int i = 0; i < hash.length; i++) {
-      hex[2 * i] = DIGITS[hash[i] >> 4 & 15];
-      hex[2 * i + 1] = DIGITS[hash[i] & 15];
-    }
-    return new Digest(new String(hex, StandardCharsets.ISO_8859_1), size);
+  /// Ends a computation that was given so many bytes.
+  public static Digest of(MessageDigest sha256, long size) {
+    return new Digest(HexFormat.of().formatHex(sha256.digest()), size);
   }
 
   public static Digest ofUtf8(String content) {
@@ -56,14 +55,14 @@ public record Digest(String hash, long size) {
         size += n;
       }
     }
-    return of(sha256.digest(), size);
+    return of(sha256, size);
   }
 
   /// The digest of all that is read, which is written on as it comes.
   public static Digest copy(InputStream from, OutputStream to) throws IOException {
     MessageDigest sha256 = sha256();
     long size = from.transferTo(new DigestOutputStream(to, sha256));
-    return of(sha256.digest(), size);
+    return of(sha256, size);
   }
 
   /// Reads what [#toString] gives; empty if the text is nothing of the kind.
