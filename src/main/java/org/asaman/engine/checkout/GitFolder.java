@@ -21,6 +21,8 @@ import org.asaman.formats.requirements.PortablePath;
 /// @param detached whether to hide which branch is checked out
 record GitFolder(WorkTree tree, Snapshot into, boolean detached) {
 
+  static final int MOST_TEXT = 1 << 20;
+
   /// As many shared clones in a row as git follows.
   private static final int MOST_ALTERNATES = 5;
 
@@ -117,7 +119,7 @@ record GitFolder(WorkTree tree, Snapshot into, boolean detached) {
   }
 
   static String text(Path file) throws IOException {
-    return Files.isRegularFile(file, LinkOption.NOFOLLOW_LINKS) && Files.size(file) < 1 << 20
+    return Files.isRegularFile(file, LinkOption.NOFOLLOW_LINKS) && Files.size(file) < MOST_TEXT
         ? new String(Files.readAllBytes(file), UTF_8)
         : "";
   }

@@ -25,11 +25,34 @@ record UnreadGitFolder(Snapshot into, Consumer<Event> events) {
               + "|worktrees/[^/]+/(HEAD|index|commondir)");
   private static final Pattern LOGIN = Pattern.compile("(?i)//[^/@\\s]*@|\\[(http|credential)");
 
-  /// A repository under another name than `.git` may be test data. It stays whole unless its
-  /// settings can hold a login.
+  /// A repository under another name than `.git` may be test data. It stays whole unless it can
+  /// hold a login.
   static boolean isAt(Path folder) throws IOException {
-    return folder.endsWith(".git")
-        || (isRepository(folder) && LOGIN.matcher(config(folder)).find());
+    return folder.endsWith(".git") || (isRepository(folder) && canHoldLogin(folder, folder));
+  }
+
+  /// Searches the files that [#add] would leave out. One that is too large to search counts too.
+  private static boolean canHoldLogin(Path repository, Path path) throws IOException {
+    String name = PortablePath.between(repository, path);
+    if (!Files.isReadable(path) || name.equals("objects")) {
+      return false;
+    }
+    if (Files.isDirectory(path, LinkOption.NOFOLLOW_LINKS)) {
+      for (Path inner : readable(path)) {
+        if (canHoldLogin(repository, inner)) {
+          return true;
+        }
+      }
+      return false;
+    }
+    return !FILES.matcher(name).matches()
+        && (Files.size(path) >= GitFolder.MOST_TEXT || LOGIN.matcher(GitFolder.text(path)).find());
+  }
+
+  private static List<Path> readable(Path folder) throws IOException {
+    try (Stream<Path> listed = Files.list(folder)) {
+      return listed.filter(Files::isReadable).sorted().toList();
+    }
   }
 
   private static boolean isRepository(Path folder) {
@@ -58,11 +81,7 @@ record UnreadGitFolder(Snapshot into, Consumer<Event> events) {
   }
 
   private void addFiles(Path repository, Path folder) throws IOException {
-    List<Path> paths;
-    try (Stream<Path> listed = Files.list(folder)) {
-      paths = listed.filter(Files::isReadable).sorted().toList();
-    }
-    for (Path path : paths) {
+    for (Path path : readable(folder)) {
       if (into.isTooLarge()) {
         return;
       }

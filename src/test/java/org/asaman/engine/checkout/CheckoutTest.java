@@ -112,6 +112,17 @@ final class CheckoutTest {
         .hasSameBinaryContentAs(project.resolve("sample/config"));
   }
 
+  @ParameterizedTest
+  @ValueSource(strings = {"logs/refs/heads/main", "FETCH_HEAD", "hooks/post-update"})
+  void filtersABareRepositoryWithALoginOutsideItsSettings(String file) throws Exception {
+    Path project = repository("project");
+    git(project, "clone", "--bare", ".", "mirror");
+    Path login = project.resolve("mirror").resolve(file);
+    Files.createDirectories(login.getParent());
+    Files.writeString(login, "fetch " + ORIGIN);
+    assertThat(seen(project, WITH_GIT).resolve("mirror/packed-refs")).content().contains("v1.3");
+  }
+
   @Test
   void namesUntrackedCopiesAndLinksButNotGeneratedFiles() throws Exception {
     Path project = repository("project");
