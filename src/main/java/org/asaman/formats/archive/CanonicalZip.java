@@ -1,11 +1,14 @@
 package org.asaman.formats.archive;
 
+import java.io.BufferedOutputStream;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.OutputStream;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
+import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -15,24 +18,26 @@ import java.util.zip.CRC32;
 
 /// Writes ZIP archives whose bytes depend on the given items and time only.
 ///
-/// Neither the JDK's zlib nor its version has a say: deflating is [Deflation]'s. A member of one
-/// piece is stored where that is no larger. There are no folder members, extra fields, comments or
-/// data descriptors, and ZIP64 records only for more than 65,534 members.
+/// Neither the JDK's zlib nor its version has a say: [Deflation] does the deflating. A member of
+/// one piece is stored where that is no larger. There are no folder members, extra fields, comments
+/// or data descriptors, and ZIP64 records only for more than 65,534 members.
 public final class CanonicalZip {
   private static final int UNIX = 3;
   private static final int VERSION = 20;
   private static final int VERSION_64 = 45;
   private static final int REGULAR = 0100000;
 
-  private final FileChannel out;
+  private final FileChannel file;
+  private final OutputStream out;
   private final int dosTime;
   private final ByteArrayOutputStream directory = new ByteArrayOutputStream();
 
   /// Where the next member begins.
   private long end;
 
-  private CanonicalZip(FileChannel out, int dosTime) {
-    this.out = out;
+  private CanonicalZip(FileChannel file, int dosTime) {
+    this.file = file;
+    this.out = new BufferedOutputStream(Channels.newOutputStream(file), 1 << 16);
     this.dosTime = dosTime;
   }
 
@@ -54,13 +59,13 @@ public final class CanonicalZip {
   /// @param file is written over
   /// @param items of different names
   public static void write(Path file, List<Item> items, long epochSecond) throws IOException {
-    try (FileChannel out =
+    try (FileChannel channel =
         FileChannel.open(
             file,
             StandardOpenOption.CREATE,
             StandardOpenOption.WRITE,
             StandardOpenOption.TRUNCATE_EXISTING)) {
-      CanonicalZip zip = new CanonicalZip(out, DosTime.of(epochSecond));
+      CanonicalZip zip = new CanonicalZip(channel, DosTime.of(epochSecond));
       Deflation deflation = new Deflation();
       for (Item item : items) {
         try (InputStream content = item.content().open()) {
@@ -68,12 +73,14 @@ public final class CanonicalZip {
         }
       }
       deflation.finish();
-      zip.write(zip.directory.toByteArray(), zip.end);
-      zip.write(zip.endRecords(items.size()), zip.end + zip.directory.size());
+      zip.directory.writeTo(zip.out);
+      zip.out.write(zip.endRecords(items.size()));
+      zip.out.flush();
     }
   }
 
-  /// A member on its way into the file. Its header says how long it is, so it is written last.
+  /// A member on its way into the file. Its header says how long it is, so a member of several
+  /// pieces gets it again at the end.
   private final class Member implements Deflation.Sink {
     private final Item item;
     private final byte[] name;
@@ -92,19 +99,28 @@ public final class CanonicalZip {
       size += piece.length;
       boolean stored = last && packedSize == 0 && deflated.length >= piece.length;
       byte[] written = stored ? piece : deflated;
-      int headerSize = ZipFormat.LOCAL_SIZE + name.length;
-      CanonicalZip.this.write(written, end + headerSize + packedSize);
+      boolean first = packedSize == 0;
       packedSize += written.length;
+      if (first) {
+        out.write(local(stored));
+      }
+      out.write(written);
       if (last) {
-        ByteBuffer local = buffer(headerSize).putInt(ZipFormat.LOCAL);
-        putCommon(local, stored);
-        CanonicalZip.this.write(bytes(local.put(name)), end);
+        if (!first) {
+          overwrite(local(stored), end);
+        }
         directory.writeBytes(central(stored));
-        end += headerSize + packedSize;
+        end += ZipFormat.LOCAL_SIZE + name.length + packedSize;
         if (Math.max(end, size) >= ZipFormat.MAX_32) {
           throw new IllegalArgumentException("an archive of 4 GiB or more");
         }
       }
+    }
+
+    private byte[] local(boolean stored) {
+      ByteBuffer local = buffer(ZipFormat.LOCAL_SIZE + name.length).putInt(ZipFormat.LOCAL);
+      putCommon(local, stored);
+      return bytes(local.put(name));
     }
 
     private byte[] central(boolean stored) {
@@ -121,7 +137,7 @@ public final class CanonicalZip {
     /// The fields that stand alike in both headers, from "version needed" to the length of the
     /// extra field.
     private void putCommon(ByteBuffer header, boolean stored) {
-      boolean ascii = item.name().chars().allMatch(c -> c < 0x80);
+      boolean ascii = name.length == item.name().length();
       header.putShort((short) VERSION);
       header.putShort((short) (ascii ? 0 : ZipFormat.FLAG_UTF8));
       header.putShort((short) (stored ? ZipFormat.STORED : ZipFormat.DEFLATED));
@@ -159,10 +175,11 @@ public final class CanonicalZip {
     return bytes;
   }
 
-  private void write(byte[] bytes, long position) throws IOException {
+  private void overwrite(byte[] bytes, long position) throws IOException {
+    out.flush();
     ByteBuffer buffer = ByteBuffer.wrap(bytes);
     while (buffer.hasRemaining()) {
-      int _ = out.write(buffer, position + buffer.position());
+      int _ = file.write(buffer, position + buffer.position());
     }
   }
 }

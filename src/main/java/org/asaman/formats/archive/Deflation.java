@@ -1,32 +1,34 @@
 package org.asaman.formats.archive;
 
-import com.jcraft.jzlib.Deflater;
-import com.jcraft.jzlib.JZlib;
-import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.InterruptedIOException;
 import java.io.OutputStream;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.List;
+import java.util.Objects;
 import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ForkJoinPool;
 import java.util.concurrent.FutureTask;
+import org.asaman.formats.deflate.PieceDeflater;
 
 /// Deflates streams one after another, on all processors: each in pieces of one size, some ahead of
 /// the one that is written next.
 ///
-/// The result depends on the content alone, since a library in Java does it. It is part of the
-/// canonical form: any change here changes the hashes of wheels.
+/// The result depends on the content alone. The size of a piece is part of the canonical form, so
+/// another one would change the hashes of wheels.
 final class Deflation {
   static final int PIECE = 1 << 19;
 
-  private static final int LEVEL = 6;
-  private static final int WINDOW_BITS = 15;
+  /// Small files go to another thread together, because waking it costs as much as deflating one.
+  private static final int BATCH = 1 << 18;
 
-  /// The library's choices may depend on where its input ends.
-  private static final int INPUT = 1 << 16;
+  /// What a piece counts in a batch beside its content, so that empty files fill one too.
+  private static final int EACH = 1 << 10;
 
   private static final int AHEAD = 2 * Runtime.getRuntime().availableProcessors();
 
@@ -35,13 +37,16 @@ final class Deflation {
     void write(byte[] piece, byte[] deflated, boolean last) throws IOException;
   }
 
-  private interface Writer {
-    void write(byte[] deflated) throws IOException;
-  }
+  /// @param window what comes before the content, for matches that lie in it
+  @SuppressWarnings("ArrayRecordComponent") // never compared
+  private record Piece(byte[] window, byte[] content, boolean last, Sink sink) {}
 
-  private record Piece(FutureTask<byte[]> deflated, Writer writer) {}
+  private record Batch(List<Piece> pieces, FutureTask<List<byte[]>> deflated) {}
 
-  private final Queue<Piece> begun = new ArrayDeque<>();
+  private final Queue<Batch> begun = new ArrayDeque<>();
+  private final Queue<PieceDeflater> idle = new ConcurrentLinkedQueue<>();
+  private final List<Piece> waiting = new ArrayList<>();
+  private int waitingBytes;
 
   static void deflate(InputStream in, OutputStream out) throws IOException {
     Deflation deflation = new Deflation();
@@ -55,71 +60,66 @@ final class Deflation {
     do {
       byte[] window =
           Arrays.copyOfRange(
-              before, Math.max(0, before.length - (1 << WINDOW_BITS)), before.length);
+              before, Math.max(0, before.length - PieceDeflater.WINDOW), before.length);
       byte[] content = in.readNBytes(PIECE);
-      boolean ends = content.length < PIECE;
-      FutureTask<byte[]> deflated = new FutureTask<>(() -> deflated(window, content, ends));
-      ForkJoinPool.commonPool().execute(deflated);
-      begun.add(new Piece(deflated, packed -> sink.write(content, packed, ends)));
-      if (begun.size() > AHEAD) {
-        writeNext();
+      waiting.add(new Piece(window, content, content.length < PIECE, sink));
+      waitingBytes += content.length + EACH;
+      if (waitingBytes >= BATCH) {
+        ForkJoinPool.commonPool().execute(begin().deflated);
+        if (begun.size() > AHEAD) {
+          writeNext();
+        }
       }
       before = content;
     } while (before.length == PIECE);
   }
 
   void finish() throws IOException {
+    Batch _ = begin();
     while (!begun.isEmpty()) {
       writeNext();
     }
   }
 
-  /// @param window what comes before the piece, for matches that lie in it
-  private static byte[] deflated(byte[] window, byte[] piece, boolean last) throws IOException {
-    if (window.length + piece.length == 0) {
-      return new byte[] {3, 0}; // many files are empty, and the library is made for more
-    }
-    Deflater deflater = new Deflater(LEVEL, WINDOW_BITS, true);
-    if (window.length > 0) {
-      deflate(deflater, window, JZlib.Z_SYNC_FLUSH, OutputStream.nullOutputStream());
-    }
-    ByteArrayOutputStream out = new ByteArrayOutputStream();
-    deflate(deflater, piece, last ? JZlib.Z_FINISH : JZlib.Z_SYNC_FLUSH, out);
-    return out.toByteArray();
+  /// Makes a batch of the pieces that wait.
+  private Batch begin() {
+    List<Piece> pieces = List.copyOf(waiting);
+    waiting.clear();
+    waitingBytes = 0;
+    Batch batch = new Batch(pieces, new FutureTask<>(() -> deflated(pieces)));
+    begun.add(batch);
+    return batch;
   }
 
-  private static void deflate(Deflater deflater, byte[] input, int flush, OutputStream out)
-      throws IOException {
-    byte[] output = new byte[Math.min(INPUT, 2 * input.length + 64)];
-    int from = 0;
-    boolean ends;
-    do {
-      int length = Math.min(INPUT, input.length - from);
-      ends = length < INPUT;
-      deflater.setInput(input, from, length, false);
-      do {
-        deflater.setOutput(output);
-        int status = deflater.deflate(ends ? flush : JZlib.Z_NO_FLUSH);
-        if (status == JZlib.Z_STREAM_ERROR || status == JZlib.Z_DATA_ERROR) {
-          throw new IllegalStateException("deflate failed with status " + status);
-        }
-        out.write(output, 0, deflater.getNextOutIndex());
-      } while (deflater.getAvailOut() == 0);
-      from += length;
-    } while (!ends);
+  private List<byte[]> deflated(List<Piece> pieces) {
+    PieceDeflater deflater = Objects.requireNonNullElseGet(idle.poll(), PieceDeflater::new);
+    List<byte[]> deflated = new ArrayList<>();
+    for (Piece piece : pieces) {
+      deflated.add(deflater.deflate(piece.window, piece.content, piece.last));
+    }
+    idle.add(deflater);
+    return deflated;
   }
 
-  /// While a thread of the pool is at the next piece, this one does those that come later.
+  /// While a thread of the pool is at the next batch, this one does those that come later.
   private void writeNext() throws IOException {
-    Piece next = begun.element();
-    for (Piece piece : begun) {
+    Batch next = begun.element();
+    for (Batch batch : begun) {
       if (!next.deflated.isDone()) {
-        piece.deflated.run();
+        batch.deflated.run();
       }
     }
     begun.remove();
+    List<byte[]> deflated = await(next);
+    for (int i = 0; i < deflated.size(); i++) {
+      Piece piece = next.pieces.get(i);
+      piece.sink.write(piece.content, deflated.get(i), piece.last);
+    }
+  }
+
+  private static List<byte[]> await(Batch batch) throws InterruptedIOException {
     try {
-      next.writer.write(next.deflated.get());
+      return batch.deflated.get();
     } catch (InterruptedException _) {
       Thread.currentThread().interrupt();
       throw new InterruptedIOException("interrupted");

@@ -1,11 +1,9 @@
 package org.asaman.proof.verify;
 
-import com.jcraft.jzlib.DeflaterOutputStream;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.lang.ref.WeakReference;
 import java.util.AbstractList;
@@ -13,6 +11,7 @@ import java.util.Base64;
 import java.util.Iterator;
 import java.util.List;
 import java.util.zip.InflaterInputStream;
+import org.asaman.formats.archive.Zlib;
 import org.asaman.proof.model.FileOrigin;
 import tools.jackson.databind.json.JsonMapper;
 
@@ -29,8 +28,8 @@ final class PackedOrigins extends AbstractList<FileOrigin> {
 
   static String pack(List<FileOrigin> origins) {
     ByteArrayOutputStream bytes = new ByteArrayOutputStream();
-    try (OutputStream out = new DeflaterOutputStream(bytes)) {
-      out.write(JsonMapper.shared().writeValueAsBytes(origins));
+    try {
+      Zlib.write(JsonMapper.shared().writeValueAsBytes(origins), bytes);
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }

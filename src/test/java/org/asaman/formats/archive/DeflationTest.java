@@ -9,6 +9,7 @@ import java.util.Arrays;
 import java.util.Random;
 import java.util.zip.DataFormatException;
 import java.util.zip.Inflater;
+import java.util.zip.InflaterInputStream;
 import org.asaman.formats.digest.Digest;
 import org.junit.jupiter.api.Test;
 
@@ -47,6 +48,35 @@ class DeflationTest {
         new Random(length).nextBytes(noise);
         assertThat(inflated(deflated(noise), length)).isEqualTo(noise);
       }
+    }
+  }
+
+  @Test
+  void manyStreamsComeOutInTheirOrderAndAsEachWouldAlone() throws IOException {
+    Random random = new Random(3);
+    Deflation deflation = new Deflation();
+    ByteArrayOutputStream together = new ByteArrayOutputStream();
+    ByteArrayOutputStream alone = new ByteArrayOutputStream();
+    for (int i = 0; i < 400; i++) {
+      byte[] content = words(random, random.nextInt(1 << random.nextInt(21)));
+      deflation.add(new ByteArrayInputStream(content), (_, packed, _) -> together.write(packed));
+      alone.write(deflated(content));
+    }
+    deflation.finish();
+
+    assertThat(Digest.of(together.toByteArray())).isEqualTo(Digest.of(alone.toByteArray()));
+  }
+
+  @Test
+  void javaReadsAZlibStream() throws IOException {
+    for (int length : new int[] {0, 100, Deflation.PIECE + 1}) {
+      byte[] content = words(new Random(length), length);
+      ByteArrayOutputStream out = new ByteArrayOutputStream();
+      Zlib.write(content, out);
+
+      assertThat(
+              new InflaterInputStream(new ByteArrayInputStream(out.toByteArray())).readAllBytes())
+          .isEqualTo(content);
     }
   }
 
