@@ -172,7 +172,7 @@ final class CanonicaliseCommand extends ProgramCommand {
       throw AsamanException.badFile(
           file, "is neither a wheel nor an sdist", "name a .whl or .tar.gz file");
     }
-    try (Wheel wheel = Wheel.open(file, Limits.DEFAULT)) {
+    try (Wheel wheel = Wheel.openToRewrite(file, Limits.DEFAULT)) {
       CanonicalWheel written = CanonicalWheel.write(wheel, work, seconds);
       return new Form(
           written.file(),

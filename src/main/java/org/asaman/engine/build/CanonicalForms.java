@@ -65,7 +65,7 @@ record CanonicalForms(Store store, long epoch) {
     Path raw = folder.resolve(built.fileName());
     try {
       store.place(built.wheel(), raw, false);
-      try (Wheel wheel = Wheel.open(raw, Limits.DEFAULT)) {
+      try (Wheel wheel = Wheel.openToRewrite(raw, Limits.DEFAULT)) {
         wheel.checkRequested(source.name(), source.version());
         CanonicalWheel canonical = CanonicalWheel.write(wheel, folder.resolve("canonical"), epoch);
         return new Form(

@@ -75,6 +75,8 @@ final class RunParts {
   final WheelMaker maker = new WheelMaker(this);
 
   private final Lazy<Optional<BuildRecord.Root>> rootFacts;
+  private final Map<SourcePackage.SdistFile, Lazy<Optional<Instant>>> uploads =
+      new ConcurrentHashMap<>();
   private final Map<Path, IndexWheels> locked = new ConcurrentHashMap<>();
 
   /// @param anew whether the index is asked also for what was resolved before
@@ -190,7 +192,10 @@ final class RunParts {
   /// The lock's date stands in for the index's. A mirror may lack the tools of that day, so today
   /// remains the last choice.
   private List<AsOf> dates(SourcePackage source, Optional<Instant> newest) {
-    Optional<Instant> uploaded = sources.uploadTime(source);
+    Optional<Instant> uploaded =
+        uploads
+            .computeIfAbsent(source.sdist(), _ -> new Lazy<>(() -> sources.uploadTime(source)))
+            .get();
     return Stream.of(uploaded.or(source::lockedTime), uploaded)
         .distinct()
         .flatMap(time -> AsOf.choices(time, newest, interpreter, Instant.now()).stream())

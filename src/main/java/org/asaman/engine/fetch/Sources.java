@@ -23,6 +23,7 @@ import org.asaman.engine.source.BuildSystem;
 import org.asaman.engine.source.CargoFiles;
 import org.asaman.engine.source.SourceTree;
 import org.asaman.engine.source.SourceTree.Entry;
+import org.asaman.engine.store.HostFiles;
 import org.asaman.engine.store.Store;
 import org.asaman.formats.config.Config;
 import org.asaman.formats.config.PackageConfig;
@@ -249,7 +250,7 @@ public record Sources(
     if (!Files.isRegularFile(path)) {
       throw AsamanException.badFile(path, "is not a file", "name an sdist");
     }
-    Digest digest = store.putFile(path);
+    Digest digest = HostFiles.put(path, store);
     if (!hashes.isEmpty()) {
       Hashes.check(path.toString(), store.path(digest), hashes);
     }

@@ -16,6 +16,7 @@ import java.util.TreeMap;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.asaman.formats.digest.Digest;
+import org.asaman.formats.problem.AsamanException;
 
 /// Files that are no part of the store, such as an interpreter's library: their digests, and what
 /// programs answered that depend on them.
@@ -54,6 +55,18 @@ public record HostFiles(Optional<Store> memory) {
     Digest digest = Digest.ofFile(file);
     key.ifPresent(identity -> memory.get().cache(identity, digest));
     return digest;
+  }
+
+  /// Stores a copy of a regular file. An unchanged file that the store has is not read again.
+  public static Digest put(Path file, Store store) {
+    try {
+      Optional<Digest> key = Files.isSymbolicLink(file) ? Optional.empty() : identity(file);
+      return key.flatMap(store::cachedDigest)
+          .filter(store::has)
+          .orElseGet(() -> store.putFile(file));
+    } catch (IOException e) {
+      throw AsamanException.unreadable(file, e);
+    }
   }
 
   /// What a program answers to a question; it need not be asked where that is known.

@@ -9,7 +9,6 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 import org.asaman.formats.problem.Printable;
 import org.jspecify.annotations.Nullable;
 
@@ -182,7 +181,12 @@ public record Version(
     if (epoch.signum() != 0) {
       out.append(epoch).append('!');
     }
-    out.append(release.stream().map(BigInteger::toString).collect(Collectors.joining(".")));
+    for (int i = 0; i < release.size(); i++) {
+      BigInteger number = release.get(i);
+      out.append(i == 0 ? "" : ".");
+      out.append(
+          number.bitLength() < Long.SIZE ? Long.toString(number.longValue()) : number.toString());
+    }
     if (!pre.isEmpty()) {
       out.append(pre).append(preNumber);
     }

@@ -8,6 +8,7 @@ import java.io.SequenceInputStream;
 import java.nio.file.Path;
 import java.security.DigestOutputStream;
 import java.security.MessageDigest;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.HexFormat;
 import java.util.List;
@@ -54,6 +55,9 @@ public final class Wheel implements AutoCloseable {
   /// A hash in RECORD; MD5 and SHA-1 prove nothing any more.
   private static final Pattern HASH = Pattern.compile("(?s)(sha256|sha384|sha512)=(.*)");
 
+  /// The most content that [#openToRewrite] keeps in memory.
+  private static final int MOST_KEPT = 8 << 20;
+
   private final Path file;
   private final WheelName name;
   private final ZipArchive archive;
@@ -62,9 +66,12 @@ public final class Wheel implements AutoCloseable {
   private final Map<String, ZipMember> byPath;
   private final SortedMap<String, Digest> files = new TreeMap<>(RecordFile.BYTEWISE);
   private final Set<String> elfFiles = new HashSet<>();
+  private final Map<String, byte[]> kept = new HashMap<>();
+  private long room;
   private boolean rootIsPurelib;
 
-  private Wheel(Path file, WheelName name, ZipArchive archive) {
+  private Wheel(Path file, WheelName name, ZipArchive archive, long room) {
+    this.room = room;
     this.file = file;
     this.name = name;
     this.archive = archive;
@@ -85,10 +92,19 @@ public final class Wheel implements AutoCloseable {
 
   /// The same for a file that is stored under another name.
   public static Wheel open(Path file, WheelName name, Limits limits) {
+    return open(file, name, limits, 0);
+  }
+
+  /// The same for a wheel that is read again at once. Its first files are inflated only once.
+  public static Wheel openToRewrite(Path file, Limits limits) {
+    return open(file, nameOf(file), limits, MOST_KEPT);
+  }
+
+  private static Wheel open(Path file, WheelName name, Limits limits, long room) {
     try {
       ZipArchive archive = ZipArchive.open(file, limits);
       try {
-        return new Wheel(file, name, archive);
+        return new Wheel(file, name, archive, room);
       } catch (RuntimeException e) {
         archive.close();
         throw e;
@@ -120,7 +136,7 @@ public final class Wheel implements AutoCloseable {
     if (byPath.containsKey(entryPoints)) {
       check(entryPoints, MOST_TEXT, texts::checkEntryPoints);
     }
-    byPath.forEach((path, member) -> files.put(path, read(member, in -> digest(path, in))));
+    byPath.forEach((path, member) -> files.put(path, read(member, in -> digest(member, in))));
     check(RecordFile.path(distInfo), MOST_RECORD, (_, content) -> checkRecord(content));
   }
 
@@ -236,7 +252,8 @@ public final class Wheel implements AutoCloseable {
   }
 
   public InputStream read(ZipMember member) {
-    return archive.read(member);
+    byte[] content = kept.get(member.name());
+    return content == null ? archive.read(member) : new ByteArrayInputStream(content);
   }
 
   /// Whether the wheel is the same for every machine: all of it is `purelib`, no tag names a
@@ -253,9 +270,16 @@ public final class Wheel implements AutoCloseable {
   private Optional<String> machineCode() {
     return members().stream()
         .filter(member -> !member.directory())
-        .filter(member -> NATIVE.matcher(member.name()).find() || elfFiles.contains(member.name()))
         .map(ZipMember::name)
+        .filter(path -> hasNativeName(path) || elfFiles.contains(path))
         .min(RecordFile.BYTEWISE);
+  }
+
+  private static boolean hasNativeName(String path) {
+    return NATIVE
+        .matcher(path)
+        .region(Math.max(0, path.lastIndexOf('.')), path.length())
+        .lookingAt();
   }
 
   /// What is odd, but no reason to refuse: sentences for the user.
@@ -270,8 +294,10 @@ public final class Wheel implements AutoCloseable {
 
   /// The first module that CPython of one version alone loads, in a wheel for many.
   private Optional<String> forOnePython() {
+    if (!name.tags().stream().allMatch(tag -> tag.abi().equals("abi3"))) {
+      return Optional.empty();
+    }
     return files.keySet().stream()
-        .filter(_ -> name.tags().stream().allMatch(tag -> tag.abi().equals("abi3")))
         .filter(path -> ONE_PYTHON.matcher(path).find())
         .findFirst()
         .map(path -> "is tagged abi3, but contains a module for one Python version only: " + path);
@@ -323,10 +349,16 @@ public final class Wheel implements AutoCloseable {
   }
 
   /// Hashes a member, and notes on the way whether it is machine code.
-  private Digest digest(String path, InputStream content) throws IOException {
-    byte[] start = content.readNBytes(4);
+  private Digest digest(ZipMember member, InputStream content) throws IOException {
+    boolean keeps = member.size() < room;
+    byte[] start = content.readNBytes(keeps ? Integer.MAX_VALUE : 4);
     if (OwnProcessor.isElf(new ByteArrayInputStream(start))) {
-      elfFiles.add(path);
+      elfFiles.add(member.name());
+    }
+    if (keeps) {
+      room -= start.length;
+      kept.put(member.name(), start);
+      return Digest.of(start);
     }
     return Digest.copy(
         new SequenceInputStream(new ByteArrayInputStream(start), content),
