@@ -29,6 +29,6 @@ if ! installed || ! unchanged; then
 fi
 # What only a server needs would cost every other command a tenth of its start.
 [ "${1-}" != serve ] || server=1
-short=@$home/src/main/resources/short-runs.options
-[ "${1-}" != serve ] || short=
-run_java ${short:+"$short"} "-XX:SharedArchiveFile=$app/classes.jsa" org.asaman.apps.cli.Main "$@"
+short=$home/src/main/resources/short-runs
+[ "${1-}" != serve ] && [ "$(ulimit -v)" = unlimited ] || short=
+run_java ${short:+"@$short.options" "-XX:CompilerDirectivesFile=$short.directives"} "-XX:SharedArchiveFile=$app/classes.jsa" org.asaman.apps.cli.Main "$@"

@@ -113,6 +113,10 @@ run env JAVA_TOOL_OPTIONS=-Dx=y JDK_JAVA_OPTIONS=-Dx=y _JAVA_OPTIONS=-Dx=y "$cop
 expect 'Java options in the environment' 0
 check 'they are not taken' is_quiet
 
+run sh -c 'ulimit -v 1000000 && exec "$1" --version' sh "$copy/asaman"
+expect 'too little address space' 1
+check 'the JVM says so' grep -q 'Could not reserve enough space' out err
+
 run env LC_ALL=C LANG=C "$copy/asaman" -r 'fehlt-ü-✓.txt'
 check 'a non-ASCII path under LC_ALL=C is named as it is' grep -q 'fehlt-ü-✓.txt' err
 expect 'a missing requirements file' 2

@@ -53,6 +53,11 @@ check 'asaman starts' as_user asaman --version
 check 'python -m asaman starts' as_user python -m asaman --version
 check 'asaman-generate starts' as_user asaman-generate --help
 ln -s "$venv/bin/asaman" "$scratch/link"
+for start in asaman 'python -m asaman'; do
+  check "$start prints its version alone" test "$(as_user sh -c "$start --version" 2>&1 | wc -l)" = 1
+  check "$start says when its address space is too small" \
+    as_user sh -c "ulimit -v 1000000; $start --version 2>&1 | grep -q 'Could not reserve enough space'"
+done
 check 'it starts by a link' as_user "$scratch/link" --version
 
 port=$("$python" -I -c 'import socket; s = socket.socket(); s.bind(("127.0.0.1", 0)); print(s.getsockname()[1])')

@@ -14,6 +14,6 @@ fi
 # The caller's Java options are for the caller's programs. In one UTF-8 locale every path can be named.
 unset JAVA_TOOL_OPTIONS JDK_JAVA_OPTIONS _JAVA_OPTIONS
 export LC_ALL=C.UTF-8
-short=@$bin/../lib/asaman/short-runs.options
-[ "${1-}" != serve ] || short=
-exec "$bin/../lib/asaman/bin/java" ${short:+"$short"} "-Dasaman.program=$program" "-Dasaman.uv=$uv" -m org.asaman/org.asaman.apps.cli.Main "$@"
+short=$bin/../lib/asaman/short-runs
+[ "${1-}" != serve ] && [ "$(ulimit -v)" = unlimited ] || short=
+exec "$bin/../lib/asaman/bin/java" ${short:+"@$short.options" "-XX:CompilerDirectivesFile=$short.directives"} "-Dasaman.program=$program" "-Dasaman.uv=$uv" -m org.asaman/org.asaman.apps.cli.Main "$@"

@@ -232,7 +232,8 @@ class RunTime(BuildHookInterface):
             *("--no-header-files", "--no-man-pages", "--compress", "zip-0", "--output", image),
         )
         shutil.copytree(work / "legal", image / "legal" / MODULE)
-        shutil.copy(classes / "short-runs.options", image)
+        for name in ("short-runs.options", "short-runs.directives"):
+            shutil.copy(classes / name, image)
         self.archive_classes(classes, image, work)
         return image
 

@@ -29,6 +29,16 @@ def _uv():
     return shutil.which(beside) or shutil.which("uv") or "uv"
 
 
+def _for_short_runs() -> "list[str]":
+    """The JVM's options for a short run. Their file says why a limited address space rules them out."""
+    import resource  # Windows has none, and must be able to import this package
+
+    if resource.getrlimit(resource.RLIMIT_AS)[0] != resource.RLIM_INFINITY:
+        return []
+    short = os.path.join(_home(), "short-runs")
+    return [f"@{short}.options", f"-XX:CompilerDirectivesFile={short}.directives"]
+
+
 def command(*arguments, program="asaman"):
     """The command line and the environment with which `asaman ARGUMENT...` runs."""
     java = os.path.join(_home(), "bin", "java")
@@ -37,6 +47,5 @@ def command(*arguments, program="asaman"):
     environment = {name: value for name, value in os.environ.items() if name not in ignored}
     environment["LC_ALL"] = "C.UTF-8"
     options = ["-Dasaman.program=" + program, "-Dasaman.uv=" + _uv(), "-m", "org.asaman/org.asaman.apps.cli.Main"]
-    if arguments[:1] != ("serve",):
-        options.insert(0, "@" + os.path.join(_home(), "short-runs.options"))
-    return [java, *options, *arguments], environment
+    short = [] if arguments[:1] == ("serve",) else _for_short_runs()
+    return [java, *short, *options, *arguments], environment
