@@ -79,7 +79,7 @@ def page(rows: list[Row]) -> str:
     lines += ["", "## Measurements", "", "| | runs | wall, s | CPU, s | asaman's own share of the CPU | largest process, MB |", "| --- " * 6 + "|"]
     for row in rows:
         for name, runs in row.runs.items():
-            share = f"{statistics.median(run.own_cpu / run.cpu for run in runs):.0%}" if "asaman" in name else ""
+            share = f"{statistics.median(run.own_cpu / run.cpu for run in runs):.1%}" if "asaman" in name else ""
             wall, cpu = spread([run.wall for run in runs]), spread([run.cpu for run in runs])
             lines.append(f"| {name} | {len(runs)} | {wall} | {cpu} | {share} | {max(run.memory for run in runs):.0f} |")
     lines += ["", "- asaman's own share is the CPU time of its Java process, against that of all processes."]

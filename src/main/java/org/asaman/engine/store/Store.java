@@ -92,7 +92,16 @@ public final class Store implements AutoCloseable {
 
   public Digest put(byte[] content) {
     Digest digest = Digest.of(content);
-    return has(digest) ? digest : put(new ByteArrayInputStream(content));
+    if (!has(digest)) {
+      Path temporary = workspace.newFile();
+      try {
+        keep(Files.write(temporary, content), digest);
+      } catch (IOException e) {
+        workspace.delete(temporary);
+        throw failed(e);
+      }
+    }
+    return digest;
   }
 
   /// Stores what the stream gives, read to its end.
@@ -115,8 +124,7 @@ public final class Store implements AutoCloseable {
       }
       Digest digest = Digest.of(sha256, Files.size(temporary));
       if (!has(digest)) {
-        Permissions.set(temporary, "r--r--r--");
-        move(temporary, file("cas", digest));
+        keep(temporary, digest);
       }
       return digest;
     } catch (IOException e) {
@@ -124,6 +132,11 @@ public final class Store implements AutoCloseable {
     } finally {
       workspace.delete(temporary);
     }
+  }
+
+  private void keep(Path temporary, Digest digest) throws IOException {
+    Permissions.set(temporary, "r--r--r--");
+    move(temporary, file("cas", digest));
   }
 
   /// Stores a copy of a regular file; anything else is refused, also a symbolic link.

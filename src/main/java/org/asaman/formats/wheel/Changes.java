@@ -10,7 +10,6 @@ import java.time.LocalDateTime;
 import java.time.format.DateTimeFormatter;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -55,19 +54,21 @@ final class Changes {
     Changes changes = new Changes();
     Map<String, ZipMember> before =
         wheel.members().stream().collect(Collectors.toMap(ZipMember::name, Function.identity()));
+    List<ZipMember> after;
     try (ZipArchive archive = ZipArchive.open(written, NO_LIMITS)) {
-      changes.members(wheel.members(), archive.members().stream().map(ZipMember::name).toList());
-      changes.headers(
-          archive.members().stream()
-              .map(now -> new Pair(Objects.requireNonNull(before.get(now.name())), now))
-              .toList());
+      after = archive.members();
     }
+    changes.members(wheel.members(), after.stream().map(ZipMember::name).toList());
+    changes.headers(
+        after.stream()
+            .map(now -> new Pair(Objects.requireNonNull(before.get(now.name())), now))
+            .toList());
     sboms.forEach((path, sbom) ->
         changes.add(
             "sbom", "wrote the SBOM " + path + " canonically: " + String.join(", ", sbom.how())));
     ZipMember oldRecord = Objects.requireNonNull(before.get(RecordFile.path(wheel.distInfo())));
     try (InputStream in = wheel.read(oldRecord)) {
-      changes.recordFile(in.readAllBytes(), recordFile);
+      changes.recordFile(in.readAllBytes(), recordFile, after.size(), sboms.keySet());
     }
     if (changes.changes.isEmpty()) {
       changes.add(
@@ -159,23 +160,22 @@ final class Changes {
   }
 
   /// How a RECORD that was right differs from the canonical one.
-  private void recordFile(byte[] was, byte[] now) {
+  ///
+  /// @param files how many the canonical one lists
+  /// @param rewritten the files whose content changed
+  private void recordFile(byte[] was, byte[] now, int files, Set<String> rewritten) {
     if (Arrays.equals(was, now)) {
       return;
     }
     List<RecordFile.Entry> before = RecordFile.parse(was, Integer.MAX_VALUE);
-    Map<String, String> hashes =
-        RecordFile.parse(now, Integer.MAX_VALUE).stream()
-            .collect(Collectors.toMap(RecordFile.Entry::path, RecordFile.Entry::hash));
     List<RecordFile.Entry> hashed = before.stream().filter(one -> !one.hash().isEmpty()).toList();
     Predicate<RecordFile.Entry> sha256 = one -> one.hash().startsWith("sha256=");
     List<String> how = new ArrayList<>();
-    Comparator<RecordFile.Entry> byPath =
-        Comparator.comparing(RecordFile.Entry::path, RecordFile.BYTEWISE);
-    if (!before.equals(before.stream().sorted(byPath).toList())) {
+    List<String> paths = before.stream().map(RecordFile.Entry::path).toList();
+    if (!paths.equals(paths.stream().sorted(RecordFile.BYTEWISE).toList())) {
       how.add("lines sorted");
     }
-    if (before.size() > hashes.size()) {
+    if (before.size() > files) {
       how.add("signatures no longer listed");
     }
     if (!hashed.stream().allMatch(sha256)) {
@@ -184,9 +184,7 @@ final class Changes {
     if (hashed.stream().anyMatch(one -> one.size().isEmpty())) {
       how.add("sizes added");
     }
-    if (hashed.stream()
-        .filter(sha256)
-        .anyMatch(one -> !one.hash().equals(hashes.get(one.path())))) {
+    if (hashed.stream().filter(sha256).anyMatch(one -> rewritten.contains(one.path()))) {
       how.add("hashes of rewritten files");
     }
     if (new String(was, StandardCharsets.ISO_8859_1).indexOf('\r') >= 0) {

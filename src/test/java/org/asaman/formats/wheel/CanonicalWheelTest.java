@@ -13,7 +13,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.LocalDateTime;
+import java.util.Arrays;
 import java.util.List;
+import java.util.Random;
 import java.util.stream.Stream;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipOutputStream;
@@ -119,6 +121,26 @@ class CanonicalWheelTest {
                   + recordLine(INFO + "WHEEL", WHEEL)
                   + recordLine("demo/__init__.py", "answer = 42\n")
                   + recordLine("\"demo/a,b.txt\"", "x"));
+    }
+  }
+
+  @Test
+  void writesTheSameWhetherFilesWereKeptInMemoryOrNot() {
+    WheelBuilder builder = rich().file("demo/program", "\177ELF".getBytes(UTF_8), 0100755);
+    for (int i = 0; i < 4; i++) {
+      byte[] content = new byte[3 << 20]; // only two of these are kept
+      new Random(i).nextBytes(content);
+      Arrays.fill(content, 1000, 2 << 20, (byte) i);
+      builder = builder.file("demo/large-" + i, content, 0100644);
+    }
+    Path file = builder.in(folder);
+    CanonicalWheel read = canonical(file, "read", EPOCH);
+
+    try (Wheel wheel = Wheel.openToRewrite(file, Limits.DEFAULT)) {
+      CanonicalWheel kept = CanonicalWheel.write(wheel, folder.resolve("kept"), EPOCH);
+      assertThat(kept.digest()).isEqualTo(read.digest());
+      assertThat(kept.changes()).isEqualTo(read.changes());
+      assertThat(wheel.isPure()).isFalse();
     }
   }
 
