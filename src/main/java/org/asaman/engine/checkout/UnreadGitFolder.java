@@ -23,6 +23,11 @@ record UnreadGitFolder(Snapshot into, Consumer<Event> events) {
           "HEAD|index|sharedindex\\.\\w+|shallow|packed-refs|refs/.*|info/(exclude|attributes|grafts)"
               + "|objects/(\\w\\w/\\w+|pack/[\\w-]+\\.(pack|idx)|info/alternates)"
               + "|worktrees/[^/]+/(HEAD|index|commondir)");
+
+  /// The folders with the content of files. They hold no settings and no logs.
+  private static final Pattern OBJECTS =
+      Pattern.compile("objects/(\\w\\w|pack|info/commit-graphs?)|lfs/objects");
+
   private static final Pattern LOGIN = Pattern.compile("(?i)//[^/@\\s]*@|\\[(http|credential)");
 
   /// A repository under another name than `.git` may be test data. It stays whole unless it can
@@ -34,8 +39,11 @@ record UnreadGitFolder(Snapshot into, Consumer<Event> events) {
   /// Searches the files that [#add] would leave out. One that is too large to search counts too.
   private static boolean canHoldLogin(Path repository, Path path) throws IOException {
     String name = PortablePath.between(repository, path);
-    if (!Files.isReadable(path) || name.equals("objects")) {
+    if (!Files.isReadable(path) || OBJECTS.matcher(name).matches()) {
       return false;
+    }
+    if (name.equals("reftable")) {
+      return true; // its logs are compressed
     }
     if (Files.isDirectory(path, LinkOption.NOFOLLOW_LINKS)) {
       for (Path inner : readable(path)) {

@@ -113,7 +113,13 @@ final class CheckoutTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"logs/refs/heads/main", "FETCH_HEAD", "hooks/post-update"})
+  @ValueSource(
+      strings = {
+        "logs/refs/heads/main",
+        "FETCH_HEAD",
+        "hooks/post-update",
+        "objects/info/http-alternates"
+      })
   void filtersABareRepositoryWithALoginOutsideItsSettings(String file) throws Exception {
     Path project = repository("project");
     git(project, "clone", "--bare", ".", "mirror");
@@ -121,6 +127,21 @@ final class CheckoutTest {
     Files.createDirectories(login.getParent());
     Files.writeString(login, "fetch " + ORIGIN);
     assertThat(seen(project, WITH_GIT).resolve("mirror/packed-refs")).content().contains("v1.3");
+  }
+
+  @Test
+  void keepsABareRepositoryWithLargeFilesAndLeavesOutAReftable() throws Exception {
+    Path project = repository("project");
+    git(project, "init", "--bare", "large");
+    Files.write(
+        Files.createDirectories(project.resolve("large/lfs/objects")).resolve("data"),
+        new byte[2 << 20]);
+    git(project, "init", "--bare", "table");
+    Files.writeString(
+        Files.createDirectory(project.resolve("table/reftable")).resolve("tables.list"), "");
+    Path copy = seen(project, WITH_GIT);
+    assertThat(copy.resolve("large/lfs/objects/data")).hasSize(2 << 20);
+    assertThat(copy.resolve("table/HEAD")).doesNotExist();
   }
 
   @Test
