@@ -117,6 +117,15 @@ run sh -c 'ulimit -v 1000000 && exec "$1" --version' sh "$copy/asaman"
 expect 'too little address space' 1
 check 'the JVM says so' grep -q 'Could not reserve enough space' out err
 
+if [ "$(id -u)" = 0 ]; then
+  # A user without other processes, so that the launcher starts and the JVM does not.
+  run setpriv --reuid 54321 --regid 54321 --clear-groups prlimit --nproc=4 "$copy/asaman" --version
+  expect 'too few threads' 1
+  check 'the JVM says that too' grep -q 'Failed to start' err
+else
+  skip 'too few threads' 'needs root'
+fi
+
 run env LC_ALL=C LANG=C "$copy/asaman" -r 'fehlt-ü-✓.txt'
 check 'a non-ASCII path under LC_ALL=C is named as it is' grep -q 'fehlt-ü-✓.txt' err
 expect 'a missing requirements file' 2
