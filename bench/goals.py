@@ -130,7 +130,8 @@ class Goals:
             "environments at hand: the bare backends": self.builds.floor,
         })
         ours, bare = walls(runs)
-        note = f"The bare backends run `build_wheel` on unpacked sources, with the same build tools and no sandbox, {PROCESSORS} at a time."
+        note = (f"The bare backends run `build_wheel` on unpacked sources, with the same build tools and no sandbox, {PROCESSORS} at a time. "
+                "Their sources keep bytecode and `.egg-info` between runs. asaman starts each build from the sdist.")
         return Row("environments at hand, time against the bare backends", "at most 1.4 x", f"{ours / bare:.2f} x", ours / bare <= 1.4, runs, note)
 
     def unchanged(self) -> Row:

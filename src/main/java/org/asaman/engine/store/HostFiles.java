@@ -57,7 +57,8 @@ public record HostFiles(Optional<Store> memory) {
     return digest;
   }
 
-  /// Stores a copy of a regular file. An unchanged file that the store has is not read again.
+  /// Stores a copy of a regular file. If [#digest] knows the file and the store has it, it is not
+  /// read.
   public static Digest put(Path file, Store store) {
     try {
       Optional<Digest> key = Files.isSymbolicLink(file) ? Optional.empty() : identity(file);

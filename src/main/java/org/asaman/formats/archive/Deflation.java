@@ -27,7 +27,7 @@ final class Deflation {
   /// Small files go to another thread together, because waking it costs as much as deflating one.
   private static final int BATCH = 1 << 18;
 
-  /// What a piece counts in a batch beside its content, so that empty files fill one too.
+  /// Each piece counts as this many more bytes, so that empty files fill a batch too.
   private static final int EACH = 1 << 10;
 
   private static final int AHEAD = 2 * Runtime.getRuntime().availableProcessors();

@@ -7,7 +7,7 @@ final class BitOutput {
   private byte[] bytes;
   private int size;
 
-  /// The bits that fill no four bytes yet.
+  /// Fewer than 32 bits that are not in the array yet.
   private long waiting;
 
   private int waitingCount;

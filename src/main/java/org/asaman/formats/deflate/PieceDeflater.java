@@ -35,7 +35,7 @@ public final class PieceDeflater {
     return run.out.toBytes();
   }
 
-  /// The way through one piece. A match waits for one step, because the next position may have a
+  /// Turns one piece into symbols. A match waits for one step, because the next position may have a
   /// longer one.
   private final class Run {
     private final byte[] text;

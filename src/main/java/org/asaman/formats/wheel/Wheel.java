@@ -36,7 +36,7 @@ import org.asaman.formats.requirements.Version;
 /// A wheel that agrees with itself: file name, METADATA, WHEEL and RECORD say the same, and RECORD
 /// fits the content.
 ///
-/// There is no other way to have one than [#open], which refuses everything else.
+/// Opening a wheel checks all this, and refuses everything else.
 public final class Wheel implements AutoCloseable {
   private static final Pattern ONE_PYTHON =
       Pattern.compile("\\.(?:cpython-[0-9]+[a-z]*-[^/.]*\\.so|cp[0-9]+-[^/.]*\\.pyd)$");
@@ -95,7 +95,8 @@ public final class Wheel implements AutoCloseable {
     return open(file, name, limits, 0);
   }
 
-  /// The same for a wheel that is read again at once. Its first files are inflated only once.
+  /// The same for a wheel that is read again at once. Files that fit in memory are inflated only
+  /// once.
   public static Wheel openToRewrite(Path file, Limits limits) {
     return open(file, nameOf(file), limits, MOST_KEPT);
   }

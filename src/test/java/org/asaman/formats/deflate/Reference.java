@@ -6,7 +6,7 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
 
-/// Deflates a piece with JZlib, call for call as the releases that defined the canonical form did.
+/// Defines the canonical bytes of a piece: what JZlib writes for exactly these calls.
 final class Reference {
   private static final int INPUT = 1 << 16;
 
