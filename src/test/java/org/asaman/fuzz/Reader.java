@@ -27,6 +27,7 @@ import org.asaman.formats.wheel.RecordFuzz;
 import org.asaman.formats.wheel.Wheel;
 import org.asaman.proof.compare.ElfFuzz;
 import org.asaman.proof.machine.MachineFuzz;
+import org.asaman.proof.project.ProjectFuzz;
 
 /// The readers of what strangers write. Whatever they get, they read it as others do, or refuse it
 /// with a problem.
@@ -63,6 +64,10 @@ enum Reader {
     var _ = MetadataHeaders.parse(data);
   }),
   RECORD(RecordFuzz::read),
+  SETUP_PY(data -> ProjectFuzz.read("setup.py", data)),
+  SETUP_CFG(data -> ProjectFuzz.read("setup.cfg", data)),
+  MANIFEST(data -> ProjectFuzz.read("MANIFEST.in", data)),
+  BUILD_SETTINGS(data -> ProjectFuzz.read("pyproject.toml", data)),
   BUNDLE(data -> {
     var _ = Statement.unverified(data);
   }),

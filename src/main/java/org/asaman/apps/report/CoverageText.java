@@ -55,6 +55,10 @@ record CoverageText(Coverage coverage, Consumer<String> out) {
       case UNCHANGED_WHEEL -> wheels + " unchanged";
       case UNLISTED -> packages + " not listed";
       case OWN_PROJECT -> packages + " of your own";
+      case SDIST ->
+          "the source distribution "
+              + coverage.names(reason).getFirst()
+              + (count > 1 ? " and " + (count - 1) + " more" : "");
       case HASH -> count + (count == 1 ? " hash" : " hashes") + " not in the index";
     };
   }

@@ -33,6 +33,7 @@ record VerifySummary(Verification verification, Consumer<String> out) {
             .toList();
     out.accept(wheels.isEmpty() ? nothing() : total(wheels));
     machineCode(wheels);
+    openPlans(wheels);
     RepositoryText.summary(verification).forEach(out);
     builders();
     new CoverageText(verification.coverage(), out).summarize();
@@ -164,6 +165,21 @@ record VerifySummary(Verification verification, Consumer<String> out) {
           count
               + (count == 1 ? " wheel holds" : " wheels hold")
               + " machine code, which was not checked");
+    }
+  }
+
+  private void openPlans(List<VerificationResult> wheels) {
+    long count =
+        wheels.stream()
+            .filter(wheel ->
+                wheel
+                    .quick()
+                    .filter(contents -> contents.isTraced() && contents.openPlan())
+                    .isPresent())
+            .count();
+    if (count > 0) {
+      out.accept(
+          Wording.count(count, "wheel") + " traced by an open plan: build code selects the files");
     }
   }
 

@@ -32,7 +32,12 @@ public final class ZipArchive implements AutoCloseable {
 
   /// Opens and checks an archive; the time limit holds for this and for each member by itself.
   public static ZipArchive open(Path file, Limits limits) {
-    return open(file, ArchiveReading.begin(file.toString(), TreeKind.SOURCE, limits));
+    return open(file.toString(), file, limits);
+  }
+
+  /// The same for an archive that is stored under another name than its own.
+  public static ZipArchive open(String name, Path file, Limits limits) {
+    return open(file, ArchiveReading.begin(name, TreeKind.SOURCE, limits));
   }
 
   static ZipArchive open(Path file, ArchiveReading reading) {

@@ -25,7 +25,7 @@ public record PoetryConstraint(List<SpecifierSet> alternatives) {
   }
 
   /// For Python, `3.11` means every 3.11.x.
-  static PoetryConstraint ofPython(String text) {
+  public static PoetryConstraint ofPython(String text) {
     return parse(text.replaceAll("(^|\\||==) ?(\\d+\\.\\d+) ?(?=$|\\|)", "$1$2.*"));
   }
 

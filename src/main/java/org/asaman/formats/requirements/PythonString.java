@@ -6,7 +6,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /// A Python string literal's content, between its quotes.
-final class PythonString {
+public final class PythonString {
   private static final Pattern ESCAPE =
       Pattern.compile(
           "\\\\(?:(?<line>\r\n|\r|\n)|(?<octal>[0-7]{1,3})|x(?<x>[0-9a-fA-F]{2})|u(?<u>[0-9a-fA-F]{4})"
@@ -18,7 +18,7 @@ final class PythonString {
   /// The characters that the content stands for.
   ///
   /// @throws IllegalArgumentException if Python would not read it
-  static String unescape(String content) {
+  public static String unescape(String content) {
     Matcher m = ESCAPE.matcher(content);
     String withoutEscapes = m.replaceAll("");
     if (withoutEscapes.indexOf('\\') >= 0

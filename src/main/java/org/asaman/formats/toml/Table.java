@@ -12,6 +12,7 @@ import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -300,6 +301,22 @@ public final class Table {
   /// A table that is empty where there is no such key.
   public Table tableOrEmpty(String key) {
     return tableIfAny(key).orElseGet(() -> new Table(file, EMPTY, TomlPosition.positionAt(1, 1)));
+  }
+
+  /// The table that several keys lead to, such as `tool.hatch`; empty where there is none.
+  public Table at(String keys) {
+    Table inner = this;
+    for (String key : keys.split("\\.")) {
+      inner = inner.tableOrEmpty(key);
+    }
+    return inner;
+  }
+
+  /// The strings of this table by key, in the order of the file.
+  public Map<String, String> pairs() {
+    Map<String, String> pairs = new LinkedHashMap<>();
+    keys().forEach(key -> pairs.put(key, text(key)));
+    return pairs;
   }
 
   /// The tables of an array; none where there is no such key.

@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.asaman.engine.index.DistributionFile;
 import org.asaman.engine.index.Hashes;
@@ -106,10 +107,25 @@ public final class WheelSelector {
                                 ? Coverage.Reason.KIND
                                 : Coverage.Reason.PLATFORM,
                             wheel.filename())),
-                binding.leftOut(release))
+                Stream.concat(binding.leftOut(release), otherSources(chosen, files, dependency)))
             .distinct()
             .toList(),
         binding.missing());
+  }
+
+  /// An installer may build any permitted source distribution where no wheel fits.
+  private static Stream<Coverage.LeftOut> otherSources(
+      List<DistributionFile> wheels, List<DistributionFile> files, Dependency dependency) {
+    Set<DistributionFile> compared =
+        wheels.stream()
+            .flatMap(wheel -> source(name(wheel).release(), files, dependency).stream())
+            .collect(Collectors.toSet());
+    return files.stream()
+        .filter(file -> !wheels.isEmpty() && !file.isWheel() && file.has(dependency.hashes()))
+        .filter(file ->
+            Sdist.of(file, dependency.release().name()).isPresent()
+                && compared.stream().noneMatch(one -> one.sha256().equals(file.sha256())))
+        .map(file -> new Coverage.LeftOut(Coverage.Reason.SDIST, file.filename()));
   }
 
   public boolean isForOtherPlatform(Original.Published wheel) {

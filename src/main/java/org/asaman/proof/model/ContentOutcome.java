@@ -6,13 +6,17 @@ import java.util.List;
 ///
 /// @param findings what is unexplained, the worst first
 /// @param origins one for each file of the wheel
+/// @param openPlan whether code decides what a build installs, so that the list of files is not
+///   exact
 public record ContentOutcome(
-    List<Finding> findings, List<FileOrigin> origins, boolean hasMachineCode) {
-  public ContentOutcome(List<Finding> findings, List<FileOrigin> origins) {
+    List<Finding> findings, List<FileOrigin> origins, boolean hasMachineCode, boolean openPlan)
+    implements Outcome {
+  public ContentOutcome(List<Finding> findings, List<FileOrigin> origins, boolean openPlan) {
     this(
         findings,
         origins,
-        origins.stream().anyMatch(origin -> origin.kind() == FileOrigin.Kind.MACHINE_CODE));
+        origins.stream().anyMatch(origin -> origin.kind() == FileOrigin.Kind.MACHINE_CODE),
+        openPlan);
   }
 
   /// Whether the source distribution explains everything but machine code.
@@ -21,11 +25,12 @@ public record ContentOutcome(
   }
 
   /// The result as it is shown. It is never one of a rebuild.
+  @Override
   public String word() {
     return isTraced() ? "traced" : "unexplained";
   }
 
-  /// What to look at, in one line.
+  @Override
   public String summary() {
     return isTraced() ? "" : ResultText.worst(findings);
   }

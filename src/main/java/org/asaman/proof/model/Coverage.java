@@ -55,6 +55,8 @@ public record Coverage(
     UNCHANGED_WHEEL,
     /// The user's own project, in a requirements file or a virtual environment.
     OWN_PROJECT,
+    /// A further source distribution that the input permits. The wheels were compared with another.
+    SDIST,
     /// A hash without a file name that no configured index has a file for.
     HASH;
 

@@ -32,7 +32,6 @@ public record Finding(
   public static final Comparator<Finding> WORST_FIRST =
       Comparator.comparing((Finding finding) -> finding.concern().result())
           .reversed()
-          .thenComparing(finding -> finding.rule() == Rule.LINE_ENDS)
           .thenComparing(Finding::role)
           .thenComparing(Finding::concern);
 
@@ -92,7 +91,7 @@ public record Finding(
 
   /// What the difference can do. Missing files and harmless differences run nothing.
   public FileRole role() {
-    if (!hosted || rule == Rule.LINE_ENDS || concern.result() == Result.REPACKED) {
+    if (!hosted || concern.result() == Result.REPACKED) {
       return FileRole.DATA;
     }
     FileRole byPlace = FileRole.of(member);

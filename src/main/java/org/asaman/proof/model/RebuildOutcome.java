@@ -15,7 +15,8 @@ public record RebuildOutcome(
     boolean timesCopied,
     List<Cause> causes,
     List<String> remarks,
-    List<Finding> findings) {
+    List<Finding> findings)
+    implements Outcome {
   public static final RebuildOutcome NOT_RUN =
       new RebuildOutcome(Result.UNKNOWN, "", false, List.of(Cause.NOT_RUN), List.of(), List.of());
 
@@ -48,6 +49,11 @@ public record RebuildOutcome(
             && votes.agreeing().stream().anyMatch(vote -> vote.what().equals(ResultText.COPIED));
     return new RebuildOutcome(
         votes.result(), copied ? ResultText.COPIED : "", copied, List.of(), List.of(), List.of());
+  }
+
+  @Override
+  public String word() {
+    return result.toString();
   }
 
   /// Puts findings first that make the wheel differ, whatever the rebuild gave.

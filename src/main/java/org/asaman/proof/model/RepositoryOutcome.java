@@ -21,7 +21,8 @@ public record RepositoryOutcome(
     List<Finding> findings,
     List<Finding> unchecked,
     List<String> notes,
-    Optional<Compared> compared) {
+    Optional<Compared> compared)
+    implements Outcome {
   public RepositoryOutcome(
       Optional<Source> source,
       List<Obstacle> obstacles,
@@ -180,11 +181,12 @@ public record RepositoryOutcome(
   }
 
   /// The outcome as reports and exceptions name it, such as `repository-differs`.
+  @Override
   public String word() {
     return "repository-" + status();
   }
 
-  /// What to look at, in one line.
+  @Override
   public String summary() {
     List<Finding> files = files();
     return Stream.concat(

@@ -104,6 +104,9 @@ public final class ResultText {
       case GZIP -> "was packed with gzip after the build";
       case METADATA, ENTRY_POINTS_FORMAT, WHEEL_TAGS, SBOM, BUILD_NOTE, SOURCE_DOCUMENT ->
           "describes the package differently";
+      case TEMPLATE -> "differs only in what a build tool writes from a template";
+      case STRAY_FILE -> "is outside what the settings build or install";
+      case BUILT_CODE -> "is machine code that the project declares";
       case EMPTY_MARKER -> "is an empty file that a rebuild does not have";
       case PURE_FALLBACK -> "is compiled by a rebuild, and left out of this pure wheel";
       case HIDDEN_FILE -> "is a hidden file that only a rebuild has";

@@ -14,7 +14,7 @@ public enum Rule {
   REQUIREMENTS(Concern.REQUIREMENTS),
   SOURCE_FILE(Concern.MORE_FILES),
   MISSING_CONTENT(Concern.LESS),
-  LINE_ENDS(Concern.LESS),
+  LINE_ENDS(Concern.METADATA),
   OTHER_COMPILER(Concern.COMPILED),
   EQUIVALENT_CODE(Concern.EQUIVALENT),
   GZIP(Concern.COMPRESSED),
@@ -27,6 +27,9 @@ public enum Rule {
   PURE_FALLBACK(Concern.METADATA),
   HIDDEN_FILE(Concern.METADATA),
   EMPTY_MARKER(Concern.METADATA),
+  TEMPLATE(Concern.METADATA),
+  STRAY_FILE(Concern.METADATA),
+  BUILT_CODE(Concern.COMPILED),
   RECORD(Concern.RECORD),
   ARCHIVE(Concern.ARCHIVE),
   /// The fact is the file of the source distribution that has the same content.

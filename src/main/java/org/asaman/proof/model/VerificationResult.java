@@ -44,13 +44,17 @@ public record VerificationResult(
     return contents.filter(_ -> rebuild.equals(RebuildOutcome.NOT_RUN));
   }
 
-  /// The result as it is shown: that of the rebuild, or of the quick check.
+  /// What decides the link to the wheel: its rebuild, or else its contents.
+  public Outcome outcome() {
+    return quick().<Outcome>map(contents -> contents).orElse(rebuild);
+  }
+
   public String word() {
-    return quick().map(ContentOutcome::word).orElse(result().toString());
+    return outcome().word();
   }
 
   public String summary() {
-    return quick().map(ContentOutcome::summary).orElse(rebuild.summary());
+    return outcome().summary();
   }
 
   /// The findings of the rebuild or, where none could be compared, of the quick check.

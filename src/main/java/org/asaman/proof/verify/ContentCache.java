@@ -11,12 +11,17 @@ import tools.jackson.databind.json.JsonMapper;
 /// Remembers comparisons without a build. They depend only on the two files and the rules.
 record ContentCache(Store store, String program) {
   private record Entry(
-      List<ResultJson.Member> findings, boolean machineCode, int files, String origins) {
+      List<ResultJson.Member> findings,
+      boolean machineCode,
+      boolean openPlan,
+      int files,
+      String origins) {
     ContentOutcome outcome() {
       return new ContentOutcome(
           findings.stream().map(ResultJson.Member::finding).toList(),
           new PackedOrigins(origins, files),
-          machineCode);
+          machineCode,
+          openPlan);
     }
   }
 
@@ -32,6 +37,7 @@ record ContentCache(Store store, String program) {
         new Entry(
             outcome.findings().stream().map(ResultJson.Member::of).toList(),
             outcome.hasMachineCode(),
+            outcome.openPlan(),
             outcome.origins().size(),
             PackedOrigins.pack(outcome.origins()));
     store.cache(key(wheel), JsonMapper.shared().writeValueAsBytes(entry));

@@ -12,7 +12,6 @@ import org.asaman.engine.event.Event;
 import org.asaman.engine.event.Listener;
 import org.asaman.engine.python.Interpreter;
 import org.asaman.formats.requirements.Release;
-import org.asaman.proof.check.content.Excerpts;
 import org.asaman.proof.check.installed.InstalledFiles;
 import org.asaman.proof.input.HostedWheels;
 import org.asaman.proof.input.WheelSelector;
@@ -23,6 +22,7 @@ import org.asaman.proof.model.Publication;
 import org.asaman.proof.model.RebuildOutcome;
 import org.asaman.proof.model.ResultText;
 import org.asaman.proof.model.VerificationResult;
+import org.asaman.proof.rules.Excerpts;
 
 /// Compares a virtual environment with the published wheels of its packages.
 record InstalledCheck(

@@ -4,7 +4,6 @@ import static org.asaman.formats.problem.AsamanException.refuseIf;
 
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.stream.Stream;
 import org.asaman.engine.build.Parallel;
 import org.asaman.engine.build.RecipeBuilds;
@@ -35,24 +34,21 @@ final class PublishedRun {
   private final Interpreter python;
   private final HostedWheels hosted;
   private final SelectionCache selections;
-  private final RebuildCheck rebuilds;
-  private final Optional<RepositoryRun> repositories;
+  private final CheckSequence checks;
   private final List<Coverage.LeftOut> leftOut = new ArrayList<>();
 
   PublishedRun(
       VerifyTargets targets,
       BuildService.HostedBuilds builds,
-      RebuildCheck rebuilds,
-      Optional<RepositoryRun> repositories,
+      CheckSequence checks,
       VerifyOptions options,
       Listener listener) {
     this.targets = targets;
     this.options = options;
     this.listener = listener;
-    this.rebuilds = rebuilds;
-    this.repositories = repositories;
+    this.checks = checks;
     this.python = interpreter(builds, targets.environments);
-    this.hosted = rebuilds.reproducer().hostedWheels();
+    this.hosted = checks.rebuilds().reproducer().hostedWheels();
     this.selector =
         new WheelSelector(
             hosted.store(), hosted.index(), python, options.kind(), options.allPlatforms());
@@ -77,7 +73,7 @@ final class PublishedRun {
             + targets.environments.stream().mapToInt(one -> one.releases(false).size()).sum();
     listener.on(new Event.Planned(releases));
     // The comparison with the repository also reads earlier releases.
-    if (options.quick() && repositories.isEmpty()) {
+    if (options.quick() && checks.repositories().isEmpty()) {
       hosted
           .index()
           .narrowTo(
@@ -116,7 +112,7 @@ final class PublishedRun {
                       dependency -> installed.installed(release, selections.select(dependency))));
       results.addAll(installed.check(check(own, rebuilding(listener))));
     }
-    rebuilds.witnesses().filter(_ -> releases > 0).ifPresent(Witnesses::warnOfUseless);
+    checks.rebuilds().witnesses().filter(_ -> releases > 0).ifPresent(Witnesses::warnOfUseless);
     return results;
   }
 
@@ -127,14 +123,7 @@ final class PublishedRun {
 
   private List<VerificationResult> check(List<ReleasePlan> plans, Listener progress)
       throws InterruptedException {
-    return new ReleaseChecks(
-            new QuickCheck(hosted, options.program()),
-            rebuilds,
-            repositories,
-            this::isRebuilt,
-            options,
-            progress)
-        .run(plans);
+    return new ReleaseChecks(checks, this::isRebuilt, options, progress).run(plans);
   }
 
   private boolean isRebuilt(Original wheel) {

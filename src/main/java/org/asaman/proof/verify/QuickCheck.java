@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Semaphore;
+import java.util.function.Function;
 import org.asaman.engine.index.DistributionFile;
 import org.asaman.engine.store.Store;
 import org.asaman.formats.digest.Digest;
@@ -16,7 +17,6 @@ import org.asaman.formats.problem.Wording;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.wheel.WheelName;
 import org.asaman.proof.check.content.ContentCheck;
-import org.asaman.proof.check.content.SdistFiles;
 import org.asaman.proof.input.HostedWheels;
 import org.asaman.proof.model.Artifact;
 import org.asaman.proof.model.ContentOutcome;
@@ -26,6 +26,9 @@ import org.asaman.proof.model.Publication;
 import org.asaman.proof.model.RebuildOutcome;
 import org.asaman.proof.model.Result;
 import org.asaman.proof.model.VerificationResult;
+import org.asaman.proof.project.Project;
+import org.asaman.proof.tree.SdistTree;
+import org.asaman.proof.tree.WheelTree;
 
 /// Fetches wheels and their source distributions, and compares them without a build.
 final class QuickCheck {
@@ -69,12 +72,29 @@ final class QuickCheck {
         results.put(wheel, failed(wheel, e.problem()));
       }
     }
-    Map<Source, SdistFiles> sources = new HashMap<>();
+    Map<Source, SdistTree> sources = new HashMap<>();
+    Map<Source, Project> projects = new HashMap<>();
     comparing.acquire();
     try {
       fetched.forEach((wheel, files) -> {
         try {
-          results.put(wheel, compare(files, sources));
+          results.put(
+              wheel,
+              compare(
+                  files,
+                  source ->
+                      projects.computeIfAbsent(
+                          source,
+                          _ ->
+                              Project.read(
+                                  sources.computeIfAbsent(
+                                      source,
+                                      _ ->
+                                          SdistTree.read(
+                                              source.filename(),
+                                              store.path(source.content()),
+                                              store)),
+                                  files.name().release()))));
         } catch (AsamanException e) {
           results.put(wheel, failed(wheel, e.problem()));
         } catch (OutOfMemoryError _) {
@@ -83,6 +103,7 @@ final class QuickCheck {
       });
     } finally {
       comparing.release();
+      sources.values().forEach(SdistTree::close);
     }
     return results;
   }
@@ -110,7 +131,7 @@ final class QuickCheck {
         source);
   }
 
-  private VerificationResult compare(Fetched wheel, Map<Source, SdistFiles> sources) {
+  private VerificationResult compare(Fetched wheel, Function<Source, Project> projects) {
     Original.Published pair =
         new Original.Published(
             wheel.name().fileName(), wheel.sha256(), Optional.of(wheel.source().content().hash()));
@@ -118,11 +139,10 @@ final class QuickCheck {
         cache
             .find(pair)
             .orElseGet(() -> {
-              SdistFiles sdist =
-                  sources.computeIfAbsent(
-                      wheel.source(),
-                      source -> SdistFiles.read(source.filename(), store.path(source.content())));
-              return cache.keep(pair, ContentCheck.compare(wheel.name(), wheel.file(), sdist));
+              Project source = projects.apply(wheel.source());
+              try (WheelTree files = new WheelTree(wheel.name().fileName(), wheel.file())) {
+                return cache.keep(pair, ContentCheck.compare(wheel.name(), files, source));
+              }
             });
     return ifPublished(
         result(Artifact.of(wheel.name(), wheel.sha256()), outcome), wheel.published());

@@ -25,12 +25,7 @@ import org.asaman.proof.model.VerificationResult;
 ///
 /// @param rebuilt which wheels are to be rebuilt
 record ReleaseChecks(
-    QuickCheck quick,
-    RebuildCheck rebuilds,
-    Optional<RepositoryRun> repositories,
-    Predicate<Original> rebuilt,
-    VerifyOptions options,
-    Listener listener) {
+    CheckSequence checks, Predicate<Original> rebuilt, VerifyOptions options, Listener listener) {
   private static final int DOWNLOADS_AT_ONCE = 8;
 
   List<VerificationResult> run(List<ReleasePlan> plans) throws InterruptedException {
@@ -40,20 +35,23 @@ record ReleaseChecks(
             plans,
             plan -> {
               ReleasePlan wanted =
-                  plan.only(wheel -> !rebuilt.test(wheel) || rebuilds.searchesHere(wheel));
+                  plan.only(wheel -> !rebuilt.test(wheel) || checks.rebuilds().searchesHere(wheel));
               wanted
                   .wheels()
                   .forEach(wheel ->
-                      quick.cached(wheel).ifPresent(result -> compared.put(wheel, result)));
+                      checks
+                          .quick()
+                          .cached(wheel)
+                          .ifPresent(result -> compared.put(wheel, result)));
               return wanted.only(wheel -> !compared.containsKey(wheel));
             });
-    DownloadNotice.of(open, rebuilds.reproducer().hostedWheels()).ifPresent(listener::on);
+    DownloadNotice.of(open, checks.rebuilds().reproducer().hostedWheels()).ifPresent(listener::on);
     List<List<VerificationResult>> results =
         Parallel.build(
             DOWNLOADS_AT_ONCE,
             IntStream.range(0, plans.size()).boxed().toList(),
             i -> {
-              compared.putAll(quick.check(open.get(i).wheels()));
+              compared.putAll(checks.quick().check(open.get(i).wheels()));
               if (options.quick()) {
                 return finish(plans.get(i), compared);
               }
@@ -65,7 +63,7 @@ record ReleaseChecks(
           LongestFirst.run(
               options.request().settings().jobs(),
               plans,
-              rebuilds.cache().store(),
+              checks.rebuilds().cache().store(),
               plan -> finish(plan, compared));
     }
     return results.stream().flatMap(List::stream).toList();
@@ -74,7 +72,7 @@ record ReleaseChecks(
   /// Shows a finding before the rebuilds, which may take minutes.
   private void announce(ReleasePlan plan, Map<Original, VerificationResult> compared) {
     plan.wheels().stream()
-        .filter(wheel -> rebuilds.cache().latest(wheel).isEmpty())
+        .filter(wheel -> checks.rebuilds().cache().latest(wheel).isEmpty())
         .flatMap(wheel -> Stream.ofNullable(compared.get(wheel)))
         .filter(result -> options.policy().decide(result).isFailure())
         .flatMap(result -> result.quick().stream())
@@ -92,43 +90,21 @@ record ReleaseChecks(
     for (VerificationResult result : plan.settled()) {
       // Without a wheel, the installer builds the source distribution.
       results.add(
-          repositories.isPresent() && result.rebuild().causes().contains(Cause.NO_WHEEL)
-              ? result.with(repositories.get().ofSource(plan.release(), plan.hashes()))
+          result.rebuild().causes().contains(Cause.NO_WHEEL)
+              ? checks.withCommit(result, plan.release(), plan.hashes())
               : result);
     }
     Reproducer.Siblings siblings = new Reproducer.Siblings();
     for (Original wheel : plan.wheels()) {
-      Optional<VerificationResult> first = Optional.ofNullable(compared.get(wheel));
-      VerificationResult result =
-          rebuilt.test(wheel) && first.filter(one -> isWrongDownload(wheel, one)).isEmpty()
-              ? rebuilds.check(wheel, siblings, first.flatMap(VerificationResult::contents))
-              : withKnownRebuild(wheel, first.orElseThrow());
       results.add(
-          repositories.isPresent() ? result.with(repositories.get().ofWheel(wheel)) : result);
+          checks.check(
+              wheel,
+              Optional.ofNullable(compared.get(wheel)),
+              rebuilt.test(wheel) ? CheckSequence.Depth.REBUILD : CheckSequence.Depth.CONTENTS,
+              siblings));
     }
     listener.on(finished(plan.release().subject(), results));
     return results.stream().map(result -> result.at(plan.listedAt())).toList();
-  }
-
-  /// A second download must not hide that the index sent other bytes than it lists.
-  private boolean isWrongDownload(Original wheel, VerificationResult compared) {
-    return compared.isAltered()
-        && wheel instanceof Original.Published published
-        && rebuilds.cache().store().named(published.sha256()).isEmpty();
-  }
-
-  /// An earlier or trusted rebuild decides if it found a difference, or passes where the comparison
-  /// does not.
-  private VerificationResult withKnownRebuild(Original wheel, VerificationResult compared) {
-    Policy policy = options.policy();
-    boolean passes = policy.decide(compared) instanceof Decision.Passes;
-    return rebuilds
-        .known(wheel)
-        .filter(_ -> !compared.isAltered())
-        .filter(known ->
-            known.result() == Result.DIFFERS || (!passes && !policy.decide(known).isFailure()))
-        .map(known -> compared.contents().map(known::with).orElse(known))
-        .orElse(compared);
   }
 
   private static Event finished(String subject, List<VerificationResult> results) {

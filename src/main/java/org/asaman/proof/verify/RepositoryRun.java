@@ -5,11 +5,9 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import org.asaman.engine.index.DistributionFile;
 import org.asaman.engine.index.Sdist;
@@ -22,8 +20,6 @@ import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Wording;
 import org.asaman.formats.requirements.Hash;
 import org.asaman.formats.requirements.Release;
-import org.asaman.formats.wheel.WheelName;
-import org.asaman.proof.check.content.SdistFiles;
 import org.asaman.proof.check.repository.RepositoryCheck;
 import org.asaman.proof.check.source.InstalledStrays;
 import org.asaman.proof.check.source.SourceComparison;
@@ -33,6 +29,7 @@ import org.asaman.proof.model.Failure;
 import org.asaman.proof.model.Finding;
 import org.asaman.proof.model.Original;
 import org.asaman.proof.model.RepositoryOutcome;
+import org.asaman.proof.tree.WheelTree;
 
 /// Chooses the file that stands for a release, and compares each such file with its repository
 /// once.
@@ -42,7 +39,7 @@ final class RepositoryRun {
   private final RepositoryCheck.FileComparison comparison;
   private final Map<RepositoryOutcome.Compared, Checked> done = new ConcurrentHashMap<>();
 
-  private record Checked(RepositoryOutcome outcome, Path archive, Set<String> strays) {}
+  private record Checked(RepositoryOutcome outcome, InstalledStrays strays) {}
 
   RepositoryRun(BuildService service, BuildService.HostedBuilds builds, VerifyOptions options) {
     this.hosted = new HostedWheels(service.store(), builds.index());
@@ -66,13 +63,9 @@ final class RepositoryRun {
     try {
       DistributionFile file = hosted.sdistOrWheel(wheel);
       Checked source = compare(wheel.release(), file);
-      return source.strays().isEmpty()
+      return source.strays().byContent().isEmpty()
           ? source.outcome()
-          : source
-              .outcome()
-              .with(
-                  installed(
-                      source.strays(), SdistFiles.read(file.filename(), source.archive()), wheel));
+          : source.outcome().with(installed(source.strays(), wheel));
     } catch (AsamanException e) {
       return unreadable(e);
     }
@@ -94,16 +87,17 @@ final class RepositoryRun {
     }
   }
 
-  private List<Finding> installed(Set<String> strays, SdistFiles sdist, Original wheel) {
-    if (wheel instanceof Original.OnDisk file) {
-      return InstalledStrays.find(strays, sdist, file.name(), file.path());
+  private List<Finding> installed(InstalledStrays strays, Original wheel) {
+    Path file =
+        wheel instanceof Original.OnDisk own
+            ? own.path()
+            : hosted
+                .store()
+                .path(
+                    hosted.fetch(wheel.release().name(), hosted.find(wheel).wheel().orElseThrow()));
+    try (WheelTree files = new WheelTree("the wheel of " + wheel.release().subject(), file)) {
+      return strays.in(files);
     }
-    DistributionFile file = hosted.find(wheel).wheel().orElseThrow();
-    return InstalledStrays.find(
-        strays,
-        sdist,
-        WheelName.parse(file.filename()),
-        hosted.store().path(hosted.fetch(wheel.release().name(), file)));
   }
 
   private Checked compare(Release release, DistributionFile file) throws InterruptedException {
@@ -116,7 +110,7 @@ final class RepositoryRun {
     Checked checked = done.get(compared);
     if (checked == null) {
       Path archive = hosted.store().path(content);
-      Map<String, Set<String>> strays = new HashMap<>();
+      Map<String, InstalledStrays> strays = new HashMap<>();
       RepositoryOutcome outcome =
           check.check(
               release,
@@ -124,20 +118,17 @@ final class RepositoryRun {
               archive,
               (_, files, commit, folder) -> {
                 SourceComparison.Outcome found = comparison.compare(release, files, commit, folder);
-                strays
-                    .computeIfAbsent(commit.commit(), _ -> new HashSet<>())
-                    .addAll(found.strays());
+                strays.put(commit.commit(), found.strays());
                 return found;
               });
       checked =
           new Checked(
               outcome.about(compared),
-              archive,
               outcome
                   .source()
                   .flatMap(RepositoryOutcome.Source::commit)
                   .map(strays::get)
-                  .orElse(Set.of()));
+                  .orElse(InstalledStrays.NONE));
       done.put(compared, checked);
     }
     return checked;

@@ -115,18 +115,28 @@ public record ResultJson(
   }
 
   /// A [ContentOutcome].
+  ///
+  /// @param plan `exact` or `open`; results of older rules have none
   public record Contents(
-      String result, String summary, List<Member> members, List<FileOrigin> origins) {
+      String result,
+      String summary,
+      List<Member> members,
+      List<FileOrigin> origins,
+      Optional<String> plan) {
     static Contents of(ContentOutcome outcome) {
       return new Contents(
           outcome.word(),
           outcome.summary(),
           outcome.findings().stream().map(Member::of).toList(),
-          outcome.origins());
+          outcome.origins(),
+          Optional.of(outcome.openPlan() ? "open" : "exact"));
     }
 
     ContentOutcome outcome() {
-      return new ContentOutcome(members.stream().map(Member::finding).toList(), origins);
+      return new ContentOutcome(
+          members.stream().map(Member::finding).toList(),
+          origins,
+          !plan.equals(Optional.of("exact")));
     }
   }
 

@@ -28,7 +28,6 @@ import org.asaman.proof.input.HostedWheels;
 import org.asaman.proof.input.LockDiff;
 import org.asaman.proof.input.VerifyTargets;
 import org.asaman.proof.model.Artifact;
-import org.asaman.proof.model.ContentOutcome;
 import org.asaman.proof.model.Coverage;
 import org.asaman.proof.model.Finding;
 import org.asaman.proof.model.Original;
@@ -41,7 +40,7 @@ import org.asaman.proof.model.Votes;
 public record Verifier(BuildService service, VerifyOptions options, Listener listener) {
   /// The version of the rules. Raise it when they get stricter: stored results are then checked
   /// again.
-  public static final int RULES = 2;
+  public static final int RULES = 3;
 
   /// Checks all targets, and has the policy decide on each result.
   public Verification verify(VerifyTargets targets) throws InterruptedException {
@@ -74,9 +73,7 @@ public record Verifier(BuildService service, VerifyOptions options, Listener lis
         }
         // In a full run, a package that now applies here too still needs its rebuild.
         targets.leaveOutUnchanged(builds, options.selection(), service.store(), listener);
-        PublishedRun run =
-            new PublishedRun(
-                targets, builds, rebuilds(builds), repositories(builds), options, listener);
+        PublishedRun run = new PublishedRun(targets, builds, checks(builds), options, listener);
         results.addAll(run.run());
         results.replaceAll(wheel ->
             !wheel.isAltered() && targets.isUnpublished(wheel.artifact())
@@ -125,19 +122,16 @@ public record Verifier(BuildService service, VerifyOptions options, Listener lis
       throws InterruptedException {
 
     try (BuildService.HostedBuilds builds = builds()) {
-      RebuildCheck rebuilds = rebuilds(builds);
+      CheckSequence checks = checks(builds);
       Digest content =
-          rebuilds
+          checks
+              .rebuilds()
               .reproducer()
               .hostedWheels()
               .fetch(new Original.Published(name.fileName(), sha256, Optional.empty()));
       Original wheel = new Original.OnDisk(service.store().path(content), name);
-      Reproducer.Siblings none = new Reproducer.Siblings();
-      Optional<ContentOutcome> contents =
-          new QuickCheck(rebuilds.reproducer().hostedWheels(), options.program())
-              .check(List.of(wheel)).values().stream()
-                  .findFirst()
-                  .flatMap(VerificationResult::contents);
+      Optional<VerificationResult> compared =
+          checks.quick().check(List.of(wheel)).values().stream().findFirst();
       if (name.tags().stream().noneMatch(Verifier::isMadeHere)) {
         // It stays unknown: a server offers as proven only what was rebuilt.
         VerificationResult unknown =
@@ -145,14 +139,18 @@ public record Verifier(BuildService service, VerifyOptions options, Listener lis
                 Artifact.of(name, sha256),
                 "is for another system, which has to verify it"
                     + (options.machineCode() ? "; " + CodeReport.ONLY_X86_64 : ""));
-        return withRepository(contents.map(unknown::with).orElse(unknown), wheel, builds);
+        return checks.withCommit(
+            compared.flatMap(VerificationResult::contents).map(unknown::with).orElse(unknown),
+            wheel);
       }
       VerificationResult result =
-          again
-              ? rebuilds.withoutCache(wheel, none, contents)
-              : rebuilds.check(wheel, none, contents);
+          checks.check(
+              wheel,
+              compared,
+              again ? CheckSequence.Depth.REBUILD_AGAIN : CheckSequence.Depth.REBUILD,
+              new Reproducer.Siblings());
       listener.on(result.result().finished(name.release().subject()));
-      return withRepository(result, wheel, builds);
+      return result;
     }
   }
 
@@ -166,13 +164,6 @@ public record Verifier(BuildService service, VerifyOptions options, Listener lis
     }
   }
 
-  private VerificationResult withRepository(
-      VerificationResult result, Original wheel, BuildService.HostedBuilds builds)
-      throws InterruptedException {
-    Optional<RepositoryRun> repositories = repositories(builds);
-    return repositories.isPresent() ? result.with(repositories.get().ofWheel(wheel)) : result;
-  }
-
   /// For wheels that asaman built, the record names the source distribution.
   private List<VerificationResult> withRepositories(
       List<VerificationResult> results, List<RecordedWheel> recorded) throws InterruptedException {
@@ -180,19 +171,19 @@ public record Verifier(BuildService service, VerifyOptions options, Listener lis
       return results;
     }
     try (BuildService.HostedBuilds builds = builds()) {
-      RepositoryRun repositories = repositories(builds).orElseThrow();
+      CheckSequence checks = checks(builds);
       return Parallel.build(
           options.request().settings().jobs(),
           results,
           result -> {
             Release release = result.artifact().release().orElseThrow();
-            return result.with(
-                repositories.ofSource(
-                    release,
-                    recorded.stream()
-                        .filter(wheel -> wheel.release().equals(release))
-                        .map(wheel -> new Hash("sha256", wheel.record().inputs().sdist().sha256()))
-                        .toList()));
+            return checks.withCommit(
+                result,
+                release,
+                recorded.stream()
+                    .filter(wheel -> wheel.release().equals(release))
+                    .map(wheel -> new Hash("sha256", wheel.record().inputs().sdist().sha256()))
+                    .toList());
           });
     }
   }
@@ -218,13 +209,13 @@ public record Verifier(BuildService service, VerifyOptions options, Listener lis
     return options.selection().withAll(settings.allGroups(), settings.allExtras());
   }
 
-  private RebuildCheck rebuilds(BuildService.HostedBuilds builds) {
-    return RebuildCheck.of(
-        builds,
-        new HostedWheels(service.store(), builds.index()),
-        options,
-        witnesses(builds.index()),
-        listener);
+  private CheckSequence checks(BuildService.HostedBuilds builds) {
+    HostedWheels hosted = new HostedWheels(service.store(), builds.index());
+    return new CheckSequence(
+        new QuickCheck(hosted, options.program()),
+        RebuildCheck.of(builds, hosted, options, witnesses(builds.index()), listener),
+        repositories(builds),
+        options.policy());
   }
 
   private Optional<Witnesses> witnesses(PackageIndex index) {

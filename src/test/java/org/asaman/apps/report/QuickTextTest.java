@@ -36,8 +36,8 @@ class QuickTextTest {
             .with(
                 new ContentOutcome(
                     List.of(finding),
-                    List.of(
-                        new FileOrigin("a.so", FileOrigin.Kind.MACHINE_CODE, Optional.empty())))),
+                    List.of(new FileOrigin("a.so", FileOrigin.Kind.MACHINE_CODE, Optional.empty())),
+                    false)),
         new Decision.Fails(true));
   }
 
@@ -90,7 +90,8 @@ class QuickTextTest {
 
   @Test
   void saysWhyATracedWheelFails() {
-    VerificationResult traced = wheel(0, "").wheel().with(new ContentOutcome(List.of(), List.of()));
+    VerificationResult traced =
+        wheel(0, "").wheel().with(new ContentOutcome(List.of(), List.of(), false));
     assertThat(
             text(
                 Policy.of(Optional.of("match"), VerifyConfig.NONE)

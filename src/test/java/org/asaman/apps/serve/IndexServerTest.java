@@ -107,8 +107,8 @@ final class IndexServerTest {
                                 false,
                                 List.of())),
                     List.of(
-                        new FileOrigin(
-                            "fast.pyd", FileOrigin.Kind.MACHINE_CODE, Optional.empty()))));
+                        new FileOrigin("fast.pyd", FileOrigin.Kind.MACHINE_CODE, Optional.empty())),
+                    false));
       }
       boolean bad = wheel.filename().equals(BAD);
       return VerificationResult.of(

@@ -23,7 +23,7 @@ class StaleExceptionTest {
   private static final VerificationResult TRACED =
       VerificationResult.of(
               new Artifact("a-b", "2", "a_b-2-py3-none-any.whl", "00"), RebuildOutcome.NOT_RUN)
-          .with(new ContentOutcome(List.of(), List.of()));
+          .with(new ContentOutcome(List.of(), List.of(), false));
 
   @ParameterizedTest
   @CsvSource({
@@ -72,7 +72,9 @@ class StaleExceptionTest {
             .with(new RebuildOutcome(Result.MATCH, "", false, List.of(), List.of(), List.of()))
             .with(
                 new ContentOutcome(
-                    List.of(Finding.of(Rule.ADDED_FILE, "made.py", Optional.empty())), List.of()));
+                    List.of(Finding.of(Rule.ADDED_FILE, "made.py", Optional.empty())),
+                    List.of(),
+                    false));
     Verification run =
         new Verification(
             List.of(new Verification.Entry(wheel, new Decision.Passes())), Coverage.NONE);

@@ -37,11 +37,11 @@ import org.asaman.formats.project.LocalProjects;
 import org.asaman.formats.requirements.PortablePath;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.Target;
-import org.asaman.proof.check.content.Content;
-import org.asaman.proof.check.content.WheelFiles;
 import org.asaman.proof.model.FileRole;
 import org.asaman.proof.model.Finding;
 import org.asaman.proof.model.Rule;
+import org.asaman.proof.tree.Content;
+import org.asaman.proof.tree.WheelTree;
 
 /// The packages of a virtual environment: what was changed, added or lost after their wheels were
 /// installed.
@@ -231,11 +231,11 @@ public record InstalledFiles(Path root, Path packages, String python) {
     if (!Files.isRegularFile(file, LinkOption.NOFOLLOW_LINKS)) {
       return Optional.empty();
     }
-    try (WheelFiles published = new WheelFiles(wheel);
+    try (WheelTree published = new WheelTree(String.valueOf(wheel.getFileName()), wheel);
         InputStream in = Files.newInputStream(file, LinkOption.NOFOLLOW_LINKS)) {
       String installed = new String(in.readNBytes(MOST_COMPARED), UTF_8);
       return published
-          .bytes(path, MOST_COMPARED)
+          .content(path, MOST_COMPARED)
           .filter(_ -> installed.indexOf(0) < 0)
           .map(bytes -> new String(bytes, UTF_8).lines().collect(Collectors.toSet()))
           .flatMap(known ->

@@ -8,13 +8,13 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import org.asaman.formats.problem.Printable;
-import org.asaman.proof.check.content.Content;
-import org.asaman.proof.check.content.WheelFiles;
+import org.asaman.proof.tree.Content;
+import org.asaman.proof.tree.WheelTree;
 
 /// Finds lines that only the published file has. Reads whole files, since a comparison lists only
 /// the first differences.
 record AddedLines(WheelPair wheels, String path) {
-  private static final long MOST_TEXT = 4L << 20;
+
   private static final int MOST_SHOWN = 200;
 
   /// Whether the rebuilt file has all lines of the published one, in the same order.
@@ -34,9 +34,9 @@ record AddedLines(WheelPair wheels, String path) {
         .map(line -> Printable.of(Printable.cut(line.strip(), MOST_SHOWN)));
   }
 
-  private Optional<List<String>> lines(WheelFiles wheel) {
+  private Optional<List<String>> lines(WheelTree wheel) {
     return wheel
-        .bytes(path, MOST_TEXT)
+        .content(path)
         .map(Content::text)
         .filter(text -> text.indexOf(0) < 0)
         .map(text -> text.lines().toList());

@@ -62,10 +62,16 @@ record Causes(WheelFacts hosted, WheelFacts made, SdistContent sdist, WheelPair 
 
   private void content(Finding difference, Set<Cause> causes) {
     String member = difference.member();
+    if (difference.rule() == Rule.LINE_ENDS || difference.rule() == Rule.TEMPLATE) {
+      causes.add(
+          difference.rule() == Rule.LINE_ENDS
+              ? Cause.LINE_ENDINGS
+              : isVersionFile(member) ? Cause.VERSION_FILE : Cause.GENERATED);
+      return;
+    }
     switch (difference.concern()) {
       case COMPRESSED -> causes.add(Cause.COMPRESSED);
-      case NOT_IN_SDIST, LESS, MORE_FILES ->
-          causes.add(difference.rule() == Rule.LINE_ENDS ? Cause.LINE_ENDINGS : presence(member));
+      case NOT_IN_SDIST, LESS, MORE_FILES -> causes.add(presence(member));
       case OTHER_CODE ->
           causes.add(
               isVersionFile(member)

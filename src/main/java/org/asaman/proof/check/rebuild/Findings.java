@@ -10,16 +10,15 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.asaman.formats.problem.Printable;
-import org.asaman.proof.check.content.Excerpts;
 import org.asaman.proof.compare.Difference;
 import org.asaman.proof.model.FileRole;
 import org.asaman.proof.model.Finding;
 import org.asaman.proof.model.Rule;
+import org.asaman.proof.rules.Excerpts;
 
-/// Names each difference between a published wheel and its rebuild. What no [Stabilizer] excuses
-/// makes the wheel differ.
+/// Names each difference between a published wheel and its rebuild. What none of the [FileRules]
+/// excuses makes the wheel differ.
 ///
 /// @param roots the folders of the sdist whose files a build installs
 record Findings(WheelPair wheels, WheelFacts hosted, Set<String> roots) {
@@ -64,11 +63,7 @@ record Findings(WheelPair wheels, WheelFacts hosted, Set<String> roots) {
     Rule rule =
         wheels.differsInType(path)
             ? Rule.FILE_TYPE
-            : Stream.of(Stabilizer.values())
-                .filter(stabilizer -> stabilizer.excuses(wheels, path))
-                .map(stabilizer -> stabilizer.rule)
-                .findFirst()
-                .orElseGet(() -> unexcused(path, differences));
+            : wheels.excuse(path).orElseGet(() -> unexcused(path, differences));
     AddedLines added = new AddedLines(wheels, path);
     Optional<String> fact =
         switch (rule) {
@@ -94,9 +89,7 @@ record Findings(WheelPair wheels, WheelFacts hosted, Set<String> roots) {
     if (!wheels.published.has(path)) {
       return Rule.MISSING_CONTENT;
     }
-    if (wheels.sameLines(path)) {
-      return Rule.LINE_ENDS;
-    }
+
     if (isInSdist(path) && !FileRole.runsAtStart(path)) {
       return Rule.SOURCE_FILE;
     }

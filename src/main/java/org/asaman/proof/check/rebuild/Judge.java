@@ -5,21 +5,28 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.asaman.engine.build.RecipeBuilds;
 import org.asaman.engine.store.Store;
 import org.asaman.formats.archive.ZipTimes;
 import org.asaman.formats.problem.AsamanException;
-import org.asaman.proof.check.content.WheelFiles;
 import org.asaman.proof.compare.Comparer;
 import org.asaman.proof.model.Cause;
 import org.asaman.proof.model.Concern;
 import org.asaman.proof.model.Finding;
+import org.asaman.proof.project.Project;
+import org.asaman.proof.tree.WheelTree;
 
 /// Holds wheels that were made against a hosted one.
-record Judge(Store store, HostedWheel hosted, SdistContent sdist) {
+record Judge(Store store, HostedWheel hosted, SdistContent sdist, Supplier<Project> source) {
   /// More files than these are not named by a grade.
   private static final int MOST_NAMED = 3;
+
+  /// The same for another wheel of the release.
+  Judge of(HostedWheel other) {
+    return new Judge(store, other, sdist, source);
+  }
 
   /// Grades a wheel of the store. One that is named otherwise is for other interpreters, whatever
   /// it holds, and never the same.
@@ -37,9 +44,10 @@ record Judge(Store store, HostedWheel hosted, SdistContent sdist) {
     try {
       Path file = folder.resolve("made.whl");
       store.place(result.wheel(), file, false);
-      try (WheelFiles published = new WheelFiles(hosted.file());
-          WheelFiles rebuilt = new WheelFiles(file)) {
-        return judge(result, file, new WheelPair(published, rebuilt, sdist), proves);
+      try (WheelTree published = new WheelTree(hosted.name().fileName(), hosted.file());
+          WheelTree rebuilt = new WheelTree(result.fileName(), file)) {
+        return judge(
+            result, file, new WheelPair(hosted.name(), published, rebuilt, sdist, source), proves);
       }
     } catch (IOException e) {
       throw AsamanException.badFile(folder, "cannot be used", e, "");

@@ -10,11 +10,12 @@ import org.asaman.engine.toolchain.PinnedToolchain;
 import org.asaman.engine.toolchain.ToolchainSpec;
 import org.asaman.formats.requirements.Version;
 import org.asaman.formats.wheel.WheelName;
-import org.asaman.proof.check.content.WheelFiles;
 import org.asaman.proof.compare.BuildTraces;
 import org.asaman.proof.model.Compilation;
 import org.asaman.proof.model.CompilerOptions;
 import org.asaman.proof.model.Recipe;
+import org.asaman.proof.rules.RebuiltCode;
+import org.asaman.proof.tree.WheelTree;
 
 /// Chooses the toolchains and options that come nearest to what a wheel's modules say of their
 /// build.
@@ -23,17 +24,16 @@ record PublisherCompiler(WheelName wheel, List<BuildTraces> modules) {
   private static final Version GCC_OF_2_28 = Version.parse("11");
 
   static PublisherCompiler of(HostedWheel wheel) {
-    try (WheelFiles files = new WheelFiles(wheel.file())) {
+    try (WheelTree files = new WheelTree(wheel.name().fileName(), wheel.file())) {
       return new PublisherCompiler(
           wheel.name(),
-          files
-              .paths()
+          files.paths().stream()
               .sorted()
               .filter(path ->
                   (WheelFacts.isMachineCode(path) || path.contains(".data/scripts/"))
                       && !path.contains(".libs/"))
-              .flatMap(
-                  path -> files.bytes(path, WheelPair.MOST_CODE).flatMap(BuildTraces::of).stream())
+              .flatMap(path ->
+                  files.content(path, RebuiltCode.MOST_BYTES).flatMap(BuildTraces::of).stream())
               .toList());
     }
   }

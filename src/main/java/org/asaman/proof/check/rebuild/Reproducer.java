@@ -23,6 +23,7 @@ import org.asaman.engine.event.Listener;
 import org.asaman.engine.fetch.SdistRequest;
 import org.asaman.engine.fetch.SourcePackage;
 import org.asaman.engine.index.DistributionFile;
+import org.asaman.engine.index.Lazy;
 import org.asaman.engine.index.PackageIndex;
 import org.asaman.engine.source.SdistListing;
 import org.asaman.engine.store.Store;
@@ -54,6 +55,8 @@ import org.asaman.proof.model.Rebuilt;
 import org.asaman.proof.model.Recipe;
 import org.asaman.proof.model.Result;
 import org.asaman.proof.model.VerificationResult;
+import org.asaman.proof.project.Project;
+import org.asaman.proof.tree.SdistTree;
 
 /// Makes hosted wheels again: tries recipes, each nearer to the wheel than the one before, until
 /// the bytes are equal or the tries are spent.
@@ -172,6 +175,7 @@ public record Reproducer(
               source.sdist().digest(),
               digest -> SdistListing.read(source.sdist().fileName(), digest, store));
       SdistContent sdist = SdistContent.of(listing);
+      List<SdistTree> opened = new ArrayList<>();
       Path folder = store.temporaryFolder("hosted");
       try {
         Optional<HostedWheel> hosted =
@@ -189,7 +193,23 @@ public record Reproducer(
                     HostedWheel.of(store.putFile(path), name, folder.resolve("given"), store))
                 : hosted;
         HostedWheel model = hosted.or(() -> asked).orElseThrow();
-        Task task = new Task(files, source, listing, new Judge(store, model, sdist));
+        Task task =
+            new Task(
+                files,
+                source,
+                listing,
+                new Judge(
+                    store,
+                    model,
+                    sdist,
+                    new Lazy<>(() -> {
+                      opened.add(
+                          SdistTree.read(
+                              source.sdist().fileName(),
+                              store.path(source.sdist().digest()),
+                              store));
+                      return Project.read(opened.getLast(), original.release());
+                    })));
         Nearest result =
             original instanceof Original.ByRecipe byRecipe ? exact(byRecipe, task) : search(task);
         VerificationResult found = compared(task, hosted, asked.orElseThrow(), result);
@@ -204,6 +224,7 @@ public record Reproducer(
                         + howToGet(olderPython.get())))
             : found;
       } finally {
+        opened.forEach(SdistTree::close);
         store.discard(folder);
       }
     }
@@ -461,7 +482,7 @@ public record Reproducer(
       published = hosted.filter(one -> one.digest().equals(wheel.digest())).isPresent();
       if (!published) {
         remarks.add(Publication.mismatch(hosted.map(one -> one.digest().hash())));
-        judged = new Judge(store, wheel, task.judge().sdist()).judge(judged.made());
+        judged = task.judge().of(wheel).judge(judged.made());
       }
       Recipe recipe = result.recipe();
       if (machineCode && judged.members().stream().anyMatch(Finding::isMachineCode)) {
@@ -502,7 +523,7 @@ public record Reproducer(
       RecipeBuilds builds = pythons.of(recipe.pythonMinor()).orElseThrow();
       ProofSearch proof =
           new ProofSearch(
-              new Judge(store, wheel, task.judge().sdist()),
+              task.judge().of(wheel),
               builds,
               other -> task.build(builds, other, Path.of(wheel.name().fileName())),
               listener);

@@ -31,10 +31,10 @@ import org.asaman.formats.requirements.MetadataHeaders;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.Version;
-import org.asaman.proof.check.source.ReleaseFiles;
 import org.asaman.proof.model.RepositoryOutcome;
 import org.asaman.proof.model.RepositoryOutcome.Obstacle;
 import org.asaman.proof.model.RepositoryOutcome.Reason;
+import org.asaman.proof.tree.ReleaseFiles;
 
 /// Checks that a project's earlier releases name the same repository.
 ///
@@ -197,10 +197,14 @@ record EarlierReleases(PackageIndex index, GitCache git) {
                 .read(URI.create(file.url() + ".metadata"), MOST_METADATA)
                 .filter(content -> Digest.of(content).hash().equals(hash.hex())))
         .map(MetadataHeaders::parse)
-        .orElseGet(() ->
-            ReleaseFiles.read(
-                    file.filename(),
-                    git.store().path(index.downloadKnown(project, file, git.store())))
-                .metadata());
+        .orElseGet(() -> {
+          try (ReleaseFiles files =
+              ReleaseFiles.read(
+                  file.filename(),
+                  git.store().path(index.downloadKnown(project, file, git.store())),
+                  git.store())) {
+            return files.metadata();
+          }
+        });
   }
 }

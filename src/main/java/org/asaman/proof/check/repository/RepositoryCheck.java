@@ -23,7 +23,6 @@ import org.asaman.formats.problem.SetupException;
 import org.asaman.formats.problem.Wording;
 import org.asaman.formats.requirements.Release;
 import org.asaman.proof.check.repository.CommitSearch.Candidate;
-import org.asaman.proof.check.source.ReleaseFiles;
 import org.asaman.proof.check.source.SourceComparison;
 import org.asaman.proof.model.RepositoryOutcome;
 import org.asaman.proof.model.RepositoryOutcome.ClaimedBy;
@@ -31,6 +30,7 @@ import org.asaman.proof.model.RepositoryOutcome.Obstacle;
 import org.asaman.proof.model.RepositoryOutcome.Reason;
 import org.asaman.proof.model.RepositoryOutcome.Source;
 import org.asaman.proof.model.RepositoryOutcome.Status;
+import org.asaman.proof.tree.ReleaseFiles;
 
 /// Finds the repository and the commit of a release, and has its files compared with them.
 ///
@@ -78,13 +78,20 @@ public final class RepositoryCheck {
       throws InterruptedException {
     ReleaseFiles files;
     try {
-      files = ReleaseFiles.read(file.filename(), archive);
+      files = ReleaseFiles.read(file.filename(), archive, git.store());
     } catch (AsamanException e) {
       return RepositoryOutcome.stopped(
           Optional.empty(), Reason.UNREADABLE, Wording.oneLine(e.problem()));
     }
-    Subject subject = new Subject(release, file.uploadTime(), files, comparison);
-    String configured = config.repositories().get(release.name());
+    try (files) {
+      return check(new Subject(release, file.uploadTime(), files, comparison), file);
+    }
+  }
+
+  private RepositoryOutcome check(Subject subject, DistributionFile file)
+      throws InterruptedException {
+    ReleaseFiles files = subject.files();
+    String configured = config.repositories().get(subject.release().name());
     if (configured != null) {
       return follow(new Claim(new Remote(configured, true), ClaimedBy.SETTINGS), subject);
     }

@@ -4,13 +4,9 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.asaman.engine.build.BuildVariant;
@@ -23,29 +19,30 @@ import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Wording;
 import org.asaman.formats.requirements.Release;
-import org.asaman.formats.requirements.Version;
-import org.asaman.proof.check.content.Content;
-import org.asaman.proof.check.content.CoreMetadata;
-import org.asaman.proof.check.content.DeclaredRequirements;
-import org.asaman.proof.check.content.EntryPoints;
-import org.asaman.proof.check.content.FilePaths;
 import org.asaman.proof.model.Finding;
 import org.asaman.proof.model.Rule;
+import org.asaman.proof.project.CoreMetadata;
+import org.asaman.proof.project.EntryPoints;
+import org.asaman.proof.project.Requires;
+import org.asaman.proof.tree.CommitFiles;
+import org.asaman.proof.tree.Content;
+import org.asaman.proof.tree.FilePaths;
+import org.asaman.proof.tree.FileTree;
+import org.asaman.proof.tree.ReleaseFiles;
 
 /// Builds the commit in the sandbox, and clears the leftovers that the build gives too.
 ///
 /// The release decides only two inputs of the build: its version, and the version of Cython.
 record CommitBuild(
-    Release release, ReleaseFiles files, ProjectTree project, RecipeBuilds builds, Leftovers left) {
+    Release release, ReleaseFiles files, CommitFiles project, RecipeBuilds builds, Leftovers left) {
 
   void run(Config config) throws InterruptedException {
     Path work = builds.store().temporaryFolder("commit");
     try {
       Path tree = Files.createDirectory(work.resolve("tree"));
-      project.tree().export(tree);
+      project.commit().export(tree);
       Set<String> built = Set.of();
-      try {
-        ReleaseFiles made = build(builds.source(tree, release, inFolder(config), work), work);
+      try (ReleaseFiles made = build(builds.source(tree, release, inFolder(config), work), work)) {
         built = made.blobIds().keySet();
         compare(made);
       } catch (AsamanException e) {
@@ -81,24 +78,22 @@ record CommitBuild(
             Stream.concat(source.config().extraBuildRequires().stream(), cython().stream())
                 .toList(),
             false,
-            project.tree().time().plus(Duration.ofDays(1)));
+            project.commit().time().plus(Duration.ofDays(1)));
     if (files.isWheel()) {
       RecipeBuilds.Made made = builds.build(source, tools, variant);
-      return ReleaseFiles.read(made.fileName(), builds.store().path(made.wheel()));
+      return ReleaseFiles.read(made.fileName(), builds.store().path(made.wheel()), builds.store());
     }
     Path made = builds.sdist(source, tools, variant, work);
-    return ReleaseFiles.read(String.valueOf(made.getFileName()), made);
+    return ReleaseFiles.read(String.valueOf(made.getFileName()), made, builds.store());
   }
 
   private Optional<String> cython() {
-    List<Version> versions = new ArrayList<>();
-    files.visit(
-        left.all().stream()
-            .map(Finding::member)
-            .filter(path -> CythonOutput.hasSource(path, project))
-            .collect(Collectors.toSet()),
-        (_, content) -> CythonOutput.version(content).ifPresent(versions::add));
-    return versions.stream().findFirst().map(version -> "cython==" + version);
+    return left.ledger.all().stream()
+        .map(Finding::member)
+        .filter(path -> CythonOutput.hasSource(path, project))
+        .flatMap(path -> files.files().content(path).flatMap(CythonOutput::version).stream())
+        .findFirst()
+        .map(version -> "cython==" + version);
   }
 
   /// Keeps the user's tools and variables for the package. Patches and extra sources are not the
@@ -118,33 +113,31 @@ record CommitBuild(
   }
 
   private void compare(ReleaseFiles made) {
-    Set<String> others = new TreeSet<>();
-    for (Finding found : left.all()) {
+
+    for (Finding found : left.ledger.all()) {
       String path = found.member();
       String id = made.blobIds().get(path);
+      // An equal copy does not show that both builds install it.
+      if (found.rule() == Rule.NOT_DECLARED_IN_COMMIT && !isMetadata(path) && project.has(path)) {
+        continue;
+      }
       if (id == null ? !found.hosted() && !dependsOnGit() : id.equals(files.blobIds().get(path))) {
-        left.explained(path);
-      } else if (id != null) {
-        others.add(path);
+        left.ledger.explained(path);
+      } else if (id != null
+          && meaning(made.files(), path)
+              .filter(one -> meaning(files.files(), path).equals(Optional.of(one)))
+              .isPresent()) {
+        left.ledger.explained(path);
       } else if (found.rule() == Rule.NOT_CHECKED) {
-        left.add(Rule.NOT_CHECKED, path, "a build of the commit does not make it");
+        left.ledger.add(
+            Rule.NOT_CHECKED,
+            path,
+            Optional.of(
+                id == null
+                    ? "a build of the commit does not make it"
+                    : "a build of the commit gives other content"));
       }
     }
-    Map<String, Object> expected = new HashMap<>();
-    made.visit(others, (path, content) -> expected.put(path, meaning(path, content)));
-    files.visit(
-        others,
-        (path, content) -> {
-          if (meaning(path, content).equals(expected.get(path))) {
-            left.explained(path);
-            others.remove(path);
-          }
-        });
-    left.all().stream()
-        .filter(found -> found.rule() == Rule.NOT_CHECKED && others.contains(found.member()))
-        .forEach(found ->
-            left.add(
-                Rule.NOT_CHECKED, found.member(), "a build of the commit gives other content"));
   }
 
   /// setuptools-scm asks git which files to pack, so a build without `.git` may lack some.
@@ -153,16 +146,23 @@ record CommitBuild(
         .matches("(?s).*setuptools[-_]scm.*");
   }
 
-  /// What must be equal in two builds of a file.
+  static boolean isMetadata(String path) {
+    return path.matches("PKG-INFO|.*\\.egg-info/[^/]+") || Finding.isInfo(path);
+  }
+
+  /// What must be equal in two builds of a file of metadata.
+  private static Optional<Object> meaning(FileTree tree, String path) {
+    return tree.content(path).filter(_ -> isMetadata(path)).map(content -> meaning(path, content));
+  }
+
   private static Object meaning(String path, byte[] content) {
     Digest exact = Digest.ofUtf8(Content.text(content));
-    if (!GeneratedMetadata.covers(path) && !Finding.isInfo(path)) {
-      return exact;
-    }
     return switch (FilePaths.name(path)) {
       case "PKG-INFO", "METADATA" -> CoreMetadata.parse(content);
       case "requires.txt" ->
-          Set.copyOf(DeclaredRequirements.eggRequirements(Content.text(content)));
+          Requires.ofEgg(Content.text(content)).stream()
+              .map(Requires::text)
+              .collect(Collectors.toSet());
       case "entry_points.txt" ->
           EntryPoints.parse(content).<Object>map(points -> points).orElse(exact);
       default -> exact;

@@ -5,7 +5,8 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.asaman.formats.requirements.Version;
-import org.asaman.proof.check.content.Content;
+import org.asaman.proof.tree.CommitFiles;
+import org.asaman.proof.tree.Content;
 
 /// The C files that Cython writes.
 final class CythonOutput {
@@ -14,10 +15,10 @@ final class CythonOutput {
 
   private CythonOutput() {}
 
-  static boolean hasSource(String path, ProjectTree project) {
+  static boolean hasSource(String path, CommitFiles project) {
     String stem = path.replaceFirst("(_api\\.h|\\.(c|cpp|cxx|h))$", "");
     return !stem.equals(path)
-        && Stream.of(".pyx", ".py").anyMatch(suffix -> project.file(stem + suffix).isPresent());
+        && Stream.of(".pyx", ".py").anyMatch(suffix -> project.has(stem + suffix));
   }
 
   /// The version of Cython that a file claims to come from.

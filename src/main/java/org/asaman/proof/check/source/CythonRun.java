@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -18,16 +19,19 @@ import org.asaman.engine.build.RecipeBuilds;
 import org.asaman.formats.config.PackageConfig;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.Version;
-import org.asaman.proof.check.content.Content;
 import org.asaman.proof.model.Finding;
 import org.asaman.proof.model.Rule;
+import org.asaman.proof.tree.CommitFiles;
+import org.asaman.proof.tree.Content;
+import org.asaman.proof.tree.ReleaseFiles;
+import org.asaman.proof.tree.SdistTree;
 
 /// Runs Cython in the sandbox on the commit's `.pyx` files, as publishers do before they build.
 /// Clears the leftovers that come out equal byte for byte.
 ///
 /// The release decides only the version of Cython, and which of a few fixed commands runs.
 record CythonRun(
-    Release release, ReleaseFiles files, ProjectTree project, RecipeBuilds builds, Leftovers left) {
+    Release release, ReleaseFiles files, CommitFiles project, RecipeBuilds builds, Leftovers left) {
   /// Cython cannot take such a path for an option or a pattern.
   private static final Pattern OUTPUT = Pattern.compile("\\w[\\w./-]*\\.(c|cpp)");
 
@@ -58,7 +62,7 @@ record CythonRun(
         new RecipeBuilds.Tools.Resolved(
             List.of("cython==" + cython, "setuptools"),
             true,
-            project.tree().time().plus(Duration.ofDays(1)));
+            project.commit().time().plus(Duration.ofDays(1)));
     Path wrapper = wrap(tree, work);
     for (String level : LANGUAGE_LEVELS) {
       Files.write(wrapper.resolve("jobs"), jobs.stream().map(job -> job.line(level)).toList());
@@ -69,15 +73,21 @@ record CythonRun(
               tools,
               BuildVariant.NONE,
               out);
-      Map<String, String> made =
-          ReleaseFiles.read(String.valueOf(archive.getFileName()), archive).blobIds();
+      Map<String, String> made;
+      try (ReleaseFiles output =
+          ReleaseFiles.read(String.valueOf(archive.getFileName()), archive, builds.store())) {
+        made = output.blobIds();
+      }
       for (Job job : List.copyOf(jobs)) {
         String id = made.get(job.output());
         if (id != null && id.equals(files.blobIds().get(job.output()))) {
-          left.explained(job.output());
+          left.ledger.explained(job.output());
           jobs.remove(job);
         } else if (id != null) {
-          left.add(Rule.NOT_CHECKED, job.output(), "Cython " + cython + " gives other content");
+          left.ledger.add(
+              Rule.NOT_CHECKED,
+              job.output(),
+              Optional.of("Cython " + cython + " gives other content"));
         }
       }
       if (jobs.isEmpty()) {
@@ -88,24 +98,22 @@ record CythonRun(
 
   private List<Job> jobs(Set<String> built) {
     Set<String> paths =
-        left.all().stream()
+        left.ledger.all().stream()
             .filter(found -> found.rule() == Rule.NOT_CHECKED)
             .map(Finding::member)
             .filter(OUTPUT.asMatchPredicate())
-            .filter(path -> !built.contains(path) && project.file(source(path)).isPresent())
+            .filter(path -> !built.contains(path) && project.has(source(path)))
             .collect(Collectors.toSet());
     List<Job> jobs = new ArrayList<>();
-    if (!files.isWheel() && !paths.isEmpty()) {
-      files
-          .sdist()
-          .pass((path, in) -> {
-            if (paths.contains(path)) {
-              byte[] head = in.readNBytes(HEAD_BYTES);
-              boolean cythonize = Content.text(head).contains("BEGIN: Cython Metadata");
-              CythonOutput.version(head)
-                  .ifPresent(version -> jobs.add(new Job(path, version, cythonize)));
-            }
-          });
+    if (files.files() instanceof SdistTree sdist && !paths.isEmpty()) {
+      sdist.pass((path, in) -> {
+        if (paths.contains(path)) {
+          byte[] head = in.readNBytes(HEAD_BYTES);
+          boolean cythonize = Content.text(head).contains("BEGIN: Cython Metadata");
+          CythonOutput.version(head)
+              .ifPresent(version -> jobs.add(new Job(path, version, cythonize)));
+        }
+      });
     }
     return jobs;
   }

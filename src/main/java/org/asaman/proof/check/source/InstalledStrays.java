@@ -1,43 +1,50 @@
 package org.asaman.proof.check.source;
 
-import java.nio.file.Path;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
-import java.util.TreeSet;
-import java.util.stream.Collectors;
-import org.asaman.formats.wheel.WheelName;
-import org.asaman.proof.check.content.ContentCheck;
-import org.asaman.proof.check.content.SdistFiles;
-import org.asaman.proof.check.content.WheelFiles;
+import java.util.stream.Stream;
 import org.asaman.proof.model.Finding;
+import org.asaman.proof.model.Rule;
+import org.asaman.proof.rules.Excerpts;
+import org.asaman.proof.tree.FilePaths;
+import org.asaman.proof.tree.FileTree;
+import org.asaman.proof.tree.WheelTree;
 
-/// [BuildReach] judges stray files by the build settings. This checks that judgement against a
-/// wheel.
-public final class InstalledStrays {
-  private InstalledStrays() {}
+/// A stray file passes by the build settings. This checks that judgement against a wheel.
+///
+/// @param byContent the strays with content that the commit has nowhere in the release
+public record InstalledStrays(Map<String, Finding> byContent) {
+  public static final InstalledStrays NONE = new InstalledStrays(Map.of());
 
-  /// The stray files whose content the wheel installs, unless another file of the source has it
-  /// too.
-  public static List<Finding> find(
-      Set<String> strays, SdistFiles sdist, WheelName name, Path wheel) {
-    Set<String> reached =
-        ContentCheck.compare(name, wheel, sdist).origins().stream()
-            .filter(origin -> !Finding.isInfo(origin.path()))
-            .flatMap(origin -> origin.source().stream())
-            .filter(strays::contains)
-            .collect(Collectors.toCollection(TreeSet::new));
-    try (WheelFiles files = new WheelFiles(wheel)) {
-      files
-          .paths()
-          .filter(path -> !Finding.isInfo(path))
-          .map(files::fingerprint)
-          .filter(content -> content.size() > 0)
-          .map(sdist::copiesOf)
-          .filter(strays::containsAll)
-          .forEach(reached::addAll);
-    }
-    Leftovers left = new Leftovers();
-    sdist.visit(reached, left::added);
-    return left.all();
+  static InstalledStrays of(Set<String> strays, FileTree release, FileTree commit) {
+    Map<String, Finding> found = new HashMap<>();
+    Excerpts.attach(
+            strays.stream()
+                .map(path -> Finding.of(Rule.NOT_IN_COMMIT, path, Optional.empty()))
+                .toList(),
+            release)
+        .stream()
+        .filter(stray -> release.fingerprint(stray.member()).size() > 0)
+        .forEach(stray -> found.putIfAbsent(release.fingerprint(stray.member()).lines(), stray));
+    release.paths().stream()
+        .filter(path ->
+            !strays.contains(path)
+                && commit.has(path)
+                && commit.fingerprint(path).sameLines(release.fingerprint(path)))
+        .forEach(path -> found.remove(release.fingerprint(path).lines()));
+    return new InstalledStrays(found);
+  }
+
+  /// Those whose content the wheel installs. A licence may be in `.dist-info`.
+  public List<Finding> in(WheelTree wheel) {
+    return wheel.paths().stream()
+        .flatMap(path ->
+            Stream.ofNullable(byContent.get(wheel.fingerprint(path).lines()))
+                .filter(stray -> !(Finding.isInfo(path) && FilePaths.isDocument(stray.member()))))
+        .distinct()
+        .toList();
   }
 }

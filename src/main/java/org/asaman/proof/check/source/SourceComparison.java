@@ -1,18 +1,33 @@
 package org.asaman.proof.check.source;
 
 import java.util.List;
-import java.util.Set;
+import java.util.Optional;
+import java.util.function.Predicate;
 import org.asaman.engine.build.RecipeBuilds;
 import org.asaman.engine.git.CommitTree;
 import org.asaman.formats.config.Config;
+import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
-import org.asaman.proof.check.content.FilePaths;
+import org.asaman.formats.requirements.Version;
+import org.asaman.formats.wheel.WheelName;
+import org.asaman.proof.check.content.ContentCheck;
+import org.asaman.proof.model.ContentOutcome;
+import org.asaman.proof.model.FileOrigin;
 import org.asaman.proof.model.Finding;
 import org.asaman.proof.model.RepositoryOutcome;
 import org.asaman.proof.model.Rule;
+import org.asaman.proof.project.Project;
+import org.asaman.proof.rules.Ledger;
+import org.asaman.proof.tree.CommitFiles;
+import org.asaman.proof.tree.FilePaths;
+import org.asaman.proof.tree.ReleaseFiles;
+import org.asaman.proof.tree.SdistTree;
+import org.asaman.proof.tree.WheelTree;
 
 /// Explains every file of a release by one commit.
 public final class SourceComparison {
+  private static final List<String> SETTINGS = List.of("pyproject.toml", "setup.py", "setup.cfg");
+
   private SourceComparison() {}
 
   /// The parts of a [RepositoryOutcome] that the files decide.
@@ -24,7 +39,7 @@ public final class SourceComparison {
       List<Finding> findings,
       List<Finding> unchecked,
       List<String> notes,
-      Set<String> strays) {
+      InstalledStrays strays) {
     public boolean isExplained() {
       return obstacles.isEmpty() && findings.isEmpty() && unchecked.isEmpty();
     }
@@ -33,9 +48,9 @@ public final class SourceComparison {
   /// Compares without running any code.
   ///
   /// @param folder of the project in the repository; empty for the top
-  public static Outcome compare(
-      Release release, ReleaseFiles files, CommitTree tree, String folder) {
-    return leftovers(release, files, new ProjectTree(tree, FilePaths.asFolder(folder))).outcome();
+  public static Outcome compare(Release release, ReleaseFiles files, CommitTree tree, String folder)
+      throws InterruptedException {
+    return compare(release, files, tree, folder, List.of(), Config.NONE);
   }
 
   /// Compares, and builds the commit in the sandbox if any file remains.
@@ -49,42 +64,108 @@ public final class SourceComparison {
       List<RecipeBuilds> builds,
       Config config)
       throws InterruptedException {
-    ProjectTree project = new ProjectTree(tree, FilePaths.asFolder(folder));
-    Leftovers left = leftovers(release, files, project);
+    CommitFiles commit = new CommitFiles(tree, folder, files);
+    Project project = read(commit, release);
+    Leftovers left = new Leftovers();
+    if (files.files() instanceof WheelTree wheel) {
+      compareWheel(WheelName.parse(files.fileName()), wheel, project, left.ledger);
+    } else if (files.files() instanceof SdistTree sdist) {
+      new SdistComparison(sdist, commit, project, left).run();
+    }
     for (RecipeBuilds python : builds) {
-      if (left.all().isEmpty()) {
+      if (left.ledger.all().isEmpty()) {
         break;
       }
-      new CommitBuild(release, files, project, python, left).run(config);
-      if (!dependsOnPython(project, left) && !isCythonOutput(project, left)) {
+      new CommitBuild(release, files, commit, python, left).run(config);
+      if (!dependsOnPython(commit, left.ledger) && !isCythonOutput(commit, left.ledger)) {
         break;
       }
     }
-    return left.outcome();
+    otherProject(commit, project)
+        .ifPresent(fact ->
+            left.ledger.add(
+                Rule.NOT_DECLARED_IN_COMMIT,
+                SETTINGS.stream().filter(commit::has).findFirst().orElse("PKG-INFO"),
+                Optional.of(fact)));
+    return left.outcome(files.files(), commit);
   }
 
-  private static Leftovers leftovers(Release release, ReleaseFiles files, ProjectTree project) {
-    Leftovers left = new Leftovers();
-    if (files.isWheel()) {
-      new WheelComparison(release, files, project, left).run();
-    } else {
-      new SdistComparison(release, files, project, left).run();
+  /// A submodule inside a package counts even if the release leaves it out.
+  private static Project read(CommitFiles commit, Release release) {
+    commit.prefetch(
+        List.of(
+            "pyproject.toml",
+            "setup.py",
+            "setup.cfg",
+            "MANIFEST.in",
+            ".gitignore",
+            ".gitattributes"));
+    Project project = Project.read(commit, release);
+    return commit.enter(project.plan()::isInPackage) ? Project.read(commit, release) : project;
+  }
+
+  /// A repository may hold other projects, such as samples. No build makes one of them the release.
+  private static Optional<String> otherProject(CommitFiles commit, Project project) {
+    Release release = project.release();
+    Predicate<String> isOwn = name -> ProjectName.normalise(name).equals(release.name().value());
+    Optional<String> name = project.metadata().name();
+    boolean sample =
+        FilePaths.isTestOrSample(commit.folder())
+            && (name.isEmpty()
+                || commit.outer(SETTINGS).stream()
+                    .anyMatch(outer ->
+                        Project.read(outer, release).metadata().name().filter(isOwn).isPresent()));
+    return name.filter(isOwn.negate())
+        .map("it is the project "::concat)
+        .or(() ->
+            project
+                .metadata()
+                .version()
+                .filter(text ->
+                    Version.tryParse(text)
+                        .filter(version -> !version.equals(release.version()))
+                        .isPresent())
+                .map("it has the version "::concat))
+        .or(() -> Optional.of("it is a sample in " + commit.folder()).filter(_ -> sample));
+  }
+
+  /// For a wheel that has no source distribution.
+  private static void compareWheel(
+      WheelName name, WheelTree wheel, Project project, Ledger ledger) {
+    ContentOutcome outcome = ContentCheck.compare(name, wheel, project);
+    for (Finding found : outcome.findings()) {
+      Rule rule =
+          switch (found.rule()) {
+            case ADDED_FILE, UNEXPECTED_MACHINE_CODE -> Rule.NOT_IN_COMMIT;
+            case CHANGED_FILE -> Rule.CHANGED_SINCE_COMMIT;
+            case MISSING_MODULE -> Rule.ONLY_IN_COMMIT;
+            default -> found.rule();
+          };
+      ledger.add(
+          new Finding(
+              rule,
+              found.member(),
+              found.fact(),
+              found.hosted(),
+              found.made(),
+              found.differences()));
     }
-    return left;
+    outcome.origins().stream()
+        .filter(origin -> origin.kind() == FileOrigin.Kind.MACHINE_CODE)
+        .forEach(origin ->
+            ledger.add(Rule.NOT_CHECKED, origin.path(), Optional.of("it is machine code")));
   }
 
   /// `setup.py` can compute requirements and commands from the version of the publisher's Python.
-  private static boolean dependsOnPython(ProjectTree project, Leftovers left) {
-    return left.all().stream()
-            .map(Finding::member)
-            .allMatch(path -> GeneratedMetadata.covers(path) || Finding.isInfo(path))
-        && project.text("setup.py").contains("version_info");
+  private static boolean dependsOnPython(CommitFiles commit, Ledger ledger) {
+    return ledger.all().stream().map(Finding::member).allMatch(CommitBuild::isMetadata)
+        && commit.text("setup.py").contains("version_info");
   }
 
   /// Cython compresses strings with the methods that its Python has.
-  private static boolean isCythonOutput(ProjectTree project, Leftovers left) {
-    return left.all().stream()
+  private static boolean isCythonOutput(CommitFiles commit, Ledger ledger) {
+    return ledger.all().stream()
         .allMatch(found ->
-            found.rule() == Rule.NOT_CHECKED && CythonOutput.hasSource(found.member(), project));
+            found.rule() == Rule.NOT_CHECKED && CythonOutput.hasSource(found.member(), commit));
   }
 }

@@ -16,11 +16,16 @@ import java.util.TreeMap;
 import java.util.zip.GZIPOutputStream;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipOutputStream;
+import org.asaman.engine.store.Store;
 import org.asaman.formats.wheel.WheelName;
 import org.asaman.proof.model.ContentOutcome;
 import org.asaman.proof.model.FileOrigin;
 import org.asaman.proof.model.Finding;
 import org.asaman.proof.model.Rule;
+import org.asaman.proof.project.Project;
+import org.asaman.proof.tree.Content;
+import org.asaman.proof.tree.SdistTree;
+import org.asaman.proof.tree.WheelTree;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -408,10 +413,12 @@ class ContentCheckTest {
   }
 
   private ContentOutcome compare() throws IOException {
-    return ContentCheck.compare(
-        WheelName.parse("tool-1.0-" + tag + ".whl"),
-        zip("", wheel),
-        SdistFiles.read("tool-1.0.zip", zip("tool-1.0/", sdist)));
+    WheelName name = WheelName.parse("tool-1.0-" + tag + ".whl");
+    try (Store store = Store.open(folder.resolve("store"));
+        WheelTree files = new WheelTree(name.fileName(), zip("", wheel));
+        SdistTree source = SdistTree.read("tool-1.0.zip", zip("tool-1.0/", sdist), store)) {
+      return ContentCheck.compare(name, files, Project.read(source, name.release()));
+    }
   }
 
   private Path zip(String top, Map<String, String> files) throws IOException {

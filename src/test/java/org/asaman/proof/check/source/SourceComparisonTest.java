@@ -26,10 +26,11 @@ import org.asaman.engine.service.BuildService;
 import org.asaman.formats.config.Config;
 import org.asaman.formats.otherlocks.Selection;
 import org.asaman.formats.requirements.Release;
-import org.asaman.proof.check.content.Content;
-import org.asaman.proof.check.content.SdistFiles;
 import org.asaman.proof.check.source.SourceComparison.Outcome;
 import org.asaman.proof.model.Finding;
+import org.asaman.proof.tree.Content;
+import org.asaman.proof.tree.FileTree;
+import org.asaman.proof.tree.ReleaseFiles;
 import org.asaman.testing.Needed;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -89,7 +90,7 @@ class SourceComparisonTest {
     assertThat(finds("src/tool/__init__.py", "# one = 1\n" + CODE).fact()).contains(CODE.strip());
     assertThat(finds("src/tool/fixture.py", CODE).excerpt().orElseThrow().lines())
         .containsExactly(CODE.strip());
-    finds("src/tool/large.py", "#".repeat(SdistFiles.MOST_TEXT) + "\n" + CODE);
+    finds("src/tool/large.py", "#".repeat(FileTree.MOST_TEXT) + "\n" + CODE);
   }
 
   @Test
@@ -454,7 +455,8 @@ class SourceComparisonTest {
       }
     }
     ReleaseFiles files =
-        ReleaseFiles.read(wheel ? "tool-1.0-py3-none-any.whl" : "tool-1.0.zip", archive);
+        ReleaseFiles.read(
+            wheel ? "tool-1.0-py3-none-any.whl" : "tool-1.0.zip", archive, service.store());
     return builds.isPresent()
         ? SourceComparison.compare(
             RELEASE, files, tree.orElseThrow(), "project", List.of(builds.get()), Config.NONE)
@@ -522,7 +524,7 @@ class SourceComparisonTest {
 
   @Test
   void aLargeChangedFileIsStillTheCommits() throws Exception {
-    assertThat(finds("src/tool/__init__.py", CODE + "#".repeat(SdistFiles.MOST_TEXT)).made())
+    assertThat(finds("src/tool/__init__.py", CODE + "#".repeat(FileTree.MOST_TEXT)).made())
         .isTrue();
   }
 }

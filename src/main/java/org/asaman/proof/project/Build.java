@@ -1,0 +1,41 @@
+package org.asaman.proof.project;
+
+import java.util.Set;
+import java.util.function.Predicate;
+import org.asaman.formats.requirements.ProjectName;
+import org.asaman.formats.toml.Table;
+import org.asaman.proof.tree.FilePaths;
+
+/// What a [Backend] reads, and what it fills in.
+///
+/// @param module the top module of `build-backend`
+/// @param tools the names of the build requirements
+record Build(
+    ProjectFolder folder,
+    Table pyproject,
+    String module,
+    Set<String> tools,
+    Plan plan,
+    BuildCode code) {
+  /// The project's name as the settings spell it.
+  String name() {
+    return pyproject.at("project").textIfAny("name").orElse(folder.release.name().value());
+  }
+
+  /// The normalised name, as a module.
+  String moduleName() {
+    return ProjectName.normalise(name()).replace('-', '_');
+  }
+
+  /// Installs a file, or all files below a folder, at a place.
+  void copy(String source, String installed, Predicate<String> wanted) {
+    String from = FilePaths.normal(source);
+    folder.files(from).stream()
+        .filter(wanted)
+        .forEach(path -> plan.install(installed + "/" + path.substring(from.length()), path));
+  }
+
+  static boolean isBytecode(String path) {
+    return path.endsWith(".pyc") || ("/" + path).contains("/__pycache__/");
+  }
+}

@@ -1,0 +1,62 @@
+package org.asaman.proof.project;
+
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.regex.Pattern;
+import org.asaman.proof.tree.FilePaths;
+
+/// What a project declares to compile. Modules are paths, as [FilePaths#module] gives them.
+public final class Compiled {
+  private static final Pattern SOURCE =
+      Pattern.compile("(?i)[^.].*\\.(c|cc|cpp|cxx|mm|rs|pyx|go|f|f90|zig|cu|nim)");
+
+  /// Declared by name.
+  final Set<String> modules = new TreeSet<>();
+
+  /// The Python modules that Cython or mypyc compiles.
+  final Set<String> fromPython = new TreeSet<>();
+
+  /// Programs in the folder of scripts.
+  final Set<String> programs = new TreeSet<>();
+
+  /// mypyc adds modules of its own, whose names end in `__mypyc`.
+  boolean mypyc;
+
+  /// Whether code chooses the names.
+  boolean unnamed;
+
+  /// For build code that nothing here can read: it compiles if it has something to compile.
+  void assumeFromSources(ProjectFolder project) {
+    unnamed |=
+        project.tree.paths().stream()
+            .anyMatch(path -> SOURCE.matcher(path).matches() && !FilePaths.isTestOrSample(path));
+  }
+
+  public boolean anything() {
+    return unnamed || !modules.isEmpty() || !fromPython.isEmpty() || !programs.isEmpty();
+  }
+
+  public boolean isUnnamed() {
+    return unnamed;
+  }
+
+  public boolean usesMypyc() {
+    return mypyc;
+  }
+
+  public boolean hasModule(String module) {
+    return modules.contains(module) || fromPython.contains(module);
+  }
+
+  public boolean hasProgram(String name) {
+    return programs.contains(name);
+  }
+
+  /// Whether this allows all that another does.
+  public boolean includes(Compiled other) {
+    return (unnamed || !other.unnamed)
+        && modules.containsAll(other.modules)
+        && fromPython.containsAll(other.fromPython)
+        && programs.containsAll(other.programs);
+  }
+}

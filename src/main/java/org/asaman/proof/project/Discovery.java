@@ -1,0 +1,119 @@
+package org.asaman.proof.project;
+
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.asaman.proof.tree.FilePaths;
+import org.asaman.proof.tree.SdistTree;
+
+/// How setuptools finds packages that the settings do not list.
+final class Discovery {
+  private static final List<String> NO_PACKAGES =
+      Stream.of(
+              "ci bin debian doc docs documentation manpages news newsfragments changelog test tests unit_test unit_tests example examples scripts tools util utils python build dist venv env requirements tasks fabfile site_scons benchmark benchmarks exercise exercises htmlcov [._]*"
+                  .split(" "))
+          .flatMap(name -> Stream.of(name, name + ".*"))
+          .toList();
+  private static final List<String> NO_MODULES =
+      List.of(
+          "setup conftest test tests example examples build toxfile noxfile pavement dodo tasks fabfile [Ss][Cc]onstruct conanfile manage benchmark benchmarks exercise exercises [._]*"
+              .split(" "));
+  private static final String IDENTIFIER = "(?U)[^\\W\\d]\\w*";
+
+  private Discovery() {}
+
+  /// Dotted names of packages and of single modules.
+  record Found(List<String> packages, List<String> modules) {}
+
+  /// An sdist lacks the `__init__.py` of an excluded package, so the packages inside it are
+  /// doubtful.
+  static List<Value> found(
+      ProjectFolder folder,
+      String root,
+      boolean namespaces,
+      List<String> include,
+      List<String> exclude) {
+    List<Value> all = new ArrayList<>();
+    packages(folder, root, namespaces, include, exclude)
+        .forEach(name -> all.add(new Value.Text(name)));
+    exclude.stream()
+        .filter(name ->
+            !namespaces
+                && folder.tree instanceof SdistTree
+                && name.matches("\\w+")
+                && !folder.has(root + "/" + name + "/__init__.py"))
+        .flatMap(name ->
+            packages(folder, root + "/" + name, false, List.of("*"), List.of()).stream()
+                .map(inner -> name + "." + inner))
+        .filter(name -> folder.matchesAny(include, name) && !folder.matchesAny(exclude, name))
+        .forEach(name -> all.add(new Value.Text(name).maybe()));
+    return all;
+  }
+
+  static List<String> packages(
+      ProjectFolder folder,
+      String root,
+      boolean namespaces,
+      List<String> include,
+      List<String> exclude) {
+    List<String> packages = new ArrayList<>();
+    Deque<String> rest = new ArrayDeque<>(folder.children(root));
+    while (!rest.isEmpty()) {
+      String path = rest.pop();
+      String name = ProjectFolder.inside(root, path).replace('/', '.');
+      if (!folder.has(path)
+          && !FilePaths.name(path).contains(".")
+          && (namespaces || folder.has(path + "/__init__.py"))) {
+        if (folder.matchesAny(include, name)
+            && !folder.matchesAny(exclude, name)
+            && !name.equals("ez_setup")
+            && !name.endsWith("__pycache__")) {
+          packages.add(name);
+        }
+        rest.addAll(folder.children(path));
+      }
+    }
+    return packages;
+  }
+
+  /// The automatic discovery. It adds `src` to the folders if that decides.
+  static Found automatic(ProjectFolder folder, Map<String, String> folders) {
+    List<String> named =
+        folders.keySet().stream()
+            .filter(name -> !name.isEmpty())
+            .flatMap(name ->
+                Stream.concat(
+                    Stream.of(name),
+                    packages(folder, folders.getOrDefault(name, ""), true, List.of("*"), List.of())
+                        .stream()
+                        .map(inner -> name + "." + inner)))
+            .toList();
+    if (!named.isEmpty()) {
+      return new Found(named, List.of());
+    }
+    String source = folders.getOrDefault("", "src");
+    if (folder.hasFolder(source)) {
+      folders.put("", source);
+      return new Found(
+          packages(folder, source, true, List.of("*"), List.of()),
+          modules(folder, source, List.of()));
+    }
+    List<String> flat =
+        packages(folder, "", true, List.of("*"), NO_PACKAGES).stream()
+            .filter(name ->
+                Stream.of(name.replaceFirst("^(\\w+)-stubs", "$1").split("\\."))
+                    .allMatch(part -> part.matches(IDENTIFIER)))
+            .toList();
+    return new Found(flat, flat.isEmpty() ? modules(folder, "", NO_MODULES) : List.of());
+  }
+
+  private static List<String> modules(ProjectFolder folder, String root, List<String> exclude) {
+    return folder.globFiles(root + "/*.py", false).stream()
+        .map(path -> FilePaths.name(path).replaceFirst("\\.py$", ""))
+        .filter(name -> name.matches(IDENTIFIER) && !folder.matchesAny(exclude, name))
+        .toList();
+  }
+}

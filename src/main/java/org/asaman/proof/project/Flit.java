@@ -1,0 +1,77 @@
+package org.asaman.proof.project;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.stream.Stream;
+import org.asaman.formats.toml.Table;
+
+/// flit installs one module or package whole, and a folder of external data.
+final class Flit implements Backend {
+  @Override
+  public String name() {
+    return "flit-core";
+  }
+
+  @Override
+  public Set<String> modules() {
+    return Set.of("flit_core", "flit", "flit_scm");
+  }
+
+  @Override
+  public Metadata read(Build build) {
+    ProjectFolder folder = build.folder();
+    Table flit = build.pyproject().at("tool.flit");
+    Table old = flit.at("metadata");
+    String name =
+        build.name().replaceFirst("-stubs$", "").replace('-', '_')
+            + (build.name().endsWith("-stubs") ? "-stubs" : "");
+    String module =
+        flit.at("module")
+            .textIfAny("name")
+            .or(() -> old.textIfAny("module"))
+            .orElse(name)
+            .replace('.', '/');
+    Stream.of(module, module + ".py", "src/" + module, "src/" + module + ".py")
+        .filter(path -> path.endsWith(".py") ? folder.has(path) : folder.hasFolder(path))
+        .findFirst()
+        .ifPresent(path ->
+            build.copy(
+                path,
+                module + (path.endsWith(".py") ? ".py" : ""),
+                file -> !Build.isBytecode(file)));
+    flit.at("external-data")
+        .textIfAny("directory")
+        .ifPresent(data -> build.copy(data, ".data/data", file -> !file.contains("/__pycache__/")));
+    List<Glob> excluded = flit.at("sdist").texts("exclude").stream().map(folder::pattern).toList();
+    build.plan().unpacked = path -> excluded.stream().anyMatch(glob -> glob.covers(path));
+    Table extras = old.at("requires-extra");
+    return Metadata.of(
+        build.pyproject(),
+        new Metadata(
+            old.textIfAny("dist-name").or(() -> old.textIfAny("module")),
+            Optional.empty(),
+            old.textIfAny("requires-python").flatMap(Requires::specifiers),
+            Declared.of(
+                Stream.of(
+                        old.texts("requires").stream().map(Requires::parse),
+                        old.texts("dev-requires").stream()
+                            .map(line -> Requires.parse(line).forExtra("dev")),
+                        extras.keys().stream()
+                            .flatMap(extra ->
+                                extras.texts(extra).stream()
+                                    .map(line -> Requires.parse(line).forExtra(extra))))
+                    .flatMap(Function.identity())
+                    .toList()),
+            Declared.of(
+                Stream.of(
+                        EntryPoints.lines("console_scripts", flit.at("scripts").pairs()),
+                        EntryPoints.lines(flit.at("entrypoints")),
+                        EntryPoints.lines(
+                            folder.text(
+                                old.textIfAny("entry-points-file").orElse("entry_points.txt"))))
+                    .flatMap(Function.identity())
+                    .toList())));
+  }
+}

@@ -1,0 +1,188 @@
+package org.asaman.proof.project;
+
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.BiConsumer;
+import java.util.function.Function;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.asaman.formats.toml.Table;
+import org.asaman.proof.tree.FilePaths;
+
+/// The files that hatchling selects for one target. A target's option replaces the general one.
+final class HatchSelection {
+  private static final Pattern NEVER =
+      Pattern.compile(
+          "(^|/)((__pycache__|\\.(venv|git|hg|hatch|tox|nox|ruff_cache|pytest_cache|mypy_cache|pixi))/|\\.(DS_Store|git)$)");
+
+  private final ProjectFolder folder;
+  private final Table general;
+  private final Table target;
+  private final List<String> packages;
+  private final List<String> only;
+  private final boolean nothing;
+  private final IgnoreRules included;
+  private final IgnoreRules excluded;
+  private final IgnoreRules excludedByName;
+  private final IgnoreRules artifacts;
+  private final Map<String, String> sources = new HashMap<>();
+  private final Set<String> reserved = new HashSet<>();
+
+  HatchSelection(Build build, Table settings, String kind) {
+    folder = build.folder();
+    general = settings;
+    target = settings.at("targets." + kind);
+    boolean guess =
+        kind.equals("wheel")
+            && Stream.of("include", "packages", "only-include")
+                .allMatch(key -> texts(key).isEmpty());
+    List<String> guessed = guess ? guess(build).stream().toList() : List.of();
+    nothing = guess && guessed.isEmpty();
+    packages = (guess ? guessed : texts("packages")).stream().map(FilePaths::normal).toList();
+    only = texts("only-include").isEmpty() ? packages : texts("only-include");
+    included = IgnoreRules.of(texts("include").stream(), folder);
+    excludedByName = IgnoreRules.of(texts("exclude").stream(), folder);
+    excluded =
+        IgnoreRules.of(
+            Stream.of(Stream.of("*.py[cdo]", "/dist"), ignored(), texts("exclude").stream())
+                .flatMap(Function.identity()),
+            folder);
+    artifacts = IgnoreRules.of(texts("artifacts").stream(), folder);
+    if (owner("sources").isTable("sources")) {
+      pairs("sources")
+          .forEach((from, to) -> sources.put(FilePaths.asFolder(from), FilePaths.asFolder(to)));
+    } else {
+      texts("sources").forEach(from -> sources.put(FilePaths.asFolder(from), ""));
+    }
+    packages.stream()
+        .filter(path -> path.contains("/") && !sources.containsKey(path + "/"))
+        .forEach(path -> sources.put(FilePaths.folder(path), ""));
+    pairs("force-include")
+        .keySet()
+        .forEach(source -> reserved.add(installed(FilePaths.normal(source))));
+  }
+
+  private Table owner(String key) {
+    return target.has(key) ? target : general;
+  }
+
+  private List<String> texts(String key) {
+    return owner(key).texts(key);
+  }
+
+  private Map<String, String> pairs(String key) {
+    return owner(key).at(key).pairs();
+  }
+
+  private boolean isOn(String key) {
+    return owner(key).isTrue(key);
+  }
+
+  private Stream<String> ignored() {
+    return isOn("ignore-vcs")
+        ? Stream.empty()
+        : Stream.concat(
+            folder.text(".gitignore").lines(),
+            Stream.of(("\n" + folder.text(".hgignore")).split("\nsyntax: "))
+                .filter(part -> part.startsWith("glob\n"))
+                .flatMap(part -> part.lines().skip(1)));
+  }
+
+  private Optional<String> guess(Build build) {
+    for (String name : List.of(build.name().replaceAll("[^\\w.]+", "_"), build.moduleName())) {
+      List<String> spaces = folder.globFiles("*/" + name + "/__init__.py", false);
+      Optional<String> found =
+          Stream.of(name, "src/" + name)
+              .filter(path -> folder.has(path + "/__init__.py"))
+              .findFirst()
+              .or(() -> Optional.of(name + ".py").filter(folder::has))
+              .or(() ->
+                  spaces.stream().filter(_ -> spaces.size() == 1).map(FilePaths::top).findFirst());
+      if (found.isPresent()) {
+        return found;
+      }
+    }
+    return Optional.empty();
+  }
+
+  /// The source of each path in the archive.
+  Map<String, String> selected() {
+    Map<String, String> files = new TreeMap<>();
+    if (only.isEmpty()) {
+      folder.files("").stream()
+          .filter(path ->
+              !NEVER.matcher(path).find()
+                  && !reserved.contains(installed(path))
+                  && isWanted(path, path, false))
+          .filter(path ->
+              FilePaths.above(path).stream()
+                  .noneMatch(outer ->
+                      !outer.isEmpty()
+                          && (reserved.contains(FilePaths.normal(outer))
+                              || (isOn("skip-excluded-dirs") && excluded.matches(outer)))))
+          .forEach(path -> files.put(installed(path), path));
+    }
+    only.forEach(path -> files.putAll(explicit(Map.of(path, path))));
+    pairs("force-include")
+        .forEach((from, to) ->
+            walk(
+                from,
+                to,
+                (path, source) -> {
+                  if (folder.has(from) || !reserved.contains(installed(path))) {
+                    files.put(installed(path), source);
+                  }
+                }));
+    return files;
+  }
+
+  Map<String, String> explicit(Map<String, String> places) {
+    Map<String, String> files = new TreeMap<>();
+    places.forEach((from, to) ->
+        walk(
+            from,
+            to,
+            (path, source) -> {
+              if (!reserved.contains(installed(path))
+                  && (folder.has(from) || isWanted(path, source, true))) {
+                files.put(installed(path), source);
+              }
+            }));
+    return files;
+  }
+
+  private void walk(String from, String to, BiConsumer<String, String> visitor) {
+    for (String source : folder.files(from)) {
+      String rest = source.substring(FilePaths.normal(from).length());
+      if (!NEVER.matcher(rest).find()) {
+        visitor.accept(FilePaths.join(to, rest), source);
+      }
+    }
+  }
+
+  private boolean isWanted(String path, String source, boolean explicit) {
+    return artifacts.matches(path)
+        || (!nothing
+            && (explicit || included.lines().isEmpty() || included.matches(path))
+            && (!isOn("only-packages") || folder.has(FilePaths.folder(source) + "__init__.py"))
+            && !excluded.matches(path));
+  }
+
+  boolean isExcludedByName(String path) {
+    return excludedByName.matches(path);
+  }
+
+  /// The shortest source that fits decides.
+  String installed(String path) {
+    return FilePaths.above(path).reversed().stream()
+        .filter(sources::containsKey)
+        .findFirst()
+        .map(source -> sources.get(source) + path.substring(source.length()))
+        .orElse(path);
+  }
+}

@@ -1,0 +1,124 @@
+package org.asaman.proof.project;
+
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.asaman.engine.index.Lazy;
+import org.asaman.formats.toml.Table;
+import org.asaman.proof.tree.FilePaths;
+
+/// hatchling reads `[tool.hatch]`, `hatch.toml`, `.gitignore` and `.hgignore`.
+final class Hatchling implements Backend {
+  /// These hooks write a version file or a description, and nothing else.
+  private static final Set<String> PLAIN_HOOKS =
+      Set.of(
+          "vcs", "version", "fancy-pypi-readme", "docstring-description", "versioningit-onbuild");
+
+  @Override
+  public String name() {
+    return "hatchling";
+  }
+
+  @Override
+  public Set<String> modules() {
+    return Set.of("hatchling");
+  }
+
+  @Override
+  public Metadata read(Build build) {
+    Table file = build.folder().toml("hatch.toml");
+    Table tool = build.pyproject().at("tool.hatch");
+    Table settings = (file.has("build") ? file : tool).at("build");
+    HatchSelection wheel = new HatchSelection(build, settings, "wheel");
+    Plan plan = build.plan();
+    wheel.selected().forEach(plan::install);
+    Map.of(
+            "shared-data",
+            ".data/data/",
+            "shared-scripts",
+            ".data/scripts/",
+            "extra-metadata",
+            ".dist-info/extra_metadata/")
+        .forEach((key, place) ->
+            wheel
+                .explicit(settings.at("targets.wheel." + key).pairs())
+                .forEach((path, source) -> plan.install(place + path, source)));
+    Supplier<Set<String>> packed =
+        new Lazy<>(
+            () -> new HashSet<>(new HatchSelection(build, settings, "sdist").selected().values()));
+    plan.unpacked = path -> !packed.get().contains(path);
+    for (Table hooks : List.of(settings.at("hooks"), settings.at("targets.wheel.hooks"))) {
+      hooks.keys().forEach(name -> hook(build, name, hooks.table(name)));
+    }
+    plan.versionFiles.stream()
+        .filter(build.folder()::has)
+        .forEach(path -> plan.install(wheel.installed(path), path, Plan.Need.OPTIONAL));
+    List.copyOf(plan.versionFiles).forEach(path -> plan.versionFiles.add(wheel.installed(path)));
+    if (plan.isOpen()) {
+      if (plan.files().isEmpty()) {
+        UsualLayout.install(build);
+      }
+      plan.widen(build.folder(), path -> !wheel.isExcludedByName(path));
+    }
+    Table hooks = (file.has("metadata") ? file : tool).at("metadata.hooks");
+    if (hooks.has("custom")) {
+      build.code().add(hooks.at("custom").textIfAny("path").orElse("hatch_build.py"));
+    }
+    Metadata metadata =
+        Metadata.of(
+            build.pyproject(),
+            Metadata.UNKNOWN.plus(listed(build, hooks.at("requirements_txt")), Declared.unknown()));
+    // A build hook can add requirements too.
+    return build.code().hasLiteral("dependencies")
+        ? metadata.plus(Declared.unknown(), Declared.of(List.of()))
+        : metadata;
+  }
+
+  private static void hook(Build build, String name, Table hook) {
+    Plan plan = build.plan();
+    if (PLAIN_HOOKS.contains(name)) {
+      hook.textIfAny(name.equals("version") ? "path" : "version-file")
+          .map(FilePaths::normal)
+          .ifPresent(plan.versionFiles::add);
+      return;
+    }
+    plan.open();
+    if (name.equals("mypyc")) {
+      plan.compiled.mypyc = true;
+      IgnoreRules included = IgnoreRules.of(hook.texts("include").stream(), build.folder());
+      IgnoreRules excluded = IgnoreRules.of(hook.texts("exclude").stream(), build.folder());
+      plan.files()
+          .forEach((path, entry) ->
+              FilePaths.module(path)
+                  .filter(_ ->
+                      (included.lines().isEmpty() || included.matches(entry.source()))
+                          && !excluded.matches(entry.source()))
+                  .ifPresent(plan.compiled.fromPython::add));
+      return;
+    }
+    if (name.equals("custom")) {
+      build.code().add(hook.textIfAny("path").orElse("hatch_build.py"));
+    }
+    plan.compiled.assumeFromSources(build.folder());
+  }
+
+  /// What the plug-in hatch-requirements-txt reads.
+  private static Declared<Requires> listed(Build build, Table hook) {
+    Function<List<String>, Stream<Requires>> lines =
+        files -> files.stream().map(build.folder()::text).flatMap(Requires::lines);
+    Table extras = hook.at("optional-dependencies");
+    return Declared.of(
+        Stream.of(
+                lines.apply(hook.texts("files")),
+                lines.apply(hook.textOrTexts("filename")),
+                extras.keys().stream()
+                    .flatMap(extra ->
+                        lines.apply(extras.texts(extra)).map(line -> line.forExtra(extra))))
+            .flatMap(Function.identity())
+            .toList());
+  }
+}

@@ -1,0 +1,154 @@
+package org.asaman.proof.project;
+
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.asaman.formats.toml.Table;
+import org.asaman.proof.tree.FilePaths;
+
+/// maturin installs the Python package beside a crate, and one compiled module or the crate's
+/// programs.
+final class Maturin implements Backend {
+  @Override
+  public String name() {
+    return "maturin";
+  }
+
+  @Override
+  public Set<String> modules() {
+    return Set.of("maturin");
+  }
+
+  @Override
+  public Metadata read(Build build) {
+    ProjectFolder folder = build.folder();
+    Plan plan = build.plan();
+    Table settings = build.pyproject().at("tool.maturin");
+    List<String> packages = new ArrayList<>(settings.texts("python-packages"));
+    boolean inSrc =
+        folder.has("rust/Cargo.toml")
+            && Stream.concat(packages.stream(), Stream.of(build.name().replace('-', '_')))
+                .anyMatch(name -> folder.has("src/" + name + "/__init__.py"));
+    String manifest =
+        settings
+            .textIfAny("manifest-path")
+            .orElse(
+                folder.has("rust/Cargo.toml") && (inSrc || settings.has("python-source"))
+                    ? "rust/Cargo.toml"
+                    : "Cargo.toml");
+    Table cargo = folder.toml(manifest);
+    Table old = cargo.at("package.metadata.maturin");
+    String root =
+        settings
+            .textIfAny("python-source")
+            .or(() -> old.textIfAny("python-source"))
+            .orElse(inSrc ? "src" : "");
+    String module =
+        settings
+            .textIfAny("module-name")
+            .or(() -> old.textIfAny("name"))
+            .or(() -> cargo.at("lib").textIfAny("name"))
+            .orElse(build.name())
+            .replace('-', '_');
+    String top = FilePaths.topName(module);
+    String source = FilePaths.join(root, top);
+    boolean mixed =
+        folder.hasFolder(source)
+            && (folder.has(source + "/__init__.py") || !folder.has(source + "/Cargo.toml"));
+    if (mixed) {
+      packages.add(top);
+    }
+    Map<String, IgnoreRules> ignores = new HashMap<>();
+    for (String path :
+        packages.stream().flatMap(name -> folder.files(root + "/" + name).stream()).toList()) {
+      if (!isIgnored(folder, path, ".ignore", ignores)) {
+        // `.gitignore` counts only inside a repository, and old versions skip all machine code.
+        boolean doubtful =
+            isIgnored(folder, path, ".gitignore", ignores)
+                || path.matches(".*\\.(so|pyd|pyc|dll|dylib)");
+        plan.install(
+            ProjectFolder.inside(root, path),
+            path,
+            doubtful ? Plan.Need.OPTIONAL : Plan.Need.ALWAYS);
+      }
+    }
+    patterns(settings, "include", "wheel")
+        .flatMap(pattern ->
+            (folder.globFiles(pattern, true).isEmpty()
+                    ? folder.globFiles(root + "/" + pattern, true)
+                    : folder.globFiles(pattern, true))
+                .stream())
+        .forEach(path -> {
+          // Only newer versions take the folder of Python's sources off an included file.
+          String inner = ProjectFolder.inside(root, path);
+          plan.install(
+              inner,
+              path,
+              inner.equals(path) && plan.owns(path) ? Plan.Need.ALWAYS : Plan.Need.OPTIONAL);
+          plan.install(path, path, Plan.Need.OPTIONAL);
+        });
+    build.copy(settings.textIfAny("data").orElse(module + ".data"), ".data", _ -> true);
+    String extension = module.contains(".") ? module.replace('.', '/') : top + "/" + top;
+    String name = FilePaths.name(extension);
+    plan.compiled.modules.add(extension);
+    plan.own(FilePaths.folder(extension), FilePaths.join(root, FilePaths.folder(extension)));
+    if (!mixed) {
+      plan.written.put(
+          FilePaths.folder(extension) + "__init__.py",
+          "from .@ import *\n\n__doc__ = @.__doc__\nif hasattr(@, \"__all__\"):\n    __all__ = @.__all__"
+              .replace("@", name));
+      build.copy(name + ".pyi", FilePaths.folder(extension) + "__init__.pyi", _ -> true);
+    }
+    IgnoreRules excluded = IgnoreRules.of(patterns(settings, "exclude", "wheel"), folder);
+    plan.remove((installed, from) -> excluded.matches(installed) || excluded.matches(from));
+    plan.unpacked = IgnoreRules.of(patterns(settings, "exclude", "sdist"), folder)::matches;
+    String crate = FilePaths.folder(manifest);
+    cargo
+        .tables("bin")
+        .forEach(program -> program.textIfAny("name").ifPresent(plan.compiled.programs::add));
+    cargo
+        .at("package")
+        .textIfAny("name")
+        .filter(_ -> folder.has(crate + "src/main.rs"))
+        .ifPresent(plan.compiled.programs::add);
+    folder
+        .children(crate + "src/bin")
+        .forEach(path -> plan.compiled.programs.add(FilePaths.topName(FilePaths.name(path))));
+    build.code().add(crate + "build.rs");
+    // These generate their Python, and name their library, while they build.
+    if (settings.textIfAny("bindings").filter(kind -> kind.matches("cffi|uniffi")).isPresent()) {
+      plan.open();
+      plan.compiled.unnamed = true;
+    }
+
+    return Metadata.of(build.pyproject(), Metadata.UNKNOWN);
+  }
+
+  private static boolean isIgnored(
+      ProjectFolder folder, String path, String name, Map<String, IgnoreRules> known) {
+    return FilePaths.above(path).stream()
+        .filter(outer -> folder.has(outer + name))
+        .anyMatch(outer ->
+            known
+                .computeIfAbsent(
+                    outer + name, file -> IgnoreRules.of(folder.text(file).lines(), folder))
+                .matches(path.substring(outer.length())));
+  }
+
+  private static Stream<String> patterns(Table settings, String key, String format) {
+    return settings
+        .textsAndTables(
+            key,
+            path -> path,
+            entry ->
+                entry.has("from")
+                        || (entry.has("format") && !entry.textOrTexts("format").contains(format))
+                    ? ""
+                    : entry.text("path"))
+        .stream()
+        .filter(path -> !path.isEmpty());
+  }
+}

@@ -1,0 +1,74 @@
+package org.asaman.proof.project;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.stream.Stream;
+import org.asaman.formats.requirements.SpecifierSet;
+import org.asaman.formats.toml.Table;
+
+/// What a project declares about itself.
+///
+/// @param name empty if code computes it; so are the version and the Pythons
+/// @param entryPoints each as `[group] name = target`
+/// @param openExtras whether code may add requirements, but only those of extras
+public record Metadata(Optional<String> name, Optional<String> version, Optional<SpecifierSet> pythons, Declared<Requires> requirements, Declared<String> entryPoints, boolean openExtras) {
+Metadata(Optional<String> name, Optional<String> version, Optional<SpecifierSet> pythons, Declared<Requires> requirements, Declared<String> entryPoints) { this(name, version, pythons, requirements, entryPoints, false); }
+
+  static final Metadata UNKNOWN =
+      new Metadata(
+          Optional.empty(),
+          Optional.empty(),
+          Optional.empty(),
+          Declared.unknown(),
+          Declared.unknown());
+
+  /// Reads `[project]`. The backend's own settings give what that table leaves dynamic.
+  static Metadata of(Table pyproject, Metadata dynamic) {
+    if (!pyproject.has("project")) {
+      return dynamic;
+    }
+    Table project = pyproject.table("project");
+    List<String> open = project.texts("dynamic");
+    Table extras = project.at("optional-dependencies");
+    Declared<Requires> requirements =
+        Declared.of(
+            Stream.concat(
+                    project.texts("dependencies").stream().map(Requires::parse),
+                    extras.keys().stream()
+                        .flatMap(extra ->
+                            extras.texts(extra).stream()
+                                .map(line -> Requires.parse(line).forExtra(extra))))
+                .toList());
+    Declared<String> entryPoints =
+        Declared.of(
+            Stream.of(
+                    EntryPoints.lines("console_scripts", project.at("scripts").pairs()),
+                    EntryPoints.lines("gui_scripts", project.at("gui-scripts").pairs()),
+                    EntryPoints.lines(project.at("entry-points")))
+                .flatMap(Function.identity())
+                .toList());
+    boolean always = open.contains("dependencies");
+    boolean optional = open.contains("optional-dependencies");
+    Declared<Requires> more =
+        dynamic.requirements.flatMap(
+            line -> Stream.of(line).filter(_ -> line.isOptional() ? optional : always));
+    return new Metadata(
+        project.textIfAny("name").or(dynamic::name),
+        open.contains("version") ? dynamic.version : project.textIfAny("version"),
+        open.contains("requires-python")
+            ? dynamic.pythons
+            : project.textIfAny("requires-python").flatMap(Requires::specifiers),
+        requirements.plus(always ? more : more.closed()),
+        Stream.of("scripts", "gui-scripts", "entry-points").anyMatch(open::contains)
+            ? entryPoints.plus(dynamic.entryPoints)
+            : entryPoints, optional && (dynamic.openExtras || more.open()));
+  }
+
+  Metadata plus(Declared<Requires> more, Declared<String> points) {
+    return new Metadata(name, version, pythons, requirements.plus(more), entryPoints.plus(points), openExtras);
+  }
+
+  Metadata withoutVersion() {
+    return new Metadata(name, Optional.empty(), pythons, requirements, entryPoints, openExtras); }
+}

@@ -1,0 +1,143 @@
+package org.asaman.proof.project;
+
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.asaman.formats.toml.Table;
+import org.asaman.proof.tree.FilePaths;
+
+/// pdm-backend collects the files that its patterns name. The more specific pattern wins.
+final class Pdm implements Backend {
+  private static final Comparator<String> WEIGHT =
+      Comparator.comparingInt((String pattern) -> parts(pattern).size())
+          .thenComparingInt(pattern ->
+              -parts(pattern).stream()
+                  .mapToInt(part -> part.equals("**") ? 2 : Glob.isPattern(part) ? 1 : 0)
+                  .sum());
+
+  @Override
+  public String name() {
+    return "pdm-backend";
+  }
+
+  @Override
+  public Set<String> modules() {
+    return Set.of("pdm");
+  }
+
+  @Override
+  public Metadata read(Build build) {
+    ProjectFolder folder = build.folder();
+    Plan plan = build.plan();
+    Table pdm = build.pyproject().at("tool.pdm");
+    // pdm-pep517 had these options one table higher, and `build` named a script.
+    Table settings = pdm.isTable("build") ? pdm.table("build") : pdm;
+    List<String> includes = new ArrayList<>(settings.texts("includes"));
+    List<String> excludes = new ArrayList<>(settings.texts("excludes"));
+    boolean inSrc =
+        includes.isEmpty()
+            ? folder.hasFolder("src")
+            : includes.stream().anyMatch(path -> parts(path).getFirst().equals("src"))
+                && !excludes.contains("src")
+                && !excludes.contains("src/");
+    String root = settings.textIfAny("package-dir").orElse(inSrc ? "src" : "");
+    if (includes.isEmpty()) {
+      folder.children(root).stream()
+          .filter(path ->
+              folder.has(path + "/__init__.py")
+                  || (path.endsWith("-stubs") && folder.has(path + "/__init__.pyi")))
+          .forEach(includes::add);
+    }
+    if (includes.isEmpty()) {
+      includes.add(FilePaths.join(root, "*.py"));
+    }
+    List<String> sourceOnly =
+        settings.texts("source-includes").isEmpty()
+            ? List.of("tests")
+            : settings.texts("source-includes");
+    includes.addAll(sourceOnly);
+    Set<String> packed = collect(folder, includes, excludes);
+    plan.unpacked = path -> !packed.contains(path);
+    excludes.addAll(sourceOnly);
+    collect(folder, includes, excludes)
+        .forEach(path -> plan.install(ProjectFolder.inside(root, path), path));
+    Table data = settings.at("wheel-data");
+    for (String scheme : data.keys()) {
+      data.textsAndTables(
+              scheme,
+              path -> List.of(path, ""),
+              entry -> List.of(entry.text("path"), entry.textIfAny("relative-to").orElse("")))
+          .forEach(entry ->
+              folder
+                  .globFiles(entry.getFirst(), true)
+                  .forEach(path ->
+                      plan.install(
+                          ".data/"
+                              + scheme
+                              + "/"
+                              + (entry.getLast().isEmpty()
+                                  ? FilePaths.name(path)
+                                  : ProjectFolder.inside(entry.getLast(), path)),
+                          path)));
+    }
+    pdm.at("version")
+        .textIfAny("write_to")
+        .ifPresent(path -> plan.versionFiles.add(FilePaths.join(root, path)));
+    build.code().add(settings.textIfAny("custom-hook").orElse("pdm_build.py"));
+    if (settings.isTrue("run-setuptools")) {
+      build.code().add("setup.py");
+    }
+    Metadata metadata = Metadata.of(build.pyproject(), Metadata.UNKNOWN);
+    if (build.code().files().isEmpty()
+        && !settings.isTrue("run-setuptools")
+        && build.tools().stream()
+            .allMatch(tool -> tool.matches("pdm-(backend|pep517)|wheel|setuptools"))) {
+      return metadata;
+    }
+    plan.open();
+    plan.compiled.assumeFromSources(folder);
+    // A hook may change even static metadata.
+    return metadata.plus(Declared.unknown(), Declared.of(List.of()));
+  }
+
+  private static Set<String> collect(
+      ProjectFolder folder, List<String> includes, List<String> excludes) {
+    Map<String, String> excluded = expand(folder, excludes);
+    Map<String, String> included = expand(folder, includes);
+    included
+        .entrySet()
+        .removeIf(path ->
+            excluded.containsKey(path.getKey())
+                && WEIGHT.compare(path.getValue(), excluded.getOrDefault(path.getKey(), "")) <= 0);
+    excluded.keySet().removeAll(included.keySet());
+    return included.keySet().stream()
+        .flatMap(path ->
+            folder.files(path).stream()
+                .filter(file ->
+                    file.equals(path)
+                        || (!file.endsWith(".pyc")
+                            && Stream.concat(
+                                    Stream.of(file),
+                                    FilePaths.above(file).stream().map(FilePaths::normal))
+                                .noneMatch(excluded::containsKey))))
+        .collect(Collectors.toCollection(TreeSet::new));
+  }
+
+  /// The pattern that names each path.
+  private static Map<String, String> expand(ProjectFolder folder, List<String> patterns) {
+    Map<String, String> paths = new HashMap<>();
+    patterns.forEach(
+        pattern -> folder.glob(pattern, false).forEach(path -> paths.put(path, pattern)));
+    return paths;
+  }
+
+  private static List<String> parts(String pattern) {
+    return List.of(FilePaths.normal(pattern).split("/"));
+  }
+}

@@ -1,0 +1,116 @@
+package org.asaman.proof.project;
+
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.asaman.formats.toml.Table;
+import org.asaman.proof.tree.FilePaths;
+
+/// poetry-core reads `[tool.poetry]`. It never reads the `setup.py` that its old versions generate.
+final class Poetry implements Backend {
+  @Override
+  public String name() {
+    return "poetry-core";
+  }
+
+  @Override
+  public Set<String> modules() {
+    return Set.of("poetry", "poetry_dynamic_versioning");
+  }
+
+  @Override
+  public Metadata read(Build build) {
+    ProjectFolder folder = build.folder();
+    Plan plan = build.plan();
+    Table poetry = build.pyproject().at("tool.poetry");
+    Map<String, Plan.Need> included = new TreeMap<>();
+    poetry
+        .textsAndTables(
+            "include",
+            path -> Map.entry(path, List.<String>of()),
+            entry -> Map.entry(entry.text("path"), entry.textOrTexts("format")))
+        .stream()
+        .filter(entry -> entry.getValue().isEmpty() || entry.getValue().contains("wheel"))
+        // Before version 2, a pattern without a format also applied to the wheel in some cases.
+        .forEach(entry ->
+            files(folder, entry.getKey())
+                .forEach(path ->
+                    included.put(
+                        path, entry.getValue().isEmpty() ? Plan.Need.OPTIONAL : Plan.Need.ALWAYS)));
+    Set<String> excluded =
+        poetry.texts("exclude").stream()
+            .flatMap(pattern -> files(folder, pattern))
+            .collect(Collectors.toSet());
+    Set<String> wheelOnly = new HashSet<>();
+    List<Table> packages =
+        poetry.tables("packages").stream().filter(entry -> isFor("wheel", entry)).toList();
+    for (Table entry : packages) {
+      String from = entry.textIfAny("from").orElse("");
+      files(folder, from + "/" + entry.text("include"))
+          .filter(path -> !excluded.contains(path))
+          .forEach(path -> {
+            plan.install(
+                entry.textIfAny("to").orElse("") + "/" + ProjectFolder.inside(from, path), path);
+            if (!isFor("sdist", entry)) {
+              wheelOnly.add(path);
+            }
+          });
+    }
+    if (packages.isEmpty()) {
+      String module = build.moduleName();
+      Stream.of(module, module + ".py", "src/" + module, "src/" + module + ".py")
+          .filter(path -> path.endsWith(".py") ? folder.has(path) : folder.hasFolder(path))
+          .findFirst()
+          .ifPresent(path ->
+              build.copy(
+                  path,
+                  FilePaths.name(path),
+                  file -> !excluded.contains(file) && !Build.isBytecode(file)));
+    }
+    // An included file of a package keeps its place there, even if a pattern excludes it.
+    plan.widen(folder, included::containsKey);
+    Set<String> placed =
+        plan.files().values().stream().map(Plan.Entry::source).collect(Collectors.toSet());
+    included.forEach((path, need) -> {
+      if (!placed.contains(path)) {
+        plan.install(path, path, need);
+        wheelOnly.add(path);
+      }
+    });
+    plan.unpacked = wheelOnly::contains;
+    Table scripts = poetry.at("scripts");
+    scripts.keys().stream()
+        .filter(scripts::isTable)
+        .map(scripts::table)
+        .filter(script -> script.textIfAny("type").equals(Optional.of("file")))
+        .map(script -> FilePaths.normal(script.text("reference")))
+        .filter(folder::has)
+        .forEach(path -> plan.install(".data/scripts/" + FilePaths.name(path), path));
+    (poetry.isText("build") ? poetry.textIfAny("build") : poetry.at("build").textIfAny("script"))
+        .ifPresent(script -> {
+          build.code().add(script);
+          plan.open();
+          plan.compiled.assumeFromSources(folder);
+          FromPython.byCode(build);
+        });
+    Metadata metadata = PoetryMetadata.read(build.pyproject());
+    return build.module().equals("poetry_dynamic_versioning")
+        ? metadata.withoutVersion()
+        : metadata;
+  }
+
+  private static boolean isFor(String format, Table entry) {
+    return !entry.has("format") || entry.textOrTexts("format").contains(format);
+  }
+
+  private static Stream<String> files(ProjectFolder folder, String pattern) {
+    return folder.glob(pattern, true).stream()
+        .flatMap(path -> folder.files(path).stream())
+        .filter(path -> !Build.isBytecode(path));
+  }
+}

@@ -1,0 +1,141 @@
+package org.asaman.proof.project;
+
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.asaman.formats.otherlocks.PoetryConstraint;
+import org.asaman.formats.requirements.ProjectName;
+import org.asaman.formats.toml.Table;
+
+/// The requirements and entry points of `[tool.poetry]`.
+final class PoetryMetadata {
+  private PoetryMetadata() {}
+
+  static Metadata read(Table pyproject) {
+    Table poetry = pyproject.at("tool.poetry");
+    Table project = pyproject.at("project");
+    Table all = poetry.at("dependencies");
+    Map<String, List<String>> extras = new HashMap<>();
+    for (String extra : poetry.at("extras").keys()) {
+      poetry
+          .at("extras")
+          .texts(extra)
+          .forEach(name ->
+              extras
+                  .computeIfAbsent(Requires.parse(name).target().name(), _ -> new ArrayList<>())
+                  .add(extra));
+    }
+    Declared<Requires> requirements =
+        Declared.all(
+            all.keys().stream()
+                .filter(name -> !name.equalsIgnoreCase("python"))
+                .flatMap(name -> {
+                  List<String> own = extras.getOrDefault(ProjectName.normalise(name), List.of());
+                  return all.isText(name)
+                      ? Stream.of(
+                          inExtras(
+                              Declared.of(List.of(requires(name, all.text(name)))), own, false))
+                      : (all.isTable(name) ? List.of(all.table(name)) : all.tables(name))
+                          .stream()
+                              .map(one ->
+                                  inExtras(detailed(name, one), own, one.isTrue("optional")));
+                }));
+    Table scripts = poetry.at("scripts");
+    Map<String, String> commands = new TreeMap<>();
+    for (String name : scripts.keys()) {
+      if (scripts.isText(name)) {
+        commands.put(name, scripts.text(name));
+      } else if (!scripts.table(name).textIfAny("type").equals(Optional.of("file"))) {
+        Table script = scripts.table(name);
+        commands.put(
+            name,
+            script.textIfAny("callable").orElseGet(() -> script.text("reference"))
+                + (script.texts("extras").isEmpty() ? "" : script.texts("extras")));
+      }
+    }
+    Declared<String> points =
+        Declared.of(
+            Stream.concat(
+                    EntryPoints.lines("console_scripts", commands),
+                    EntryPoints.lines(poetry.at("plugins")))
+                .toList());
+    Metadata old =
+        new Metadata(
+            poetry.textIfAny("name"),
+            poetry.textIfAny("version"),
+            Optional.empty(),
+            requirements,
+            points);
+    // Poetry falls back to its own table without `dynamic`, and before version 2 ignored
+    // `[project]`.
+    return !pyproject.has("project")
+        ? old
+        : Metadata.of(
+                pyproject,
+                project.has("dependencies")
+                    ? new Metadata(
+                        old.name(), old.version(), old.pythons(), Declared.of(List.of()), points)
+                    : old)
+            .plus(
+                project.has("dependencies")
+                    ? Declared.of(List.of())
+                    : requirements.flatMap(line ->
+                        Stream.of(line)
+                            .filter(
+                                _ -> !line.isOptional() || !project.has("optional-dependencies"))),
+                Stream.of("scripts", "gui-scripts", "entry-points").anyMatch(project::has)
+                    ? points.doubtful()
+                    : points);
+  }
+
+  private static Requires requires(String name, String constraint) {
+    Requires named = Requires.parse(name);
+    return new Requires(
+        name + " " + constraint,
+        named.target(),
+        PoetryConstraint.parse(constraint).alternatives(),
+        List.of());
+  }
+
+  private static Declared<Requires> detailed(String name, Table one) {
+    if (Stream.of("git", "url", "path", "file").anyMatch(one::has)) {
+      return Declared.unknown();
+    }
+    Requires line =
+        requires(name + one.texts("extras"), one.textIfAny("version").orElse("*"))
+            .when(one.textIfAny("markers").orElse(""))
+            .when(one.textIfAny("platform").map("sys_platform == '%s'"::formatted).orElse(""));
+    // Versions of Poetry disagree on whether `>3.8` means the minor version or the full one.
+    Requires minor = line.when(python(one, "python_version"));
+    Requires full = line.when(python(one, "python_full_version"));
+    return new Declared<>(
+        List.of(minor.when(python(one, "python_full_version"))), List.of(minor, full), false);
+  }
+
+  private static String python(Table dependency, String variable) {
+    return PoetryConstraint.ofPython(dependency.textIfAny("python").orElse("*"))
+        .alternatives()
+        .stream()
+        .map(set ->
+            set.clauses().stream()
+                .map(clause ->
+                    (clause.toString().matches(".*\\d\\.\\d+\\.\\d.*")
+                            ? "python_full_version"
+                            : variable)
+                        + clause.toString().replaceFirst("^(\\D+)(.*)", " $1 '$2'"))
+                .collect(Collectors.joining(" and ")))
+        .collect(Collectors.joining(" or "));
+  }
+
+  /// Old versions make every requirement optional that an extra lists.
+  private static Declared<Requires> inExtras(
+      Declared<Requires> lines, List<String> extras, boolean optional) {
+    Declared<Requires> listed = lines.flatMap(line -> extras.stream().map(line::forExtra));
+    return optional ? listed : listed.plus(extras.isEmpty() ? lines : lines.doubtful());
+  }
+}

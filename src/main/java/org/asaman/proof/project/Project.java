@@ -1,0 +1,161 @@
+package org.asaman.proof.project;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.asaman.engine.source.BuildSystem;
+import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.Problem;
+import org.asaman.formats.requirements.Release;
+import org.asaman.formats.toml.Table;
+import org.asaman.proof.tree.FilePaths;
+import org.asaman.proof.tree.FileTree;
+
+/// A project's build settings, read once and without running anything. Only these grant a file its
+/// place: nothing that an uploader generates does.
+///
+/// @param code the files that the build runs
+/// @param read the files that the settings were read from, whether they exist or not
+public record Project(
+    FileTree files,
+    Release release,
+    Table pyproject,
+    String backend,
+    Plan plan,
+    Metadata metadata,
+    BuildCode code,
+    Set<String> read) {
+  private static final List<Backend> BACKENDS =
+      List.of(
+          new Hatchling(),
+          new Flit(),
+          new Poetry(),
+          new Pdm(),
+          new UvBuild(),
+          new Maturin(),
+          new Meson(),
+          new ScikitBuild(),
+          new Setuptools());
+
+  /// The keys under which tools name the file that they write the version to.
+  private static final Pattern VERSION_KEY =
+      Pattern.compile(
+          "(?s)tool\\..*\\.(write[-_]to|version[-_]?file\\w*|(hooks\\.version|version\\w*\\.\\w+|write)\\.(path|file)|persistent-substitution|source-file|build-file)");
+
+  /// @throws AsamanException if the settings are malformed or exceed a limit
+  public static Project read(FileTree files, Release release) {
+    ProjectFolder folder = new ProjectFolder(files, release);
+    try {
+      return read(folder, folder.toml("pyproject.toml"));
+    } catch (AsamanException e) {
+      throw e.problem()
+              instanceof Problem.BadPlace(String file, int line, int column, String what, _)
+          ? folder.refused(file + ":" + line + ":" + column, what)
+          : e;
+    }
+  }
+
+  private static Project read(ProjectFolder folder, Table pyproject) {
+    Table system = pyproject.at("build-system");
+    Table caller =
+        system.textIfAny("build-backend").equals(Optional.of(BuildSystem.OWN_BACKEND))
+            ? pyproject.at("tool.asaman")
+            : system;
+    String module =
+        caller
+            .textIfAny(caller.equals(system) ? "build-backend" : "backend")
+            .orElse("setuptools")
+            .replaceFirst("(?s)[.:].*", "");
+    List<String> ownCode = caller.texts("backend-path");
+    Set<String> tools =
+        system.texts("requires").stream()
+            .map(line -> Requires.parse(line).target().name())
+            .collect(Collectors.toSet());
+    Build build = new Build(folder, pyproject, module, tools, new Plan(), new BuildCode(folder));
+    Optional<Backend> named =
+        BACKENDS.stream().filter(one -> one.modules().contains(module)).findFirst();
+    boolean unmodelled = named.isEmpty() || !ownCode.isEmpty();
+    if (unmodelled) {
+      build.plan().open();
+      ownCode.forEach(path -> build.code().add(FilePaths.join(path, module + ".py")));
+      ownCode.stream()
+          .map(path -> FilePaths.join(path, module))
+          .flatMap(path -> folder.files(path).stream())
+          .forEach(build.code()::add);
+    }
+    // Another backend usually wraps the one that it requires.
+    Backend backend =
+        named
+            .or(() -> BACKENDS.stream().filter(one -> tools.contains(one.name())).findFirst())
+            .orElseGet(UnknownBackend::new);
+    Metadata metadata = backend.read(build);
+    if (unmodelled) {
+      build.plan().compiled.assumeFromSources(folder);
+      metadata =
+          Metadata.of(
+              pyproject, metadata.withoutVersion().plus(Declared.unknown(), Declared.unknown()));
+    }
+    pyproject
+        .leaves()
+        .forEach((key, value) -> {
+          if (value instanceof String path
+              && VERSION_KEY.matcher(String.join(".", key)).matches()) {
+            build.plan().versionFiles.add(FilePaths.normal(path));
+          }
+        });
+    build.plan().widen(folder, build.plan()::isVersionFile);
+    build.plan().dropShadows();
+    IgnoreRules unexported =
+        IgnoreRules.of(
+            folder
+                .tree
+                .text(".gitattributes")
+                .lines()
+                .map(line -> List.of(line.strip().split("\\s+")))
+                .filter(words -> words.contains("export-ignore"))
+                .map(List::getFirst),
+            folder);
+    build.plan().unpacked = build.plan().unpacked.or(unexported::matches);
+    return new Project(
+        folder.tree,
+        folder.release,
+        pyproject,
+        backend.name(),
+        build.plan(),
+        metadata,
+        build.code(),
+        folder.read);
+  }
+
+  /// The same settings for other files.
+  public Project withFiles(FileTree other) {
+    return new Project(other, release, pyproject, backend, plan, metadata, code, read);
+  }
+
+  public boolean uses(String... backends) {
+    return List.of(backends).contains(backend);
+  }
+
+  /// Whether a build may write setuptools' files, such as egg-info.
+  public boolean mayUseSetuptools() {
+    return uses(Setuptools.NAME, UnknownBackend.NAME);
+  }
+
+  /// The build requirements by name.
+  public Stream<String> tools() {
+    return pyproject.at("build-system").texts("requires").stream()
+        .map(line -> Requires.parse(line).target().name());
+  }
+
+  /// Whether the settings name a file as a licence.
+  public boolean isLicence(String path) {
+    ProjectFolder folder = new ProjectFolder(files, release);
+    return Stream.of(pyproject.at("project"), pyproject.at("tool.setuptools"))
+        .filter(table -> !table.isTable("license-files"))
+        .flatMap(table -> table.textOrTexts("license-files").stream().limit(100))
+        .anyMatch(pattern -> folder.pattern(pattern).matches(path));
+  }
+}

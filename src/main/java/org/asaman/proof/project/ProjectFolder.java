@@ -1,0 +1,137 @@
+package org.asaman.proof.project;
+
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Deque;
+import java.util.List;
+import java.util.NavigableSet;
+import java.util.Set;
+import java.util.TreeSet;
+import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.Problem;
+import org.asaman.formats.requirements.Release;
+import org.asaman.formats.toml.Table;
+import org.asaman.proof.tree.FilePaths;
+import org.asaman.proof.tree.FileTree;
+
+/// A project's files, as a backend reads them. It notes which files were read, and limits the work
+/// that patterns can cause.
+final class ProjectFolder {
+  private static final long MOST_STEPS = 1_000_000_000;
+
+  final FileTree tree;
+  final Release release;
+  final Set<String> read = new TreeSet<>();
+  private long steps;
+
+  ProjectFolder(FileTree tree, Release release) {
+    this.tree = tree;
+    this.release = release;
+  }
+
+  void spend(long count) {
+    steps += count;
+    if (steps > MOST_STEPS) {
+      throw refused("", "has build settings that exceed the limit of work for their patterns");
+    }
+  }
+
+  AsamanException refused(String path, String what) {
+    return new AsamanException(
+        new Problem.BadArchive("the source of " + release.subject(), path, what));
+  }
+
+  boolean has(String path) {
+    return tree.has(FilePaths.normal(path));
+  }
+
+  boolean hasFolder(String path) {
+    return tree.hasFolder(FilePaths.asFolder(path));
+  }
+
+  /// Empty if the file is missing.
+  String text(String path) {
+    String file = FilePaths.normal(path);
+    read.add(file);
+    if (tree.has(file) && tree.content(file).isEmpty()) {
+      throw refused(file, "exceeds the limit of 4 MiB for build settings");
+    }
+    String text = tree.text(file);
+    spend(10_000 + 10L * text.length());
+    return text;
+  }
+
+  Table toml(String path) {
+    return Table.parse(path, text(path), "");
+  }
+
+  /// The file at a path, or all files below it.
+  List<String> files(String path) {
+    List<String> files =
+        has(path)
+            ? List.of(FilePaths.normal(path))
+            : List.copyOf(tree.below(FilePaths.asFolder(path)));
+    spend(100L * files.size());
+    return files;
+  }
+
+  /// The paths of the files and folders directly in a folder.
+  List<String> children(String path) {
+    String folder = FilePaths.asFolder(path);
+    NavigableSet<String> below = tree.below(folder);
+    List<String> children = new ArrayList<>();
+    for (String next = below.ceiling(folder); next != null; ) {
+      int slash = next.indexOf('/', folder.length());
+      children.add(slash < 0 ? next : next.substring(0, slash));
+      next = slash < 0 ? below.higher(next) : below.ceiling(children.getLast() + "0");
+      spend(100);
+    }
+    return children;
+  }
+
+  Glob pattern(String text) {
+    return new Glob(List.of(FilePaths.normal(text).split("/")), this);
+  }
+
+  boolean matchesAny(Collection<String> patterns, String text) {
+    return patterns.stream().anyMatch(pattern -> Glob.fnmatch(pattern, text, this));
+  }
+
+  /// The files and folders that a pattern names.
+  ///
+  /// @param hidden whether a wildcard matches a leading dot: in `pathlib`, but not in `glob`
+  Set<String> glob(String pattern, boolean hidden) {
+    Set<String> found = new TreeSet<>(Set.of(""));
+    for (String part : FilePaths.normal(pattern).split("/")) {
+      Set<String> next = new TreeSet<>();
+      Deque<String> rest = new ArrayDeque<>(found);
+      while (!rest.isEmpty()) {
+        String folder = rest.pop();
+        spend(100);
+        if (!Glob.isPattern(part)) {
+          next.add(FilePaths.join(folder, part));
+        } else if (!part.equals("**") || next.add(folder)) {
+          children(folder).stream()
+              .filter(
+                  child -> hidden || part.startsWith(".") || !FilePaths.name(child).startsWith("."))
+              .filter(child -> Glob.fnmatch(part, FilePaths.name(child), this))
+              .forEach(part.equals("**") ? rest::add : next::add);
+        }
+      }
+      next.removeIf(path -> !has(path) && !hasFolder(path));
+      found = next;
+    }
+    return found;
+  }
+
+  List<String> globFiles(String pattern, boolean hidden) {
+    return glob(pattern, hidden).stream().filter(this::has).toList();
+  }
+
+  /// A path as seen from a folder that holds it.
+  static String inside(String folder, String path) {
+    String prefix = FilePaths.asFolder(folder);
+    return path.startsWith(prefix) ? path.substring(prefix.length()) : path;
+  }
+}

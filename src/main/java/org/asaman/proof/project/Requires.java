@@ -1,0 +1,125 @@
+package org.asaman.proof.project;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.asaman.formats.requirements.Marker;
+import org.asaman.formats.requirements.ProjectName;
+import org.asaman.formats.requirements.Requirement;
+import org.asaman.formats.requirements.SpecifierSet;
+
+/// One requirement of a project.
+///
+/// @param text as a report shows it
+/// @param target the name, extras and URL; the whole line if that cannot be read
+/// @param versions any of these
+/// @param markers all of these must hold
+public record Requires(
+    String text, Target target, List<SpecifierSet> versions, List<Marker> markers) {
+  /// What is required.
+  public record Target(String name, Set<String> extras, String url) {}
+
+  public static Requires parse(String line) {
+    String text = line.strip();
+    try {
+      Requirement parsed = Requirement.parse(text);
+      return new Requires(
+          text,
+          new Target(
+              parsed.name().value(),
+              parsed.extras().stream().map(ProjectName::normalise).collect(Collectors.toSet()),
+              parsed.url().orElse("")),
+          List.of(parsed.specifier()),
+          parsed.marker().stream().toList());
+    } catch (IllegalArgumentException _) {
+      return new Requires(text, new Target(text, Set.of(), ""), List.of(), List.of());
+    }
+  }
+
+  /// The lines of a requirements file, without comments and options.
+  static Stream<Requires> lines(String text) {
+    return text.replace("\\\n", " ")
+        .lines()
+        .map(line -> line.replaceFirst("(^|\\s)#.*", "").strip())
+        .filter(line -> !line.isEmpty() && !line.startsWith("-"))
+        .map(Requires::parse);
+  }
+
+  /// Reads `requires.txt` of an egg-info folder.
+  public static List<Requires> ofEgg(String text) {
+    List<Requires> all = new ArrayList<>();
+    String section = "";
+    for (String line : text.lines().map(String::strip).toList()) {
+      if (line.startsWith("[") && line.endsWith("]")) {
+        section = line.substring(1, line.length() - 1);
+      } else if (!line.isEmpty()) {
+        all.add(parse(line).forExtra(section));
+      }
+    }
+    return all;
+  }
+
+  public static Optional<SpecifierSet> specifiers(String text) {
+    try {
+      return Optional.of(SpecifierSet.parse(text));
+    } catch (IllegalArgumentException _) {
+      return Optional.empty();
+    }
+  }
+
+  /// @param key an extra, a marker after a colon, or both
+  Requires forExtra(String key) {
+    String[] parts = key.split(":", 2);
+    return when(parts.length > 1 ? parts[1] : "")
+        .when(parts[0].isBlank() ? "" : "extra == '" + parts[0].strip().replace(' ', '_') + "'");
+  }
+
+  Requires when(String marker) {
+    try {
+      return marker.isBlank() ? this : when(Marker.parse(marker));
+    } catch (IllegalArgumentException _) {
+      return new Requires(text, target, List.of(), markers);
+    }
+  }
+
+  Requires when(Marker marker) {
+    return new Requires(
+        text + (markers.isEmpty() ? "; " : " and ") + marker,
+        target,
+        versions,
+        Stream.concat(markers.stream(), Stream.of(marker)).toList());
+  }
+
+  /// The extras that its markers name.
+public Stream<String> extras() { return comparisons().filter(one -> variable(one).equals("extra")).map(Requires::literal); }
+
+boolean isReadable() {
+    return !versions.isEmpty();
+  }
+
+  boolean isOptional() {
+    return extras().findAny().isPresent();
+  }
+
+  Stream<Marker.Comparison> comparisons() {
+    return markers.stream().flatMap(Requires::comparisons);
+  }
+
+  private static Stream<Marker.Comparison> comparisons(Marker marker) {
+    return switch (marker) {
+      case Marker.Comparison one -> Stream.of(one);
+      case Marker.Sequence(List<Marker> parts, _) -> parts.stream().flatMap(Requires::comparisons);
+    };
+  }
+
+  static String variable(Marker.Comparison one) {
+    return (one.left().isVariable() ? one.left() : one.right()).text();
+  }
+
+  static String literal(Marker.Comparison one) {
+    return (one.left().isVariable() ? one.right() : one.left()).text();
+  }
+}

@@ -1,0 +1,63 @@
+package org.asaman.proof.project;
+
+import java.util.Set;
+import java.util.stream.Stream;
+import org.asaman.formats.toml.Table;
+import org.asaman.proof.tree.FilePaths;
+
+/// scikit-build-core copies packages, and CMake installs whatever it likes: the plan is open.
+final class ScikitBuild implements Backend {
+  @Override
+  public String name() {
+    return "scikit-build-core";
+  }
+
+  @Override
+  public Set<String> modules() {
+    return Set.of("scikit_build_core");
+  }
+
+  @Override
+  public Metadata read(Build build) {
+    Table settings = build.pyproject().at("tool.scikit-build");
+    Table wheel = settings.at("wheel");
+    Plan plan = build.plan();
+    plan.open();
+    if (wheel.isTable("packages")) {
+      wheel
+          .at("packages")
+          .pairs()
+          .forEach((to, from) -> UsualLayout.install(build, from, to, true));
+    } else {
+      wheel
+          .texts("packages")
+          .forEach(from ->
+              UsualLayout.install(build, from, FilePaths.name(FilePaths.normal(from)), true));
+    }
+    if (plan.files().isEmpty()) {
+      UsualLayout.install(build);
+    }
+    plan.own(wheel.textIfAny("install-dir").orElse(build.moduleName()), build.moduleName());
+    IgnoreRules excluded = IgnoreRules.of(wheel.texts("exclude").stream(), build.folder());
+    plan.remove((installed, source) -> excluded.matches(installed) || excluded.matches(source));
+    plan.unpacked =
+        IgnoreRules.of(
+                Stream.concat(
+                    settings.at("sdist").texts("exclude").stream(),
+                    build.folder().text(".gitignore").lines()),
+                build.folder())
+            ::matches;
+    settings
+        .tables("generate")
+        .forEach(file -> plan.versionFiles.add(FilePaths.normal(file.text("path"))));
+    build
+        .code()
+        .add(
+            FilePaths.join(
+                settings.at("cmake").textIfAny("source-dir").orElse(""), "CMakeLists.txt"));
+    plan.compiled.unnamed =
+        !wheel.has("cmake") || wheel.isTrue("cmake") || settings.has("overrides");
+    FromPython.byFiles(build);
+    return Metadata.of(build.pyproject(), Metadata.UNKNOWN);
+  }
+}

@@ -1,0 +1,269 @@
+package org.asaman.proof.project;
+
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.asaman.formats.python.IniFile;
+import org.asaman.formats.python.Node;
+import org.asaman.formats.python.PythonParser;
+import org.asaman.formats.toml.Table;
+import org.asaman.proof.project.Value.Mapping;
+import org.asaman.proof.project.Value.Text;
+import org.asaman.proof.tree.FilePaths;
+
+/// The options of setuptools, by their names in `setup()`. `pyproject.toml` outweighs `setup.py`,
+/// and that outweighs `setup.cfg`.
+final class SetupOptions {
+  final IniFile config;
+  final Optional<Node> script;
+  private final ProjectFolder folder;
+  private final Mapping arguments;
+  private final Map<String, Value> ofConfig = new HashMap<>();
+  private final Map<String, Value> ofProject = new HashMap<>();
+
+  /// The folders in which a search found packages, where the settings name none.
+  final Map<String, String> foundFolders = new HashMap<>();
+
+  SetupOptions(ProjectFolder folder, Table pyproject) {
+    this.folder = folder;
+    config = IniFile.parse(folder.text("setup.cfg")).orElse(IniFile.EMPTY);
+    script = PythonParser.parse(folder.text("setup.py"));
+    arguments =
+        folder.has("setup.py")
+            ? SetupScript.arguments(script.orElse(new Node(Node.Kind.BLOCK, "", List.of())), folder)
+            : Value.mapping(Map.of());
+    // These plug-ins take their options from sections of their own.
+    if (arguments.entries().containsKey("pbr") || arguments.entries().containsKey("d2to1")) {
+      arguments.rest().add(Value.UNKNOWN);
+    }
+    readConfig();
+    readProject(pyproject.at("tool.setuptools"));
+    if (pyproject.has("project") && get("include_package_data").isNothing()) {
+      ofProject.put("include_package_data", Value.TRUE);
+    }
+  }
+
+  Value get(String name) {
+    Value fallback = ofConfig.getOrDefault(name, Value.ABSENT);
+    return ofProject.getOrDefault(
+        name,
+        arguments.get(name).options().stream()
+            .map(value -> !fallback.isNothing() && !value.truth().orElse(true) ? fallback : value)
+            .reduce(Value::either)
+            .orElseThrow());
+  }
+
+  /// Whether `setup()` may get arguments that nothing here could work out.
+  boolean isOpen() {
+    return !arguments.rest().isEmpty();
+  }
+
+  boolean names(String option) {
+    return ofProject.containsKey(option)
+        || ofConfig.containsKey(option)
+        || !arguments.entries().getOrDefault(option, Value.ABSENT).isNothing();
+  }
+
+  private void readConfig() {
+    Stream.of("name", "version")
+        .forEach(name ->
+            config
+                .option("metadata", name)
+                .ifPresent(text ->
+                    ofConfig.put(
+                        name,
+                        text.matches("(?s)(attr|file):.*") ? Value.UNKNOWN : new Text(text))));
+    config
+        .option("options", "python_requires")
+        .ifPresent(text -> ofConfig.put("python_requires", new Text(text)));
+    config
+        .option("options", "include_package_data")
+        .ifPresent(
+            text -> ofConfig.put("include_package_data", Value.of(text.matches("(?i)1|true|yes"))));
+    Stream.of(
+            "packages",
+            "py_modules",
+            "scripts",
+            "namespace_packages",
+            "cffi_modules",
+            "setup_requires")
+        .forEach(name ->
+            config
+                .option("options", name)
+                .ifPresent(text -> ofConfig.put(name, Value.texts(split(text, ",")))));
+    config
+        .option("options", "install_requires")
+        .ifPresent(text -> ofConfig.put("install_requires", requirements(text)));
+    config
+        .option("options", "entry_points")
+        .ifPresent(text ->
+            ofConfig.put(
+                "entry_points",
+                text.startsWith("file:")
+                    ? contents(split(text.substring(5), ","))
+                    : new Text(text)));
+    for (String name : List.of("package_dir", "cmdclass")) {
+      config
+          .option("options", name)
+          .ifPresent(text -> {
+            Map<String, Value> pairs = new HashMap<>();
+            split(text, ",").stream()
+                .map(line -> line.split("=", 2))
+                .filter(parts -> parts.length == 2)
+                .forEach(parts -> pairs.put(parts[0].strip(), new Text(parts[1].strip())));
+            ofConfig.put(name, Value.mapping(pairs));
+          });
+    }
+    for (String name :
+        List.of(
+            "package_data",
+            "exclude_package_data",
+            "entry_points",
+            "extras_require",
+            "data_files")) {
+      Map<String, Value> entries = new LinkedHashMap<>();
+      config
+          .section("options." + name)
+          .forEach((key, text) ->
+              entries.put(
+                  key.equals("*") ? "" : key,
+                  name.equals("extras_require")
+                      ? requirements(config.expand("options." + name, text))
+                      : list(name, split(text, ","))));
+      if (!entries.isEmpty()) {
+        ofConfig.put(name, Value.mapping(entries));
+      }
+    }
+    config
+        .option("options", "packages")
+        .map(String::strip)
+        .filter(text -> text.matches("find(_namespace)?:"))
+        .ifPresent(kind -> {
+          Function<String, List<String>> option =
+              name -> split(config.option("options.packages.find", name).orElse(""), ",");
+          ofConfig.put(
+              "packages",
+              find(
+                  option.apply("where").stream().limit(1).toList(),
+                  kind.contains("namespace"),
+                  option.apply("include"),
+                  option.apply("exclude")));
+        });
+  }
+
+  private Value requirements(String text) {
+    return text.startsWith("file:")
+        ? contents(split(text.substring(5), ","))
+        : text.contains("\n") ? new Text(text) : Value.texts(split(text, ";"));
+  }
+
+  private Value contents(List<String> files) {
+    return new Text(files.stream().map(folder::text).collect(Collectors.joining("\n")));
+  }
+
+  private static List<String> split(String text, String separator) {
+    return Stream.of(text.split(text.contains("\n") ? "\n" : separator))
+        .map(String::strip)
+        .filter(item -> !item.isEmpty())
+        .toList();
+  }
+
+  private Value list(String option, List<String> items) {
+    return Value.texts(
+        option.equals("data_files")
+            ? items.stream().flatMap(item -> folder.globFiles(item, false).stream()).toList()
+            : items);
+  }
+
+  private void readProject(Table settings) {
+    Map.of(
+            "py-modules",
+            "py_modules",
+            "script-files",
+            "scripts",
+            "namespace-packages",
+            "namespace_packages")
+        .forEach((key, name) -> {
+          if (settings.has(key)) {
+            ofProject.put(name, Value.texts(settings.texts(key)));
+          }
+        });
+    for (String key :
+        List.of("package-dir", "cmdclass", "package-data", "exclude-package-data", "data-files")) {
+      String name = key.replace('-', '_');
+      Table table = settings.at(key);
+      Map<String, Value> entries = new LinkedHashMap<>();
+      table
+          .keys()
+          .forEach(inner ->
+              entries.put(
+                  inner.equals("*") ? "" : inner,
+                  table.isText(inner)
+                      ? new Text(table.text(inner))
+                      : list(name, table.texts(inner))));
+      if (settings.has(key)) {
+        ofProject.put(name, Value.mapping(entries));
+      }
+    }
+    if (settings.has("include-package-data")) {
+      ofProject.put("include_package_data", Value.of(settings.isTrue("include-package-data")));
+    }
+    if (settings.isTable("packages")) {
+      Table find = settings.at("packages.find");
+      ofProject.put(
+          "packages",
+          find(
+              find.texts("where"),
+              !find.has("namespaces") || find.isTrue("namespaces"),
+              find.texts("include"),
+              find.texts("exclude")));
+    } else if (settings.has("packages")) {
+      ofProject.put("packages", Value.texts(settings.texts("packages")));
+    }
+    Table dynamic = settings.at("dynamic");
+    Map.of("dependencies", "install_requires", "entry-points", "entry_points")
+        .forEach((key, name) -> {
+          if (dynamic.has(key)) {
+            ofProject.put(name, contents(dynamic.at(key).textOrTexts("file")));
+          }
+        });
+    Table extras = dynamic.at("optional-dependencies");
+    if (!extras.keys().isEmpty()) {
+      ofProject.put(
+          "extras_require",
+          Value.mapping(
+              extras.keys().stream()
+                  .collect(
+                      Collectors.toMap(
+                          key -> key, key -> contents(extras.table(key).textOrTexts("file"))))));
+    }
+    if (dynamic.has("version")) {
+      ofProject.put("version", Value.UNKNOWN);
+    }
+  }
+
+  private Value find(
+      List<String> roots, boolean namespaces, List<String> include, List<String> exclude) {
+    List<Value> all = new ArrayList<>();
+    for (String root : roots.isEmpty() ? List.of("") : roots) {
+      List<Value> found =
+          Discovery.found(
+              folder, root, namespaces, include.isEmpty() ? List.of("*") : include, exclude);
+      all.addAll(found);
+      if (roots.size() > 1) {
+        found.stream()
+            .flatMap(name -> name.asText().stream())
+            .forEach(name -> foundFolders.put(name, root + "/" + name.replace('.', '/')));
+      } else if (!FilePaths.normal(root).isEmpty()) {
+        foundFolders.put("", root);
+      }
+    }
+    return Value.list(all.stream());
+  }
+}

@@ -1,0 +1,418 @@
+package org.asaman.proof.project;
+
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Deque;
+import java.util.EnumSet;
+import java.util.HashMap;
+import java.util.IdentityHashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Supplier;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.asaman.formats.python.Node;
+import org.asaman.formats.python.Node.Kind;
+import org.asaman.proof.project.Value.Items;
+import org.asaman.proof.project.Value.Mapping;
+import org.asaman.proof.project.Value.Symbol;
+import org.asaman.proof.project.Value.Text;
+import org.asaman.proof.project.Value.Unknown;
+
+/// Works out the arguments that `setup.py` passes to `setup()`. Nothing runs: it follows literals
+/// through the script, takes both ways of every condition that it cannot decide, and calls the rest
+/// unknown.
+final class SetupScript {
+  private static final int MOST_STEPS = 300_000;
+  private static final int MOST_DEPTH = 150;
+  private static final Pattern FIELD = Pattern.compile("\\{(\\w+)}");
+
+  private final Builtins builtins;
+  private final Map<String, Value> globals =
+      new HashMap<>(Map.of("__name__", new Text("__main__"), "__file__", new Text("./setup.py")));
+  private Map<String, Value> scope = globals;
+  private final List<Mapping> calls = new ArrayList<>();
+  private final Set<Node> running = Collections.newSetFromMap(new IdentityHashMap<>());
+  private Value returned = Value.ABSENT;
+
+  /// Stands for the conditions under which the current statement runs.
+  Object branch = Value.ABSENT;
+
+  private int steps;
+  private int depth;
+
+  /// How a statement ends.
+  private enum Flow {
+    NEXT,
+    CONTINUE,
+    BREAK,
+    RETURN
+  }
+
+  private SetupScript(ProjectFolder folder) {
+    builtins = new Builtins(folder, this);
+  }
+
+  /// The keyword arguments. If the script cannot be followed, every one is unknown.
+  static Mapping arguments(Node script, ProjectFolder folder) {
+    SetupScript reader = new SetupScript(folder);
+    Mapping all = Value.mapping(Map.of());
+    try {
+      reader.run(script);
+    } catch (IllegalArgumentException _) {
+      reader.calls.clear();
+    }
+    reader.calls.stream()
+        .flatMap(call -> call.entries().keySet().stream())
+        .distinct()
+        .forEach(key ->
+            all.entries()
+                .put(
+                    key,
+                    reader.calls.stream()
+                        .map(call -> call.get(key))
+                        .reduce(Value::either)
+                        .orElseThrow()));
+    reader.calls.forEach(call -> all.rest().addAll(call.rest()));
+    if (reader.calls.isEmpty()) {
+      all.rest().add(Value.UNKNOWN);
+    }
+    return all;
+  }
+
+  void spend(long count) {
+    steps += (int) Math.min(count, MOST_STEPS);
+    if (steps >= MOST_STEPS || depth > MOST_DEPTH || calls.size() > 20) {
+      throw new IllegalArgumentException("too much to follow");
+    }
+  }
+
+  private Flow run(Node node) {
+    depth++;
+    spend(1);
+    Flow flow = statement(node);
+    depth--;
+    return flow;
+  }
+
+  private Flow statement(Node node) {
+    switch (node.kind()) {
+      case BLOCK -> {
+        for (Node part : node.parts()) {
+          Flow flow = run(part);
+          if (flow != Flow.NEXT) {
+            return flow;
+          }
+        }
+      }
+      case IMPORT ->
+          scope.put(
+              node.text(),
+              new Symbol(
+                  node.part(0).text().replaceFirst("^distutils\\.(core|extension)", "setuptools")));
+      case FUNCTION -> scope.put(node.text(), new Value.Procedure(node));
+      case CLASS -> scope.put(node.text(), new Symbol("class." + node.text()));
+      case IF -> {
+        Optional<Boolean> truth = eval(node.part(0)).truth();
+        return truth.isPresent()
+            ? run(node.part(truth.get() ? 1 : 2))
+            : either(List.of(() -> run(node.part(1)), () -> run(node.part(2))));
+      }
+      case TRY -> {
+        List<Supplier<Flow>> ways = new ArrayList<>(List.of(() -> run(node.part(0))));
+        node.parts().stream().skip(2).forEach(handler -> ways.add(() -> run(handler)));
+        Flow flow = ways.size() == 1 ? run(node.part(0)) : either(ways);
+        run(node.part(1));
+        return flow;
+      }
+      case FOR -> {
+        return loop(node, () -> run(node.part(2)));
+      }
+      case JUMP -> {
+        if (node.text().equals("return")) {
+          Value value = eval(node.part(0));
+          returned = returned.is(Value.ABSENT) ? value : Value.either(returned, value);
+        }
+        return Flow.valueOf(node.text().toUpperCase(Locale.ROOT));
+      }
+      default -> eval(node);
+    }
+    return Flow.NEXT;
+  }
+
+  /// Follows each way from the same state, and joins what they assign.
+  private Flow either(List<Supplier<Flow>> ways) {
+    Object outer = branch;
+    Map<String, Value> before = new HashMap<>(scope);
+    Map<String, Value> after = new HashMap<>();
+    Set<Flow> flows = EnumSet.noneOf(Flow.class);
+    boolean certain = true;
+    for (Supplier<Flow> way : ways) {
+      spend(before.size() / 20);
+      scope.clear();
+      scope.putAll(before);
+      Object own = new Object();
+      branch = own;
+      flows.add(way.get());
+      certain &= branch.equals(own);
+      scope.forEach((name, value) -> after.merge(name, value, Value::either));
+    }
+    scope.putAll(after);
+    // After a jump that may happen, the rest may not.
+    branch = certain && flows.size() == 1 ? outer : new Object();
+    return flows.iterator().next();
+  }
+
+  private Flow loop(Node node, Supplier<Flow> body) {
+    Object outer = branch;
+    boolean mayLeave =
+        node.all().stream()
+            .anyMatch(part -> part.kind() == Kind.JUMP && !part.text().equals("continue"));
+    spend(node.all().size() / 20);
+    for (Value item : builtins.items(eval(node.part(1)))) {
+      Supplier<Flow> round =
+          () -> {
+            assign(
+                node.part(0),
+                item.options().stream()
+                    .filter(Value::isPresent)
+                    .reduce(Value::either)
+                    .orElse(Value.UNKNOWN));
+            return body.get();
+          };
+      Flow flow = item.isPresent() ? round.get() : either(List.of(round, () -> Flow.NEXT));
+      if (flow == Flow.RETURN || flow == Flow.BREAK) {
+        return flow == Flow.RETURN ? flow : Flow.NEXT;
+      }
+      branch = mayLeave ? branch : outer;
+    }
+    return Flow.NEXT;
+  }
+
+  private void assign(Node target, Value value) {
+    switch (target.kind()) {
+      case NAME -> scope.put(target.text(), value);
+      case BLOCK -> assign(target.part(0), value);
+      case LIST -> {
+        List<Value> items = builtins.items(value);
+        boolean fits =
+            items.size() == target.parts().size() && items.stream().allMatch(Value::isPresent);
+        for (int i = 0; i < target.parts().size(); i++) {
+          assign(target.part(i), fits ? items.get(i) : new Unknown(List.of(value)));
+        }
+      }
+      case INDEX -> builtins.set(eval(target.part(0)), eval(target.part(1)), value);
+      default -> {}
+    }
+  }
+
+  private Value eval(Node node) {
+    depth++;
+    spend(1);
+    Value value = expression(node);
+    depth--;
+    return value;
+  }
+
+  private Value expression(Node node) {
+    return switch (node.kind()) {
+      case STRING -> new Text(node.text());
+      case NUMBER -> new Symbol(node.text());
+      case NAME -> lookUp(node.text());
+      case FORMAT -> {
+        String text =
+            FIELD
+                .matcher(node.text())
+                .replaceAll(field ->
+                    Matcher.quoteReplacement(
+                        builtins.text(lookUp(field.group(1))).asText().orElse("{")));
+        spend(text.length() / 100);
+        yield text.contains("{") ? Value.UNKNOWN : new Text(text);
+      }
+      case LIST -> new Items(arguments(node.parts()), branch);
+      case DICT -> keywords(node.parts());
+      case ATTRIBUTE -> builtins.attribute(eval(node.part(0)), node.text());
+      case INDEX -> builtins.index(eval(node.part(0)), eval(node.part(1)));
+      case OPERATOR ->
+          builtins.operator(node.text(), node.parts().stream().map(this::eval).toList());
+      case CHOICE ->
+          eval(node.part(1))
+              .truth()
+              .map(truth -> eval(node.part(truth ? 0 : 2)))
+              .orElseGet(() -> Value.either(eval(node.part(0)), eval(node.part(2))));
+      case ASSIGN -> assignment(node);
+      case COMPREHENSION -> {
+        Value made =
+            node.part(0).kind() == Kind.PAIR
+                ? keywords(List.of())
+                : new Items(new ArrayList<>(), branch);
+        Object outer = branch;
+        comprehend(node, 1, made);
+        branch = outer;
+        yield made;
+      }
+      case CALL -> call(node);
+      default ->
+          new Unknown(
+              node.parts().stream()
+                  .filter(_ -> !node.text().equals("lambda"))
+                  .map(this::eval)
+                  .toList());
+    };
+  }
+
+  private Value lookUp(String name) {
+    return scope.getOrDefault(name, globals.getOrDefault(name, new Symbol(name)));
+  }
+
+  private Value assignment(Node node) {
+    Value value = eval(node.parts().getLast());
+    if (node.text().isEmpty()) {
+      node.parts().subList(0, node.parts().size() - 1).forEach(target -> assign(target, value));
+      return value;
+    }
+    Value old = eval(node.part(0));
+    if (node.text().equals("+") && old.options().stream().anyMatch(Items.class::isInstance)) {
+      builtins.method(old, "extend", List.of(value), keywords(List.of()));
+    } else {
+      assign(node.part(0), builtins.operator(node.text(), List.of(old, value)));
+    }
+    return value;
+  }
+
+  private Flow comprehend(Node node, int clause, Value made) {
+    Node element = node.part(0);
+    if (clause == node.parts().size()) {
+      if (element.kind() == Kind.PAIR) {
+        builtins.set(made, eval(element.part(0)), eval(element.part(1)));
+      } else {
+        builtins.method(made, "append", List.of(eval(element)), keywords(List.of()));
+      }
+      return Flow.NEXT;
+    }
+    depth++;
+    Supplier<Flow> rest = () -> comprehend(node, clause + 1, made);
+    Flow flow =
+        node.part(clause).kind() == Kind.FOR
+            ? loop(node.part(clause), rest)
+            : eval(node.part(clause))
+                .truth()
+                .map(truth -> truth ? rest.get() : Flow.NEXT)
+                .orElseGet(() -> either(List.of(rest, () -> Flow.NEXT)));
+    depth--;
+    return flow;
+  }
+
+  private List<Value> arguments(List<Node> parts) {
+    List<Value> values = new ArrayList<>();
+    for (Node part : parts) {
+      if (part.kind() != Kind.UNPACK && part.kind() != Kind.KEYWORD) {
+        values.add(eval(part));
+      } else if (part.text().equals("*")) {
+        values.addAll(builtins.items(eval(part.part(0))));
+      }
+    }
+    return values;
+  }
+
+  private Mapping keywords(List<Node> parts) {
+    Mapping made = new Mapping(new LinkedHashMap<>(), new ArrayList<>(), branch);
+    for (Node part : parts) {
+      if (part.kind() == Kind.KEYWORD) {
+        made.entries().put(part.text(), eval(part.part(0)));
+      } else if (part.kind() == Kind.PAIR) {
+        builtins.set(made, eval(part.part(0)), eval(part.part(1)));
+      } else if (part.kind() == Kind.UNPACK && part.text().equals("**")) {
+        builtins.update(made, eval(part.part(0)));
+      }
+    }
+    return made;
+  }
+
+  private Value call(Node node) {
+    Node callee = node.part(0);
+    boolean method = callee.kind() == Kind.ATTRIBUTE;
+    Value owner = eval(method ? callee.part(0) : callee);
+    List<Node> parts = node.parts().subList(1, node.parts().size());
+    List<Value> arguments = arguments(parts);
+    Mapping keywords = keywords(parts);
+    if (method && owner.options().stream().noneMatch(Symbol.class::isInstance)) {
+      return builtins.method(owner, callee.text(), arguments, keywords);
+    }
+    return (method ? builtins.attribute(owner, callee.text()) : owner)
+        .options().stream()
+            .map(function ->
+                switch (function) {
+                  case Value.Procedure(Node definition) when !running.contains(definition) ->
+                      call(definition, arguments, keywords);
+                  case Symbol(String name) when name.matches("(.*\\.)?setup") -> {
+                    // Another `setup` is a wrapper, which may pass on anything.
+                    if (!name.matches("(setuptools\\.|distutils\\.core\\.)?setup")) {
+                      keywords.rest().add(Value.UNKNOWN);
+                    }
+                    calls.add(keywords);
+                    yield Value.UNKNOWN;
+                  }
+                  case Symbol(String name) -> builtins.function(name, arguments, keywords);
+                  default -> builtins.unknown(function, arguments, keywords);
+                })
+            .reduce(Value::either)
+            .orElseThrow();
+  }
+
+  private Value call(Node definition, List<Value> arguments, Mapping keywords) {
+    Map<String, Value> own = new HashMap<>(running.isEmpty() ? Map.of() : scope);
+    spend(own.size() / 20);
+    Deque<Value> rest = new ArrayDeque<>(arguments);
+    for (Node parameter : definition.part(0).parts()) {
+      Node name =
+          parameter.kind() == Kind.UNPACK || parameter.kind() == Kind.PAIR
+              ? parameter.part(0)
+              : parameter;
+      if (parameter.kind() == Kind.UNPACK) {
+        own.put(name.text(), parameter.text().equals("*") ? Value.list(rest.stream()) : keywords);
+        rest.clear();
+      } else if (!rest.isEmpty()) {
+        own.put(name.text(), rest.pop());
+      } else {
+        own.put(
+            name.text(),
+            keywords.entries().containsKey(name.text())
+                ? keywords.get(name.text())
+                : parameter.kind() == Kind.KEYWORD ? eval(parameter.part(0)) : Value.UNKNOWN);
+      }
+    }
+    Map<String, Value> outerScope = scope;
+    Value outerResult = returned;
+    Object outerBranch = branch;
+    scope = own;
+    returned = Value.ABSENT;
+    running.add(definition);
+    Flow flow = run(definition.part(1));
+    running.remove(definition);
+    List<Node> body = definition.all();
+    spend(body.size() / 20);
+    Value result =
+        flow == Flow.RETURN
+            ? returned
+            : returned.is(Value.ABSENT) ? Value.NONE : Value.either(returned, Value.NONE);
+    scope = outerScope;
+    returned = outerResult;
+    branch = outerBranch;
+    body.stream()
+        .filter(part -> part.kind() == Kind.OTHER && part.text().equals("global"))
+        .flatMap(part -> part.all().stream())
+        .filter(name -> own.containsKey(name.text()))
+        .forEach(name ->
+            globals.merge(
+                name.text(), own.getOrDefault(name.text(), Value.UNKNOWN), Value::either));
+    return body.stream().anyMatch(part -> part.kind() == Kind.OTHER && part.text().equals("yield"))
+        ? new Unknown(List.copyOf(own.values()))
+        : result;
+  }
+}

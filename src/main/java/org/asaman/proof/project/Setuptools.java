@@ -1,0 +1,179 @@
+package org.asaman.proof.project;
+
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.asaman.formats.python.Node;
+import org.asaman.proof.tree.FilePaths;
+
+/// setuptools reads `pyproject.toml`, `setup.cfg`, `setup.py` and `MANIFEST.in`. The plan is exact
+/// where the script only passes on literals.
+final class Setuptools implements Backend {
+  static final String NAME = "setuptools";
+
+  /// Commands that have no part in building a wheel.
+  private static final Pattern IDLE_COMMAND =
+      Pattern.compile(
+          "(?i).*(test|upload|publish|release|clean|lint|doc|sphinx|develop|sdist|verify|coverage).*");
+
+  @Override
+  public String name() {
+    return NAME;
+  }
+
+  @Override
+  public Set<String> modules() {
+    return Set.of(NAME);
+  }
+
+  @Override
+  public Metadata read(Build build) {
+    build.code().add("setup.py");
+    SetupOptions options = new SetupOptions(build.folder(), build.pyproject());
+    Values values = new Values(build.folder());
+    Declared<String> commands =
+        values.entries(options.get("cmdclass"), (name, _) -> Declared.of(List.of(name)));
+    boolean custom =
+        options.isOpen()
+            || options.names("distclass")
+            || !commands.possible().stream().allMatch(IDLE_COMMAND.asMatchPredicate());
+    if (custom) {
+      build.plan().open();
+    }
+    // versioneer's commands write the version file, and nothing else.
+boolean versioneer = values.all(options.get("cmdclass")).stream().anyMatch(new Value.Symbol("versioneer.get_cmdclass")::is);
+List<String> own = commands.possible().stream().filter(name -> !IDLE_COMMAND.matcher(name).matches() && !(versioneer && name.equals("*"))).toList();
+new SetuptoolsFiles(build, options, !own.isEmpty()).install();
+    new SetuptoolsExtensions(build, options)
+        .declare(
+            options.isOpen()
+                || options.names("distclass")
+                || own.stream().anyMatch(name -> name.matches("build|build_ext|build_py|bdist_wheel|\\*")));
+    versionFiles(build, options);
+    options.script.filter(_ -> custom).ifPresent(script -> startFiles(build, script));
+    Stream.concat(
+            build.pyproject().at("tool.setuptools.dynamic.version").textIfAny("attr").stream(),
+            options
+                .config
+                .option("metadata", "version")
+                .filter(text -> text.startsWith("attr:"))
+                .map(text -> text.substring(5).strip())
+                .stream())
+        .forEach(build.code()::imports);
+    return Metadata.of(build.pyproject(), metadata(build.folder(), options));
+  }
+
+  private static void versionFiles(Build build, SetupOptions options) {
+    Set<String> files = build.plan().versionFiles;
+    Stream.of("versionfile_source", "versionfile_build")
+        .flatMap(key -> options.config.option("versioneer", key).stream())
+        .map(FilePaths::normal)
+        .forEach(files::add);
+    // The script may write the file itself, or have setuptools-scm write it.
+    options.script.stream()
+        .flatMap(script -> script.all().stream())
+        .filter(node ->
+            node.kind() == Node.Kind.STRING && node.text().matches("(?i)[\\w./-]*version[\\w.-]*"))
+        .forEach(node -> files.add(FilePaths.normal(node.text())));
+  }
+
+  /// A command of the project's own may install a `.pth` file that it names, or spell one out.
+  private static void startFiles(Build build, Node script) {
+    for (Node command :
+        script.all().stream().filter(node -> node.kind() == Node.Kind.CLASS).toList()) {
+      Map<String, String> constants = new HashMap<>();
+      for (Node node : command.all()) {
+        build.folder().spend(50);
+        if (node.kind() == Node.Kind.STRING && node.text().endsWith(".pth")) {
+          Stream.of(node.text(), "src/" + node.text())
+              .filter(build.folder()::has)
+              .forEach(path ->
+                  build
+                      .plan()
+                      .install(FilePaths.name(path), FilePaths.normal(path), Plan.Need.OPTIONAL));
+        } else if (node.kind() == Node.Kind.ASSIGN && node.part(0).text().startsWith("_pth_")) {
+          node.all().stream()
+              .filter(part -> part.kind() == Node.Kind.STRING)
+              .findFirst()
+              .ifPresent(text -> constants.put(node.part(0).text(), text.text()));
+        }
+      }
+      if (constants.containsKey("_pth_name")) {
+        build
+            .plan()
+            .written
+            .put(
+                constants.get("_pth_name") + ".pth",
+                constants
+                    .getOrDefault("_pth_contents", "")
+                    .stripIndent()
+                    .stripLeading()
+                    .replace("\n", "; "));
+      }
+    }
+  }
+
+  static Metadata metadata(ProjectFolder folder, SetupOptions options) {
+    Values values = new Values(folder);
+    Declared<Requires> extras =
+        values.entries(
+            options.get("extras_require"),
+            (extra, lines) ->
+                requirements(folder, lines)
+                    .map(line ->
+                        extra.equals("*") ? line.when("extra != ''") : line.forExtra(extra)));
+    Declared<String> points =
+        values.any(
+            options.get("entry_points").options().stream()
+                .map(value ->
+                    value instanceof Value.Text(String text)
+                        ? Declared.of(EntryPoints.lines(text).toList())
+                        : values.entries(
+                            value,
+                            (group, lines) ->
+                                values
+                                    .strings(lines)
+                                    .flatMap(
+                                        text -> EntryPoints.lines("[" + group + "]\n" + text))))
+                .toList(),
+            String::equals);
+    // pbr reads a section of its own.
+    List<String> ofPlugIn =
+        options.config.section("entry_points").entrySet().stream()
+            .filter(_ -> options.isOpen())
+            .flatMap(group -> EntryPoints.lines("[" + group.getKey() + "]\n" + group.getValue()))
+            .toList();
+    boolean tagged =
+        options.names("use_scm_version")
+            || options
+                .config
+                .option("egg_info", "tag_build")
+                .filter(tag -> !tag.isEmpty())
+                .isPresent();
+    return new Metadata(
+        options.get("name").asText(),
+        options.get("version").asText().filter(_ -> !tagged),
+        options.get("python_requires").asText().flatMap(Requires::specifiers),
+        requirements(folder, options.get("install_requires")).plus(extras.closed()), points.plus(Declared.of(ofPlugIn).doubtful()), extras.open());
+  }
+
+  /// Where code computes the list, the lines and files that it starts from are possible.
+  private static Declared<Requires> requirements(ProjectFolder folder, Value value) {
+    Values values = new Values(folder);
+    Declared<Requires> lines = values.strings(value).flatMap(Requires::lines);
+    if (!lines.open() && lines.possible().stream().allMatch(Requires::isReadable)) {
+      return lines;
+    }
+    return lines
+        .plus(Declared.unknown())
+        .plus(
+            Declared.of(values.inputs(value))
+                .doubtful()
+                .flatMap(text ->
+                    Requires.lines(text.matches(".*\\.(txt|in|pip)") ? folder.text(text) : text)))
+        .flatMap(line -> Stream.of(line).filter(Requires::isReadable));
+  }
+}

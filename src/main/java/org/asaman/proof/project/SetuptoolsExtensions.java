@@ -1,0 +1,70 @@
+package org.asaman.proof.project;
+
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.asaman.formats.toml.Table;
+import org.asaman.proof.tree.FilePaths;
+
+/// What a project of setuptools declares to compile.
+record SetuptoolsExtensions(Build build, SetupOptions options) {
+  /// @param custom whether the project has build commands of its own
+  void declare(boolean custom) {
+    Compiled compiled = build.plan().compiled;
+    Values values = new Values(build.folder());
+    build
+        .pyproject()
+        .at("tool.setuptools")
+        .tables("ext-modules")
+        .forEach(module -> compiled.modules.add(module.text("name").replace('.', '/')));
+    Table rust = build.pyproject().at("tool.setuptools-rust");
+    compiled.unnamed =
+        rust.has("ext-modules")
+            || rust.has("bins")
+            || Stream.of("cffi_modules", "rust_extensions", "libraries", "milksnake_tasks")
+                .anyMatch(options::names);
+    rust.tables("bins").stream().filter(program -> program.isText("target")).forEach(program -> compiled.programs.add(program.text("target")));
+String outer = options.get("ext_package").asText().map(name -> name + ".").orElse("");
+    Value modules = options.get("ext_modules");
+    compiled.unnamed |= options.names("ext_modules") && values.leaves(modules).open();
+    for (Value value : values.all(modules)) {
+      if (value instanceof Value.Compiles(String kind, Value name, Value sources)) {
+        Declared<String> names = values.strings(name);
+        names.possible().forEach(text -> compiled.modules.add((outer + text).replace('.', '/')));
+        compiled.unnamed |=
+            names.open() || name.isNothing() || names.possible().stream().anyMatch(Glob::isPattern);
+        compiled.mypyc |= kind.equals("mypycify");
+        if (kind.equals("mypycify") && values.strings(sources).open()) {
+          FromPython.all(build);
+        }
+        fromPython(values.inputs(sources));
+      }
+    }
+    if (custom) {
+      compiled.assumeFromSources(build.folder());
+    }
+    if (compiled.unnamed) {
+      FromPython.byFiles(build);
+    }
+  }
+
+  private void fromPython(List<String> sources) {
+    Set<String> paths =
+        sources.stream()
+            .filter(path -> path.endsWith(".py") || path.endsWith(".pyx"))
+            .flatMap(path -> build.folder().globFiles(path, false).stream())
+            .collect(Collectors.toSet());
+    if (!paths.isEmpty()) {
+      build.folder().spend(20L * build.plan().files().size());
+      build
+          .plan()
+          .files()
+          .forEach((installed, entry) -> {
+            if (paths.contains(entry.source())) {
+              FilePaths.module(installed).ifPresent(build.plan().compiled.fromPython::add);
+            }
+          });
+    }
+  }
+}

@@ -1,0 +1,337 @@
+package org.asaman.proof.project;
+
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.BiConsumer;
+import java.util.function.BiFunction;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.asaman.engine.index.Lazy;
+import org.asaman.proof.project.Plan.Need;
+import org.asaman.proof.tree.CommitFiles;
+import org.asaman.proof.tree.FilePaths;
+import org.asaman.proof.tree.SdistTree;
+
+/// The modules, data files and scripts that setuptools installs.
+final class SetuptoolsFiles {
+  private final Build build;
+  private final ProjectFolder folder;
+  private final Plan plan;
+  private final SetupOptions options;
+  private final Values values; private final boolean ownCommands;
+  private final Map<String, String> folders;
+
+  /// The name of the package in each source folder.
+  private final Map<String, String> packages = new TreeMap<>();
+
+  private final Set<String> doubtful = new HashSet<>();
+
+  SetuptoolsFiles(Build build, SetupOptions options, boolean ownCommands) { this.ownCommands = ownCommands;
+    this.build = build;
+    this.options = options;
+    folder = build.folder();
+    plan = build.plan();
+    values = new Values(folder);
+    folders = new HashMap<>(options.foundFolders);
+  }
+
+  void install() {
+    Declared<Map.Entry<String, String>> places =
+        values.entries(
+            options.get("package_dir"),
+            (name, path) -> values.strings(path).map(text -> Map.entry(name, text)));
+    exact(places).possible().forEach(place -> folders.put(place.getKey(), place.getValue()));
+    Declared<String> names = exact(values.strings(options.get("packages")));
+    Declared<String> modules = exact(values.strings(options.get("py_modules")));
+    if (Stream.of("packages", "py_modules").allMatch(name -> options.get(name).isNothing())
+        && (!options.names("ext_modules") || build.pyproject().has("project"))) {
+      Discovery.Found found = Discovery.automatic(folder, folders);
+      names = Declared.of(found.packages());
+      modules = Declared.of(found.modules());
+    }
+    if (places.open()
+        && !folders.containsKey("")
+        && names.possible().stream().noneMatch(name -> folder.hasFolder(source(name)))) {
+      Stream.of("src", "lib", "Lib", "python")
+          .filter(folder::hasFolder)
+          .findFirst()
+          .ifPresent(root -> folders.put("", root));
+    }
+    each(
+        names,
+        (name, need) -> {
+          if (packages.put(FilePaths.asFolder(source(name)), name) == null && need != Need.ALWAYS) {
+            doubtful.add(name);
+          }
+          folder.globFiles(source(name) + "/*.py", false).stream()
+              .filter(path -> !path.equals("setup.py"))
+              .forEach(path -> add(name, path, need));
+        });
+    each(
+        modules,
+        (name, need) -> {
+          String path = name.replace('.', '/');
+          String owner = FilePaths.normal(FilePaths.folder(path));
+          Stream.of(FilePaths.name(path), owner.isEmpty() ? "" : "__init__")
+              .map(file -> FilePaths.join(source(owner), file + ".py"))
+              .filter(folder::has)
+              .forEach(file -> add(owner, file, need));
+        });
+    Set<String> declared = new HashSet<>(packageData());
+    if (names.open() || (modules.open() && plan.files().isEmpty())) {
+      if (folders.containsKey("")) {
+        UsualLayout.install(build, List.of(FilePaths.normal(folders.get(""))));
+      } else {
+        UsualLayout.install(build);
+      }
+      folders.forEach((name, path) -> {
+        if (!name.isEmpty()) {
+          UsualLayout.install(build, path, name.replace('.', '/'), false);
+        }
+      });
+    }
+    plan.files().values().forEach(entry -> declared.add(entry.source()));
+    manifestData(declared);
+    scriptsAndData();
+    exact(values.strings(options.get("namespace_packages")))
+        .possible()
+        .forEach(plan.namespaces::add);
+    // The loader of a namespace takes the place of its `__init__.py`.
+    plan.remove((installed, _) ->
+        installed.endsWith("/__init__.py")
+            && plan.namespaces.contains(
+                FilePaths.module(installed).orElseThrow().replace('/', '.')));
+    if (plan.isOpen()) {
+      plan.widen(folder, path -> FilePaths.module(path).isEmpty() || isData(path));
+    }
+    Supplier<Set<String>> packed = new Lazy<>(() -> new Manifest(folder).applyTo(folder.files("")));
+    plan.unpacked = path -> !packed.get().contains(path);
+  }
+
+  /// A module in a folder that is no package can only be installed as data.
+  private boolean isData(String module) {
+    return FilePaths.above(module).stream()
+        .takeWhile(outer -> !outer.isEmpty() && !packages.containsKey(outer))
+        .anyMatch(outer -> !folder.has(outer + "__init__.py"));
+  }
+
+  private <T> Declared<T> exact(Declared<T> list) {
+    if (!list.isExact()) {
+      plan.open();
+    }
+    return list;
+  }
+
+  private static <T> void each(Declared<T> list, BiConsumer<T, Need> action) {
+    Set<T> certain = new HashSet<>(list.certain());
+    new LinkedHashSet<>(list.possible())
+        .forEach(item -> action.accept(item, certain.contains(item) ? Need.ALWAYS : Need.OPTIONAL));
+  }
+
+  private String source(String name) {
+    String path = FilePaths.asFolder(name.replace('.', '/'));
+    for (String outer : Stream.concat(Stream.of(path), FilePaths.above(path).stream()).toList()) {
+      String place =
+          folders.getOrDefault(
+              FilePaths.normal(outer).replace('/', '.'), folders.get(FilePaths.normal(outer)));
+      if (place != null) {
+        return FilePaths.join(place, path.substring(outer.length()));
+      }
+    }
+    return FilePaths.normal(path);
+  }
+
+  private void add(String name, String path, Need need) {
+    String source = FilePaths.asFolder(source(name));
+    String shared =
+        Stream.concat(Stream.of(source), FilePaths.above(source).stream())
+            .filter(path::startsWith)
+            .findFirst()
+            .orElseThrow();
+    String up = "../".repeat(FilePaths.above(source).size() - FilePaths.above(shared).size());
+    plan.install(
+        name.replace('.', '/') + "/" + up + path.substring(shared.length()),
+        path,
+        doubtful.contains(name) ? Need.OPTIONAL : need);
+  }
+
+  /// The patterns of an option by package. The empty name stands for all.
+  private Map<String, Map<String, Need>> patterns(String option) {
+    Map<String, Map<String, Need>> patterns = new HashMap<>();
+    each(
+        exact(
+            values.entries(
+                options.get(option),
+                (name, texts) -> values.strings(texts).map(text -> Map.entry(name, text)))),
+        (entry, need) ->
+            patterns
+                .computeIfAbsent(entry.getKey(), _ -> new HashMap<>())
+                .put(entry.getValue(), need));
+    return patterns;
+  }
+
+  private Set<String> packageData() {
+    Map<String, Map<String, Need>> patterns = patterns("package_data");
+    Map<String, Map<String, Need>> excluded = patterns("exclude_package_data");
+    Set<String> added = new HashSet<>();
+    packages.forEach((source, name) -> {
+      // setuptools 69 began to add type information.
+      Map<String, Need> own =
+          new HashMap<>(Map.of("*.pyi", Need.OPTIONAL, "py.typed", Need.OPTIONAL));
+      Stream.of("", name).forEach(key -> own.putAll(patterns.getOrDefault(key, Map.of())));
+      own.forEach((pattern, need) ->
+          folder.globFiles(source + pattern, false).stream()
+              .filter(path -> !isExcluded(excluded, source, name, path))
+              .forEach(path -> {
+                add(name, path, need);
+                added.add(path);
+              }));
+    });
+    return added;
+  }
+
+  private boolean isExcluded(
+      Map<String, Map<String, Need>> excluded, String source, String name, String path) {
+    return Stream.of("", name)
+        .flatMap(key -> excluded.getOrDefault(key, Map.of()).entrySet().stream())
+        .anyMatch(pattern ->
+            pattern.getValue() == Need.ALWAYS
+                && Glob.fnmatch(source + pattern.getKey(), path, folder));
+  }
+
+  /// With `include_package_data`, each file of the sdist's list goes to the nearest package.
+  private void manifestData(Set<String> defaults) {
+    Optional<Boolean> wanted = options.get("include_package_data").truth();
+    if (!wanted.orElse(true)) {
+      return;
+    }
+    Map<String, Map<String, Need>> excluded = patterns("exclude_package_data");
+    Need need =
+        wanted.isPresent()
+                && values
+                    .entries(
+                        options.get("exclude_package_data"), (_, texts) -> values.strings(texts))
+                    .isExact()
+            ? Need.ALWAYS
+            : Need.OPTIONAL;
+    for (String path :
+        new Manifest(folder)
+            .applyTo(
+                Stream.concat(
+                        defaults.stream().filter(path -> path.endsWith(".py")), listed().stream())
+                    .toList())) {
+      FilePaths.above(path).stream()
+          .filter(outer -> !outer.isEmpty() && packages.containsKey(outer))
+          .findFirst()
+          .ifPresent(source -> {
+            String name = packages.getOrDefault(source, "");
+            if (!(path.endsWith(".py") && FilePaths.folder(path).equals(source))
+                && !isExcluded(excluded, source, name, path)) {
+              // The project's own commands may have made the file for the sdist alone.
+              add(
+                  name,
+                  path,
+                  ownCommands && folder.tree instanceof SdistTree ? Need.OPTIONAL : need);
+            }
+          });
+    }
+  }
+
+  /// A plug-in lists all files of a repository. In an sdist, setuptools reads its earlier list.
+  private List<String> listed() {
+    if (folder.tree instanceof CommitFiles) {
+      boolean plugIn =
+          options.names("use_scm_version")
+              || options.names("pbr")
+              || Stream.concat(
+                      build.tools().stream(),
+                      values.strings(options.get("setup_requires")).possible().stream()
+                          .map(line -> Requires.parse(line).target().name()))
+                  .anyMatch(tool -> tool.matches("setuptools-(scm|git)|pbr"));
+      return plugIn ? folder.files("") : List.of();
+    }
+    String name =
+        build
+            .pyproject()
+            .at("project")
+            .textIfAny("name")
+            .or(() -> options.get("name").asText())
+            .map(text -> text.replaceAll("[^A-Za-z0-9.]+", "_") + ".egg-info")
+            .orElse("");
+    return folder.children(folders.getOrDefault("", "")).stream()
+        .filter(path ->
+            name.isEmpty() ? EggInfo.isOf(folder.release, path) : FilePaths.name(path).equals(name))
+        .flatMap(path -> folder.text(path + "/SOURCES.txt").lines())
+        .map(line -> line.replaceFirst("^\\./", "")).filter(folder.tree::has)
+        .toList();
+  }
+
+  private void scriptsAndData() {
+    Declared<String> scripts = exact(values.strings(options.get("scripts")));
+    each(scripts, (path, need) -> copy(".data/scripts", path, need));
+    if (scripts.open()) {
+      Stream.of("bin/*", "scripts/*")
+          .flatMap(pattern -> folder.globFiles(pattern, false).stream())
+          .filter(build.code()::hasLiteral)
+          .forEach(path -> copy(".data/scripts", path, Need.OPTIONAL));
+    }
+    each(
+        exact(values.strings(options.get("headers"))),
+        (path, need) -> copy(".data/headers", path, need));
+    Declared<Map.Entry<String, String>> data =
+        exact(
+            values.any(
+                options.get("data_files").options().stream().map(this::dataFiles).toList(),
+                Object::equals));
+    each(
+        data,
+        (file, need) ->
+            copy(
+                file.getKey().startsWith("/") ? file.getKey() : ".data/data/" + file.getKey(),
+                file.getValue(),
+                need));
+    if (data.open()) {
+      folder.tree.paths().stream()
+          .filter(path -> path.matches("(.*/)?man/(.*/)?[^/]+\\.\\d"))
+          .forEach(path ->
+              copy(
+                  ".data/data/share/man/man" + path.charAt(path.length() - 1),
+                  path,
+                  Need.OPTIONAL));
+    }
+  }
+
+  private Declared<Map.Entry<String, String>> dataFiles(Value value) {
+    BiFunction<String, Value, Declared<Map.Entry<String, String>>> files =
+        (place, paths) -> values.strings(paths).map(path -> Map.entry(place, path));
+    if (!(value instanceof Value.Items(List<Value> items, _))) {
+      return values.entries(value, files);
+    }
+    return Declared.all(
+        items.stream()
+            .map(item ->
+                values.any(
+                    item.options().stream()
+                        .map(one ->
+                            one instanceof Value.Items(List<Value> pair, _) && pair.size() == 2
+                                ? pair.getFirst()
+                                    .asText()
+                                    .map(place -> files.apply(place, pair.getLast()))
+                                    .orElse(Declared.unknown())
+                                : files.apply("", one))
+                        .toList(),
+                    Object::equals)));
+  }
+
+  private void copy(String place, String path, Need need) {
+    if (folder.has(path)) {
+      plan.install(place + "/" + FilePaths.name(path), FilePaths.normal(path), need);
+    }
+  }
+}

@@ -1,0 +1,48 @@
+package org.asaman.proof.project;
+
+import java.util.List;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+import org.asaman.formats.toml.Table;
+
+/// uv's backend installs its modules whole, and folders of data.
+final class UvBuild implements Backend {
+  @Override
+  public String name() {
+    return "uv-build";
+  }
+
+  @Override
+  public Set<String> modules() {
+    return Set.of("uv_build", "uv");
+  }
+
+  @Override
+  public Metadata read(Build build) {
+    Table settings = build.pyproject().at("tool.uv.build-backend");
+    boolean defaults = !settings.has("default-excludes") || settings.isTrue("default-excludes");
+    List<Glob> excluded =
+        Stream.of(
+                defaults ? List.of("__pycache__", "*.pyc", "*.pyo") : List.<String>of(),
+                settings.texts("wheel-exclude"),
+                settings.texts("source-exclude"))
+            .flatMap(List::stream)
+            .map(text -> build.folder().pattern(text.startsWith("/") ? text : "**/" + text))
+            .toList();
+    Predicate<String> wanted = path -> excluded.stream().noneMatch(glob -> glob.covers(path));
+    String root = settings.textIfAny("module-root").orElse("src");
+    List<String> modules =
+        settings.has("module-name")
+            ? settings.textOrTexts("module-name")
+            : List.of(
+                settings.isTrue("namespace")
+                    ? build.moduleName()
+                    : build.moduleName().replaceFirst("_stubs$", "-stubs"));
+    modules.stream()
+        .map(name -> name.replace('.', '/'))
+        .forEach(path -> build.copy(root + "/" + path, path, wanted));
+    settings.at("data").pairs().forEach((kind, from) -> build.copy(from, ".data/" + kind, wanted));
+    return Metadata.of(build.pyproject(), Metadata.UNKNOWN);
+  }
+}

@@ -1,0 +1,114 @@
+package org.asaman.proof.rules;
+
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Optional;
+import java.util.regex.Pattern;
+import org.asaman.formats.requirements.ProjectName;
+import org.asaman.formats.requirements.Release;
+import org.asaman.formats.wheel.Tag;
+import org.asaman.proof.model.FileRole;
+import org.asaman.proof.project.Compiled;
+import org.asaman.proof.project.Plan;
+import org.asaman.proof.tree.Content;
+import org.asaman.proof.tree.FilePaths;
+import org.asaman.proof.tree.FileTree;
+
+/// Machine code where the project declares something to compile. Its content is not checked.
+public final class DeclaredCode implements FileRule {
+  private static final Pattern NAME =
+      Pattern.compile("(?i).*\\.(so(\\.\\d[\\d.]*)?|pyd|dll|dylib|exe|a|lib)|[^.]+");
+  private static final List<String> MAGIC =
+      List.of(
+          "7f454c46",
+          "cffaedfe",
+          "cefaedfe",
+          "cafebabe",
+          "cafebabf",
+          "0061736d",
+          "213c617263683e0a");
+  private static final int PE_OFFSET = 0x3c;
+
+  @Override
+  public boolean explains(Sides sides, String path) {
+    Plan plan = sides.project().plan();
+    Compiled compiled = plan.compiled();
+    if (!compiled.anything()
+        || FileRole.runsAtStart(path)
+        || sides.wheel.orElseThrow().tags().stream().anyMatch(Tag::isAnyPlatform)) {
+      return false;
+    }
+    boolean named = FilePaths.module(path).filter(compiled::hasModule).isPresent();
+    if (sides.isDropped(path)) {
+      return named
+          && sides
+              .rivals(path)
+              .anyMatch(other -> sides.found.has(other) && isMachineCode(sides.found, other));
+    }
+    if (sides.expected.has(path) || !isMachineCode(sides.found, path)) {
+      return false;
+    }
+    if (named) {
+      return true;
+    }
+    if (sides
+            .rivals(path)
+            .anyMatch(other -> sides.expected.has(other) || !other.matches(".*\\.(so|pyd)"))
+        || hidesModules(sides, path)) {
+      return false;
+    }
+    String top = FilePaths.topName(path);
+    boolean own =
+        plan.owns(path) || ProjectName.normalise(top).equals(sides.release().name().value());
+    if (path.startsWith(".data/scripts/")) {
+      String name = FilePaths.topName(FilePaths.name(path));
+return compiled.hasProgram(name) || (compiled.isUnnamed() && (ProjectName.normalise(name).startsWith(sides.release().name().value()) || sides.project().code().mayUse(name) || sides.project().uses("meson-python", "scikit-build-core")));
+    }
+    return isLibrary(sides.release(), path)
+        || path.matches("[^/]+\\.dll")
+        || (own && path.matches(".*/\\.(dy)?libs/[^/]+"))
+        || (compiled.usesMypyc()
+            && (own || !path.contains("/"))
+            && FilePaths.topName(FilePaths.name(path)).endsWith("__mypyc"))
+        || (compiled.isUnnamed()
+            && (own || (top.startsWith("_") && sides.project().code().mayUse(top))));
+  }
+
+  private static boolean hidesModules(Sides sides, String path) {
+    return sides.hidesFolder(path)
+        && sides.expected.below(FilePaths.module(path).orElseThrow() + "/").stream()
+            .anyMatch(file -> file.endsWith(".py"));
+  }
+
+  @Override
+  public Optional<String> source(Sides sides, String path) {
+    return Optional.empty();
+  }
+
+  /// Whether a file is in the folder that auditwheel, delocate or delvewheel adds.
+  static boolean isLibrary(Release release, String path) {
+    String folder = FilePaths.folder(path);
+    return folder.matches("[^/]+\\.(dy)?libs/")
+        && ProjectName.normalise(folder.substring(0, folder.lastIndexOf('.')))
+            .equals(release.name().value());
+  }
+
+  /// For Linux, macOS, Windows or WebAssembly. Both name and header must fit: a Python module can
+  /// start with `MZ` too.
+  public static boolean isMachineCode(FileTree tree, String path) {
+    if (!NAME.matcher(FilePaths.name(path)).matches()) {
+      return false;
+    }
+    byte[] head = tree.head(path, 4096);
+    String text = Content.text(head);
+    if (head.length < PE_OFFSET + 4 || text.indexOf(0) < 0) {
+      return false;
+    }
+    return text.startsWith("MZ")
+        ? text.startsWith(
+            "PE\0\0", ByteBuffer.wrap(head).order(ByteOrder.LITTLE_ENDIAN).getInt(PE_OFFSET))
+        : MAGIC.stream().anyMatch(HexFormat.of().formatHex(head, 0, 8)::startsWith);
+  }
+}

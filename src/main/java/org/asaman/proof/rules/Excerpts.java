@@ -1,0 +1,84 @@
+package org.asaman.proof.rules;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import org.asaman.formats.problem.AsamanException;
+import org.asaman.proof.model.Excerpt;
+import org.asaman.proof.model.FileRole;
+import org.asaman.proof.model.Finding;
+import org.asaman.proof.model.Result;
+import org.asaman.proof.tree.Content;
+import org.asaman.proof.tree.FileTree;
+
+/// Adds the text of suspicious files to their findings. The worst findings get theirs first.
+public final class Excerpts {
+  private Excerpts() {}
+
+  private interface Source {
+    Optional<byte[]> firstBytes(String path, int count) throws IOException;
+  }
+
+  public static List<Finding> attach(List<Finding> findings, FileTree wheel) {
+    return read(
+        findings,
+        (path, count) -> wheel.has(path) ? Optional.of(wheel.head(path, count)) : Optional.empty());
+  }
+
+  /// Follows no link: its target could be a secret, and reports get published.
+  public static List<Finding> attachInstalled(List<Finding> findings, Path packages) {
+    return read(
+        findings,
+        (path, count) -> {
+          Path file = packages.resolve(path);
+          if (!Files.isRegularFile(file, LinkOption.NOFOLLOW_LINKS)
+              || !file.toRealPath().startsWith(packages.toRealPath())) {
+            return Optional.empty();
+          }
+          try (InputStream in = Files.newInputStream(file, LinkOption.NOFOLLOW_LINKS)) {
+            return Optional.of(in.readNBytes(count));
+          }
+        });
+  }
+
+  private static List<Finding> read(List<Finding> findings, Source source) {
+    List<Finding> shown = new ArrayList<>();
+    int left = Excerpt.WHEEL_KIB << 10;
+    for (Finding finding : findings.stream().sorted(Finding.WORST_FIRST).toList()) {
+      int limit = Math.min(left, Excerpt.FILE_KIB << 10);
+      Optional<byte[]> text = text(finding, source, limit + 1);
+      shown.add(finding.showing(text.map(bytes -> excerpt(bytes, limit))));
+      left -= Math.min(limit, text.map(bytes -> bytes.length).orElse(0));
+    }
+    return List.copyOf(shown);
+  }
+
+  private static Optional<byte[]> text(Finding finding, Source source, int count) {
+    if (finding.concern().result() != Result.DIFFERS) {
+      return Optional.empty();
+    }
+    try {
+      // Python runs the other lines of a .pth file that holds a NUL byte.
+      return source
+          .firstBytes(finding.member(), count)
+          .filter(bytes ->
+              (finding.member().endsWith(".pth") && finding.role() == FileRole.STARTUP)
+                  || Content.text(bytes).indexOf(0) < 0);
+    } catch (IOException e) {
+      throw AsamanException.unreadable(finding.member(), e);
+    }
+  }
+
+  private static Excerpt excerpt(byte[] bytes, int limit) {
+    return new Excerpt(
+        new String(bytes, 0, Math.min(limit, bytes.length), UTF_8).lines().toList(),
+        bytes.length > limit);
+  }
+}

@@ -1,0 +1,145 @@
+package org.asaman.proof.rules;
+
+import java.util.EnumSet;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.UnaryOperator;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.asaman.formats.python.Node;
+import org.asaman.formats.python.Node.Kind;
+import org.asaman.formats.python.PythonParser;
+import org.asaman.formats.requirements.Version;
+import org.asaman.proof.project.Metadata;
+import org.asaman.proof.project.Requires;
+import org.asaman.proof.tree.FilePaths;
+
+/// The `setup.py` that older versions of Poetry and flit add. It may only pass constants to
+/// `setup()`. Neither backend runs it, so it grants nothing.
+final class GeneratedSetup implements FileRule {
+  private static final Pattern KEYS =
+      Pattern.compile(
+          "name|version|description|long_description|author|author_email|maintainer|maintainer_email|url|packages|package_data|package_dir|py_modules|modules|install_requires|extras_require|entry_points|python_requires");
+  private static final Set<Kind> CONSTANT =
+      EnumSet.of(Kind.STRING, Kind.LIST, Kind.DICT, Kind.PAIR);
+
+  @Override
+  public boolean explains(Sides sides, String path) {
+    if (!path.equals("setup.py")
+        || !sides.isAdded(path)
+        || sides.isInstalled(path)
+        || !sides.project().uses("poetry-core", "flit-core")) {
+      return false;
+    }
+    String text = sides.found.text(path);
+    return PythonParser.parse(text)
+        .filter(_ -> !text.replace("\r\n", "\n").contains("\r"))
+        .flatMap(script -> arguments(script.parts()))
+        .filter(arguments ->
+            arguments.entrySet().stream()
+                .allMatch(argument -> isDeclared(sides, argument.getKey(), argument.getValue())))
+        .isPresent();
+  }
+
+  /// Empty unless the script is an import, assignments and one call.
+  private static Optional<Map<String, Node>> arguments(List<Node> statements) {
+    if (statements.size() < 2
+        || statements.getFirst().kind() != Kind.IMPORT
+        || !(statements.getFirst().text() + " " + statements.getFirst().part(0).text())
+            .matches("setup (setuptools|distutils\\.core)\\.setup")) {
+      return Optional.empty();
+    }
+    Map<String, Node> names = new HashMap<>();
+    for (Node statement : statements.subList(1, statements.size() - 1)) {
+      if (statement.kind() != Kind.ASSIGN
+          || !statement.text().isEmpty()
+          || statement.parts().size() != 2
+          || statement.part(0).kind() != Kind.NAME
+          || !statement.part(1).all().stream()
+              .allMatch(node -> CONSTANT.contains(node.kind()) || node.kind() == Kind.NAME)
+          || statement.part(0).text().equals("setup")
+          || names.put(statement.part(0).text(), statement.part(1)) != null) {
+        return Optional.empty();
+      }
+    }
+    Node call = statements.getLast();
+    if (call.kind() != Kind.CALL
+        || call.part(0).kind() != Kind.NAME
+        || !call.part(0).text().equals("setup")) {
+      return Optional.empty();
+    }
+    UnaryOperator<Node> value =
+        node -> node.kind() == Kind.NAME ? names.getOrDefault(node.text(), node) : node;
+    Map<String, Node> arguments = new HashMap<>();
+    for (Node argument : call.parts().subList(1, call.parts().size())) {
+      if (argument.kind() == Kind.KEYWORD) {
+        arguments.put(argument.text(), value.apply(argument.part(0)));
+      } else if (argument.kind() == Kind.UNPACK
+          && call.parts().size() == 2
+          && argument.part(0).kind() == Kind.NAME
+          && value.apply(argument.part(0)).kind() == Kind.DICT) {
+        value
+            .apply(argument.part(0))
+            .parts()
+            .forEach(pair ->
+                arguments.put(
+                    pair.part(0).kind() == Kind.STRING ? pair.part(0).text() : "",
+                    value.apply(pair.part(1))));
+      } else {
+        return Optional.empty();
+      }
+    }
+    return Optional.of(arguments);
+  }
+
+  /// Whoever runs the script by hand must get nothing that the commit does not declare.
+  private static boolean isDeclared(Sides sides, String key, Node value) {
+    if (!KEYS.matcher(key).matches()
+        || !(value.all().stream().allMatch(node -> CONSTANT.contains(node.kind()))
+            || (value.kind() == Kind.NAME && value.text().equals("None")))) {
+      return false;
+    }
+    Metadata declared = sides.project().metadata();
+    Stream<String> strings =
+        (value.kind() == Kind.DICT && !key.equals("install_requires")
+                ? value.parts().stream().map(pair -> pair.part(1))
+                : Stream.of(value))
+            .flatMap(node -> node.all().stream())
+            .filter(node -> node.kind() == Kind.STRING)
+            .map(Node::text);
+    return switch (key) {
+      case "install_requires", "extras_require" ->
+          strings
+              .map(line -> Requires.parse(line).target())
+              .allMatch(
+                  declared.requirements().possible().stream()
+                          .map(Requires::target)
+                          .collect(Collectors.toSet())
+                      ::contains);
+      case "entry_points" ->
+          strings
+              .map(line -> line.replace(" ", ""))
+              .allMatch(
+                  declared.entryPoints().possible().stream()
+                          .map(line -> line.substring(line.indexOf(']') + 1).replace(" ", ""))
+                          .collect(Collectors.toSet())
+                      ::contains);
+      case "package_dir" ->
+          strings
+              .map(FilePaths::asFolder)
+              .allMatch(
+                  sides.project().plan().files().values().stream()
+                          .flatMap(entry -> FilePaths.above(entry.source()).stream())
+                          .collect(Collectors.toSet())
+                      ::contains);
+      case "version" ->
+          strings.allMatch(
+              version -> Version.tryParse(version).equals(Optional.of(sides.release().version())));
+      default -> true;
+    };
+  }
+}

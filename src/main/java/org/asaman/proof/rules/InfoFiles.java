@@ -1,0 +1,132 @@
+package org.asaman.proof.rules;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.regex.Pattern;
+import org.asaman.formats.requirements.MetadataHeaders;
+import org.asaman.formats.wheel.WheelMetadata;
+import org.asaman.proof.tree.Content;
+import org.asaman.proof.tree.FilePaths;
+import org.asaman.proof.tree.FileTree;
+import org.asaman.proof.tree.MappedTree;
+import org.asaman.proof.tree.WheelTree;
+
+/// The files in `.dist-info` and egg-info that a build tool writes, each in its own format.
+final class InfoFiles {
+  private static final int MOST_BYTES = 16 << 20;
+  private static final Pattern READ_BY_INSTALLERS =
+      Pattern.compile(
+          "(?i)METADATA|PKG-INFO|WHEEL|RECORD|(direct_url|uv_\\w+)\\.json|(entry_points|requires|depends|namespace_packages|installed-files)\\.txt");
+  private static final Pattern WHEEL_FIELD =
+      Pattern.compile(
+          "Wheel-Version: 1\\.\\d+|Root-Is-Purelib: (?i:true|false)|(Tag|Build|Generator): .*|");
+  private static final Pattern EGG = Pattern.compile(".*\\.egg-info/[^/]+");
+
+  private InfoFiles() {}
+
+  /// The path within the metadata's folder; empty for any other file.
+  static String name(Sides sides, String path) {
+    if (sides.link != Link.SOURCE) {
+      return path.startsWith(WheelTree.INFO) ? path.substring(WheelTree.INFO.length()) : "";
+    }
+    return (path.equals("PKG-INFO") || EGG.matcher(path).matches()) && !sides.isInstalled(path)
+        ? FilePaths.name(path)
+        : "";
+  }
+
+  static boolean isReadByInstallers(String name) {
+    return READ_BY_INSTALLERS.matcher(name).matches();
+  }
+
+  /// A missing file is empty, and one that is too large has no content.
+  static Optional<byte[]> content(FileTree tree, String path) {
+    return tree.has(path) ? tree.content(path, MOST_BYTES) : Optional.of(new byte[0]);
+  }
+
+  /// RECORD lists nothing outside the wheel's folders. Uninstalling deletes whatever it lists.
+  static boolean isOwnRecord(Sides sides, String path) {
+    return name(sides, path).equals("RECORD")
+        && sides.found instanceof MappedTree(FileTree wheel, _)
+        && sides
+            .found
+            .content(path, MOST_BYTES)
+            .flatMap(WheelMetadata::recordedPaths)
+            .filter(rows -> rows.stream().allMatch(row -> isOwn(wheel, row.replace('\\', '/'))))
+            .isPresent();
+  }
+
+  private static boolean isOwn(FileTree wheel, String row) {
+    String folder = FilePaths.folder(row).replaceFirst("/__pycache__/$", "/");
+    return wheel.has(row) || (!folder.isEmpty() && !row.endsWith("/..") && wheel.hasFolder(folder));
+  }
+
+  /// WHEEL has only the usual fields. `Root-Is-Purelib` may differ if all modules move together.
+  static boolean isWheelFile(Sides sides, String path) {
+    if (!name(sides, path).equals("WHEEL")) {
+      return false;
+    }
+    boolean split =
+        sides.link == Link.REBUILD
+            && sides.found instanceof MappedTree(FileTree wheel, _)
+            && wheel.paths().stream()
+                .anyMatch(file -> file.matches("(?s)[^/]+\\.data/(pure|plat)lib/.*"));
+    Function<byte[], List<String>> root =
+        content -> MetadataHeaders.parse(content).all("Root-Is-Purelib");
+    return sides.foundIs(
+            path, content -> Content.text(content).lines().allMatch(WHEEL_FIELD.asMatchPredicate()))
+        && (!split
+            || sides.both(path, (left, right) -> root.apply(left).equals(root.apply(right))));
+  }
+
+  static boolean isSbom(Sides sides, String path) {
+    return name(sides, path).matches("sboms/.+\\.json")
+        && content(sides.found, path).filter(Content::isJson).isPresent();
+  }
+
+  static boolean isBuildNote(Sides sides, String path) {
+    String name = name(sides, path);
+    return !name.isEmpty()
+        && content(sides.found, path).filter(content -> isNote(sides, name, content)).isPresent();
+  }
+
+  private static boolean isNote(Sides sides, String name, byte[] content) {
+    String text = Content.text(content);
+    return switch (name) {
+      case "zip-safe", "not-zip-safe", "dependency_links.txt" -> text.isBlank();
+      case "top_level.txt" -> text.matches("[\\w./\r\n-]*");
+      // pkg_resources imports these.
+      case "namespace_packages.txt" ->
+          text.lines()
+              .allMatch(line ->
+                  line.isBlank()
+                      || sides.project().plan().namespaces().contains(line)
+                      || (sides.link != Link.SOURCE
+                          && sides.expected.hasFolder(line.replace('.', '/') + "/")));
+      case "DESCRIPTION.rst" -> sides.link != Link.SOURCE && Content.isPlainText(content);
+      case "DELVEWHEEL" -> text.matches("Version: [\\w.]+\\s*(Arguments: \\[.*]\\s*)?");
+      case "RECORD.p7s" ->
+          text.matches(
+              "(?s)0.{1,4}\\x06\\x09\\x2a\\x86\\x48\\x86\\xf7\\x0d\\x01\\x07.*"); // PKCS #7
+      default ->
+          name.matches("RECORD\\.jws|(pbr|metadata|scm_\\w+)\\.json") && Content.isJson(content);
+    };
+  }
+
+  /// setuptools packs what `SOURCES.txt` lists, so that must stay inside the source.
+  static boolean isEggNote(Sides sides, String path) {
+    return name(sides, path).equals("SOURCES.txt")
+        ? sides.foundIs(
+            path,
+            content ->
+                new String(content, UTF_8)
+                    .lines()
+                    .allMatch(line ->
+                        line.isEmpty()
+                            || sides.found.has(FilePaths.normal(line))
+                            || line.matches("(?!/|.*\\.\\./)[\\w./ +@-]+")))
+        : isBuildNote(sides, path);
+  }
+}

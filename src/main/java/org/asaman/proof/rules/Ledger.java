@@ -1,0 +1,128 @@
+package org.asaman.proof.rules;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.asaman.formats.problem.Printable;
+import org.asaman.proof.compare.Difference;
+import org.asaman.proof.compare.TextLines;
+import org.asaman.proof.model.Finding;
+import org.asaman.proof.model.Rule;
+import org.asaman.proof.tree.CommitFiles;
+
+/// Collects what no rule explains at the links that need no build. A later entry for a file
+/// replaces the earlier one.
+public final class Ledger {
+  private static final int MOST_FACT = 200;
+  private static final int MOST_DIFFS = 50;
+
+  private final Map<String, Finding> findings = new TreeMap<>();
+  private int diffs;
+
+  public void add(Rule rule, String path, Optional<String> fact) {
+    add(Finding.of(rule, path, fact.map(Ledger::shown)));
+  }
+
+  public void add(Finding finding) {
+    findings.put(finding.member(), finding);
+  }
+
+  public void missing(Rule rule, String path) {
+    add(new Finding(rule, path, Optional.empty(), false, true, List.of()));
+  }
+
+  public void explained(String path) {
+    findings.remove(path);
+  }
+
+  public boolean has(String path) {
+    return findings.containsKey(path);
+  }
+
+  /// The worst first.
+  public List<Finding> all() {
+    return findings.values().stream().sorted(Finding.WORST_FIRST).toList();
+  }
+
+  /// Adds a file that both sides have, with the changed lines for the first 50.
+  ///
+  /// @param member its path in the release
+  public void changed(Rule rule, Sides sides, String path, String member) {
+    Optional<byte[]> content = sides.found.content(path);
+    Optional<byte[]> source = content.flatMap(_ -> sides.expected.content(path));
+    add(
+        new Finding(
+            rule,
+            member,
+            source.flatMap(bytes -> firstAdded(content.orElseThrow(), bytes)).map(Ledger::shown),
+            true,
+            true,
+            source
+                .filter(_ -> diffs++ < MOST_DIFFS)
+                .map(bytes -> TextLines.ignoringLineEnds(member, content.orElseThrow(), bytes))
+                .orElse(List.of())));
+  }
+
+  /// Adds every requirement or entry point that only one side has. Returns whether the file has
+  /// any.
+  public boolean metadata(Sides sides, String path, String member) {
+    Optional<DeclaredMetadata.Mismatch> requirements = DeclaredMetadata.requirements(sides, path);
+    Optional<DeclaredMetadata.Mismatch> found =
+        requirements
+            .or(() -> DeclaredMetadata.entryPoints(sides, path))
+            .filter(one -> !one.isEmpty());
+    found.ifPresent(mismatch -> {
+      List<String> all =
+          Stream.concat(
+                  mismatch.added().stream(), mismatch.dropped().stream().map("without "::concat))
+              .toList();
+      String fact =
+          shown(all.getFirst()) + (all.size() > 1 ? " and " + (all.size() - 1) + " more" : "");
+      List<String> lines =
+          Stream.concat(
+                  mismatch.added().stream().map("-"::concat),
+                  mismatch.dropped().stream().map("+"::concat))
+              .map(Ledger::shown)
+              .toList();
+      boolean unchecked = mismatch.computed() && mismatch.dropped().isEmpty();
+      add(
+          new Finding(
+              unchecked
+                  ? Rule.NOT_CHECKED
+                  : sides.project().files() instanceof CommitFiles
+                      ? Rule.NOT_DECLARED_IN_COMMIT
+                      : requirements.isPresent() ? Rule.REQUIREMENTS : Rule.ENTRY_POINTS,
+              member,
+              Optional.of(unchecked ? "only a build can confirm " + fact : fact),
+              sides.found.has(path),
+              !sides.found.has(path),
+              List.of(
+                  new Difference(
+                      member,
+                      Difference.Kind.METADATA,
+                      requirements.isPresent() ? "requirements" : "entry points",
+                      "",
+                      "",
+                      lines))));
+    });
+    return found.isPresent();
+  }
+
+  public static Optional<String> firstAdded(byte[] content, byte[] source) {
+    String text = new String(content, UTF_8);
+    Set<String> known = new String(source, UTF_8).lines().collect(Collectors.toSet());
+    return text.indexOf(0) >= 0
+        ? Optional.empty()
+        : text.lines().filter(line -> !line.isBlank() && !known.contains(line)).findFirst();
+  }
+
+  public static String shown(String fact) {
+    return Printable.of(Printable.cut(fact.strip(), MOST_FACT));
+  }
+}

@@ -1,0 +1,43 @@
+package org.asaman.proof.rules;
+
+import java.util.regex.Pattern;
+import org.asaman.proof.tree.Content;
+
+/// A text with CRLF for LF, or the reverse, where that changes nothing.
+final class LineEnds implements FileRule {
+  /// The readers of these take both line ends alike, also after a backslash.
+  private static final Pattern INDIFFERENT =
+      Pattern.compile(
+          "(?is).*\\.(py[iwx]?|px[di]|[ch](pp|xx)?|cc|rs|f|f90|java|go|[cm]?js|[jt]sx?|map|s?css|html?|xml|svg|md|rst|txt|json|toml|ya?ml|cfg|ini|pot?|csv|tex|ipynb|bat|ps1)");
+
+  private static final Pattern SHELL = Pattern.compile("(?s).*\\.(ba|z|k|c|tc|fi|da)?sh");
+  private static final Pattern CONTINUED = Pattern.compile("\\\\\r?\n|<<");
+
+  @Override
+  public boolean explains(Sides sides, String path) {
+    if (!sides.found.has(path)
+        || !sides.expected.has(path)
+        || !sides.found.fingerprint(path).sameLines(sides.expected.fingerprint(path))) {
+      return false;
+    }
+    String first = Content.text(sides.found.head(path, 100)).lines().findFirst().orElse("");
+    boolean shell = SHELL.matcher(path).matches() || first.matches("#!.*sh\\b.*");
+    if (sides.found.fingerprint(path).equals(sides.expected.fingerprint(path))
+        || (!shell && INDIFFERENT.matcher(path).matches())) {
+      return true;
+    }
+    // In a shell, a backslash continues a line only before LF, and `exit` with a CR is no command.
+    boolean windows =
+        sides
+            .wheel
+            .filter(name -> name.tags().stream().allMatch(tag -> tag.platform().startsWith("win")))
+            .isPresent();
+    return sides.foundIs(
+        path,
+        content -> {
+          String text = Content.text(content);
+          return !CONTINUED.matcher(text).find()
+              && !(shell && text.contains("\r") && sides.isInstalled(path) && !windows);
+        });
+  }
+}

@@ -1,0 +1,61 @@
+package org.asaman.proof.rules;
+
+import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import org.asaman.formats.python.IniFile;
+
+/// The `setup.cfg` that setuptools writes into each sdist: the commit's options, and the tags of
+/// the version.
+final class SetupConfig implements FileRule {
+  private static final Set<String> TAGS = Set.of("tag_build", "tag_date", "tag_svn_revision");
+
+  @Override
+  public boolean explains(Sides sides, String path) {
+    if (!path.equals("setup.cfg")
+        || !sides.project().mayUseSetuptools()
+        || sides.found.content(path).isEmpty()
+        || IniFile.isAmbiguous(sides.found.text(path))) {
+      return false;
+    }
+    Optional<IniFile> found = IniFile.parse(sides.found.text(path));
+    Optional<IniFile> expected = IniFile.parse(sides.expected.text(path));
+    if (found.isEmpty() || expected.isEmpty()) {
+      return false;
+    }
+    Set<String> free =
+        TAGS.stream()
+            .filter(tag ->
+                found
+                    .get()
+                    .option("egg_info", tag)
+                    .map(value ->
+                        value.equals("0") || sides.release().version().toString().endsWith(value))
+                    .orElse(true))
+            .collect(Collectors.toSet());
+    return options(found.get(), free).equals(options(expected.get(), free));
+  }
+
+  /// Older versions write the names of options in lower case. That matters where they name
+  /// packages.
+  private static Map<List<String>, String> options(IniFile file, Set<String> free) {
+    Map<List<String>, String> all = new HashMap<>();
+    file.sections()
+        .forEach((section, options) ->
+            options.forEach((name, value) -> {
+              if (!(section.equals("egg_info") && free.contains(name))) {
+                all.merge(
+                    List.of(
+                        section,
+                        section.startsWith("options") ? name : name.toLowerCase(Locale.ROOT)),
+                    value,
+                    (one, other) -> one + "\0" + other);
+              }
+            }));
+    return all;
+  }
+}

@@ -1,0 +1,155 @@
+package org.asaman.proof.rules;
+
+import org.asaman.proof.project.EggInfo;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.BiPredicate;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.asaman.engine.index.Lazy;
+import org.asaman.formats.requirements.Release;
+import org.asaman.formats.wheel.WheelName;
+import org.asaman.proof.project.Plan;
+import org.asaman.proof.project.Project;
+import org.asaman.proof.tree.FilePaths;
+import org.asaman.proof.tree.FileTree;
+import org.asaman.proof.tree.MappedTree;
+
+/// The two trees of a link, with the same paths. The files of a wheel are at their
+/// [WheelTree#installed] paths.
+public final class Sides {
+  private static final int MOST_RIVALS = 8;
+
+  final Link link;
+
+  /// What the uploader published.
+  final FileTree found;
+
+  /// What the trusted side gives.
+  final FileTree expected;
+
+  final Optional<WheelName> wheel;
+  private final Supplier<Project> project;
+  private final Supplier<Set<String>> installedSources;
+  private final Supplier<Map<String, Set<String>>> modules = new Lazy<>(this::modules);
+  final Supplier<Map<String, List<String>>> sourcesByName =
+      new Lazy<>(
+          () -> project().files().paths().stream().collect(Collectors.groupingBy(FilePaths::name)));
+  final Supplier<EggInfo> generated = new Lazy<>(() -> EggInfo.of(project()));
+final Map<String, Map<String, String>> sourcesByContent = new HashMap<>();
+
+  private Sides(
+      Link link,
+      FileTree found,
+      FileTree expected,
+      Optional<WheelName> wheel,
+      Supplier<Project> project,
+      List<Plan> plans) {
+    this.link = link;
+    this.found = found;
+    this.expected = expected;
+    this.wheel = wheel;
+    this.project = project;
+    installedSources =
+        new Lazy<>(() ->
+            plans.stream()
+                .flatMap(plan -> plan.files().values().stream())
+                .map(Plan.Entry::source)
+                .collect(Collectors.toSet()));
+  }
+
+  /// @param published is read only to learn what a build of it would install; it grants nothing
+  public static Sides ofSource(Project published, Project commit) {
+    return new Sides(
+        Link.SOURCE,
+        published.files(),
+        commit.files(),
+        Optional.empty(),
+        () -> commit,
+        List.of(published.plan(), commit.plan()));
+  }
+
+  public static Sides ofContents(
+      WheelName name, MappedTree wheel, MappedTree planned, Project source) {
+    return new Sides(Link.CONTENTS, wheel, planned, Optional.of(name), () -> source, List.of());
+  }
+
+  public static Sides ofRebuild(
+      WheelName name, MappedTree wheel, MappedTree rebuilt, Supplier<Project> source) {
+    return new Sides(Link.REBUILD, wheel, rebuilt, Optional.of(name), source, List.of());
+  }
+
+  /// The trusted side's settings.
+  Project project() {
+    return project.get();
+  }
+
+  Release release() {
+    return wheel.map(WheelName::release).orElseGet(() -> project().release());
+  }
+
+  boolean isAdded(String path) {
+    return found.has(path) && !expected.has(path);
+  }
+
+  boolean isDropped(String path) {
+    return !found.has(path) && expected.has(path);
+  }
+
+  boolean isInstalled(String path) {
+    return link != Link.SOURCE || installedSources.get().contains(path);
+  }
+
+  /// The file of the trusted source that belongs at a path.
+  public Optional<String> source(String path) {
+    return (link == Link.SOURCE ? Optional.of(path) : project().plan().source(path))
+        .filter(project().files()::has);
+  }
+
+  boolean foundIs(String path, Predicate<byte[]> test) {
+    return found.content(path).filter(test).isPresent();
+  }
+
+  /// Tests the found and the expected content of a file that both have.
+  boolean both(String path, BiPredicate<byte[], byte[]> test) {
+    return expected.has(path)
+        && foundIs(
+            path,
+            left -> expected.content(path).filter(right -> test.test(left, right)).isPresent());
+  }
+
+  /// The other files, on either side, that Python may import as the same module.
+  Stream<String> rivals(String path) {
+    return FilePaths.module(path).stream()
+        .flatMap(module -> modules.get().getOrDefault(module, Set.of()).stream())
+        .filter(other -> !other.equals(path));
+  }
+
+  /// Whether a module would hide a folder of that name, such as a namespace package.
+  boolean hidesFolder(String path) {
+    return FilePaths.module(path)
+        .filter(module -> !path.startsWith(module + "/") && expected.hasFolder(module + "/"))
+        .isPresent();
+  }
+
+  boolean shadows(String path) {
+    return rivals(path).findAny().isPresent() || hidesFolder(path);
+  }
+
+  private Map<String, Set<String>> modules() {
+    Map<String, Set<String>> all = new HashMap<>();
+    Stream.concat(expected.paths().stream(), found.paths().stream())
+        .forEach(path ->
+            FilePaths.module(path)
+                .map(module -> all.computeIfAbsent(module, _ -> new HashSet<>()))
+                .filter(paths -> paths.size() < MOST_RIVALS || path.endsWith(".py"))
+                .ifPresent(paths -> paths.add(path)));
+    return all;
+  }
+}

@@ -1,0 +1,62 @@
+package org.asaman.proof.rules;
+
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.asaman.proof.model.FileRole;
+import org.asaman.proof.tree.Content;
+import org.asaman.proof.tree.FilePaths;
+import org.asaman.proof.tree.FileTree;
+
+/// A text in `.dist-info`, such as a licence, that comes from the source or that the wheel leaves
+/// out.
+final class SourceDocument implements FileRule {
+  @Override
+  public boolean explains(Sides sides, String path) {
+    String name = InfoFiles.name(sides, path);
+    return !name.isEmpty()
+        && !InfoFiles.isReadByInstallers(name)
+        && (sides.isDropped(path)
+            ? FileRole.of(path) == FileRole.DATA
+            : source(sides, path).isPresent());
+  }
+
+  /// Licences keep their path below `licenses/`. Older tools keep only the name.
+  @Override
+  public Optional<String> source(Sides sides, String path) {
+    if (!sides.found.has(path)) {
+      return Optional.empty();
+    }
+    FileTree files = sides.project().files();
+    String lines = sides.found.fingerprint(path).lines();
+    String name = FilePaths.name(path);
+    Optional<String> kept =
+        Optional.of(path.replaceFirst("^\\.dist-info/licenses/", ""))
+            .filter(source -> files.has(source) && files.fingerprint(source).lines().equals(lines));
+    if (FileRole.of(path) != FileRole.DATA || Content.isProgram(sides.found.head(path, 4))) {
+      return kept.filter(source ->
+          sides.project().isLicence(source)
+              || source.matches("(LICEN[CS]E|COPYING|NOTICE|AUTHORS)[^/]*"));
+    }
+    return kept.or(() ->
+        (name.equals("LICENSE.txt")
+                ? Stream.of(name, "LICENSE", "LICENCE", "LICENSE.md", "LICENSE.rst")
+                : Stream.of(name))
+            .flatMap(one ->
+                Stream.ofNullable(
+                    sides.sourcesByContent.computeIfAbsent(one, _ -> named(sides, one)).get(lines)))
+            .findFirst());
+  }
+
+  private static Map<String, String> named(Sides sides, String name) {
+    FileTree files = sides.project().files();
+    List<String> paths = sides.sourcesByName.get().getOrDefault(name, List.of());
+    files.prefetch(paths);
+    return paths.stream()
+        .collect(
+            Collectors.toMap(
+                path -> files.fingerprint(path).lines(), path -> path, (first, _) -> first));
+  }
+}

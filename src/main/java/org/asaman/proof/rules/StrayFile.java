@@ -1,0 +1,58 @@
+package org.asaman.proof.rules;
+
+import java.util.Set;
+import java.util.regex.Pattern;
+import org.asaman.proof.project.Project;
+import org.asaman.proof.tree.Content;
+import org.asaman.proof.tree.FilePaths;
+
+/// A file that can reach neither the build nor the installed code, such as a leftover among the
+/// docs. Changed code never is one, not even a test.
+final class StrayFile implements FileRule {
+  private static final Pattern DEVELOPMENT =
+      Pattern.compile(
+          "_?tests?|testing|docs?|examples?|benchmarks?|\\.(\\w+_cache|idea|vscode|tox|nox|github|hypothesis)");
+  private static final Set<String> LOCKS = Set.of("uv.lock", "poetry.lock", "pdm.lock");
+  private static final Pattern PLAIN_TOOLS =
+      Pattern.compile(
+          "hatchling|hatch-vcs|hatch-fancy-pypi-readme|flit-core|poetry-core|pdm-backend|uv-build|setuptools(-scm)?|wheel");
+
+  @Override
+  public boolean explains(Sides sides, String path) {
+    Project project = sides.project();
+    String top = path.split("/", 2)[0];
+    if (!sides.found.has(path)
+        || sides.isInstalled(path)
+        || path.endsWith(".pth")
+        || path.contains("-info/")
+        || project.code().mayUse(top)) {
+      return false;
+    }
+    boolean text = sides.foundIs(path, Content::isPlainText);
+    boolean described =
+        project.pyproject().at("project").isText("readme")
+            && FilePaths.normal(project.pyproject().at("project").text("readme")).equals(path);
+    if (!sides.isAdded(path)
+        && (described
+            || !text
+            || !(LOCKS.contains(path) || path.endsWith(".md") || path.endsWith(".rst")))) {
+      return false;
+    }
+    if (FilePaths.isDocument(path)) {
+      return text;
+    }
+    if (project.read().contains(path) || project.plan().isInPackage(path)) {
+      return false;
+    }
+    // Only plug-ins read a lock or another tool's settings, and they must be build requirements.
+    boolean plain =
+        !project.plan().isOpen()
+            && project.code().files().isEmpty()
+            && project.tools().allMatch(PLAIN_TOOLS.asMatchPredicate());
+    if (LOCKS.contains(path)) {
+      return text && plain && !project.metadata().requirements().open();
+    }
+    return (DEVELOPMENT.matcher(top).matches() && !top.equals(path))
+        || (plain && top.startsWith(".") && !top.matches("(?i)\\.(git|hg)(ignore)?"));
+  }
+}

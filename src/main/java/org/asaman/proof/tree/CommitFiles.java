@@ -1,0 +1,200 @@
+package org.asaman.proof.tree;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Deque;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.NavigableSet;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+import org.asaman.engine.git.CommitTree;
+import org.asaman.engine.git.CommitTree.Entry;
+import org.asaman.engine.git.CommitTree.Mode;
+import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.Problem;
+
+/// The files of a project's folder in a commit. Links are followed inside the repository.
+///
+/// Content that the release has too is taken from there, so git fetches only what differs.
+public final class CommitFiles implements FileTree {
+  private static final int MOST_LINKS = 16;
+  private static final int MOST_FILES = 500_000;
+  private static final int MOST_TARGET_BYTES = 4096;
+
+  private final CommitTree tree;
+  private final String folder;
+  private final ReleaseFiles release;
+  private final NavigableMap<String, Entry> files = new TreeMap<>();
+  private final Map<String, String> submodules = new TreeMap<>();
+  private int visited;
+
+  /// @param folder of the project in the repository; empty for the top
+  public CommitFiles(CommitTree tree, String folder, ReleaseFiles release) {
+    this.tree = tree;
+    this.folder = FilePaths.asFolder(folder);
+    this.release = release;
+    list(this.folder, "", true);
+    enter(path -> release.files().hasFolder(path + "/"));
+    // Backends pack the nearest licence or `.gitignore` of a folder above the project.
+    for (String outer : FilePaths.above(this.folder)) {
+      for (Entry entry : tree.list(FilePaths.normal(outer))) {
+        String name = FilePaths.name(entry.path());
+        if (FilePaths.isDocument(name) || name.equals(".gitignore")) {
+          resolve(entry.path())
+              .filter(Entry::isBlob)
+              .ifPresent(file -> files.putIfAbsent(name, file));
+        }
+      }
+    }
+  }
+
+  /// Adds the files of these submodules, which git must fetch first. Returns whether there were
+  /// any.
+  public boolean enter(Predicate<String> wanted) {
+    List<String> chosen = submodules.keySet().stream().filter(wanted).toList();
+    for (String path : chosen) {
+      list(Objects.requireNonNull(submodules.remove(path)) + "/", path + "/", true);
+    }
+    if (!chosen.isEmpty()) {
+      enter(wanted);
+    }
+    return !chosen.isEmpty();
+  }
+
+  private void list(String place, String path, boolean followsFolders) {
+    List<Entry> links = new ArrayList<>();
+    tree.walk(
+        FilePaths.normal(place),
+        entry -> {
+          if (++visited > MOST_FILES) {
+            throw new AsamanException(
+                new Problem.BadArchive(
+                    "the commit", path, "exceeds the limit of " + MOST_FILES + " files"));
+          }
+          String name = path + entry.path().substring(place.length());
+          if (entry.mode() == Mode.LINK) {
+            links.add(entry);
+          } else if (entry.mode() == Mode.SUBMODULE) {
+            submodules.put(name, entry.path());
+          } else {
+            files.put(name, entry);
+          }
+        });
+    tree.prefetch(links);
+    for (Entry link : links) {
+      String name = path + link.path().substring(place.length());
+      resolve(link.path())
+          .ifPresent(target -> {
+            String targetFolder = FilePaths.asFolder(target.path());
+            if (target.isBlob()) {
+              files.put(name, target);
+            } else if (followsFolders && !link.path().startsWith(targetFolder)) {
+              list(targetFolder, name + "/", path.isEmpty());
+            }
+          });
+    }
+  }
+
+  /// Follows links as a file system does: `..` after a linked folder leads above its target.
+  private Optional<Entry> resolve(String path) {
+    Deque<String> rest = new ArrayDeque<>(List.of(path.split("/")));
+    String here = "";
+    int links = 0;
+    while (!rest.isEmpty()) {
+      String next = FilePaths.join(here, rest.pop());
+      Optional<Entry> entry = tree.entry(next);
+      if (entry.isPresent() && entry.get().mode() != Mode.LINK) {
+        here = next;
+        continue;
+      }
+      Optional<String> target = entry.flatMap(this::target);
+      if (target.isEmpty() || ++links > MOST_LINKS) {
+        return Optional.empty();
+      }
+      List.of(target.get().split("/")).reversed().forEach(rest::push);
+    }
+    return tree.entry(here);
+  }
+
+  private Optional<String> target(Entry link) {
+    return tree.content(link, MOST_TARGET_BYTES)
+        .map(bytes -> new String(bytes, UTF_8))
+        .filter(text -> !text.startsWith("/"));
+  }
+
+  /// The text of a link, if the commit has one at this path.
+  public Optional<String> link(String path) {
+    return tree.entry(folder + path)
+        .filter(entry -> entry.mode() == Mode.LINK)
+        .flatMap(this::target);
+  }
+
+  public boolean isSubmodule(String path) {
+    return tree.entry(folder + path).filter(entry -> entry.mode() == Mode.SUBMODULE).isPresent();
+  }
+
+  /// The submodule that a path lies in, if git could not fetch it.
+  public Optional<CommitTree.Submodule> unavailable(String path) {
+    return tree.submodule(folder + path).filter(module -> module.unavailable().isPresent());
+  }
+
+  /// The folders above this one that have a file of this name, the nearest first.
+  public List<CommitFiles> outer(Collection<String> names) {
+    return FilePaths.above(folder).stream()
+        .filter(outer -> names.stream().anyMatch(name -> tree.entry(outer + name).isPresent()))
+        .map(outer -> new CommitFiles(tree, outer, release))
+        .toList();
+  }
+
+  public CommitTree commit() {
+    return tree;
+  }
+
+  /// Empty, or with its last slash.
+  public String folder() {
+    return folder;
+  }
+
+  @Override
+  public NavigableSet<String> paths() {
+    return files.navigableKeySet();
+  }
+
+  @Override
+  public Fingerprint fingerprint(String path) {
+    String id = Objects.requireNonNull(files.get(path), path).id();
+    return release
+        .withId(id)
+        .map(release.files()::fingerprint)
+        .or(() -> content(path).map(Fingerprint::of))
+        .orElseGet(() -> new Fingerprint(id, id, MOST_TEXT + 1L)); // equals no file of the release
+  }
+
+  @Override
+  public Optional<byte[]> content(String path, int most) {
+    int limit = Math.min(most, MOST_TEXT);
+    return Optional.ofNullable(files.get(path))
+        .flatMap(entry ->
+            release
+                .withId(entry.id())
+                .map(same -> release.files().content(same, limit))
+                .orElseGet(() -> tree.content(entry, limit)));
+  }
+
+  @Override
+  public void prefetch(Collection<String> paths) {
+    tree.prefetch(
+        paths.stream()
+            .flatMap(path -> Stream.ofNullable(files.get(path)))
+            .filter(entry -> release.withId(entry.id()).isEmpty())
+            .toList());
+  }
+}

@@ -1,0 +1,202 @@
+package org.asaman.proof.tree;
+
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.RandomAccessFile;
+import java.io.SequenceInputStream;
+import java.nio.channels.Channels;
+import java.nio.channels.FileChannel;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.NavigableSet;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.regex.Pattern;
+import org.asaman.engine.store.Store;
+import org.asaman.formats.archive.Limits;
+import org.asaman.formats.archive.MemberSink;
+import org.asaman.formats.archive.SourceArchive;
+import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.Problem;
+import org.jspecify.annotations.Nullable;
+
+/// The files of a source distribution, by path below its top folder. Links are followed.
+///
+/// One pass hashes every file, and keeps those that a check is likely to read. The first request
+/// for any other file copies the content to a temporary file, so the archive must stay in place.
+public final class SdistTree implements FileTree, AutoCloseable {
+  private static final int MOST_KEPT = 8 << 20;
+  private static final int MOST_KEPT_FILE = 512 << 10;
+  private static final int MOST_LINKED = 100_000;
+  private static final Pattern LIKELY =
+      Pattern.compile(
+          "[^/]*|.*(\\.egg-info/.*|/meson\\.build|/Cargo\\.toml|ignore|version[^/]*)|req.*");
+
+  private final String fileName;
+  private final Path archive;
+  private final Store store;
+  private final Map<String, String> links = new TreeMap<>();
+  private final NavigableMap<String, Fingerprint> files = new TreeMap<>();
+  private final Map<Fingerprint, byte[]> kept = new HashMap<>();
+  private final Map<Fingerprint, Long> offsets = new HashMap<>();
+  private long keptBytes;
+  private @Nullable Path copy;
+
+  private SdistTree(String fileName, Path archive, Store store) {
+    this.fileName = fileName;
+    this.archive = archive;
+    this.store = store;
+  }
+
+  /// @throws AsamanException if the archive is malformed or too large
+  public static SdistTree read(String fileName, Path archive, Store store) {
+    SdistTree sdist = new SdistTree(fileName, archive, store);
+    sdist.links.putAll(sdist.pass(sdist::add));
+    sdist.follow();
+    sdist.follow(); // links to links
+    return sdist;
+  }
+
+  /// The target of each link, as a path below the top folder.
+  public Map<String, String> links() {
+    return Collections.unmodifiableMap(links);
+  }
+
+  @Override
+  public NavigableSet<String> paths() {
+    return files.navigableKeySet();
+  }
+
+  @Override
+  public Fingerprint fingerprint(String path) {
+    return Objects.requireNonNull(files.get(path), path);
+  }
+
+  @Override
+  public Optional<byte[]> content(String path, int most) {
+    Fingerprint file = files.get(path);
+    if (file == null || file.size() > Math.min(most, MOST_TEXT)) {
+      return Optional.empty();
+    }
+    if (kept.containsKey(file)) {
+      return Optional.of(kept.get(file));
+    }
+    try (RandomAccessFile in = new RandomAccessFile(copy().toFile(), "r")) {
+      byte[] content = new byte[(int) file.size()];
+      in.seek(Objects.requireNonNull(offsets.get(file)));
+      in.readFully(content);
+      return Optional.of(content);
+    } catch (IOException e) {
+      throw store.failed(e);
+    }
+  }
+
+  private Path copy() throws IOException {
+    if (copy == null) {
+      copy = store.temporaryFolder("sdist");
+      try (FileChannel out =
+          FileChannel.open(
+              copy.resolve("content"), StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
+        pass((path, in) -> {
+          Fingerprint file = fingerprint(path);
+          if (file.size() <= MOST_TEXT && offsets.putIfAbsent(file, out.position()) == null) {
+            in.transferTo(Channels.newOutputStream(out));
+          }
+        });
+      }
+    }
+    return copy.resolve("content");
+  }
+
+  private void add(String path, InputStream in) throws IOException {
+    if (keptBytes > MOST_KEPT || !LIKELY.matcher(path).matches()) {
+      files.put(path, Fingerprint.of(in));
+      return;
+    }
+    byte[] head = in.readNBytes(MOST_KEPT_FILE);
+    Fingerprint file = Fingerprint.of(new SequenceInputStream(new ByteArrayInputStream(head), in));
+    files.put(path, file);
+    if (file.size() == head.length) {
+      kept.put(file, head);
+      keptBytes += head.length;
+    }
+  }
+
+  private void follow() {
+    int count = 0;
+    for (Map.Entry<String, String> link : links.entrySet()) {
+      String target = link.getValue();
+      for (String path : has(target) ? List.of(target) : List.copyOf(below(target + "/"))) {
+        if (++count > MOST_LINKED) {
+          throw refused(link.getKey(), "links to more than " + MOST_LINKED + " files");
+        }
+        files.put(link.getKey() + path.substring(target.length()), fingerprint(path));
+      }
+    }
+  }
+
+  private AsamanException refused(String path, String what) {
+    return new AsamanException(new Problem.BadArchive(fileName, path, what));
+  }
+
+  /// Takes the content of one file.
+  public interface FileReader {
+    void read(String path, InputStream content) throws IOException;
+  }
+
+  /// Reads every regular file, and returns the target of each link.
+  public Map<String, String> pass(FileReader reader) {
+    Map<String, String> found = new TreeMap<>();
+    SourceArchive.read(
+        fileName,
+        archive,
+        Limits.DEFAULT,
+        new MemberSink() {
+          private String top = "";
+
+          @Override
+          public void directory(String path) {}
+
+          @Override
+          public void file(String path, boolean executable, InputStream content)
+              throws IOException {
+            reader.read(inner(path), content);
+          }
+
+          @Override
+          public void symlink(String path, String target) {
+            found.put(inner(path), FilePaths.normal(FilePaths.folder(inner(path)) + target));
+          }
+
+          @Override
+          public void hardLink(String path, String existing) {
+            found.put(inner(path), inner(existing));
+          }
+
+          private String inner(String path) {
+            if (top.isEmpty()) {
+              top = FilePaths.top(path);
+            }
+            if (top.isEmpty() || !path.startsWith(top)) {
+              throw refused(path, "is outside the top folder of the source");
+            }
+            return path.substring(top.length());
+          }
+        });
+    return found;
+  }
+
+  @Override
+  public void close() {
+    if (copy != null) {
+      store.discard(copy);
+    }
+  }
+}

@@ -1,0 +1,142 @@
+package org.asaman.proof.tree;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.Locale;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.NavigableSet;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.asaman.formats.archive.Limits;
+import org.asaman.formats.archive.ZipArchive;
+import org.asaman.formats.archive.ZipMember;
+import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.requirements.ProjectName;
+import org.asaman.formats.requirements.Release;
+import org.asaman.formats.requirements.Version;
+
+/// The files of an open wheel.
+public final class WheelTree implements FileTree, AutoCloseable {
+  /// The wheel's own `.dist-info` folder among its [#installed] paths.
+  public static final String INFO = ".dist-info/";
+
+  /// What is installed outside `site-packages`, such as `.data/scripts/`.
+  public static final String DATA = ".data/";
+
+  /// Files are streamed, so a wheel may be larger than one that is rebuilt.
+  private static final Limits LIMITS =
+      new Limits(
+          16L << 30, Limits.DEFAULT.members(), Limits.DEFAULT.ratio(), Duration.ofMinutes(10));
+
+  private static final Pattern LIBRARY = Pattern.compile("(?s)(purelib|platlib)/([^./].*)");
+
+  private final ZipArchive archive;
+  private final TreeMap<String, ZipMember> members = new TreeMap<>();
+  private final Map<String, Fingerprint> fingerprints = new HashMap<>();
+
+  /// @param name what a refusal calls the wheel
+  public WheelTree(String name, Path wheel) {
+    archive = ZipArchive.open(name, wheel, LIMITS);
+    archive.members().stream()
+        .filter(member -> !member.directory())
+        .forEach(member -> members.put(member.name(), member));
+  }
+
+  @Override
+  public NavigableSet<String> paths() {
+    return members.navigableKeySet();
+  }
+
+  public boolean isLink(String path) {
+    ZipMember member = members.get(path);
+    return member != null && member.symlink();
+  }
+
+  /// The first `.dist-info` folder that is named like the release, or else the usual name.
+  public String infoFolder(Release release) {
+    return paths().stream()
+        .filter(path -> path.contains(INFO))
+        .map(FilePaths::top)
+        .filter(top ->
+            top.endsWith(INFO) && names(top.substring(0, top.length() - INFO.length()), release))
+        .findFirst()
+        .orElse(release.name().value().replace('-', '_') + "-" + release.version() + INFO);
+  }
+
+  private static boolean names(String stem, Release release) {
+    int dash = stem.lastIndexOf('-');
+    return dash > 0
+        && ProjectName.normalise(stem.substring(0, dash)).equals(release.name().value())
+        && Version.tryParse(stem.substring(dash + 1)).equals(Optional.of(release.version()));
+  }
+
+  /// The files by where they get installed: relative to `site-packages`, or below [#INFO] or
+  /// [#DATA]. Leaves out each file whose place installers or systems disagree on.
+  public MappedTree installed(Release release) {
+    String info = infoFolder(release);
+    // uv moves only the files of the folder that is spelled like `.dist-info`.
+    String data = info.substring(0, info.length() - INFO.length()) + DATA;
+    NavigableMap<String, String> places = new TreeMap<>();
+    for (String path : paths()) {
+      String top = FilePaths.top(path).toLowerCase(Locale.ROOT);
+      if (path.startsWith(info)) {
+        places.put(INFO + path.substring(info.length()), path);
+      } else if (!top.equals(INFO) && !top.endsWith(DATA)) {
+        places.put(path, path);
+      }
+    }
+    // Some systems keep `purelib` and `platlib` apart, so a package must be in one of them.
+    Map<String, String> schemes = new HashMap<>();
+    places.keySet().forEach(path -> schemes.put(FilePaths.topName(path), ""));
+    for (String path : below(data)) {
+      String inner = path.substring(data.length());
+      Matcher library = LIBRARY.matcher(inner);
+      if (!library.matches()) {
+        places.put(DATA + inner, path);
+      } else if (schemes
+          .computeIfAbsent(FilePaths.topName(library.group(2)), _ -> library.group(1))
+          .equals(library.group(1))) {
+        places.put(library.group(2), path);
+      }
+    }
+    return new MappedTree(this, places);
+  }
+
+  @Override
+  public Optional<byte[]> content(String path, int most) {
+    ZipMember member = members.get(path);
+    return member == null || member.size() > most
+        ? Optional.empty()
+        : Optional.of(head(path, most));
+  }
+
+  @Override
+  public InputStream open(String path) {
+    return archive.read(Objects.requireNonNull(members.get(path)));
+  }
+
+  @Override
+  public Fingerprint fingerprint(String path) {
+    return fingerprints.computeIfAbsent(
+        path,
+        _ -> {
+          try (InputStream in = open(path)) {
+            return Fingerprint.of(in);
+          } catch (IOException e) {
+            throw AsamanException.unreadable(path, e);
+          }
+        });
+  }
+
+  @Override
+  public void close() {
+    archive.close();
+  }
+}

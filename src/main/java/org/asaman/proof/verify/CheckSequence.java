@@ -1,0 +1,77 @@
+package org.asaman.proof.verify;
+
+import java.util.List;
+import java.util.Optional;
+import org.asaman.formats.requirements.Hash;
+import org.asaman.formats.requirements.Release;
+import org.asaman.proof.check.rebuild.Reproducer;
+import org.asaman.proof.model.ContentOutcome;
+import org.asaman.proof.model.Original;
+import org.asaman.proof.model.Result;
+import org.asaman.proof.model.VerificationResult;
+
+/// The checks of one wheel, in order: its contents, its rebuild, and its source's commit. A lock,
+/// the server and a build record all go through here.
+record CheckSequence(
+    QuickCheck quick, RebuildCheck rebuilds, Optional<RepositoryRun> repositories, Policy policy) {
+  /// How the link from the source distribution to the wheel is decided.
+  enum Depth {
+    /// By the contents, or by a rebuild that is already known.
+    CONTENTS,
+    REBUILD,
+    /// Ignores a cached rebuild.
+    REBUILD_AGAIN
+  }
+
+  /// @param compared the result of [#quick]; empty if trusted builders or a recipe replace it
+  VerificationResult check(
+      Original wheel,
+      Optional<VerificationResult> compared,
+      Depth depth,
+      Reproducer.Siblings siblings)
+      throws InterruptedException {
+    Optional<ContentOutcome> contents = compared.flatMap(VerificationResult::contents);
+    VerificationResult result =
+        switch (compared.filter(one -> isWrongDownload(wheel, one)).isPresent()
+            ? Depth.CONTENTS
+            : depth) {
+          case CONTENTS -> withKnownRebuild(wheel, compared.orElseThrow());
+          case REBUILD -> rebuilds.check(wheel, siblings, contents);
+          case REBUILD_AGAIN -> rebuilds.withoutCache(wheel, siblings, contents);
+        };
+    return withCommit(result, wheel);
+  }
+
+  VerificationResult withCommit(VerificationResult result, Original wheel)
+      throws InterruptedException {
+    return repositories.isPresent() ? result.with(repositories.get().ofWheel(wheel)) : result;
+  }
+
+  /// The last link alone, for the source distributions with these hashes.
+  VerificationResult withCommit(VerificationResult result, Release release, List<Hash> sdists)
+      throws InterruptedException {
+    return repositories.isPresent()
+        ? result.with(repositories.get().ofSource(release, sdists))
+        : result;
+  }
+
+  /// A second download must not hide that the index sent other bytes than it lists.
+  private boolean isWrongDownload(Original wheel, VerificationResult compared) {
+    return compared.isAltered()
+        && wheel instanceof Original.Published published
+        && rebuilds.cache().store().named(published.sha256()).isEmpty();
+  }
+
+  /// An earlier or trusted rebuild decides if it found a difference, or passes where the comparison
+  /// does not.
+  private VerificationResult withKnownRebuild(Original wheel, VerificationResult compared) {
+    boolean passes = policy.decide(compared) instanceof Decision.Passes;
+    return rebuilds
+        .known(wheel)
+        .filter(_ -> !compared.isAltered())
+        .filter(known ->
+            known.result() == Result.DIFFERS || (!passes && !policy.decide(known).isFailure()))
+        .map(known -> compared.contents().map(known::with).orElse(known))
+        .orElse(compared);
+  }
+}

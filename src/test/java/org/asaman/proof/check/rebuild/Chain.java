@@ -1,0 +1,95 @@
+package org.asaman.proof.check.rebuild;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
+import java.io.BufferedOutputStream;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+import java.util.zip.ZipEntry;
+import java.util.zip.ZipOutputStream;
+import org.asaman.engine.git.Clone;
+import org.asaman.engine.git.CodeHosts;
+import org.asaman.engine.git.CommitTree;
+import org.asaman.engine.git.GitCache;
+import org.asaman.engine.git.Refs;
+import org.asaman.engine.git.Remote;
+import org.asaman.engine.store.Store;
+import org.asaman.formats.requirements.Release;
+import org.asaman.formats.wheel.WheelName;
+import org.asaman.proof.check.content.ContentCheck;
+import org.asaman.proof.check.source.SourceComparison;
+import org.asaman.proof.model.Finding;
+import org.asaman.proof.model.Result;
+import org.asaman.proof.project.Project;
+import org.asaman.proof.tree.ReleaseFiles;
+import org.asaman.proof.tree.SdistTree;
+import org.asaman.proof.tree.WheelTree;
+
+/// Runs the checks of each link on `demo` 1.0. Files are maps of texts, with one character for each
+/// byte.
+public final class Chain {
+  public static final Release RELEASE = Release.parse("demo==1.0");
+
+  private Chain() {}
+
+  public static Path zip(Path folder, String top, Map<String, String> files) throws IOException {
+    Path path = Files.createTempFile(folder, "", ".zip");
+    try (ZipOutputStream out =
+        new ZipOutputStream(new BufferedOutputStream(Files.newOutputStream(path)))) {
+      for (Map.Entry<String, String> file : files.entrySet()) {
+        out.putNextEntry(new ZipEntry(top + file.getKey()));
+        out.write(file.getValue().getBytes(ISO_8859_1));
+      }
+    }
+    return path;
+  }
+
+  public static SdistTree sdist(Store store, Path sdist) {
+    return SdistTree.read(sdist.getFileName().toString(), sdist, store);
+  }
+
+  public static List<Finding> quick(Store store, Path sdist, WheelName name, Path wheel) {
+    try (SdistTree source = sdist(store, sdist);
+        WheelTree files = new WheelTree(name.fileName(), wheel)) {
+      return ContentCheck.compare(name, files, Project.read(source, RELEASE)).findings();
+    }
+  }
+
+  public static List<Finding> rebuild(
+      Store store, Path sdist, WheelName name, Path wheel, Path built) {
+    try (SdistTree source = sdist(store, sdist);
+        WheelTree left = new WheelTree("published", wheel);
+        WheelTree right = new WheelTree("rebuilt", built)) {
+      WheelPair pair =
+          new WheelPair(
+              name, left, right, new SdistContent(Map.of()), () -> Project.read(source, RELEASE));
+      return Findings.of(pair, WheelFacts.of(wheel), WheelFacts.of(built), List.of()).stream()
+          .filter(finding -> finding.concern().result() == Result.DIFFERS)
+          .toList();
+    }
+  }
+
+  /// @param repository has one commit
+  public static List<Finding> repository(Store store, Path repository, Path sdist, Path wheel)
+      throws Exception {
+    try (Clone copy =
+            new GitCache(store, Map.of("PATH", System.getenv("PATH")), new CodeHosts(List.of()))
+                .open(new Remote(repository.toString(), true));
+        ReleaseFiles files = ReleaseFiles.read(sdist.getFileName().toString(), sdist, store);
+        WheelTree installed = new WheelTree("wheel", wheel)) {
+      List<Refs.Ref> branches = copy.refs().branches();
+      copy.fetchHistory(branches);
+      CommitTree tree =
+          copy.files(copy.commit(branches.getFirst().commit()).orElseThrow(), Optional.empty());
+      SourceComparison.Outcome outcome = SourceComparison.compare(RELEASE, files, tree, "");
+      return Stream.of(outcome.findings(), outcome.unchecked(), outcome.strays().in(installed))
+          .flatMap(List::stream)
+          .toList();
+    }
+  }
+}

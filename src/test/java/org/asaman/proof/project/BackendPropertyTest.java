@@ -1,0 +1,162 @@
+package org.asaman.proof.project;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.TreeMap;
+import org.asaman.engine.git.Repositories;
+import org.asaman.engine.store.Store;
+import org.asaman.formats.wheel.WheelName;
+import org.asaman.proof.check.rebuild.Chain;
+import org.asaman.proof.model.Finding;
+import org.asaman.proof.model.ResultText;
+import org.asaman.proof.tree.Content;
+import org.asaman.proof.tree.FilePaths;
+import org.asaman.proof.tree.FileTree;
+import org.asaman.proof.tree.SdistTree;
+import org.asaman.proof.tree.WheelTree;
+import org.assertj.core.api.SoftAssertions;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/// The real backend judges its model, on random projects. `-Dcases=300` runs the long form, and
+/// `-Dseed=N` other projects.
+class BackendPropertyTest {
+  private static final int CASES = Integer.getInteger("cases", 4);
+  private static final int SEED = Integer.getInteger("seed", 1);
+
+  @TempDir static Path tools;
+  @TempDir Path folder;
+
+  @BeforeAll
+  static void installBackends() throws Exception {
+    run("python3", "-m", "venv", tools.toString());
+    run(tools + "/bin/pip", "install", "-q", "--no-deps", "-r", "src/test/python/backends.txt");
+  }
+
+  private static void run(String... command) throws Exception {
+    Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
+    String output = new String(process.getInputStream().readAllBytes(), UTF_8);
+    assertThat(process.waitFor()).as("%s", output).isZero();
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"setuptools", "hatchling", "flit", "poetry", "pdm", "uv", "maturin"})
+  void plansWhatTheBackendBuildsAndPassesNothingElse(String backend) throws Exception {
+    run(
+        tools + "/bin/python",
+        "src/test/python/random_projects.py",
+        backend,
+        "" + SEED,
+        "" + CASES,
+        folder.toString());
+    SoftAssertions softly = new SoftAssertions();
+    try (Store store = Store.open(folder.resolve("store"))) {
+      for (int i = 0; i < CASES; i++) {
+        check(
+            softly,
+            store,
+            folder.resolve("" + i),
+            new Random(SEED + i),
+            backend + ", seed " + SEED + ", project " + i);
+      }
+    }
+    softly.assertAll();
+  }
+
+  private void check(SoftAssertions softly, Store store, Path project, Random random, String label)
+      throws Exception {
+    Path repository = project.resolve("repository");
+    Repositories.commit(repository);
+    Path sdist = project.resolve("honest/demo-1.0.tar.gz");
+    Path wheel = project.resolve("honest/wheel.zip");
+    WheelName name = WheelName.parse(Files.readString(project.resolve("honest/name")));
+    String about = label + "\n" + Files.readString(project.resolve("settings"));
+    Map<String, String> honest = installed(wheel);
+    Map<String, String> sources;
+    try (SdistTree source = Chain.sdist(store, sdist)) {
+      Plan plan = Project.read(source, Chain.RELEASE).plan();
+      sources = texts(source);
+      softly.assertThat(plan.isOpen()).as(about).isFalse();
+      softly
+          .assertThat(plan.files().keySet())
+          .as(about)
+          .containsExactlyInAnyOrderElementsOf(
+              honest.keySet().stream()
+                  .filter(path -> !honest.get(path).startsWith("\177ELF"))
+                  .toList());
+    }
+    softly.assertThat(names(Chain.quick(store, sdist, name, wheel))).as(about).isEmpty();
+    softly.assertThat(names(Chain.repository(store, repository, sdist, wheel))).as(about).isEmpty();
+    for (int i = 0; i < 8; i++) {
+      Path changed = Chain.zip(folder, "", changed(wheel, sources, random));
+      if (Chain.quick(store, sdist, name, changed).isEmpty()) {
+        softly.assertThat(installed(changed)).as("changed wheel of " + about).isEqualTo(honest);
+      }
+    }
+    Path otherSdist = project.resolve("changed/demo-1.0.tar.gz");
+    Path otherWheel = project.resolve("changed/wheel.zip");
+    if (Files.exists(otherWheel)
+        && Chain.quick(store, otherSdist, name, otherWheel).isEmpty()
+        && Chain.repository(store, repository, otherSdist, otherWheel).isEmpty()) {
+      softly
+          .assertThat(code(installed(otherWheel)))
+          .as("changed sdist of " + about)
+          .isEqualTo(code(honest));
+    }
+  }
+
+  private static List<String> names(List<Finding> findings) {
+    return findings.stream().map(one -> one.member() + " " + ResultText.what(one)).toList();
+  }
+
+  /// Two builds of a program need not have the same bytes.
+  private static Map<String, String> code(Map<String, String> files) {
+    Map<String, String> code = new TreeMap<>(files);
+    code.replaceAll((_, text) -> text.startsWith("\177ELF") ? "" : text);
+    return code;
+  }
+
+  /// Adds, drops, moves or swaps a file. Machine code is not checked, so it stays.
+  private static Map<String, String> changed(
+      Path wheel, Map<String, String> sources, Random random) {
+    try (WheelTree tree = new WheelTree("wheel", wheel)) {
+      Map<String, String> files = texts(tree);
+      List<String> paths =
+          files.keySet().stream()
+              .filter(path -> !Finding.isInfo(path) && !files.get(path).startsWith("\177ELF"))
+              .toList();
+      String path = paths.get(random.nextInt(paths.size()));
+      String source = List.copyOf(sources.keySet()).get(random.nextInt(sources.size()));
+      switch (random.nextInt(5)) {
+        case 0 -> files.put(source.replaceFirst("^src/", ""), sources.get(source));
+        case 1 -> files.put(FilePaths.folder(path) + FilePaths.name(source), sources.get(source));
+        case 2 -> files.remove(path);
+        case 3 -> files.put("demo/moved/" + FilePaths.name(path), files.remove(path));
+        default -> files.put(path, sources.get(source));
+      }
+      return files;
+    }
+  }
+
+  private static Map<String, String> installed(Path wheel) {
+    try (WheelTree tree = new WheelTree("wheel", wheel)) {
+      Map<String, String> files = texts(tree.installed(Chain.RELEASE));
+      files.keySet().removeIf(path -> path.startsWith(WheelTree.INFO));
+      return files;
+    }
+  }
+
+  private static Map<String, String> texts(FileTree tree) {
+    Map<String, String> texts = new TreeMap<>();
+    tree.paths().forEach(path -> texts.put(path, Content.text(tree.head(path, Integer.MAX_VALUE))));
+    return texts;
+  }
+}

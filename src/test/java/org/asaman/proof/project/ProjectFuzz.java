@@ -1,0 +1,61 @@
+package org.asaman.proof.project;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableSet;
+import java.util.Optional;
+import java.util.TreeMap;
+import org.asaman.formats.requirements.ProjectName;
+import org.asaman.formats.requirements.Release;
+import org.asaman.proof.tree.FileTree;
+import org.asaman.proof.tree.Fingerprint;
+
+/// Reads a small project with one file of settings from a fuzzer.
+public final class ProjectFuzz {
+  private ProjectFuzz() {}
+
+  private record InMemory(TreeMap<String, byte[]> files) implements FileTree {
+    @Override
+    public NavigableSet<String> paths() {
+      return files.navigableKeySet();
+    }
+
+    @Override
+    public Fingerprint fingerprint(String path) {
+      return Fingerprint.of(files.get(path));
+    }
+
+    @Override
+    public Optional<byte[]> content(String path, int most) {
+      return Optional.ofNullable(files.get(path));
+    }
+  }
+
+  public static void read(String name, byte[] data) {
+    Metadata metadata = of(Map.of(name, data)).metadata();
+    List<Requires> lines = metadata.requirements().possible();
+    var _ =
+        new RequirementSet(
+                lines.stream().skip(1).toList(), ProjectName.of("demo"), metadata.pythons())
+            .lacks(lines);
+  }
+
+  static Project of(Map<String, byte[]> settings) {
+    TreeMap<String, byte[]> files = new TreeMap<>();
+    for (String path :
+        List.of(
+            "demo/__init__.py",
+            "demo/a.txt",
+            "demo/sub/__init__.py",
+            "tests/__init__.py",
+            "requirements.txt")) {
+      files.put(path, "a>=1 # why\n".getBytes(UTF_8));
+    }
+    files.put(
+        "setup.cfg", "[options]\npackages = find:\ninclude_package_data = true\n".getBytes(UTF_8));
+    files.putAll(settings);
+    return Project.read(new InMemory(files), Release.parse("demo==1.0"));
+  }
+}
