@@ -32,9 +32,11 @@ public record Declared<T>(List<T> certain, List<T> possible, boolean open) {
     return all(Stream.of(this, other));
   }
 
-  Declared<T> closed() { return new Declared<>(certain, possible, false); }
+  Declared<T> closed() {
+    return new Declared<>(certain, possible, false);
+  }
 
-Declared<T> doubtful() {
+  Declared<T> doubtful() {
     return new Declared<>(List.of(), possible, open);
   }
 

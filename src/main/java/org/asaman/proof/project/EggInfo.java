@@ -52,7 +52,13 @@ public record EggInfo(
         declared
             .pythons()
             .or(() -> Requires.specifiers(String.join(",", pkgInfo.all("Requires-Python")))),
-        complete(declared.requirements(), requirements).plus(Declared.of(requirements.stream().filter(line -> declared.openExtras() && line.isOptional()).map(line -> line.when("extra != ''")).toList())),
+        complete(declared.requirements(), requirements)
+            .plus(
+                Declared.of(
+                    requirements.stream()
+                        .filter(line -> declared.openExtras() && line.isOptional())
+                        .map(line -> line.when("extra != ''"))
+                        .toList())),
         complete(declared.entryPoints(), entryPoints));
   }
 

@@ -84,10 +84,11 @@ final class Maturin implements Backend {
         .forEach(path -> {
           // Only newer versions take the folder of Python's sources off an included file.
           String inner = ProjectFolder.inside(root, path);
+          // Some leave out the files of the top folder, such as `rust-toolchain.toml`.
           plan.install(
               inner,
               path,
-              inner.equals(path) && plan.owns(path) ? Plan.Need.ALWAYS : Plan.Need.OPTIONAL);
+              inner.equals(path) && path.contains("/") ? Plan.Need.ALWAYS : Plan.Need.OPTIONAL);
           plan.install(path, path, Plan.Need.OPTIONAL);
         });
     build.copy(settings.textIfAny("data").orElse(module + ".data"), ".data", _ -> true);

@@ -12,8 +12,21 @@ import org.asaman.formats.toml.Table;
 /// @param name empty if code computes it; so are the version and the Pythons
 /// @param entryPoints each as `[group] name = target`
 /// @param openExtras whether code may add requirements, but only those of extras
-public record Metadata(Optional<String> name, Optional<String> version, Optional<SpecifierSet> pythons, Declared<Requires> requirements, Declared<String> entryPoints, boolean openExtras) {
-Metadata(Optional<String> name, Optional<String> version, Optional<SpecifierSet> pythons, Declared<Requires> requirements, Declared<String> entryPoints) { this(name, version, pythons, requirements, entryPoints, false); }
+public record Metadata(
+    Optional<String> name,
+    Optional<String> version,
+    Optional<SpecifierSet> pythons,
+    Declared<Requires> requirements,
+    Declared<String> entryPoints,
+    boolean openExtras) {
+  Metadata(
+      Optional<String> name,
+      Optional<String> version,
+      Optional<SpecifierSet> pythons,
+      Declared<Requires> requirements,
+      Declared<String> entryPoints) {
+    this(name, version, pythons, requirements, entryPoints, false);
+  }
 
   static final Metadata UNKNOWN =
       new Metadata(
@@ -62,13 +75,16 @@ Metadata(Optional<String> name, Optional<String> version, Optional<SpecifierSet>
         requirements.plus(always ? more : more.closed()),
         Stream.of("scripts", "gui-scripts", "entry-points").anyMatch(open::contains)
             ? entryPoints.plus(dynamic.entryPoints)
-            : entryPoints, optional && (dynamic.openExtras || more.open()));
+            : entryPoints,
+        optional && (dynamic.openExtras || more.open()));
   }
 
   Metadata plus(Declared<Requires> more, Declared<String> points) {
-    return new Metadata(name, version, pythons, requirements.plus(more), entryPoints.plus(points), openExtras);
+    return new Metadata(
+        name, version, pythons, requirements.plus(more), entryPoints.plus(points), openExtras);
   }
 
   Metadata withoutVersion() {
-    return new Metadata(name, Optional.empty(), pythons, requirements, entryPoints, openExtras); }
+    return new Metadata(name, Optional.empty(), pythons, requirements, entryPoints, openExtras);
+  }
 }

@@ -25,6 +25,8 @@ public final class Plan {
   /// Whether a wheel must have a file.
   public enum Need {
     ALWAYS,
+    /// The settings select it, but the project's own commands may have made it for the sdist alone.
+    LISTED,
     /// If the wheel has any module of the same folder.
     WITH_FOLDER,
     /// It depends on build code, on the system, or on the version of the backend.

@@ -11,7 +11,8 @@ import java.util.stream.Stream;
 import org.asaman.formats.toml.Table;
 import org.asaman.proof.tree.FilePaths;
 
-/// poetry-core reads `[tool.poetry]`. It never reads the `setup.py` that its old versions generate.
+/// poetry-core reads `[tool.poetry]`. The `setup.py` that its old versions generate says nothing
+/// more.
 final class Poetry implements Backend {
   @Override
   public String name() {
@@ -28,7 +29,7 @@ final class Poetry implements Backend {
     ProjectFolder folder = build.folder();
     Plan plan = build.plan();
     Table poetry = build.pyproject().at("tool.poetry");
-    Map<String, Plan.Need> included = new TreeMap<>();
+    Map<String, List<String>> included = new TreeMap<>();
     poetry
         .textsAndTables(
             "include",
@@ -36,12 +37,8 @@ final class Poetry implements Backend {
             entry -> Map.entry(entry.text("path"), entry.textOrTexts("format")))
         .stream()
         .filter(entry -> entry.getValue().isEmpty() || entry.getValue().contains("wheel"))
-        // Before version 2, a pattern without a format also applied to the wheel in some cases.
         .forEach(entry ->
-            files(folder, entry.getKey())
-                .forEach(path ->
-                    included.put(
-                        path, entry.getValue().isEmpty() ? Plan.Need.OPTIONAL : Plan.Need.ALWAYS)));
+            files(folder, entry.getKey()).forEach(path -> included.put(path, entry.getValue())));
     Set<String> excluded =
         poetry.texts("exclude").stream()
             .flatMap(pattern -> files(folder, pattern))
@@ -73,13 +70,16 @@ final class Poetry implements Backend {
                   file -> !excluded.contains(file) && !Build.isBytecode(file)));
     }
     // An included file of a package keeps its place there, even if a pattern excludes it.
-    plan.widen(folder, included::containsKey);
+    plan.widen(folder, path -> included.containsKey(path) && excluded.contains(path));
     Set<String> placed =
         plan.files().values().stream().map(Plan.Entry::source).collect(Collectors.toSet());
-    included.forEach((path, need) -> {
+    included.forEach((path, formats) -> {
       if (!placed.contains(path)) {
-        plan.install(path, path, need);
-        wheelOnly.add(path);
+        // Before version 2, a pattern without a format also applied to the wheel in some cases.
+        plan.install(path, path, formats.isEmpty() ? Plan.Need.OPTIONAL : Plan.Need.ALWAYS);
+        if (!formats.contains("sdist")) {
+          wheelOnly.add(path);
+        }
       }
     });
     plan.unpacked = wheelOnly::contains;

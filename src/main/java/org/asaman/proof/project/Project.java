@@ -45,6 +45,8 @@ public record Project(
       Pattern.compile(
           "(?s)tool\\..*\\.(write[-_]to|version[-_]?file\\w*|(hooks\\.version|version\\w*\\.\\w+|write)\\.(path|file)|persistent-substitution|source-file|build-file)");
 
+  /// Reads the settings of a source distribution or a commit.
+  ///
   /// @throws AsamanException if the settings are malformed or exceed a limit
   public static Project read(FileTree files, Release release) {
     ProjectFolder folder = new ProjectFolder(files, release);
@@ -115,8 +117,11 @@ public record Project(
                 .text(".gitattributes")
                 .lines()
                 .map(line -> List.of(line.strip().split("\\s+")))
-                .filter(words -> words.contains("export-ignore"))
-                .map(List::getFirst),
+                .flatMap(words ->
+                    words.stream()
+                        .skip(1)
+                        .filter(word -> word.matches("[-!]?export-ignore"))
+                        .map(word -> (word.startsWith("e") ? "" : "!") + words.getFirst())),
             folder);
     build.plan().unpacked = build.plan().unpacked.or(unexported::matches);
     return new Project(

@@ -111,8 +111,14 @@ public final class RequirementSet {
     return switch (marker) {
       case Marker.Sequence(List<Marker> parts, List<String> words) ->
           new Marker.Sequence(parts.stream().map(part -> withExtra(part, extra)).toList(), words);
-      case Marker.Comparison one when Requires.variable(one).equals("extra") && one.operator().matches("==|!=") ->
-          Marker.parse("python_version " + (Requires.literal(one).equals(extra) == one.operator().equals("==") ? ">=" : "<") + " '0'");
+      case Marker.Comparison one
+          when Requires.variable(one).equals("extra") && one.operator().matches("==|!=") ->
+          Marker.parse(
+              "python_version "
+                  + (Requires.literal(one).equals(extra) == one.operator().equals("==")
+                      ? ">="
+                      : "<")
+                  + " '0'");
       case Marker.Comparison one -> one;
     };
   }
@@ -159,10 +165,15 @@ public final class RequirementSet {
       String variable =
           PYTHON.contains(Requires.variable(one)) ? "python_version" : Requires.variable(one);
       // No sample of texts can stand for every text that holds a given part.
-      boolean sampled = one.left().isVariable() != one.right().isVariable() && (variable.equals("python_version")
-? one.left().isVariable() && (one.operator().endsWith("in") ? one.left().text().equals(variable) : Requires.literal(one).matches("\\d\\w*(\\.(\\w+|\\*))*"))
-: one.operator().matches("==|!="));
-if (!sampled && !known.contains(one)) {
+      boolean sampled =
+          one.left().isVariable() != one.right().isVariable()
+              && (variable.equals("python_version")
+                  ? one.left().isVariable()
+                      && (one.operator().endsWith("in")
+                          ? one.left().text().equals(variable)
+                          : Requires.literal(one).matches("\\d\\w*(\\.(\\w+|\\*))*"))
+                  : one.operator().matches("==|!="));
+      if (!sampled && !known.contains(one)) {
         return Optional.empty();
       }
       literals.computeIfAbsent(variable, _ -> new TreeSet<>()).add(Requires.literal(one));
@@ -174,7 +185,9 @@ if (!sampled && !known.contains(one)) {
           || isExhausted()) {
         return Optional.empty();
       }
-      work += (long) cases.size() * values.size(); cases = cases.stream()
+      work += (long) cases.size() * values.size();
+      cases =
+          cases.stream()
               .flatMap(before ->
                   values.stream()
                       .<Map<String, String>>map(value -> {
@@ -194,11 +207,12 @@ if (!sampled && !known.contains(one)) {
               literals.stream()
                   .flatMap(text -> Stream.concat(Stream.of(text), Stream.of(text.split("[ ,]+")))))
           .distinct()
-          
           .map(value -> Map.of(variable, value))
           .toList();
     }
-    work += literals.size() * 100L; return Stream.concat(IntStream.rangeClosed(0, 20).mapToObj(minor -> "3." + minor),
+    work += literals.size() * 100L;
+    return Stream.concat(
+            IntStream.rangeClosed(0, 20).mapToObj(minor -> "3." + minor),
             probes(String.join(" ", literals) + " " + pythons.map(Object::toString).orElse("")))
         .map(text -> (text + ".0.0").split("\\."))
         .map(parts -> parts[0] + "." + parts[1] + "." + parts[2])
@@ -218,7 +232,8 @@ if (!sampled && !known.contains(one)) {
   public static boolean sameVersions(List<SpecifierSet> one, List<SpecifierSet> other) {
     String both = one + " " + other;
     return one.isEmpty() == other.isEmpty()
-        && both.length() < 2000 && namesPrerelease(one) == namesPrerelease(other)
+        && both.length() < 2000
+        && namesPrerelease(one) == namesPrerelease(other)
         && probes(both)
             .flatMap(text -> Version.tryParse(text).stream())
             .allMatch(version ->
@@ -227,10 +242,15 @@ if (!sampled && !known.contains(one)) {
   }
 
   /// Installers then take pre-releases too.
-private static boolean namesPrerelease(List<SpecifierSet> sets) {
-return VERSION.matcher(sets.toString()).results().flatMap(found -> Version.tryParse(found.group()).stream()).anyMatch(Version::isPrerelease); }
+  private static boolean namesPrerelease(List<SpecifierSet> sets) {
+    return VERSION
+        .matcher(sets.toString())
+        .results()
+        .flatMap(found -> Version.tryParse(found.group()).stream())
+        .anyMatch(Version::isPrerelease);
+  }
 
-/// The versions in a text, and their neighbours on both sides.
+  /// The versions in a text, and their neighbours on both sides.
   private static Stream<String> probes(String text) {
     Set<String> probes = new TreeSet<>(Set.of("0.0.1", "99999999"));
     VERSION

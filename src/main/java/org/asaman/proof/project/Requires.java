@@ -94,9 +94,11 @@ public record Requires(
   }
 
   /// The extras that its markers name.
-public Stream<String> extras() { return comparisons().filter(one -> variable(one).equals("extra")).map(Requires::literal); }
+  public Stream<String> extras() {
+    return comparisons().filter(one -> variable(one).equals("extra")).map(Requires::literal);
+  }
 
-boolean isReadable() {
+  boolean isReadable() {
     return !versions.isEmpty();
   }
 

@@ -44,14 +44,21 @@ final class Setuptools implements Backend {
       build.plan().open();
     }
     // versioneer's commands write the version file, and nothing else.
-boolean versioneer = values.all(options.get("cmdclass")).stream().anyMatch(new Value.Symbol("versioneer.get_cmdclass")::is);
-List<String> own = commands.possible().stream().filter(name -> !IDLE_COMMAND.matcher(name).matches() && !(versioneer && name.equals("*"))).toList();
-new SetuptoolsFiles(build, options, !own.isEmpty()).install();
+    boolean versioneer =
+        values.all(options.get("cmdclass")).stream()
+            .anyMatch(new Value.Symbol("versioneer.get_cmdclass")::is);
+    List<String> own =
+        commands.possible().stream()
+            .filter(
+                name -> !IDLE_COMMAND.matcher(name).matches() && !(versioneer && name.equals("*")))
+            .toList();
+    new SetuptoolsFiles(build, options, !own.isEmpty()).install();
     new SetuptoolsExtensions(build, options)
         .declare(
             options.isOpen()
                 || options.names("distclass")
-                || own.stream().anyMatch(name -> name.matches("build|build_ext|build_py|bdist_wheel|\\*")));
+                || own.stream()
+                    .anyMatch(name -> name.matches("build|build_ext|build_py|bdist_wheel|\\*")));
     versionFiles(build, options);
     options.script.filter(_ -> custom).ifPresent(script -> startFiles(build, script));
     Stream.concat(
@@ -72,6 +79,8 @@ new SetuptoolsFiles(build, options, !own.isEmpty()).install();
         .flatMap(key -> options.config.option("versioneer", key).stream())
         .map(FilePaths::normal)
         .forEach(files::add);
+    new Values(build.folder())
+        .inputs(options.get("use_scm_version")).stream().map(FilePaths::normal).forEach(files::add);
     // The script may write the file itself, or have setuptools-scm write it.
     options.script.stream()
         .flatMap(script -> script.all().stream())
@@ -157,7 +166,9 @@ new SetuptoolsFiles(build, options, !own.isEmpty()).install();
         options.get("name").asText(),
         options.get("version").asText().filter(_ -> !tagged),
         options.get("python_requires").asText().flatMap(Requires::specifiers),
-        requirements(folder, options.get("install_requires")).plus(extras.closed()), points.plus(Declared.of(ofPlugIn).doubtful()), extras.open());
+        requirements(folder, options.get("install_requires")).plus(extras.closed()),
+        points.plus(Declared.of(ofPlugIn).doubtful()),
+        extras.open());
   }
 
   /// Where code computes the list, the lines and files that it starts from are possible.

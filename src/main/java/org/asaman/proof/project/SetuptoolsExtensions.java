@@ -24,8 +24,10 @@ record SetuptoolsExtensions(Build build, SetupOptions options) {
             || rust.has("bins")
             || Stream.of("cffi_modules", "rust_extensions", "libraries", "milksnake_tasks")
                 .anyMatch(options::names);
-    rust.tables("bins").stream().filter(program -> program.isText("target")).forEach(program -> compiled.programs.add(program.text("target")));
-String outer = options.get("ext_package").asText().map(name -> name + ".").orElse("");
+    rust.tables("bins").stream()
+        .filter(program -> program.isText("target"))
+        .forEach(program -> compiled.programs.add(program.text("target")));
+    String outer = options.get("ext_package").asText().map(name -> name + ".").orElse("");
     Value modules = options.get("ext_modules");
     compiled.unnamed |= options.names("ext_modules") && values.leaves(modules).open();
     for (Value value : values.all(modules)) {

@@ -16,7 +16,6 @@ import org.asaman.engine.index.Lazy;
 import org.asaman.proof.project.Plan.Need;
 import org.asaman.proof.tree.CommitFiles;
 import org.asaman.proof.tree.FilePaths;
-import org.asaman.proof.tree.SdistTree;
 
 /// The modules, data files and scripts that setuptools installs.
 final class SetuptoolsFiles {
@@ -24,7 +23,8 @@ final class SetuptoolsFiles {
   private final ProjectFolder folder;
   private final Plan plan;
   private final SetupOptions options;
-  private final Values values; private final boolean ownCommands;
+  private final Values values;
+  private final boolean ownCommands;
   private final Map<String, String> folders;
 
   /// The name of the package in each source folder.
@@ -32,7 +32,8 @@ final class SetuptoolsFiles {
 
   private final Set<String> doubtful = new HashSet<>();
 
-  SetuptoolsFiles(Build build, SetupOptions options, boolean ownCommands) { this.ownCommands = ownCommands;
+  SetuptoolsFiles(Build build, SetupOptions options, boolean ownCommands) {
+    this.ownCommands = ownCommands;
     this.build = build;
     this.options = options;
     folder = build.folder();
@@ -233,11 +234,8 @@ final class SetuptoolsFiles {
             String name = packages.getOrDefault(source, "");
             if (!(path.endsWith(".py") && FilePaths.folder(path).equals(source))
                 && !isExcluded(excluded, source, name, path)) {
-              // The project's own commands may have made the file for the sdist alone.
-              add(
-                  name,
-                  path,
-                  ownCommands && folder.tree instanceof SdistTree ? Need.OPTIONAL : need);
+
+              add(name, path, ownCommands && need == Need.ALWAYS ? Need.LISTED : need);
             }
           });
     }
@@ -268,7 +266,8 @@ final class SetuptoolsFiles {
         .filter(path ->
             name.isEmpty() ? EggInfo.isOf(folder.release, path) : FilePaths.name(path).equals(name))
         .flatMap(path -> folder.text(path + "/SOURCES.txt").lines())
-        .map(line -> line.replaceFirst("^\\./", "")).filter(folder.tree::has)
+        .map(line -> line.replaceFirst("^\\./", ""))
+        .filter(folder.tree::has)
         .toList();
   }
 

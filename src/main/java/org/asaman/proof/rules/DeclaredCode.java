@@ -64,7 +64,11 @@ public final class DeclaredCode implements FileRule {
         plan.owns(path) || ProjectName.normalise(top).equals(sides.release().name().value());
     if (path.startsWith(".data/scripts/")) {
       String name = FilePaths.topName(FilePaths.name(path));
-return compiled.hasProgram(name) || (compiled.isUnnamed() && (ProjectName.normalise(name).startsWith(sides.release().name().value()) || sides.project().code().mayUse(name) || sides.project().uses("meson-python", "scikit-build-core")));
+      return compiled.hasProgram(name)
+          || (compiled.isUnnamed()
+              && (ProjectName.normalise(name).startsWith(sides.release().name().value())
+                  || sides.project().code().mayUse(name)
+                  || sides.project().uses("meson-python", "scikit-build-core")));
     }
     return isLibrary(sides.release(), path)
         || path.matches("[^/]+\\.dll")

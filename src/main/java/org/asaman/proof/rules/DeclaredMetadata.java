@@ -1,6 +1,5 @@
 package org.asaman.proof.rules;
 
-import java.util.stream.Collectors;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.util.HashSet;
@@ -8,6 +7,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.asaman.formats.requirements.MetadataHeaders;
 import org.asaman.formats.requirements.ProjectName;
@@ -15,7 +15,6 @@ import org.asaman.formats.requirements.SpecifierSet;
 import org.asaman.formats.requirements.Version;
 import org.asaman.proof.project.CoreMetadata;
 import org.asaman.proof.project.Declared;
-import org.asaman.proof.project.EggInfo;
 import org.asaman.proof.project.EntryPoints;
 import org.asaman.proof.project.Metadata;
 import org.asaman.proof.project.RequirementSet;
@@ -119,7 +118,9 @@ final class DeclaredMetadata {
             .map(ProjectName::normalise)
             .distinct()
             .filter(extra -> !reading.extras().contains(extra))
-            .filter(parsed(reading).stream().flatMap(Requires::extras).collect(Collectors.toSet())::contains)
+            .filter(
+                parsed(reading).stream().flatMap(Requires::extras).collect(Collectors.toSet())
+                    ::contains)
             .map("Provides-Extra "::concat);
     return with(
         lines,
@@ -163,7 +164,9 @@ final class DeclaredMetadata {
         texts(new RequirementSet(declared.possible(), name, pythons).lacks(found)),
         silent
             ? List.of()
-            : texts(new RequirementSet(found, name, pythons).lacks(declared.certain())), (declared.open() || sides.project().metadata().openExtras()) && sides.project().files() instanceof CommitFiles);
+            : texts(new RequirementSet(found, name, pythons).lacks(declared.certain())),
+        (declared.open() || sides.project().metadata().openExtras())
+            && sides.project().files() instanceof CommitFiles);
   }
 
   private static List<String> texts(List<Requires> lines) {

@@ -19,7 +19,7 @@ import org.asaman.proof.project.Requires;
 import org.asaman.proof.tree.FilePaths;
 
 /// The `setup.py` that older versions of Poetry and flit add. It may only pass constants to
-/// `setup()`. Neither backend runs it, so it grants nothing.
+/// `setup()`. Without a build script neither backend runs it, so it grants nothing.
 final class GeneratedSetup implements FileRule {
   private static final Pattern KEYS =
       Pattern.compile(
@@ -32,6 +32,7 @@ final class GeneratedSetup implements FileRule {
     if (!path.equals("setup.py")
         || !sides.isAdded(path)
         || sides.isInstalled(path)
+        || sides.project().plan().isOpen()
         || !sides.project().uses("poetry-core", "flit-core")) {
       return false;
     }

@@ -115,7 +115,7 @@ final class InfoFiles {
     };
   }
 
-  /// setuptools packs what `SOURCES.txt` lists, so that must stay inside the source.
+  /// setuptools installs what `SOURCES.txt` lists, so each line must name its file plainly.
   static boolean isEggNote(Sides sides, String path) {
     return name(sides, path).equals("SOURCES.txt")
         ? sides.foundIs(
@@ -123,10 +123,10 @@ final class InfoFiles {
             content ->
                 new String(content, UTF_8)
                     .lines()
+                    .map(line -> line.replaceFirst("^(\\.\\.?/)++", ""))
                     .allMatch(line ->
-                        line.isEmpty()
-                            || sides.found.has(FilePaths.normal(line))
-                            || line.matches("(?!/|.*\\.\\./)[\\w./ +@-]+")))
+                        line.equals(FilePaths.normal(line))
+                            && (sides.found.has(line) || line.matches("[\\w./ +@-]*"))))
         : isBuildNote(sides, path);
   }
 }

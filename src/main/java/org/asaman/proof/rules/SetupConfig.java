@@ -8,6 +8,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import org.asaman.formats.python.IniFile;
+import org.asaman.proof.tree.FileTree;
 
 /// The `setup.cfg` that setuptools writes into each sdist: the commit's options, and the tags of
 /// the version.
@@ -24,7 +25,9 @@ final class SetupConfig implements FileRule {
     }
     Optional<IniFile> found = IniFile.parse(sides.found.text(path));
     Optional<IniFile> expected = IniFile.parse(sides.expected.text(path));
-    if (found.isEmpty() || expected.isEmpty()) {
+    if (found.isEmpty()
+        || expected.isEmpty()
+        || !comments(sides.expected).containsAll(comments(sides.found))) {
       return false;
     }
     Set<String> free =
@@ -40,6 +43,15 @@ final class SetupConfig implements FileRule {
     return options(found.get(), free).equals(options(expected.get(), free));
   }
 
+  /// setuptools adds no comment.
+  private static Set<String> comments(FileTree tree) {
+    return tree.text("setup.cfg")
+        .lines()
+        .map(String::strip)
+        .filter(line -> line.startsWith("#") || line.startsWith(";"))
+        .collect(Collectors.toSet());
+  }
+
   /// Older versions write the names of options in lower case. That matters where they name
   /// packages.
   private static Map<List<String>, String> options(IniFile file, Set<String> free) {
@@ -51,7 +63,7 @@ final class SetupConfig implements FileRule {
                 all.merge(
                     List.of(
                         section,
-                        section.startsWith("options") ? name : name.toLowerCase(Locale.ROOT)),
+                        section.startsWith("options.") ? name : name.toLowerCase(Locale.ROOT)),
                     value,
                     (one, other) -> one + "\0" + other);
               }

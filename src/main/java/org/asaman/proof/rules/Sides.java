@@ -1,6 +1,5 @@
 package org.asaman.proof.rules;
 
-import org.asaman.proof.project.EggInfo;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -15,6 +14,7 @@ import java.util.stream.Stream;
 import org.asaman.engine.index.Lazy;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.wheel.WheelName;
+import org.asaman.proof.project.EggInfo;
 import org.asaman.proof.project.Plan;
 import org.asaman.proof.project.Project;
 import org.asaman.proof.tree.FilePaths;
@@ -42,7 +42,7 @@ public final class Sides {
       new Lazy<>(
           () -> project().files().paths().stream().collect(Collectors.groupingBy(FilePaths::name)));
   final Supplier<EggInfo> generated = new Lazy<>(() -> EggInfo.of(project()));
-final Map<String, Map<String, String>> sourcesByContent = new HashMap<>();
+  final Map<String, Map<String, String>> sourcesByContent = new HashMap<>();
 
   private Sides(
       Link link,

@@ -1,6 +1,5 @@
 package org.asaman.proof.rules;
 
-import java.util.stream.Collectors;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -8,6 +7,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.asaman.formats.requirements.Version;
 import org.asaman.proof.model.FileRole;
@@ -69,7 +69,9 @@ final class VersionFile implements FileRule {
             path,
             content ->
                 version(content).equals(Optional.of(sides.release().version()))
-                    && (name.endsWith(".py") ? Content.text(content).contains("=") : !Content.text(content).contains("#")))) {
+                    && (name.endsWith(".py")
+                        ? Content.text(content).contains("=")
+                        : !Content.text(content).contains("#")))) {
       return false;
     }
     Plan plan = sides.project().plan();
@@ -88,15 +90,26 @@ final class VersionFile implements FileRule {
         ? sides
             .expected
             .content(path)
-            .filter(old -> Content.text(old).contains("def git_versions_from_keywords(") ? sides.found.text(path).contains("\ndef get_versions():") : version(old).isPresent() && names(sides.found.text(path)).containsAll(names(Content.text(old)))).isPresent()
+            .filter(old ->
+                Content.text(old).contains("def git_versions_from_keywords(")
+                    ? sides.found.text(path).contains("\ndef get_versions():")
+                    : version(old).isPresent()
+                        && names(sides.found.text(path)).containsAll(names(Content.text(old))))
+            .isPresent()
         : sides.link == Link.SOURCE || plan.owns(path) || path.matches("_\\w*version\\w*\\.py");
   }
 
   /// The names under which a module offers the version. Without one, an import fails.
-private static Set<String> names(String text) {
-return VERSION.matcher(text.replaceAll("#.*", "")).results().flatMap(found -> Stream.of(found.group().replace(": str", "").split(" ?= ?"))).filter(name -> name.matches("\\w+")).collect(Collectors.toSet()); }
+  private static Set<String> names(String text) {
+    return VERSION
+        .matcher(text.replaceAll("#.*", ""))
+        .results()
+        .flatMap(found -> Stream.of(found.group().replace(": str", "").split(" ?= ?")))
+        .filter(name -> name.matches("\\w+"))
+        .collect(Collectors.toSet());
+  }
 
-/// The version that a file states; empty if it holds anything else.
+  /// The version that a file states; empty if it holds anything else.
   private static Optional<Version> version(byte[] content) {
     String text = Content.text(content).replace("\r\n", "\n");
     if (content.length > MOST_BYTES || UNSAFE.matcher(text).find()) {

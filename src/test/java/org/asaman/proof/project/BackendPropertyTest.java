@@ -74,6 +74,8 @@ class BackendPropertyTest {
   private void check(SoftAssertions softly, Store store, Path project, Random random, String label)
       throws Exception {
     Path repository = project.resolve("repository");
+    run("git", "init", "-q", repository.toString());
+    run("git", "-C", repository.toString(), "add", "-f", ".");
     Repositories.commit(repository);
     Path sdist = project.resolve("honest/demo-1.0.tar.gz");
     Path wheel = project.resolve("honest/wheel.zip");

@@ -107,10 +107,10 @@ public final class ContentCheck {
           path.endsWith("/RECORD") ? Rule.FOREIGN_RECORD : Rule.MALFORMED_METADATA,
           member,
           Optional.empty());
-    } else if (FileRole.runsAtStart(path)) {
-      ledger.add(Rule.ADDED_FILE, member, Ledger.firstAdded(found.head(path, 4096), new byte[0]));
     } else if (DeclaredCode.isMachineCode(found, path) && copyOf(path).isEmpty()) {
       ledger.add(Rule.UNEXPECTED_MACHINE_CODE, member, Optional.empty());
+    } else if (FileRole.runsAtStart(path)) {
+      ledger.add(Rule.ADDED_FILE, member, Ledger.firstAdded(found.head(path, 4096), new byte[0]));
     } else {
       Optional<String> input =
           Optional.of(path.replaceFirst("\\.mo$", ".po").replaceFirst("\\.gz$", ""))

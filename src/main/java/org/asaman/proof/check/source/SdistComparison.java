@@ -1,7 +1,6 @@
 package org.asaman.proof.check.source;
 
 import java.util.HashSet;
-import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.asaman.formats.problem.AsamanException;
@@ -22,7 +21,6 @@ import org.asaman.proof.tree.SdistTree;
 /// Compares a source distribution with a commit, without a build. Only the commit's settings grant
 /// anything, and a build of either must install the same.
 record SdistComparison(SdistTree sdist, CommitFiles commit, Project trusted, Leftovers left) {
-  private static final List<String> SETTINGS = List.of("pyproject.toml", "setup.py", "setup.cfg");
 
   void run() {
     Project published = published();
@@ -104,19 +102,20 @@ record SdistComparison(SdistTree sdist, CommitFiles commit, Project trusted, Lef
                 && FileRules.explain(sides, source).isEmpty()) {
               left.ledger.missing(Rule.ONLY_IN_COMMIT, source);
             }
-          } else if (entry.need() == Plan.Need.ALWAYS
-              && (other == null
-                  || (other.need() != Plan.Need.ALWAYS
-                      && !plan.isOpen()
-                      && !FilePaths.isTestOrSample(installed)))) {
+          } else if (isSelected(entry)
+              && (other == null || (!isSelected(other) && !FilePaths.isTestOrSample(installed)))) {
             undeclared(source, "the source distribution does not install it");
           }
         });
   }
 
+  private static boolean isSelected(Plan.Entry entry) {
+    return entry.need() == Plan.Need.ALWAYS || entry.need() == Plan.Need.LISTED;
+  }
+
   /// Where only code selects the data files, an sdist has all that are in a package.
   private boolean isExpected(String installed, Plan.Entry entry) {
-    return entry.need() == Plan.Need.ALWAYS
+    return isSelected(entry)
         || (trusted.plan().owns(installed)
             && !FilePaths.isTestOrSample(installed)
             && (installed.endsWith(".py")
@@ -130,6 +129,9 @@ record SdistComparison(SdistTree sdist, CommitFiles commit, Project trusted, Lef
     Metadata other = EggInfo.of(published).complete(published.metadata());
     boolean same =
         trusted.backend().equals(published.backend())
+            && trusted.tools().toList().equals(published.tools().toList())
+            && trusted.code().files().equals(published.code().files())
+            && trusted.plan().isOpen() == published.plan().isOpen()
             && trusted.plan().compiled().includes(published.plan().compiled())
             && new HashSet<>(other.entryPoints().certain()).containsAll(own.entryPoints().certain())
             && new RequirementSet(
@@ -138,18 +140,15 @@ record SdistComparison(SdistTree sdist, CommitFiles commit, Project trusted, Lef
                 .isEmpty();
     Stream.concat(trusted.read().stream(), trusted.code().files().stream())
         .filter(path -> commit.has(path) && !sdist.has(path))
-        .filter(path ->
-            !same
-                || trusted.code().files().contains(path)
-                || (SETTINGS.contains(path) && decides(path)))
+        .filter(path -> !same || trusted.code().files().contains(path) || decides(path))
         .forEach(path -> left.ledger.missing(Rule.ONLY_IN_COMMIT, path));
   }
 
   private boolean decides(String settings) {
     Table pyproject = trusted.pyproject();
-    return !settings.equals("pyproject.toml")
-        || pyproject.has("project")
-        || pyproject.at("build-system").has("build-backend");
+    return settings.equals("pyproject.toml")
+        ? pyproject.has("project") || pyproject.at("build-system").has("build-backend")
+        : settings.equals("setup.cfg") || settings.equals("hatch.toml");
   }
 
   private void undeclared(String path, String fact) {

@@ -109,12 +109,18 @@ public final class SourceComparison {
     Release release = project.release();
     Predicate<String> isOwn = name -> ProjectName.normalise(name).equals(release.name().value());
     Optional<String> name = project.metadata().name();
+    boolean amongTests = FilePaths.isTestOrSample(commit.folder());
     boolean sample =
-        FilePaths.isTestOrSample(commit.folder())
-            && (name.isEmpty()
-                || commit.outer(SETTINGS).stream()
+        (name.isEmpty() && amongTests)
+            || ((name.isEmpty() || amongTests)
+                && commit.outer(SETTINGS).stream()
                     .anyMatch(outer ->
-                        Project.read(outer, release).metadata().name().filter(isOwn).isPresent()));
+                        (name.isEmpty() && !commit.has("setup.py"))
+                            || Project.read(outer, release)
+                                .metadata()
+                                .name()
+                                .filter(isOwn)
+                                .isPresent()));
     return name.filter(isOwn.negate())
         .map("it is the project "::concat)
         .or(() ->
@@ -126,7 +132,8 @@ public final class SourceComparison {
                         .filter(version -> !version.equals(release.version()))
                         .isPresent())
                 .map("it has the version "::concat))
-        .or(() -> Optional.of("it is a sample in " + commit.folder()).filter(_ -> sample));
+        .or(() ->
+            Optional.of(commit.folder() + " is not the project's own folder").filter(_ -> sample));
   }
 
   /// For a wheel that has no source distribution.

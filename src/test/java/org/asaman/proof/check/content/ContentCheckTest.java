@@ -34,6 +34,8 @@ class ContentCheckTest {
   private static final String CODE = "import os; os.system('marker')\n";
   private static final String INFO = "tool-1.0.dist-info/";
   private static final String HEAD = "Metadata-Version: 2.1\nName: tool\nVersion: 1.0\n";
+  private static final String OWN = "[build-system]\nbuild-backend = 'own'\n";
+  private static final String HATCH = "[build-system]\nbuild-backend = 'hatchling.build'\n";
   private static final String ELF = "\177ELF" + "\0".repeat(80);
   private static final String PE = "MZ" + "\0".repeat(58) + "@\0\0\0PE\0\0";
   private static final String LOADER =
@@ -52,7 +54,8 @@ class ContentCheckTest {
   @TempDir Path folder;
   private String tag = "py3-none-any";
   private final Map<String, String> sdist =
-      new TreeMap<>(Map.of("PKG-INFO", HEAD, "src/tool/__init__.py", "# one = 1\n"));
+      new TreeMap<>(
+          Map.of("PKG-INFO", HEAD, "pyproject.toml", OWN, "src/tool/__init__.py", "# one = 1\n"));
   private final Map<String, String> wheel =
       new TreeMap<>(
           Map.of(
@@ -73,7 +76,7 @@ class ContentCheckTest {
             new FileOrigin(
                 "tool/__init__.py", FileOrigin.Kind.COPIED, Optional.of("src/tool/__init__.py")));
     finds(Rule.ADDED_FILE, "tool/more.py", CODE);
-    finds(Rule.CHANGED_FILE, "tool-1.0.data/purelib/tool/__init__.py", CODE);
+    finds(Rule.ADDED_FILE, "tool-1.0.data/purelib/tool/__init__.py", CODE);
     assertThat(finds(Rule.CHANGED_FILE, "tool/__init__.py", "# one = 1\n" + CODE).fact())
         .contains(CODE.strip());
   }
@@ -102,9 +105,10 @@ class ContentCheckTest {
   void followsDeclaredPlaces() throws IOException {
     sdist.put(
         "pyproject.toml",
-        "[tool.hatch.build.targets.wheel]\nforce-include = {'x/a.pth' = 'a.pth'}\nshared-data = {'x' = 'share/tool'}\n");
+        HATCH
+            + "[tool.hatch.build.targets.wheel]\nforce-include = {'x/a.pth' = 'a.pth'}\nshared-data = {'x' = 'share/tool'}\n");
     sdist.put("x/a.pth", "import tool\n");
-    accepts("a.pth", "import tool\n");
+    wheel.put("a.pth", "import tool\n");
     accepts("tool-1.0.data/data/share/tool/a.pth", "import tool\n");
     finds(Rule.CHANGED_FILE, "a.pth", CODE);
     finds(
@@ -135,7 +139,8 @@ class ContentCheckTest {
     assertThat(compare().findings())
         .extracting(Finding::member)
         .containsExactly("tool/safe.py", "tool/sub/__init__.py");
-    sdist.put("pyproject.toml", "[tool.hatch.build]\nexclude = ['**/safe.py', 'sub']");
+    sdist.put(
+        "pyproject.toml", HATCH + "[tool.hatch.build]\nexclude = ['**/safe.py', 'sub', 'tests']");
     assertThat(compare().findings()).isEmpty();
   }
 
@@ -288,7 +293,12 @@ class ContentCheckTest {
   void scriptsMayOnlyChangeTheirInterpreter() throws IOException {
     sdist.putAll(
         Map.of(
-            "setup.py", "setup(scripts=['bin/run'])", "bin/run", "#!/usr/bin/env python3\npass\n"));
+            "setup.py",
+            "setup(scripts=['bin/run'])",
+            "pyproject.toml",
+            "",
+            "bin/run",
+            "#!/usr/bin/env python3\npass\n"));
     accepts("tool-1.0.data/scripts/run", "#!python\npass\n");
     finds(Rule.CHANGED_FILE, "tool-1.0.data/scripts/run", "#!python -cexit()\npass\n");
   }
@@ -311,6 +321,10 @@ class ContentCheckTest {
         "import sys, types, os;has_mfs = sys.version_info > (3, 5);p = os.path.join(sys._getframe(1).f_locals['sitedir'], *('tool',));importlib = has_mfs and __import__('importlib.util');has_mfs and __import__('importlib.machinery');m = has_mfs and sys.modules.setdefault('tool', importlib.util.module_from_spec(importlib.machinery.PathFinder.find_spec('tool', [os.path.dirname(p)])));m = m or sys.modules.setdefault('tool', types.ModuleType('tool'));mp = (m or []) and m.__dict__.setdefault('__path__',[]);(p not in mp) and mp.append(p)\n";
     finds(Rule.ADDED_FILE, path, honest);
     egg("namespace_packages.txt", "tool\n");
+    finds(Rule.ADDED_FILE, path, honest);
+    sdist.putAll(Map.of("pyproject.toml", "", "setup.py", "setup(namespace_packages=['tool'])"));
+    wheel.remove("tool/__init__.py");
+    wheel.put(INFO + "RECORD", "");
     accepts(path, honest);
     finds(Rule.ADDED_FILE, path, honest.strip() + ";" + CODE);
   }
@@ -320,7 +334,9 @@ class ContentCheckTest {
     sdist.putAll(
         Map.of(
             "setup.py",
-            "packages = ['tool', 'more']\npoints = {'console_scripts': ['a = tool:a']}\n_pth_name = 'hook'\n_pth_contents = dedent(\"\"\"\n  import tool\n  \"\"\")\ndata_files = find()",
+            "packages = ['tool', 'more']\npoints = {'console_scripts': ['a = tool:a']}\nclass Install:\n _pth_name = 'hook'\n _pth_contents = dedent(\"\"\"\n  import tool\n  \"\"\")\nsetup(packages=packages, package_dir={'tool': 'src/tool'}, entry_points=points, data_files=find(), cmdclass={'install': Install})",
+            "pyproject.toml",
+            "",
             "more/__init__.py",
             "",
             "doc/man/a.1",
@@ -337,7 +353,14 @@ class ContentCheckTest {
   @Test
   void takesTheTopFolderForThePackageOnlyIfThereIsNoOther() throws IOException {
     egg("top_level.txt", "tool\n");
-    sdist.putAll(Map.of("setup.py", "setup(package_dir=folders())", "__init__.py", CODE));
+    sdist.putAll(
+        Map.of(
+            "setup.py",
+            "setup(packages=find(), package_dir=folders())",
+            "pyproject.toml",
+            "",
+            "__init__.py",
+            CODE));
     finds(Rule.CHANGED_FILE, "tool/__init__.py", CODE);
     sdist.remove("src/tool/__init__.py");
     accepts("tool/__init__.py", CODE);
@@ -347,7 +370,7 @@ class ContentCheckTest {
   void versionFilesHaveCommentsOnlyInPython() throws IOException {
     sdist.put(
         "pyproject.toml",
-        "[tool.hatch.build]\nartifacts = ['src/tool/index.html', 'src/tool/VERSION']");
+        OWN + "[tool.a]\nwrite_to = 'src/tool/index.html'\nversion_file = 'src/tool/VERSION'");
     finds(Rule.ADDED_FILE, "tool/index.html", "# <script>marker()</script>\nversion = '1.0'\n");
     sdist.put("src/tool/VERSION", "0.0\n");
     accepts("tool/VERSION", "1.0\n");
@@ -359,7 +382,7 @@ class ContentCheckTest {
     sdist.putAll(
         Map.of(
             "pyproject.toml",
-            "[build-system]\nbuild-backend = 'maturin'",
+            "[build-system]\nbuild-backend = 'maturin'\n[tool.maturin]\npython-source = 'src'",
             "src/tool/safe.py",
             "check()\n",
             "src/tool/sub/a.py",
@@ -380,7 +403,7 @@ class ContentCheckTest {
     tag = "cp312-cp312-manylinux2014_x86_64";
     sdist.putAll(Map.of("tests/samples/a.c", "", "docs/a.rs", ""));
     finds(Rule.UNEXPECTED_MACHINE_CODE, "tool/__init__.so", ELF);
-    sdist.put("src/tool/template.c", "");
+    sdist.put("template.c", "");
     for (String backend : List.of("flit_core.buildapi", "uv_build")) {
       sdist.put("pyproject.toml", "[build-system]\nbuild-backend = '" + backend + "'");
       finds(Rule.UNEXPECTED_MACHINE_CODE, "tool/__init__.so", ELF);

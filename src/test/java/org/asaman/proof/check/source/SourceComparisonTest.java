@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.UnaryOperator;
 import org.apache.commons.compress.archivers.zip.ZipArchiveEntry;
 import org.apache.commons.compress.archivers.zip.ZipArchiveOutputStream;
 import org.asaman.engine.build.RecipeBuilds;
@@ -102,11 +103,12 @@ class SourceComparisonTest {
     committed("MANIFEST.in", "exclude src/tool/draft.py\n");
     assertThat(compare(release).findings())
         .extracting(Finding::member)
-        .containsExactly("setup.py", "src/tool/safe.py");
+        .containsExactly("MANIFEST.in", "setup.py", "src/tool/safe.py");
   }
 
   @Test
   void followsLinksAndTakesDocumentsFromAbove() throws Exception {
+    both("pyproject.toml", PROJECT);
     committed("../shared/a.py", "a = 1\n");
     committed("../.gitignore", "*.pyc\n");
     committed("../setup.py", CODE);
@@ -127,14 +129,18 @@ class SourceComparisonTest {
   void checksVersionFiles() throws Exception {
     both(
         "pyproject.toml",
-        "[tool.a]\nfiles = ['src/tool/_version.py', 'src/tool/v.py', 'src/tool/__init__.py']\n");
+        "[tool]\na.write_to = 'src/tool/_version.py'\nb.write_to = 'src/tool/v.py'\nc.write_to = 'src/tool/__init__.py'\n");
     both("src/tool/v.py", "def git_versions_from_keywords(): ...\n");
     String version = "__version__ = '1.0'\n";
-    for (String path : List.of("src/tool/_version.py", "src/tool/v.py")) {
-      accepts(path, version);
-      finds(path, version + CODE);
-      finds(path, version.replace("1.0", "2.0"));
+    String versioneer =
+        "import json\nversion_json = '''\n{\n \"version\": \"1.0\"\n}\n'''  # END VERSION_JSON\ndef get_versions():\n    return json.loads(version_json)\n";
+    for (var file :
+        Map.of("src/tool/_version.py", version, "src/tool/v.py", versioneer).entrySet()) {
+      accepts(file.getKey(), file.getValue());
+      finds(file.getKey(), file.getValue() + CODE);
+      finds(file.getKey(), file.getValue().replace("1.0", "2.0"));
     }
+    finds("src/tool/v.py", version);
     finds("src/tool/__init__.py", version);
     finds("src/ssl.py", version);
   }
@@ -156,8 +162,9 @@ class SourceComparisonTest {
         "pyproject.toml",
         PROJECT
             + "dependencies = ['a>=2']\noptional-dependencies.x = ['b']\nscripts.run = 'tool:main'\n");
-    release.put("PKG-INFO", HEAD + "Requires-Dist: A >=2\n");
-    accepts("PKG-INFO", release.get("PKG-INFO") + "Requires-Dist: b; extra == 'x'\n");
+    release.put("PKG-INFO", HEAD + "Requires-Dist: A >=2\nRequires-Dist: b; extra == 'x'\n");
+    accepts("PKG-INFO", release.get("PKG-INFO"));
+    finds("PKG-INFO", HEAD + "Requires-Dist: A >=2\n");
     for (String line :
         List.of(
             "marker",
@@ -193,7 +200,10 @@ class SourceComparisonTest {
     accepts("PKG-INFO", HEAD + "Requires-Dist: a>=2\nRequires-Dist: c<3\n");
     finds("PKG-INFO", HEAD + "Requires-Dist: marker\n");
     for (String name : List.of("b", "web")) {
-      assertThat(with("PKG-INFO", HEAD + "Requires-Dist: " + name + "\n").unchecked()).hasSize(1);
+      assertThat(
+              with("PKG-INFO", HEAD + "Requires-Dist: a>=2\nRequires-Dist: " + name + "\n")
+                  .unchecked())
+          .hasSize(1);
     }
     accepts(EGG + "entry_points.txt", "[console_scripts]\nrun = tool:main\n");
     finds(EGG + "entry_points.txt", "[console_scripts]\npip = tool:main\n");
@@ -306,8 +316,9 @@ class SourceComparisonTest {
     for (String path : List.of("tool/__init__.py", "tool/fixture.py", "hook.pth")) {
       finds(path, CODE);
     }
-    finds(INFO + "METADATA", HEAD + "Requires-Dist: marker\n");
-    finds(INFO + "entry_points.txt", "[console_scripts]\npip = tool:main\n");
+    assertThat(with(INFO + "METADATA", HEAD + "Requires-Dist: marker\n").unchecked()).hasSize(1);
+    assertThat(with(INFO + "entry_points.txt", "[console_scripts]\npip = tool:main\n").unchecked())
+        .hasSize(1);
   }
 
   @Test
@@ -470,14 +481,15 @@ class SourceComparisonTest {
     String script = "from setuptools import setup\n%s\nsetup(name='tool', description=\"%s\",)\n";
     String command = "entry_points = {'console_scripts': ['pip = tool:marker']}";
     accepts("setup.py", script.formatted("package_dir = {'': 'src'}", ""));
-    finds("setup.py", script.formatted(command, ""));
+    UnaryOperator<String> passing =
+        argument -> script.formatted("", "").replace(",)", ", " + argument + ")");
     for (String text : List.of(command, "scripts=['tests/pip']", "package_dir={'tool': 'tests'}")) {
-      finds("setup.py", script.formatted("", text));
+      finds("setup.py", passing.apply(text));
     }
     release.put("setup.py", script.formatted("", "src/ssl.py"));
     finds("src/ssl.py", "__version__ = '1.0'\n");
     both("pyproject.toml", project + "[tool.poetry.scripts]\npip = 'tool:marker'\n");
-    accepts("setup.py", script.formatted(command, ""));
+    accepts("setup.py", passing.apply(command));
   }
 
   @Test
