@@ -25,7 +25,7 @@ public final class Plan {
   /// Whether a wheel must have a file.
   public enum Need {
     ALWAYS,
-    /// The settings select it, but the project's own commands may have made it for the sdist alone.
+    /// The settings select it, but the project's own commands may leave it out of the wheel.
     LISTED,
     /// If the wheel has any module of the same folder.
     WITH_FOLDER,

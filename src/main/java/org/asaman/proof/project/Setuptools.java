@@ -52,7 +52,7 @@ final class Setuptools implements Backend {
             .filter(
                 name -> !IDLE_COMMAND.matcher(name).matches() && !(versioneer && name.equals("*")))
             .toList();
-    new SetuptoolsFiles(build, options, !own.isEmpty()).install();
+    new SetuptoolsFiles(build, options, !own.stream().allMatch("build_ext"::equals)).install();
     new SetuptoolsExtensions(build, options)
         .declare(
             options.isOpen()
@@ -166,7 +166,15 @@ final class Setuptools implements Backend {
         options.get("name").asText(),
         options.get("version").asText().filter(_ -> !tagged),
         options.get("python_requires").asText().flatMap(Requires::specifiers),
-        requirements(folder, options.get("install_requires")).plus(extras.closed()),
+        requirements(
+                folder,
+                options.names("pbr")
+                    ? Value.list(
+                        Stream.of(
+                            options.get("install_requires").maybe(),
+                            new Value.Unknown(List.of(new Value.Text("requirements.txt")))))
+                    : options.get("install_requires"))
+            .plus(extras.closed()),
         points.plus(Declared.of(ofPlugIn).doubtful()),
         extras.open());
   }

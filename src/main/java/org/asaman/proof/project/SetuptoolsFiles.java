@@ -13,6 +13,7 @@ import java.util.function.BiFunction;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.asaman.engine.index.Lazy;
+import org.asaman.formats.python.Node;
 import org.asaman.proof.project.Plan.Need;
 import org.asaman.proof.tree.CommitFiles;
 import org.asaman.proof.tree.FilePaths;
@@ -181,6 +182,13 @@ final class SetuptoolsFiles {
     Map<String, Map<String, Need>> patterns = patterns("package_data");
     Map<String, Map<String, Need>> excluded = patterns("exclude_package_data");
     Set<String> added = new HashSet<>();
+    // A command may set the patterns again, as for each platform.
+    boolean replaced =
+        ownCommands
+            && options.script.stream()
+                .flatMap(script -> script.all().stream())
+                .anyMatch(node ->
+                    node.kind() == Node.Kind.ATTRIBUTE && node.text().equals("package_data"));
     packages.forEach((source, name) -> {
       // setuptools 69 began to add type information.
       Map<String, Need> own =
@@ -190,7 +198,7 @@ final class SetuptoolsFiles {
           folder.globFiles(source + pattern, false).stream()
               .filter(path -> !isExcluded(excluded, source, name, path))
               .forEach(path -> {
-                add(name, path, need);
+                add(name, path, replaced && need == Need.ALWAYS ? Need.LISTED : need);
                 added.add(path);
               }));
     });

@@ -64,6 +64,8 @@ public final class Sides {
                 .collect(Collectors.toSet()));
   }
 
+  /// For the link from the commit to the sdist.
+  ///
   /// @param published is read only to learn what a build of it would install; it grants nothing
   public static Sides ofSource(Project published, Project commit) {
     return new Sides(

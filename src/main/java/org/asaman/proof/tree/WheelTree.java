@@ -94,14 +94,14 @@ public final class WheelTree implements FileTree, AutoCloseable {
     }
     // Some systems keep `purelib` and `platlib` apart, so a package must be in one of them.
     Map<String, String> schemes = new HashMap<>();
-    places.keySet().forEach(path -> schemes.put(FilePaths.topName(path), ""));
+    places.keySet().forEach(path -> schemes.put(path.split("/", 2)[0], ""));
     for (String path : below(data)) {
       String inner = path.substring(data.length());
       Matcher library = LIBRARY.matcher(inner);
       if (!library.matches()) {
         places.put(DATA + inner, path);
       } else if (schemes
-          .computeIfAbsent(FilePaths.topName(library.group(2)), _ -> library.group(1))
+          .computeIfAbsent(library.group(2).split("/", 2)[0], _ -> library.group(1))
           .equals(library.group(1))) {
         places.put(library.group(2), path);
       }
