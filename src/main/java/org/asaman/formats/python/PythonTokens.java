@@ -33,6 +33,8 @@ public final class PythonTokens {
     this.source = source;
   }
 
+  /// The tokens of a whole file.
+  ///
   /// @throws IllegalArgumentException if Python would not read it, or would read it differently
   public static List<Token> of(String text) {
     String source =

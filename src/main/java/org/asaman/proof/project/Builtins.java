@@ -82,7 +82,7 @@ record Builtins(ProjectFolder folder, SetupScript script) {
         .filter(Value::isPresent)
         .map(change)
         .reduce(Value::either)
-        .orElse(Value.UNKNOWN);
+        .orElse(Constants.UNKNOWN);
   }
 
   Value attribute(Value owner, String name) {
@@ -149,7 +149,7 @@ record Builtins(ProjectFolder folder, SetupScript script) {
         script.spend(mapping.entries().size() + mapping.rest().size());
         new LinkedHashMap<>(mapping.entries())
             .forEach((key, value) -> {
-              Value old = owner instanceof Mapping own ? own.get(key) : Value.ABSENT;
+              Value old = owner instanceof Mapping own ? own.get(key) : Constants.ABSENT;
               set(
                   owner,
                   new Text(key),
@@ -157,9 +157,9 @@ record Builtins(ProjectFolder folder, SetupScript script) {
                       ? value
                       : Value.either(old, each(value, one -> one)));
             });
-        List.copyOf(mapping.rest()).forEach(rest -> set(owner, Value.UNKNOWN, rest));
+        List.copyOf(mapping.rest()).forEach(rest -> set(owner, Constants.UNKNOWN, rest));
       } else {
-        set(owner, Value.UNKNOWN, option);
+        set(owner, Constants.UNKNOWN, option);
       }
     }
   }
@@ -177,7 +177,7 @@ record Builtins(ProjectFolder folder, SetupScript script) {
   }
 
   Value unknown(Value function, List<Value> arguments, Mapping keywords) {
-    arguments.forEach(argument -> spoil(argument, Value.UNKNOWN));
+    arguments.forEach(argument -> spoil(argument, Constants.UNKNOWN));
     return new Unknown(List.of(function, Value.list(arguments.stream()), keywords));
   }
 
@@ -185,7 +185,7 @@ record Builtins(ProjectFolder folder, SetupScript script) {
     Value left = operands.getFirst();
     Value right = operands.getLast();
     if (sign.equals("not")) {
-      return left.truth().map(truth -> Value.of(!truth)).orElse(Value.UNKNOWN);
+      return left.truth().map(truth -> Value.of(!truth)).orElse(Constants.UNKNOWN);
     }
     if (sign.equals("and") || sign.equals("or")) {
       return left.truth()
@@ -223,7 +223,7 @@ record Builtins(ProjectFolder folder, SetupScript script) {
                                                 Value.of(a.equals(b) == sign.equals("=="));
                                             case "in", "not in" ->
                                                 Value.of(b.contains(a) == sign.equals("in"));
-                                            default -> Value.UNKNOWN;
+                                            default -> Constants.UNKNOWN;
                                           }));
                   return known.orElseGet(() -> new Unknown(operands));
                 }));
@@ -246,7 +246,7 @@ record Builtins(ProjectFolder folder, SetupScript script) {
   }
 
   Value method(Value owner, String name, List<Value> arguments, Mapping keywords) {
-    Value first = arguments.isEmpty() ? Value.ABSENT : arguments.getFirst();
+    Value first = arguments.isEmpty() ? Constants.ABSENT : arguments.getFirst();
     return each(
         owner,
         one -> {
@@ -260,10 +260,10 @@ record Builtins(ProjectFolder folder, SetupScript script) {
                   List<Value> more =
                       name.matches("extend|update") ? items(first) : List.of(arguments.getLast());
                   more.forEach(item -> items.add(isCertain(owner, branch) ? item : item.maybe()));
-                  yield Optional.of(Value.NONE);
+                  yield Optional.of(Constants.NONE);
                 }
                 case Items(List<Value> items, _) when name.matches("copy|sort|index|count") ->
-                    Optional.of(name.equals("copy") ? list(items) : Value.UNKNOWN);
+                    Optional.of(name.equals("copy") ? list(items) : Constants.UNKNOWN);
                 case Mapping mapping -> ofMapping(owner, mapping, name, arguments, keywords);
                 default -> Optional.empty();
               };
@@ -279,8 +279,8 @@ record Builtins(ProjectFolder folder, SetupScript script) {
 
   private Optional<Value> ofMapping(
       Value owner, Mapping mapping, String name, List<Value> arguments, Mapping keywords) {
-    Value key = arguments.isEmpty() ? Value.ABSENT : arguments.getFirst();
-    Value fallback = arguments.size() > 1 ? arguments.get(1) : Value.NONE;
+    Value key = arguments.isEmpty() ? Constants.ABSENT : arguments.getFirst();
+    Value fallback = arguments.size() > 1 ? arguments.get(1) : Constants.NONE;
     switch (name) {
       case "update" ->
           Stream.concat(arguments.stream(), Stream.of(keywords))
@@ -293,7 +293,7 @@ record Builtins(ProjectFolder folder, SetupScript script) {
                 .reduce(Value::either)
                 .orElseThrow();
         if (!name.equals("get")) {
-          set(owner, key, name.equals("pop") ? Value.ABSENT : value);
+          set(owner, key, name.equals("pop") ? Constants.ABSENT : value);
         }
         return Optional.of(value);
       }
@@ -316,7 +316,7 @@ record Builtins(ProjectFolder folder, SetupScript script) {
         return Optional.empty();
       }
     }
-    return Optional.of(Value.NONE);
+    return Optional.of(Constants.NONE);
   }
 
   private Optional<Value> ofText(String text, String name, List<Value> arguments) {
@@ -394,8 +394,8 @@ record Builtins(ProjectFolder folder, SetupScript script) {
   }
 
   Value function(String name, List<Value> arguments, Mapping keywords) {
-    Value first = arguments.isEmpty() ? Value.ABSENT : arguments.getFirst();
-    Value second = arguments.size() < 2 ? Value.ABSENT : arguments.get(1);
+    Value first = arguments.isEmpty() ? Constants.ABSENT : arguments.getFirst();
+    Value second = arguments.size() < 2 ? Constants.ABSENT : arguments.get(1);
     String last = name.substring(name.lastIndexOf('.') + 1);
     Optional<String> path = first.asText();
     Optional<Value> known =
@@ -420,7 +420,9 @@ record Builtins(ProjectFolder folder, SetupScript script) {
               path.map(text ->
                   texts(
                       folder.glob(
-                          keywords.get("recursive").is(Value.TRUE) ? text : text.replace("**", "*"),
+                          keywords.get("recursive").is(Constants.TRUE)
+                              ? text
+                              : text.replace("**", "*"),
                           false)));
           case "find_packages", "find_namespace_packages" ->
               findPackages(
@@ -428,9 +430,11 @@ record Builtins(ProjectFolder folder, SetupScript script) {
                   argument(keywords, "where", first),
                   argument(keywords, "exclude", second),
                   argument(
-                      keywords, "include", arguments.size() > 2 ? arguments.get(2) : Value.ABSENT));
+                      keywords,
+                      "include",
+                      arguments.size() > 2 ? arguments.get(2) : Constants.ABSENT));
           case "cythonize", "mypycify" ->
-              Optional.of(new Value.Compiles(last, Value.ABSENT, first));
+              Optional.of(new Value.Compiles(last, Constants.ABSENT, first));
           case "print",
               "len",
               "isinstance",

@@ -38,6 +38,8 @@ public final class RequirementSet {
   private final Map<Requires.Target, List<Requires>> byTarget;
   private long work;
 
+  /// The requirements of one project.
+  ///
   /// @param pythons those that the project supports; a backend may drop a marker that holds for all
   public RequirementSet(
       Collection<Requires> lines, ProjectName project, Optional<SpecifierSet> pythons) {

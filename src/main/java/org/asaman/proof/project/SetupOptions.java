@@ -40,17 +40,17 @@ final class SetupOptions {
             : Value.mapping(Map.of());
     // These plug-ins take their options from sections of their own.
     if (arguments.entries().containsKey("pbr") || arguments.entries().containsKey("d2to1")) {
-      arguments.rest().add(Value.UNKNOWN);
+      arguments.rest().add(Constants.UNKNOWN);
     }
     readConfig();
     readProject(pyproject.at("tool.setuptools"));
     if (pyproject.has("project") && get("include_package_data").isNothing()) {
-      ofProject.put("include_package_data", Value.TRUE);
+      ofProject.put("include_package_data", Constants.TRUE);
     }
   }
 
   Value get(String name) {
-    Value fallback = ofConfig.getOrDefault(name, Value.ABSENT);
+    Value fallback = ofConfig.getOrDefault(name, Constants.ABSENT);
     return ofProject.getOrDefault(
         name,
         arguments.get(name).options().stream()
@@ -67,7 +67,7 @@ final class SetupOptions {
   boolean names(String option) {
     return ofProject.containsKey(option)
         || ofConfig.containsKey(option)
-        || !arguments.entries().getOrDefault(option, Value.ABSENT).isNothing();
+        || !arguments.entries().getOrDefault(option, Constants.ABSENT).isNothing();
   }
 
   private void readConfig() {
@@ -78,7 +78,7 @@ final class SetupOptions {
                 .ifPresent(text ->
                     ofConfig.put(
                         name,
-                        text.matches("(?s)(attr|file):.*") ? Value.UNKNOWN : new Text(text))));
+                        text.matches("(?s)(attr|file):.*") ? Constants.UNKNOWN : new Text(text))));
     config
         .option("options", "python_requires")
         .ifPresent(text -> ofConfig.put("python_requires", new Text(text)));
@@ -244,7 +244,7 @@ final class SetupOptions {
                           key -> key, key -> contents(extras.table(key).textOrTexts("file"))))));
     }
     if (dynamic.has("version")) {
-      ofProject.put("version", Value.UNKNOWN);
+      ofProject.put("version", Constants.UNKNOWN);
     }
   }
 

@@ -38,10 +38,10 @@ final class SetupScript {
   private Map<String, Value> scope = globals;
   private final List<Mapping> calls = new ArrayList<>();
   private final Set<Node> running = Collections.newSetFromMap(new IdentityHashMap<>());
-  private Value returned = Value.ABSENT;
+  private Value returned = Constants.ABSENT;
 
   /// Stands for the conditions under which the current statement runs.
-  Object branch = Value.ABSENT;
+  Object branch = Constants.ABSENT;
 
   private int steps;
   private int depth;
@@ -80,7 +80,7 @@ final class SetupScript {
                         .orElseThrow()));
     reader.calls.forEach(call -> all.rest().addAll(call.rest()));
     if (reader.calls.isEmpty()) {
-      all.rest().add(Value.UNKNOWN);
+      all.rest().add(Constants.UNKNOWN);
     }
     return all;
   }
@@ -136,7 +136,7 @@ final class SetupScript {
       case JUMP -> {
         if (node.text().equals("return")) {
           Value value = eval(node.part(0));
-          returned = returned.is(Value.ABSENT) ? value : Value.either(returned, value);
+          returned = returned.is(Constants.ABSENT) ? value : Value.either(returned, value);
         }
         return Flow.valueOf(node.text().toUpperCase(Locale.ROOT));
       }
@@ -182,7 +182,7 @@ final class SetupScript {
                 item.options().stream()
                     .filter(Value::isPresent)
                     .reduce(Value::either)
-                    .orElse(Value.UNKNOWN));
+                    .orElse(Constants.UNKNOWN));
             return body.get();
           };
       Flow flow = item.isPresent() ? round.get() : either(List.of(round, () -> Flow.NEXT));
@@ -232,7 +232,7 @@ final class SetupScript {
                     Matcher.quoteReplacement(
                         builtins.text(lookUp(field.group(1))).asText().orElse("{")));
         spend(text.length() / 100);
-        yield text.contains("{") ? Value.UNKNOWN : new Text(text);
+        yield text.contains("{") ? Constants.UNKNOWN : new Text(text);
       }
       case LIST -> new Items(arguments(node.parts()), branch);
       case DICT -> keywords(node.parts());
@@ -353,10 +353,10 @@ final class SetupScript {
                   case Symbol(String name) when name.matches("(.*\\.)?setup") -> {
                     // Another `setup` is a wrapper, which may pass on anything.
                     if (!name.matches("(setuptools\\.|distutils\\.core\\.)?setup")) {
-                      keywords.rest().add(Value.UNKNOWN);
+                      keywords.rest().add(Constants.UNKNOWN);
                     }
                     calls.add(keywords);
-                    yield Value.UNKNOWN;
+                    yield Constants.UNKNOWN;
                   }
                   case Symbol(String name) -> builtins.function(name, arguments, keywords);
                   default -> builtins.unknown(function, arguments, keywords);
@@ -384,14 +384,14 @@ final class SetupScript {
             name.text(),
             keywords.entries().containsKey(name.text())
                 ? keywords.get(name.text())
-                : parameter.kind() == Kind.KEYWORD ? eval(parameter.part(0)) : Value.UNKNOWN);
+                : parameter.kind() == Kind.KEYWORD ? eval(parameter.part(0)) : Constants.UNKNOWN);
       }
     }
     Map<String, Value> outerScope = scope;
     Value outerResult = returned;
     Object outerBranch = branch;
     scope = own;
-    returned = Value.ABSENT;
+    returned = Constants.ABSENT;
     running.add(definition);
     Flow flow = run(definition.part(1));
     running.remove(definition);
@@ -400,7 +400,9 @@ final class SetupScript {
     Value result =
         flow == Flow.RETURN
             ? returned
-            : returned.is(Value.ABSENT) ? Value.NONE : Value.either(returned, Value.NONE);
+            : returned.is(Constants.ABSENT)
+                ? Constants.NONE
+                : Value.either(returned, Constants.NONE);
     scope = outerScope;
     returned = outerResult;
     branch = outerBranch;
@@ -410,7 +412,7 @@ final class SetupScript {
         .filter(name -> own.containsKey(name.text()))
         .forEach(name ->
             globals.merge(
-                name.text(), own.getOrDefault(name.text(), Value.UNKNOWN), Value::either));
+                name.text(), own.getOrDefault(name.text(), Constants.UNKNOWN), Value::either));
     return body.stream().anyMatch(part -> part.kind() == Kind.OTHER && part.text().equals("yield"))
         ? new Unknown(List.copyOf(own.values()))
         : result;

@@ -12,14 +12,6 @@ import org.asaman.formats.python.Node;
 
 /// What an expression of `setup.py` may be, as far as that is known without running it.
 sealed interface Value {
-  Value NONE = new Symbol("None");
-  Value TRUE = new Symbol("True");
-  Value FALSE = new Symbol("False");
-
-  /// An item, key or argument that is not there.
-  Value ABSENT = new Symbol("");
-
-  Value UNKNOWN = new Unknown(List.of());
 
   record Text(String text) implements Value {}
 
@@ -29,6 +21,8 @@ sealed interface Value {
   /// A number, a constant, or the full name of something imported.
   record Symbol(String name) implements Value {}
 
+  /// What only running the script would show.
+  ///
   /// @param inputs what it was computed from
   record Unknown(List<Value> inputs) implements Value {}
 
@@ -44,20 +38,25 @@ sealed interface Value {
   /// @param branch of the script that made it; a change in any other may not happen
   record Items(List<Value> items, Object branch) implements Value {}
 
+  /// A dictionary.
+  ///
   /// @param rest not empty if it may have more keys; holds what those come from
   record Mapping(Map<String, Value> entries, List<Value> rest, Object branch) implements Value {
     Value get(String key) {
       return entries.getOrDefault(
-          key, rest.isEmpty() ? ABSENT : either(new Unknown(List.copyOf(rest)), ABSENT));
+          key,
+          rest.isEmpty()
+              ? Constants.ABSENT
+              : either(new Unknown(List.copyOf(rest)), Constants.ABSENT));
     }
   }
 
   static Value of(boolean truth) {
-    return truth ? TRUE : FALSE;
+    return truth ? Constants.TRUE : Constants.FALSE;
   }
 
   static Value list(Stream<? extends Value> items) {
-    return new Items(items.collect(Collectors.toCollection(ArrayList::new)), ABSENT);
+    return new Items(items.collect(Collectors.toCollection(ArrayList::new)), Constants.ABSENT);
   }
 
   static Value texts(Collection<String> texts) {
@@ -65,7 +64,7 @@ sealed interface Value {
   }
 
   static Mapping mapping(Map<String, Value> entries) {
-    return new Mapping(new LinkedHashMap<>(entries), new ArrayList<>(), ABSENT);
+    return new Mapping(new LinkedHashMap<>(entries), new ArrayList<>(), Constants.ABSENT);
   }
 
   static Value either(Value one, Value other) {
@@ -75,7 +74,7 @@ sealed interface Value {
         .forEach(options::add);
     return options.size() == 1
         ? one
-        : options.size() > 32 ? either(new Unknown(options), ABSENT) : new OneOf(options);
+        : options.size() > 32 ? either(new Unknown(options), Constants.ABSENT) : new OneOf(options);
   }
 
   default List<Value> options() {
@@ -91,7 +90,7 @@ sealed interface Value {
   }
 
   default boolean isNothing() {
-    return is(ABSENT) || is(NONE);
+    return is(Constants.ABSENT) || is(Constants.NONE);
   }
 
   /// The string or path that this certainly is.
@@ -117,10 +116,10 @@ sealed interface Value {
   }
 
   default boolean isPresent() {
-    return options().stream().noneMatch(ABSENT::is);
+    return options().stream().noneMatch(Constants.ABSENT::is);
   }
 
   default Value maybe() {
-    return either(this, ABSENT);
+    return either(this, Constants.ABSENT);
   }
 }

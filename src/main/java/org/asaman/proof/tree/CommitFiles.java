@@ -36,6 +36,8 @@ public final class CommitFiles implements FileTree {
   private final Map<String, String> submodules = new TreeMap<>();
   private int visited;
 
+  /// Lists the folder, and the submodules that the release has files of.
+  ///
   /// @param folder of the project in the repository; empty for the top
   public CommitFiles(CommitTree tree, String folder, ReleaseFiles release) {
     this.tree = tree;

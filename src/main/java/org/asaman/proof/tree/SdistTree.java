@@ -55,6 +55,8 @@ public final class SdistTree implements FileTree, AutoCloseable {
     this.store = store;
   }
 
+  /// Reads an archive in one pass.
+  ///
   /// @throws AsamanException if the archive is malformed or too large
   public static SdistTree read(String fileName, Path archive, Store store) {
     SdistTree sdist = new SdistTree(fileName, archive, store);

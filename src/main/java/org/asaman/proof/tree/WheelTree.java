@@ -41,6 +41,8 @@ public final class WheelTree implements FileTree, AutoCloseable {
   private final TreeMap<String, ZipMember> members = new TreeMap<>();
   private final Map<String, Fingerprint> fingerprints = new HashMap<>();
 
+  /// Opens a wheel.
+  ///
   /// @param name what a refusal calls the wheel
   public WheelTree(String name, Path wheel) {
     archive = ZipArchive.open(name, wheel, LIMITS);

@@ -52,6 +52,8 @@ public final class ContentCheck {
     sides = Sides.ofContents(name, found, planned, source);
   }
 
+  /// Compares an open wheel.
+  ///
   /// @param source a source distribution or a commit
   /// @throws AsamanException if the wheel cannot be read
   public static ContentOutcome compare(WheelName name, WheelTree wheel, Project source) {
