@@ -158,6 +158,7 @@ final class SetupOptions {
   }
 
   private Value requirements(String text) {
+    folder.spend(100L * text.length());
     return text.startsWith("file:")
         ? contents(split(text.substring(5), ","))
         : text.contains("\n") ? new Text(text) : Value.texts(split(text, ";"));

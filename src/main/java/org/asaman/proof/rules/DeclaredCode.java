@@ -56,7 +56,7 @@ public final class DeclaredCode implements FileRule {
     if (sides
             .rivals(path)
             .anyMatch(other -> sides.expected.has(other) || !other.matches(".*\\.(so|pyd)"))
-        || hidesModules(sides, path)) {
+        || sides.hidesFolder(path)) {
       return false;
     }
     String top = FilePaths.topName(path);
@@ -78,12 +78,6 @@ public final class DeclaredCode implements FileRule {
             && FilePaths.topName(FilePaths.name(path)).endsWith("__mypyc"))
         || (compiled.isUnnamed()
             && (own || (top.startsWith("_") && sides.project().code().mayUse(top))));
-  }
-
-  private static boolean hidesModules(Sides sides, String path) {
-    return sides.hidesFolder(path)
-        && sides.expected.below(FilePaths.module(path).orElseThrow() + "/").stream()
-            .anyMatch(file -> file.endsWith(".py"));
   }
 
   @Override

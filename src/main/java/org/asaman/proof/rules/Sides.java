@@ -41,6 +41,7 @@ public final class Sides {
   final Supplier<Map<String, List<String>>> sourcesByName =
       new Lazy<>(
           () -> project().files().paths().stream().collect(Collectors.groupingBy(FilePaths::name)));
+  private final Supplier<Set<String>> packages = new Lazy<>(this::packages);
   final Supplier<EggInfo> generated = new Lazy<>(() -> EggInfo.of(project()));
   final Map<String, Map<String, String>> sourcesByContent = new HashMap<>();
 
@@ -133,15 +134,24 @@ public final class Sides {
         .filter(other -> !other.equals(path));
   }
 
-  /// Whether a module would hide a folder of that name, such as a namespace package.
+  /// Whether a module would hide a folder of modules, such as a namespace package.
   boolean hidesFolder(String path) {
     return FilePaths.module(path)
-        .filter(module -> !path.startsWith(module + "/") && expected.hasFolder(module + "/"))
+        .filter(module -> !path.startsWith(module + "/") && packages.get().contains(module + "/"))
         .isPresent();
   }
 
   boolean shadows(String path) {
     return rivals(path).findAny().isPresent() || hidesFolder(path);
+  }
+
+  private Set<String> packages() {
+    return expected.paths().stream()
+        .filter(path -> path.endsWith(".py"))
+        .map(FilePaths::folder)
+        .distinct()
+        .flatMap(folder -> FilePaths.above(folder + "x").stream())
+        .collect(Collectors.toSet());
   }
 
   private Map<String, Set<String>> modules() {

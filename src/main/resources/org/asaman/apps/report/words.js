@@ -69,6 +69,7 @@ const LEFT_OUT = {
   "own-project": ["package", "of your own"],
   unchanged: ["package", "unchanged"],
   "unchanged-wheel": ["wheel", "unchanged"],
+  sdist: ["source distribution", "not compared"],
   hash: ["pinned file", "not in the index"],
 };
 

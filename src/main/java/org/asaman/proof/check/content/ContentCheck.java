@@ -111,7 +111,7 @@ public final class ContentCheck {
           Optional.empty());
     } else if (DeclaredCode.isMachineCode(found, path) && copyOf(path).isEmpty()) {
       ledger.add(Rule.UNEXPECTED_MACHINE_CODE, member, Optional.empty());
-    } else if (FileRole.runsAtStart(path)) {
+    } else if (FileRole.runsAtStart(member)) {
       ledger.add(Rule.ADDED_FILE, member, Ledger.firstAdded(found.head(path, 4096), new byte[0]));
     } else {
       Optional<String> input =

@@ -207,7 +207,7 @@ class ContentCheckTest {
     accepts("tool.libs/a.so.1", ELF);
     accepts("tool/.dylibs/a.dylib", "\317\372\355\376" + "\0".repeat(80));
     assertThat(compare().hasMachineCode()).isTrue();
-    finds(Rule.ADDED_FILE, "tool/a.py", PE);
+    finds(Rule.ADDED_FILE, "tool/c.py", PE);
     finds(Rule.ADDED_FILE, "tool/b.pyd", "MZ = 1\n" + CODE.repeat(9));
     finds(Rule.UNEXPECTED_MACHINE_CODE, "sitecustomize.so", ELF);
     finds(Rule.UNEXPECTED_MACHINE_CODE, "requests/api.so", ELF);
