@@ -291,9 +291,10 @@ def reports_keep_their_fields(release):
 
 def options_are_accepted(_):
     for command, names in read("options.json").items():
+        values = {**VALUES, "--format": "json"} if command in ("verify", "evidence") else VALUES
         # Some options may be given only once, so short and long names go apart.
         for form in (r"(?<!\S)(-\w)(=?)", r"(--[a-z-]+)(=?)"):
-            if words := [f"{name}={VALUES.get(name, 1)}" if takes else name for name, takes in re.findall(form, names)]:
+            if words := [f"{name}={values.get(name, 1)}" if takes else name for name, takes in re.findall(form, names)]:
                 said = run(" ".join([command, ARGUMENTS.get(command, ""), *words, "--the-last"]), code=2)
                 assert "unknown option '--the-last'" in said, f"{command}: {said}"
 
