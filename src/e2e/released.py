@@ -46,6 +46,7 @@ VALUES = {
     "--remote-property": "a=b",
     "--require": "match",
     "--sandbox": "auto",
+    "--toolchain": "gcc=14.2",
     "--wheels": "pure",
 }
 ARGUMENTS = {
