@@ -2,6 +2,7 @@ package org.asaman.proof.project;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -33,10 +34,28 @@ public record Requires(
               parsed.extras().stream().map(ProjectName::normalise).collect(Collectors.toSet()),
               parsed.url().orElse("")),
           List.of(parsed.specifier()),
-          parsed.marker().stream().toList());
+          parsed.marker().stream().map(Requires::normal).toList());
     } catch (IllegalArgumentException _) {
       return new Requires(text, new Target(text, Set.of(), ""), List.of(), List.of());
     }
+  }
+
+  /// uv writes `platform_system` as the `sys_platform` that means the same.
+  private static Marker normal(Marker marker) {
+    return switch (marker) {
+      case Marker.Sequence(List<Marker> parts, List<String> words) ->
+          new Marker.Sequence(parts.stream().map(Requires::normal).toList(), words);
+      case Marker.Comparison one
+          when variable(one).equals("platform_system")
+              && one.operator().matches("==|!=")
+              && literal(one).matches("Windows|Darwin|Linux|AIX|Emscripten|Android") ->
+          Marker.parse(
+              "sys_platform %s '%s'"
+                  .formatted(
+                      one.operator(),
+                      literal(one).replace("Windows", "win32").toLowerCase(Locale.ROOT)));
+      case Marker.Comparison one -> one;
+    };
   }
 
   /// The lines of a requirements file, without comments and options.
@@ -79,7 +98,7 @@ public record Requires(
 
   Requires when(String marker) {
     try {
-      return marker.isBlank() ? this : when(Marker.parse(marker));
+      return marker.isBlank() ? this : when(normal(Marker.parse(marker)));
     } catch (IllegalArgumentException _) {
       return new Requires(text, target, List.of(), markers);
     }
