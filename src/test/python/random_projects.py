@@ -2,7 +2,7 @@
 
 Usage: random_projects.py BACKEND SEED COUNT FOLDER
 
-Each project gets its files, an honest sdist and wheel, and a changed sdist with the wheel that it gives.
+Each project gets its files, an honest sdist, a changed sdist, and the wheel that each of the three gives.
 """
 
 import importlib
@@ -188,7 +188,11 @@ def call(backend, hook, source, out):
 def wheel(backend, out):
     with tarfile.open(out / "demo-1.0.tar.gz") as sdist:
         sdist.extractall(out, filter="data")
-    if not call(backend, "build_wheel", out / "demo-1.0", out):
+    return build(backend, out / "demo-1.0", out)
+
+
+def build(backend, source, out):
+    if not call(backend, "build_wheel", source, out):
         return False
     made = next(out.glob("*.whl"))
     (out / "name").write_text(made.name)
@@ -220,11 +224,13 @@ def release(backend, files, folder):
         (folder / "repository" / path).write_text(text)
     settings = ["pyproject.toml", "setup.py", "setup.cfg", "MANIFEST.in", ".gitignore"]
     (folder / "settings").write_text("\n".join([" ".join(files), *(files.get(name, "") for name in settings)]))
-    honest, changed = folder / "honest", folder / "changed"
-    honest.mkdir()
+    honest, changed, commit = folder / "honest", folder / "changed", folder / "commit"
     changed.mkdir()
-    shutil.copytree(folder / "repository", folder / "copy")
-    if not (call(backend, "build_sdist", folder / "copy", honest) and wheel(backend, honest)):
+    for out in honest, commit:
+        shutil.copytree(folder / "repository", out / "copy")
+    if not (call(backend, "build_sdist", honest / "copy", honest) and wheel(backend, honest)):
+        return False
+    if not build(backend, commit / "copy", commit):
         return False
     with tarfile.open(honest / "demo-1.0.tar.gz") as sdist:
         sdist.extractall(folder, filter="data")

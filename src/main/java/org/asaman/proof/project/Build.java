@@ -1,7 +1,9 @@
 package org.asaman.proof.project;
 
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.toml.Table;
 import org.asaman.proof.tree.FilePaths;
@@ -33,6 +35,13 @@ record Build(
     folder.files(from).stream()
         .filter(wanted)
         .forEach(path -> plan.install(installed + "/" + path.substring(from.length()), path));
+  }
+
+  /// The package or single module of a name, in the top folder or in `src`.
+  Optional<String> findModule(String name) {
+    return Stream.of(name, name + ".py", "src/" + name, "src/" + name + ".py")
+        .filter(path -> path.endsWith(".py") ? folder.has(path) : folder.hasFolder(path))
+        .findFirst();
   }
 
   static boolean isBytecode(String path) {

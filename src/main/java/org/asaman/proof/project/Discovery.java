@@ -5,6 +5,8 @@ import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.asaman.proof.tree.FilePaths;
 import org.asaman.proof.tree.SdistTree;
@@ -36,21 +38,20 @@ final class Discovery {
       boolean namespaces,
       List<String> include,
       List<String> exclude) {
-    List<Value> all = new ArrayList<>();
-    packages(folder, root, namespaces, include, exclude)
-        .forEach(name -> all.add(new Value.Text(name)));
-    exclude.stream()
-        .filter(name ->
-            !namespaces
-                && folder.tree instanceof SdistTree
-                && name.matches("\\w+")
-                && !folder.has(root + "/" + name + "/__init__.py"))
-        .flatMap(name ->
-            packages(folder, root + "/" + name, false, List.of("*"), List.of()).stream()
-                .map(inner -> name + "." + inner))
-        .filter(name -> folder.matchesAny(include, name) && !folder.matchesAny(exclude, name))
-        .forEach(name -> all.add(new Value.Text(name).maybe()));
-    return all;
+    Set<String> names = new TreeSet<>(packages(folder, root, namespaces, include, exclude));
+    List<String> gaps =
+        namespaces ? List.of() : exclude.stream().filter(name -> name.matches("[\\w.]+")).toList();
+    for (String gap : folder.tree instanceof SdistTree ? gaps : List.<String>of()) {
+      packages(folder, root + "/" + gap.replace('.', '/'), false, List.of("*"), List.of()).stream()
+          .map(inner -> gap + "." + inner)
+          .filter(name -> folder.matchesAny(include, name) && !folder.matchesAny(exclude, name))
+          .forEach(names::add);
+    }
+    List<String> inGaps = gaps.stream().map(gap -> gap + ".*").toList();
+    return names.stream()
+        .map(name ->
+            folder.matchesAny(inGaps, name) ? new Value.Text(name).maybe() : new Value.Text(name))
+        .toList();
   }
 
   static List<String> packages(

@@ -33,9 +33,8 @@ final class Flit implements Backend {
             .or(() -> old.textIfAny("module"))
             .orElse(name)
             .replace('.', '/');
-    Stream.of(module, module + ".py", "src/" + module, "src/" + module + ".py")
-        .filter(path -> path.endsWith(".py") ? folder.has(path) : folder.hasFolder(path))
-        .findFirst()
+    build
+        .findModule(module)
         .ifPresent(path ->
             build.copy(
                 path,
@@ -46,7 +45,7 @@ final class Flit implements Backend {
         .ifPresent(data -> build.copy(data, ".data/data", file -> !file.contains("/__pycache__/")));
     List<Glob> excluded = flit.at("sdist").texts("exclude").stream().map(folder::pattern).toList();
     build.plan().unpacked = path -> excluded.stream().anyMatch(glob -> glob.covers(path));
-    Table extras = old.at("requires-extra");
+
     return Metadata.of(
         build.pyproject(),
         new Metadata(
@@ -58,10 +57,7 @@ final class Flit implements Backend {
                         old.texts("requires").stream().map(Requires::parse),
                         old.texts("dev-requires").stream()
                             .map(line -> Requires.parse(line).forExtra("dev")),
-                        extras.keys().stream()
-                            .flatMap(extra ->
-                                extras.texts(extra).stream()
-                                    .map(line -> Requires.parse(line).forExtra(extra))))
+                        Requires.ofExtras(old.at("requires-extra")))
                     .flatMap(Function.identity())
                     .toList()),
             Declared.of(

@@ -26,6 +26,7 @@ final class HatchSelection {
   private final List<String> packages;
   private final List<String> only;
   private final boolean nothing;
+  private final boolean doubtful;
   private final IgnoreRules included;
   private final IgnoreRules excluded;
   private final IgnoreRules excludedByName;
@@ -33,7 +34,9 @@ final class HatchSelection {
   private final Map<String, String> sources = new HashMap<>();
   private final Set<String> reserved = new HashSet<>();
 
-  HatchSelection(Build build, Table settings, String kind) {
+  /// @param doubtful whether to select the files too that only some versions do
+  HatchSelection(Build build, Table settings, String kind, boolean doubtful) {
+    this.doubtful = doubtful;
     folder = build.folder();
     general = settings;
     target = settings.at("targets." + kind);
@@ -170,7 +173,11 @@ final class HatchSelection {
         || (!nothing
             && (explicit || included.lines().isEmpty() || included.matches(path))
             && (!isOn("only-packages") || folder.has(FilePaths.folder(source) + "__init__.py"))
-            && !excluded.matches(path));
+            && !(doubtful ? excluded.matchesInAllVersions(path) : excluded.matches(path)));
+  }
+
+  boolean hasExceptions() {
+    return excluded.lines().stream().anyMatch(IgnoreRules.Line::negated);
   }
 
   boolean isExcludedByName(String path) {

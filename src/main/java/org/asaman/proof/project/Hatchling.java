@@ -33,9 +33,14 @@ final class Hatchling implements Backend {
     Table file = build.folder().toml("hatch.toml");
     Table tool = build.pyproject().at("tool.hatch");
     Table settings = (file.has("build") ? file : tool).at("build");
-    HatchSelection wheel = new HatchSelection(build, settings, "wheel");
+    HatchSelection wheel = new HatchSelection(build, settings, "wheel", false);
     Plan plan = build.plan();
     wheel.selected().forEach(plan::install);
+    if (wheel.hasExceptions()) {
+      new HatchSelection(build, settings, "wheel", true)
+          .selected()
+          .forEach((path, source) -> plan.install(path, source, Plan.Need.OPTIONAL));
+    }
     Map.of(
             "shared-data",
             ".data/data/",
@@ -48,8 +53,8 @@ final class Hatchling implements Backend {
                 .explicit(settings.at("targets.wheel." + key).pairs())
                 .forEach((path, source) -> plan.install(place + path, source)));
     Supplier<Set<String>> packed =
-        new Lazy<>(
-            () -> new HashSet<>(new HatchSelection(build, settings, "sdist").selected().values()));
+        new Lazy<>(() ->
+            new HashSet<>(new HatchSelection(build, settings, "sdist", false).selected().values()));
     plan.unpacked = path -> !packed.get().contains(path);
     for (Table hooks : List.of(settings.at("hooks"), settings.at("targets.wheel.hooks"))) {
       hooks.keys().forEach(name -> hook(build, name, hooks.table(name)));
@@ -108,17 +113,12 @@ final class Hatchling implements Backend {
 
   /// What the plug-in hatch-requirements-txt reads.
   private static Declared<Requires> listed(Build build, Table hook) {
-    Function<List<String>, Stream<Requires>> lines =
-        files -> files.stream().map(build.folder()::text).flatMap(Requires::lines);
-    Table extras = hook.at("optional-dependencies");
+    Function<String, Stream<Requires>> lines = file -> Requires.lines(build.folder().text(file));
     return Declared.of(
-        Stream.of(
-                lines.apply(hook.texts("files")),
-                lines.apply(hook.textOrTexts("filename")),
-                extras.keys().stream()
-                    .flatMap(extra ->
-                        lines.apply(extras.texts(extra)).map(line -> line.forExtra(extra))))
-            .flatMap(Function.identity())
+        Stream.concat(
+                Stream.concat(hook.texts("files").stream(), hook.textOrTexts("filename").stream())
+                    .flatMap(lines),
+                Requires.ofExtras(hook.at("optional-dependencies"), lines))
             .toList());
   }
 }

@@ -26,6 +26,15 @@ record IgnoreRules(List<Line> lines) {
   /// The last pattern that matches decides. One that frees a folder does not outweigh one that
   /// names the file.
   boolean matches(String path) {
+    return matches(path, false);
+  }
+
+  /// Since `pathspec` 1.0, no pattern for a folder outweighs one that names the file.
+  boolean matchesInAllVersions(String path) {
+    return matches(path, false) && matches(path, true);
+  }
+
+  private boolean matches(String path, boolean nameWins) {
     int depth = path.split("/").length;
     boolean matches = false;
     boolean byName = false;
@@ -35,7 +44,7 @@ record IgnoreRules(List<Line> lines) {
       if (ends.get(depth) && (!line.foldersOnly() || path.endsWith("/"))) {
         matches = !line.negated();
         byName = true;
-      } else if (first > 0 && first < depth && (!line.negated() || !byName)) {
+      } else if (first > 0 && first < depth && (!byName || !(nameWins || line.negated()))) {
         matches = !line.negated();
         byName = false;
       }

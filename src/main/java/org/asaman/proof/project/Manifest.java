@@ -4,9 +4,16 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 
 /// The commands of `MANIFEST.in`, which add files to setuptools' list or take them off.
 record Manifest(ProjectFolder folder) {
+  /// Whether a command starts its paths with `./`.
+  boolean hasDots() {
+    return Stream.of(folder.text("MANIFEST.in").replaceAll("#.*", "").split("\\s+"))
+        .anyMatch(word -> (word + "/").startsWith("./"));
+  }
+
   Set<String> applyTo(Collection<String> defaults) {
     Set<String> files = new TreeSet<>(defaults);
     for (String line : folder.text("MANIFEST.in").replace("\\\n", " ").lines().toList()) {

@@ -43,15 +43,12 @@ public record Metadata(
     }
     Table project = pyproject.table("project");
     List<String> open = project.texts("dynamic");
-    Table extras = project.at("optional-dependencies");
+
     Declared<Requires> requirements =
         Declared.of(
             Stream.concat(
                     project.texts("dependencies").stream().map(Requires::parse),
-                    extras.keys().stream()
-                        .flatMap(extra ->
-                            extras.texts(extra).stream()
-                                .map(line -> Requires.parse(line).forExtra(extra))))
+                    Requires.ofExtras(project.at("optional-dependencies")))
                 .toList());
     Declared<String> entryPoints =
         Declared.of(

@@ -62,10 +62,13 @@ final class Pdm implements Backend {
             ? List.of("tests")
             : settings.texts("source-includes");
     includes.addAll(sourceOnly);
-    Set<String> packed = collect(folder, includes, excludes);
+    Set<String> packed = collect(folder, includes, excludes, WEIGHT.reversed());
     plan.unpacked = path -> !packed.contains(path);
     excludes.addAll(sourceOnly);
-    collect(folder, includes, excludes)
+    // If several patterns name a path, chance decides which one counts.
+    collect(folder, includes, excludes, WEIGHT)
+        .forEach(path -> plan.install(ProjectFolder.inside(root, path), path, Plan.Need.OPTIONAL));
+    collect(folder, includes, excludes, WEIGHT.reversed())
         .forEach(path -> plan.install(ProjectFolder.inside(root, path), path));
     Table data = settings.at("wheel-data");
     for (String scheme : data.keys()) {
@@ -106,10 +109,14 @@ final class Pdm implements Backend {
     return metadata.plus(Declared.unknown(), Declared.of(List.of()));
   }
 
+  /// @param order by which the greatest of the includes that name a path counts
   private static Set<String> collect(
-      ProjectFolder folder, List<String> includes, List<String> excludes) {
-    Map<String, String> excluded = expand(folder, excludes);
-    Map<String, String> included = expand(folder, includes);
+      ProjectFolder folder,
+      List<String> includes,
+      List<String> excludes,
+      Comparator<String> order) {
+    Map<String, String> excluded = expand(folder, excludes, order.reversed());
+    Map<String, String> included = expand(folder, includes, order);
     included
         .entrySet()
         .removeIf(path ->
@@ -130,10 +137,12 @@ final class Pdm implements Backend {
   }
 
   /// The pattern that names each path.
-  private static Map<String, String> expand(ProjectFolder folder, List<String> patterns) {
+  private static Map<String, String> expand(
+      ProjectFolder folder, List<String> patterns, Comparator<String> order) {
     Map<String, String> paths = new HashMap<>();
-    patterns.forEach(
-        pattern -> folder.glob(pattern, false).forEach(path -> paths.put(path, pattern)));
+    patterns.stream()
+        .sorted(order)
+        .forEach(pattern -> folder.glob(pattern, false).forEach(path -> paths.put(path, pattern)));
     return paths;
   }
 

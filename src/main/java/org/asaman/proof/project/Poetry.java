@@ -59,10 +59,8 @@ final class Poetry implements Backend {
           });
     }
     if (packages.isEmpty()) {
-      String module = build.moduleName();
-      Stream.of(module, module + ".py", "src/" + module, "src/" + module + ".py")
-          .filter(path -> path.endsWith(".py") ? folder.has(path) : folder.hasFolder(path))
-          .findFirst()
+      build
+          .findModule(build.moduleName())
           .ifPresent(path ->
               build.copy(
                   path,

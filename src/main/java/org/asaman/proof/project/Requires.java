@@ -5,12 +5,14 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.asaman.formats.requirements.Marker;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Requirement;
 import org.asaman.formats.requirements.SpecifierSet;
+import org.asaman.formats.toml.Table;
 
 /// One requirement of a project.
 ///
@@ -65,6 +67,19 @@ public record Requires(
         .map(line -> line.replaceFirst("(^|\\s)#.*", "").strip())
         .filter(line -> !line.isEmpty() && !line.startsWith("-"))
         .map(Requires::parse);
+  }
+
+  /// The requirements of a table of extras.
+  ///
+  /// @param reader gives those of one item of an extra's list
+  static Stream<Requires> ofExtras(Table extras, Function<String, Stream<Requires>> reader) {
+    return extras.keys().stream()
+        .flatMap(extra ->
+            extras.texts(extra).stream().flatMap(reader).map(line -> line.forExtra(extra)));
+  }
+
+  static Stream<Requires> ofExtras(Table extras) {
+    return ofExtras(extras, line -> Stream.of(parse(line)));
   }
 
   /// Reads `requires.txt` of an egg-info folder.

@@ -221,20 +221,29 @@ final class SetuptoolsFiles {
       return;
     }
     Map<String, Map<String, Need>> excluded = patterns("exclude_package_data");
-    Need need =
+    boolean exact =
         wanted.isPresent()
-                && values
-                    .entries(
-                        options.get("exclude_package_data"), (_, texts) -> values.strings(texts))
-                    .isExact()
-            ? Need.ALWAYS
-            : Need.OPTIONAL;
+            && values
+                .entries(options.get("exclude_package_data"), (_, texts) -> values.strings(texts))
+                .isExact();
+    // setuptools compares paths as they are spelled, and its versions spell `./src` differently.
+    boolean dotted = ".".equals(folders.get(""));
+    boolean unclear =
+        folders.values().stream().anyMatch(path -> path.startsWith("./"))
+            || new Manifest(folder).hasDots();
+    Need need = exact && !unclear ? Need.ALWAYS : Need.OPTIONAL;
+    Stream<String> listed =
+        listed().stream()
+            .filter(line -> unclear || dotted == line.startsWith("./"))
+            .map(line -> line.replaceFirst("^\\./", ""))
+            .filter(folder.tree::has);
     for (String path :
-        new Manifest(folder)
-            .applyTo(
-                Stream.concat(
-                        defaults.stream().filter(path -> path.endsWith(".py")), listed().stream())
-                    .toList())) {
+        dotted && !unclear
+            ? listed.toList()
+            : new Manifest(folder)
+                .applyTo(
+                    Stream.concat(defaults.stream().filter(path -> path.endsWith(".py")), listed)
+                        .toList())) {
       FilePaths.above(path).stream()
           .filter(outer -> !outer.isEmpty() && packages.containsKey(outer))
           .findFirst()
@@ -274,8 +283,6 @@ final class SetuptoolsFiles {
         .filter(path ->
             name.isEmpty() ? EggInfo.isOf(folder.release, path) : FilePaths.name(path).equals(name))
         .flatMap(path -> folder.text(path + "/SOURCES.txt").lines())
-        .map(line -> line.replaceFirst("^\\./", ""))
-        .filter(folder.tree::has)
         .toList();
   }
 

@@ -5,10 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.asaman.engine.git.Repositories;
 import org.asaman.engine.store.Store;
 import org.asaman.formats.wheel.WheelName;
@@ -24,21 +27,27 @@ import org.assertj.core.api.SoftAssertions;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /// The real backend judges its model, on random projects. `-Dcases=300` runs the long form, and
-/// `-Dseed=N` other projects.
+/// `-Dseed=N` other projects. `-Dbackends=flit,pdm` chooses among the backends.
 class BackendPropertyTest {
   private static final int CASES = Integer.getInteger("cases", 4);
   private static final int SEED = Integer.getInteger("seed", 1);
 
   @TempDir static Path tools;
   @TempDir Path folder;
+  private int inexact;
 
   @BeforeAll
   static void installBackends() throws Exception {
     run("python3", "-m", "venv", tools.toString());
     run(tools + "/bin/pip", "install", "-q", "--no-deps", "-r", "src/test/python/backends.txt");
+  }
+
+  static String[] backends() {
+    return System.getProperty("backends", "setuptools,hatchling,flit,poetry,pdm,uv,maturin")
+        .split(",");
   }
 
   private static void run(String... command) throws Exception {
@@ -48,7 +57,7 @@ class BackendPropertyTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"setuptools", "hatchling", "flit", "poetry", "pdm", "uv", "maturin"})
+  @MethodSource("backends")
   void plansWhatTheBackendBuildsAndPassesNothingElse(String backend) throws Exception {
     run(
         tools + "/bin/python",
@@ -68,6 +77,8 @@ class BackendPropertyTest {
             backend + ", seed " + SEED + ", project " + i);
       }
     }
+    System.out.println(backend + ": " + inexact + " of " + CASES + " plans leave a file in doubt");
+    softly.assertThat(inexact).isLessThanOrEqualTo(CASES / 20);
     softly.assertAll();
   }
 
@@ -82,16 +93,22 @@ class BackendPropertyTest {
     WheelName name = WheelName.parse(Files.readString(project.resolve("honest/name")));
     String about = label + "\n" + Files.readString(project.resolve("settings"));
     Map<String, String> honest = installed(wheel);
+    Map<String, String> ofCommit = installed(project.resolve("commit/wheel.zip"));
     Map<String, String> sources;
+    // Versions of a backend, or two runs of it, disagree on these.
+    Set<String> doubtful = new HashSet<>();
     try (SdistTree source = Chain.sdist(store, sdist)) {
       Plan plan = Project.read(source, Chain.RELEASE).plan();
       sources = texts(source);
-      softly.assertThat(plan.isOpen()).as(about).isFalse();
+      plan.files().keySet().stream()
+          .filter(path -> plan.files().get(path).need() == Plan.Need.OPTIONAL)
+          .forEach(doubtful::add);
+      inexact += plan.isOpen() || !doubtful.isEmpty() ? 1 : 0;
       softly
-          .assertThat(plan.files().keySet())
+          .assertThat(without(doubtful, plan.files()).keySet())
           .as(about)
           .containsExactlyInAnyOrderElementsOf(
-              honest.keySet().stream()
+              without(doubtful, honest).keySet().stream()
                   .filter(path -> !honest.get(path).startsWith("\177ELF"))
                   .toList());
     }
@@ -100,7 +117,10 @@ class BackendPropertyTest {
     for (int i = 0; i < 8; i++) {
       Path changed = Chain.zip(folder, "", changed(wheel, sources, random));
       if (Chain.quick(store, sdist, name, changed).isEmpty()) {
-        softly.assertThat(installed(changed)).as("changed wheel of " + about).isEqualTo(honest);
+        softly
+            .assertThat(without(doubtful, installed(changed)))
+            .as("changed wheel of " + about)
+            .isEqualTo(without(doubtful, honest));
       }
     }
     Path otherSdist = project.resolve("changed/demo-1.0.tar.gz");
@@ -108,11 +128,23 @@ class BackendPropertyTest {
     if (Files.exists(otherWheel)
         && Chain.quick(store, otherSdist, name, otherWheel).isEmpty()
         && Chain.repository(store, repository, otherSdist, otherWheel).isEmpty()) {
-      softly
-          .assertThat(code(installed(otherWheel)))
-          .as("changed sdist of " + about)
-          .isEqualTo(code(honest));
+      // An sdist may leave out files that a build of the commit installs. Both builds are honest.
+      Map<String, String> found = code(without(doubtful, installed(otherWheel)));
+      for (String path :
+          Stream.concat(found.keySet().stream(), without(doubtful, honest).keySet().stream())
+              .toList()) {
+        softly
+            .assertThat(found.get(path))
+            .as(path + " of the changed sdist of " + about)
+            .isIn(code(honest).get(path), code(ofCommit).get(path));
+      }
     }
+  }
+
+  private static <T> Map<String, T> without(Set<String> paths, Map<String, T> files) {
+    Map<String, T> rest = new TreeMap<>(files);
+    rest.keySet().removeAll(paths);
+    return rest;
   }
 
   private static List<String> names(List<Finding> findings) {

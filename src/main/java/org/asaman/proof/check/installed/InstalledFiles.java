@@ -21,7 +21,6 @@ import java.util.TreeMap;
 import java.util.concurrent.TimeoutException;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.asaman.engine.process.ChildProcess;
 import org.asaman.engine.python.Interpreter;
@@ -40,6 +39,7 @@ import org.asaman.formats.requirements.Target;
 import org.asaman.proof.model.FileRole;
 import org.asaman.proof.model.Finding;
 import org.asaman.proof.model.Rule;
+import org.asaman.proof.rules.Ledger;
 import org.asaman.proof.tree.Content;
 import org.asaman.proof.tree.WheelTree;
 
@@ -233,16 +233,10 @@ public record InstalledFiles(Path root, Path packages, String python) {
     }
     try (WheelTree published = new WheelTree(String.valueOf(wheel.getFileName()), wheel);
         InputStream in = Files.newInputStream(file, LinkOption.NOFOLLOW_LINKS)) {
-      String installed = new String(in.readNBytes(MOST_COMPARED), UTF_8);
+      byte[] installed = in.readNBytes(MOST_COMPARED);
       return published
           .content(path, MOST_COMPARED)
-          .filter(_ -> installed.indexOf(0) < 0)
-          .map(bytes -> new String(bytes, UTF_8).lines().collect(Collectors.toSet()))
-          .flatMap(known ->
-              installed
-                  .lines()
-                  .filter(line -> !line.isBlank() && !known.contains(line))
-                  .findFirst())
+          .flatMap(bytes -> Ledger.firstAdded(installed, bytes))
           .map(line -> Printable.cut(line.strip(), 1000));
     } catch (IOException e) {
       throw AsamanException.unreadable(file, e);
