@@ -9,7 +9,6 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.asaman.proof.tree.FilePaths;
-import org.asaman.proof.tree.SdistTree;
 
 /// How setuptools finds packages that the settings do not list.
 final class Discovery {
@@ -41,7 +40,7 @@ final class Discovery {
     Set<String> names = new TreeSet<>(packages(folder, root, namespaces, include, exclude));
     List<String> gaps =
         namespaces ? List.of() : exclude.stream().filter(name -> name.matches("[\\w.]+")).toList();
-    for (String gap : folder.tree instanceof SdistTree ? gaps : List.<String>of()) {
+    for (String gap : gaps) {
       packages(folder, root + "/" + gap.replace('.', '/'), false, List.of("*"), List.of()).stream()
           .map(inner -> gap + "." + inner)
           .filter(name -> folder.matchesAny(include, name) && !folder.matchesAny(exclude, name))
