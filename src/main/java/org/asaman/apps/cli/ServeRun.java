@@ -98,7 +98,7 @@ final class ServeRun implements Jobs {
             Optional.empty(),
             Owners.settings(ProjectFiles.besideSettings(options.settings()))
                 .verify()
-                .withRepository(options.repository));
+                .with(options.repository, options.policy == org.asaman.apps.serve.Policy.STRICT));
     options.machineCode.check(policy);
     this.listed = verifier(ServerChoice.NONE).builds();
 

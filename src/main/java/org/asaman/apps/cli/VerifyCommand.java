@@ -59,7 +59,7 @@ class VerifyCommand extends ProgramCommand {
       paramLabel = "TARGET",
       arity = "0..*",
       description =
-          "A lock or requirements file, a project folder, NAME or NAME==VERSION, a wheel, a folder of"
+          "A lock or requirements file, a project folder, a script, NAME or NAME==VERSION, a wheel, a folder of"
               + " wheels, a virtual environment, or - to read requirements from standard input"
               + " (default: the lock or requirements file in this folder).")
   List<String> targets = List.of();
@@ -92,6 +92,11 @@ class VerifyCommand extends ProgramCommand {
       description =
           "The worst result that passes: match, repacked, equivalent or compiled (the default).")
   Optional<String> require = Optional.empty();
+
+  @Option(
+      names = "--strict",
+      description = "Fail on notes too, such as a licence text or a header that the source lacks.")
+  boolean strict;
 
   @Option(
       names = "--group",
@@ -198,6 +203,7 @@ class VerifyCommand extends ProgramCommand {
             Files.isDirectory(path) ? VerifyTargets.filesOf(path).stream() : Stream.of(path))
         .filter(path -> Files.isRegularFile(path) && !PipedInput.isPipe(path))
         .findFirst()
+        .map(ProjectFiles::toRead)
         .map(ProjectFiles::besideSettings)
         .or(() -> Optional.of(Path.of("pyproject.toml")));
   }
@@ -277,7 +283,7 @@ class VerifyCommand extends ProgramCommand {
             tries,
             when(),
             trust,
-            Policy.of(require, config.verify().withRepository(repository)));
+            Policy.of(require, config.verify().with(repository, strict)));
     if (!quick) {
       machineCode.check(options.policy());
     }

@@ -1,20 +1,21 @@
 package org.asaman.apps.report;
 
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.asaman.formats.problem.Printable;
-import org.asaman.proof.compare.Difference;
-import org.asaman.proof.model.Concern;
 import org.asaman.proof.model.Excerpt;
 import org.asaman.proof.model.FileRole;
 import org.asaman.proof.model.Finding;
+import org.asaman.proof.model.Preview;
 import org.asaman.proof.model.ResultText;
-import org.asaman.proof.model.Rule;
+import org.asaman.proof.tree.FilePaths;
 
 /// The lines of a file that reports show with a finding.
 final class CodeText {
-  private static final int WIDTH = 200;
+
+  private static final int MOST_SINGLE = 3;
 
   private CodeText() {}
 
@@ -26,44 +27,37 @@ final class CodeText {
     return name(finding) + " " + ResultText.what(finding);
   }
 
-  /// The lines that the source lacks if they are known, or else the start of the file.
+  /// The lines that matter. Those of a diff say which side has them.
   static List<String> preview(Finding finding, int count) {
-    // Padding must not push code out of sight.
-    return suspicious(finding)
-        .filter(line -> !line.isBlank())
-        .limit(count)
-        .map(line -> Printable.cut(line.replace("\t", "    ").replaceAll(" {25,}", " ... "), WIDTH))
+    List<Preview.Line> lines = Preview.of(finding, count);
+    boolean diff = lines.stream().anyMatch(line -> !line.published());
+    return lines.stream()
+        .map(line ->
+            (!diff ? "" : line.published() ? "published " : "   source ") + "| " + line.text())
         .toList();
   }
 
-  private static Stream<String> suspicious(Finding finding) {
-    Stream<String> text = finding.excerpt().stream().flatMap(excerpt -> excerpt.lines().stream());
-    if (finding.concern() == Concern.NOT_IN_SDIST || finding.rule() == Rule.INSTALLED_STRAY) {
-      return finding.rule() == Rule.ADDED_FILE && finding.fact().isPresent()
-          ? Stream.concat(
-              finding.fact().stream(),
-              text.filter(line -> !line.strip().equals(finding.fact().get())))
-          : text;
-    }
-    if (finding.rule() == Rule.INSTALLED_CHANGED) {
-      return finding.fact().stream();
-    }
-    return switch (finding.concern()) {
-      case OTHER_CODE, ENTRY_POINTS, REQUIREMENTS ->
-          changes(finding)
-              .filter(line -> line.startsWith("-"))
-              .map(line -> line.substring(1).strip());
-      default -> Stream.empty();
-    };
+  /// The files that a short report shows. One stands for the others of its kind in its folder.
+  static List<List<Finding>> byFolder(List<Finding> files) {
+    return files.stream()
+        .collect(
+            Collectors.groupingBy(
+                file ->
+                    file.role() == FileRole.STARTUP
+                            || (file.changesLines() && file.role() == FileRole.CODE)
+                        ? file
+                        : List.of(file.rule(), file.role(), FilePaths.folder(file.member())),
+                LinkedHashMap::new,
+                Collectors.toList()))
+        .values()
+        .stream()
+        .flatMap(same -> same.size() > MOST_SINGLE ? Stream.of(same) : same.stream().map(List::of))
+        .toList();
   }
 
-  static Stream<String> changes(Finding finding) {
-    return Finding.lines(
-            finding.differences().stream()
-                .filter(one -> one.kind() == Difference.Kind.TEXT || !one.lines().isEmpty())
-                .toList())
-        .stream()
-        .filter(line -> !line.substring(1).isBlank());
+  static String headline(List<Finding> alike) {
+    return headline(alike.getFirst())
+        + (alike.size() == 1 ? "" : " (and " + (alike.size() - 1) + " more in this folder)");
   }
 
   static List<String> numbered(Excerpt excerpt) {
@@ -82,10 +76,16 @@ final class CodeText {
 
   /// Counts the files that a report leaves out.
   static String more(List<Finding> files) {
+    String folder =
+        FilePaths.above(files.getFirst().member()).stream()
+            .filter(outer -> files.stream().allMatch(file -> file.member().startsWith(outer)))
+            .findFirst()
+            .orElse("");
     long code = files.stream().filter(file -> file.role() != FileRole.DATA).count();
     return "and "
         + files.size()
         + (files.size() == 1 ? " more file" : " more files")
+        + (folder.isEmpty() ? "" : " in " + folder)
         + (code == 0 ? "" : ", " + code + " with code");
   }
 }

@@ -42,6 +42,11 @@ record CoverageText(Coverage coverage, Consumer<String> out) {
     }
   }
 
+  private String first(Coverage.Reason reason) {
+    List<String> names = coverage.names(reason);
+    return names.getFirst() + (names.size() > 1 ? " and " + (names.size() - 1) + " more" : "");
+  }
+
   private String counted(Coverage.Reason reason, int count) {
     String wheels = count + (count == 1 ? " wheel" : " wheels");
     String packages = count + (count == 1 ? " package" : " packages");
@@ -55,10 +60,8 @@ record CoverageText(Coverage coverage, Consumer<String> out) {
       case UNCHANGED_WHEEL -> wheels + " unchanged";
       case UNLISTED -> packages + " not listed";
       case OWN_PROJECT -> packages + " of your own";
-      case SDIST ->
-          "the source distribution "
-              + coverage.names(reason).getFirst()
-              + (count > 1 ? " and " + (count - 1) + " more" : "");
+      case VARIANT -> "the wheel variant " + first(reason);
+      case SDIST -> "the source distribution " + first(reason);
       case HASH -> count + (count == 1 ? " hash" : " hashes") + " not in the index";
     };
   }

@@ -3,12 +3,17 @@ package org.asaman.apps.report;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
+import java.util.Collections;
+import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.asaman.formats.config.PathPattern;
 import org.asaman.formats.config.VerifyConfig;
+import org.asaman.proof.model.ResultText;
 import org.asaman.proof.verify.Decision;
 import org.asaman.proof.verify.ResultJson;
 import org.asaman.proof.verify.Verification;
@@ -31,10 +36,14 @@ public final class VerifyJson {
     document.put("causes", meanings);
     document.put(
         "wheels",
-        verification.entries().stream()
+        worstFirst(verification)
             .map(entry ->
                 new Decided(
                     ResultJson.of(entry.wheel()),
+                    entry.wheel().word(),
+                    entry.wheel().notes().stream()
+                        .map(note -> new Note(note.member(), ResultText.what(note)))
+                        .toList(),
                     word(entry.overall()),
                     exception(entry.overall()),
                     entry
@@ -52,8 +61,20 @@ public final class VerifyJson {
     return ReportJson.text(document);
   }
 
+  private static Stream<Verification.Entry> worstFirst(Verification verification) {
+    Set<Verification.Entry> seen = Collections.newSetFromMap(new IdentityHashMap<>());
+    return Stream.concat(
+            WheelGroup.failures(verification).stream().flatMap(group -> group.entries().stream()),
+            verification.entries().stream())
+        .filter(seen::add);
+  }
+
+  record Note(String member, String what) {}
+
   record Decided(
       @JsonUnwrapped ResultJson wheel,
+      String outcome,
+      List<Note> notes,
       String decision,
       @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<ExceptionJson> exception,
       @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Decisions> decisions) {}

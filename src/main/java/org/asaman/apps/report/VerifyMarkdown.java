@@ -8,6 +8,7 @@ import java.util.stream.Stream;
 import org.asaman.formats.problem.Printable;
 import org.asaman.formats.requirements.Origin;
 import org.asaman.proof.model.Finding;
+import org.asaman.proof.model.Preview;
 import org.asaman.proof.model.VerificationResult;
 import org.asaman.proof.verify.Verification;
 
@@ -66,18 +67,25 @@ public final class VerifyMarkdown {
         || !group.summary().startsWith(CodeText.headline(files.getFirst()))) {
       paragraph(code(group.summary()));
     }
-    for (Finding finding : files.subList(0, Math.min(files.size(), MOST_FILES))) {
-      paragraph(code(CodeText.headline(finding)));
-      List<String> lines = CodeText.preview(finding, MOST_LINES + 1);
+    List<List<Finding>> folders = CodeText.byFolder(files);
+    for (List<Finding> alike : folders.subList(0, Math.min(folders.size(), MOST_FILES))) {
+      Finding finding = alike.getFirst();
+      paragraph(code(CodeText.headline(alike)));
+      List<Preview.Line> lines = Preview.of(finding, MOST_LINES + 1);
+      boolean diff = lines.stream().anyMatch(line -> !line.published());
       block(
-          finding.member().endsWith(".py") ? "python" : "text",
-          lines.stream().limit(MOST_LINES).toList());
+          diff ? "diff" : finding.member().endsWith(".py") ? "python" : "text",
+          lines.stream()
+              .limit(MOST_LINES)
+              .map(line -> (!diff ? "" : line.published() ? "+" : "-") + line.text())
+              .toList());
       if (lines.size() > MOST_LINES) {
         paragraph("There are more lines; `asaman verify -v` shows the file.");
       }
     }
-    if (files.size() > MOST_FILES) {
-      paragraph(CodeText.more(files.subList(MOST_FILES, files.size())));
+    if (folders.size() > MOST_FILES) {
+      paragraph(
+          code(CodeText.more(folders.stream().skip(MOST_FILES).flatMap(List::stream).toList())));
     }
   }
 

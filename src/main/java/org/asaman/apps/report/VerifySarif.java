@@ -140,7 +140,7 @@ public final class VerifySarif {
       lines.add("in " + group.names());
     }
     group.source().ifPresent(lines::add);
-    code.forEach(line -> lines.add("| " + line));
+    lines.addAll(code);
     if (AdviceText.rebuildMayHelp(group)) {
       lines.add(AdviceText.REBUILD);
     }

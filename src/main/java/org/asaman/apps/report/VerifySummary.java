@@ -13,6 +13,7 @@ import java.util.stream.Stream;
 import org.asaman.formats.config.VerifyConfig;
 import org.asaman.formats.problem.Wording;
 import org.asaman.proof.evidence.Witnesses;
+import org.asaman.proof.model.Artifact;
 import org.asaman.proof.model.Cause;
 import org.asaman.proof.model.ContentOutcome;
 import org.asaman.proof.model.Publication;
@@ -30,8 +31,14 @@ record VerifySummary(Verification verification, Consumer<String> out) {
         verification.entries().stream()
             .filter(entry -> !(entry.decision() instanceof Decision.NotCounted))
             .map(Verification.Entry::wheel)
+            .filter(wheel -> !Artifact.isSdist(wheel.artifact().filename()))
             .toList();
     out.accept(wheels.isEmpty() ? nothing() : total(wheels));
+    name(
+        "source distribution not in the index: ",
+        verification.results().stream()
+            .filter(wheel -> Artifact.isSdist(wheel.artifact().filename())));
+    notes();
     machineCode(wheels);
     openPlans(wheels);
     RepositoryText.summary(verification).forEach(out);
@@ -153,6 +160,25 @@ record VerifySummary(Verification verification, Consumer<String> out) {
   /// Files of a virtual environment that belong to none of its packages.
   private static boolean isStray(VerificationResult wheel) {
     return wheel.result() == Result.DIFFERS && wheel.artifact().version().isEmpty();
+  }
+
+  private void notes() {
+    List<VerificationResult> noted =
+        verification.results().stream().filter(wheel -> !wheel.notes().isEmpty()).toList();
+    long files =
+        noted.stream()
+            .flatMap(wheel ->
+                wheel.notes().stream()
+                    .map(note -> List.of(wheel.artifact().subject(), note.member())))
+            .distinct()
+            .count();
+    if (files > 0) {
+      out.accept(
+          Wording.count(files, "note")
+              + " on "
+              + Wording.count(noted.size(), "wheel")
+              + ": inert files that the source does not explain; -v lists them, --strict fails them");
+    }
   }
 
   private void machineCode(List<VerificationResult> wheels) {

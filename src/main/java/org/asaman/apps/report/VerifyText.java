@@ -7,8 +7,11 @@ import java.util.Map;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.asaman.proof.compare.Difference;
+import org.asaman.proof.model.FileRole;
 import org.asaman.proof.model.Finding;
+import org.asaman.proof.model.Preview;
 import org.asaman.proof.model.RepositoryOutcome;
 import org.asaman.proof.model.Result;
 import org.asaman.proof.model.ResultText;
@@ -24,6 +27,7 @@ public record VerifyText(
     Consumer<String> out, boolean quiet, boolean verbose, boolean hasExceptions) {
   private static final int MOST_WHEELS = 40;
   private static final int MOST_LINES = 3;
+  private static final int FEW_FILES = 3;
   private static final int MOST_FILES = 10;
   private static final int MOST_COMMITS = 5;
 
@@ -105,22 +109,39 @@ public record VerifyText(
   /// Names or counts every file that an exception would accept.
   private void showFiles(WheelGroup group, String indent) {
     List<Finding> files = group.files();
-    for (Finding finding : files.subList(0, Math.min(files.size(), MOST_FILES))) {
-      String line = CodeText.headline(finding);
-      if (!finding.equals(files.getFirst()) || !group.summary().startsWith(line)) {
-        out.accept(indent + line);
+    List<List<Finding>> folders = CodeText.byFolder(files);
+    int shown = 0;
+    while (shown < folders.size()
+        && shown < (isUrgent(folders.get(shown).getFirst()) ? MOST_FILES : FEW_FILES)) {
+      List<Finding> alike = folders.get(shown);
+      Finding first = alike.getFirst();
+      if (shown > 0 || !group.summary().startsWith(CodeText.headline(first))) {
+        out.accept(indent + CodeText.headline(alike));
       }
-      CodeText.preview(finding, MOST_LINES).forEach(code -> out.accept(indent + "  | " + code));
+      if (shown == 0 || first.role() != FileRole.DATA) {
+        CodeText.preview(first, shown == 0 || isUrgent(first) ? MOST_LINES : 1)
+            .forEach(code -> out.accept(indent + "  " + code));
+      }
+      shown++;
     }
-    if (files.size() > MOST_FILES) {
-      out.accept(
-          indent + CodeText.more(files.subList(MOST_FILES, files.size())) + "; -v shows all");
+    // The first line counts all files, and not those of its folder.
+    List<Finding> rest =
+        Stream.concat(
+                folders.stream().limit(1).flatMap(alike -> alike.stream().skip(1)),
+                folders.stream().skip(shown).flatMap(List::stream))
+            .toList();
+    if (!rest.isEmpty()) {
+      out.accept(indent + CodeText.more(rest) + "; -v shows all");
     }
+  }
+
+  private static boolean isUrgent(Finding file) {
+    return file.role() == FileRole.STARTUP || (file.role() == FileRole.CODE && file.changesLines());
   }
 
   /// Everything that is known of a wheel.
   private void explain(VerificationResult wheel, boolean nameFile, Map<Finding, String> printed) {
-    List<Finding> findings = wheel.findings();
+    List<Finding> findings = wheel.findings().stream().filter(one -> !one.isNote()).toList();
     List<String> lines = new ArrayList<>();
     wheel
         .publication()
@@ -130,6 +151,7 @@ public record VerifyText(
             lines.add("published by " + publisher + ", as the index says (not verified)"));
     wheel.votes().map(Votes::toString).ifPresent(lines::add);
     lines.addAll(wheel.rebuild().remarks());
+    wheel.notes().forEach(note -> lines.add("note: " + CodeText.headline(note)));
     if (lines.isEmpty() && findings.isEmpty()) {
       return;
     }
@@ -173,7 +195,7 @@ public record VerifyText(
         out.accept("    " + listing.place() + " (published | rebuilt)");
         listing.lines().forEach(line -> out.accept("      " + line));
       }
-      CodeText.changes(finding)
+      Preview.changes(finding)
           .limit(finding.concern().result() == Result.DIFFERS ? Long.MAX_VALUE : 10)
           .forEach(line -> out.accept("      " + line));
       finding

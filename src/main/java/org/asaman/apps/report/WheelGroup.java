@@ -12,6 +12,7 @@ import org.asaman.proof.model.FileRole;
 import org.asaman.proof.model.Finding;
 import org.asaman.proof.model.RepositoryOutcome;
 import org.asaman.proof.model.Result;
+import org.asaman.proof.model.Rule;
 import org.asaman.proof.model.VerificationResult;
 import org.asaman.proof.model.Votes;
 import org.asaman.proof.verify.Decision;
@@ -31,7 +32,10 @@ record WheelGroup(List<Verification.Entry> entries, Optional<RepositoryDecision>
     return Stream.concat(
             of(verification.failures()).stream(),
             ofRepositories(verification).stream().filter(group -> group.decision().isFailure()))
-        .sorted(Comparator.comparing(group -> !group.differs()))
+        .sorted(
+            Comparator.comparing((WheelGroup group) -> !group.differs())
+                .thenComparing(group -> !group.wheel().isAltered())
+                .thenComparing(WheelGroup::worst, Finding.WORST_FIRST))
         .toList();
   }
 
@@ -54,6 +58,13 @@ record WheelGroup(List<Verification.Entry> entries, Optional<RepositoryDecision>
                     .min(Comparator.naturalOrder())
                     .orElse(FileRole.CODE)))
         .toList();
+  }
+
+  /// What fails without a finding, such as a moved tag, may hold any code.
+  private Finding worst() {
+    return files().stream()
+        .findFirst()
+        .orElseGet(() -> Finding.of(Rule.MACHINE_CODE, "", Optional.empty()));
   }
 
   private boolean differs() {
@@ -150,6 +161,7 @@ record WheelGroup(List<Verification.Entry> entries, Optional<RepositoryDecision>
       return repository.get().open().files();
     }
     return wheel().findings().stream()
+        .filter(finding -> !finding.isNote())
         .filter(finding ->
             wheel().result() != Result.DIFFERS || finding.concern().result() != Result.REPACKED)
         .sorted(Finding.WORST_FIRST)

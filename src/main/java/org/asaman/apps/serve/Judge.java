@@ -59,6 +59,7 @@ record Judge(Policy policy) {
   private String objection(Optional<Wheel> known) {
     return known
         .flatMap(Wheel::verified)
+        .map(policy::view)
         .map(wheel ->
             policy.decide(wheel).isFailure()
                 ? (wheel.result() + ": " + wheel.summary()).strip()

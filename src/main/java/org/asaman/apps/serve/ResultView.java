@@ -25,7 +25,9 @@ record ResultView(boolean machineCode) {
   }
 
   String summary(ResultSet row) throws SQLException {
-    return hides(row) ? ResultText.OTHER_COMPILER : row.getString("summary");
+    return hides(row)
+        ? ResultText.notedLike(row.getString("summary"), ResultText.OTHER_COMPILER)
+        : row.getString("summary");
   }
 
   String report(ResultSet row) throws SQLException {

@@ -15,6 +15,7 @@ import java.util.stream.Stream;
 import org.asaman.engine.process.OperatingSystem;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
+import org.asaman.formats.project.InlineScript;
 import org.asaman.formats.requirements.Marker;
 import org.asaman.formats.toml.Table;
 
@@ -35,8 +36,12 @@ public record ToolSettings(
     Path file = input.toAbsolutePath().normalize();
     ToolSettings settings =
         new ToolSettings(Objects.requireNonNullElse(file.getParent(), file), environment, markers);
+    Optional<Table> script = InlineScript.ofLock(file).map(found -> found.metadata().at("tool.uv"));
+    if (script.isPresent()) {
+      return new UvIndexes(settings, false, script).read();
+    }
     return switch (String.valueOf(file.getFileName())) {
-      case "uv.lock" -> new UvIndexes(settings, false).read();
+      case "uv.lock" -> new UvIndexes(settings, false, Optional.empty()).read();
       case "poetry.lock" -> new PoetryIndexes(settings).read();
       case "pdm.lock" -> new PdmIndexes(settings).read();
       case "Pipfile.lock" -> new PipenvIndexes(settings, publicIndex).read();
@@ -53,7 +58,7 @@ public record ToolSettings(
     }
     return Files.exists(folder.resolve("Pipfile"))
         ? new PipenvIndexes(this, publicIndex).read()
-        : new UvIndexes(this, true).read();
+        : new UvIndexes(this, true, Optional.empty()).read();
   }
 
   static Optional<Table> file(Path path) {

@@ -17,20 +17,22 @@ import org.asaman.formats.toml.Table;
 /// Reads uv's indexes: from variables, then the project's, the user's and the system's settings.
 ///
 /// @param pip whether the settings of `uv pip` count too
-record UvIndexes(ToolSettings settings, boolean pip) {
+/// @param script its `[tool.uv]`, if the lock is that of a script
+record UvIndexes(ToolSettings settings, boolean pip, Optional<Table> script) {
   List<IndexSource> read() {
     List<IndexSource> found = new ArrayList<>();
     found.addAll(variable("UV_INDEX", Role.EXTRA));
     found.addAll(variable("UV_DEFAULT_INDEX", Role.MAIN));
     found.addAll(variable("UV_EXTRA_INDEX_URL", Role.EXTRA));
     found.addAll(variable("UV_INDEX_URL", Role.MAIN));
+    script.ifPresent(own -> found.addAll(indexes(own)));
     for (Table file : files()) {
       if (pip) {
         file.tableIfAny("pip").ifPresent(table -> found.addAll(indexes(table)));
       }
       found.addAll(indexes(file));
     }
-    List<Table> projects = projects();
+    List<Table> projects = script.map(List::of).orElseGet(this::projects);
     projects.forEach(project -> indexes(project).forEach(source -> found.add(source.loginOnly())));
     List<Table> pins =
         projects.stream().flatMap(project -> project.tableIfAny("sources").stream()).toList();

@@ -25,6 +25,7 @@ import org.asaman.formats.evidence.VerifyingKey;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.problem.Wording;
+import org.asaman.formats.project.InlineScript;
 import org.asaman.formats.requirements.Hash;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Requirement;
@@ -69,6 +70,13 @@ public record ConfigReader(Path folder) {
   /// @param trust refuses a settings file that a stranger may have put there, before it is parsed
   public static Config beside(Path requirements, Consumer<Path> trust) {
     Path folder = Optional.ofNullable(requirements.getParent()).orElse(Path.of(""));
+    Optional<InlineScript> script =
+        InlineScript.ofLock(requirements)
+            .filter(found -> found.metadata().at("tool").has("asaman"));
+    if (script.isPresent()) {
+      trust.accept(script.get().file());
+      return new ConfigReader(folder).read(script.get().metadata().at("tool.asaman"), KEYS);
+    }
     Path own = folder.resolve(FILE);
     Path pyproject = folder.resolve(PYPROJECT);
     Optional<Table> tool =

@@ -9,14 +9,16 @@ import org.asaman.formats.requirements.Version;
 /// What a project asks of the wheels that it installs.
 ///
 /// @param require the weakest result that is good enough, if that is said
+/// @param strict whether notes fail too
 public record VerifyConfig(
     Optional<String> require,
+    boolean strict,
     List<Allowed> allow,
     boolean allGroups,
     boolean allExtras,
     RepositoryConfig repository) {
   public static final VerifyConfig NONE =
-      new VerifyConfig(Optional.empty(), List.of(), false, false, RepositoryConfig.NONE);
+      new VerifyConfig(Optional.empty(), false, List.of(), false, false, RepositoryConfig.NONE);
 
   /// The result of an exception for paths, which holds for every version.
   public static final String GENERATED = "generated";
@@ -84,15 +86,15 @@ public record VerifyConfig(
         .findFirst();
   }
 
-  /// These settings, with the comparison with repositories turned on if the command line asks for
-  /// it.
-  public VerifyConfig withRepository(boolean asked) {
+  /// These settings, with what the command line turns on.
+  public VerifyConfig with(boolean withRepository, boolean strictly) {
     return new VerifyConfig(
         require,
+        strict || strictly,
         allow,
         allGroups,
         allExtras,
         new RepositoryConfig(
-            asked || repository.enabled(), repository.repositories(), repository.hosts()));
+            withRepository || repository.enabled(), repository.repositories(), repository.hosts()));
   }
 }

@@ -16,9 +16,10 @@ import org.asaman.formats.toml.Table;
 record VerifyConfigReader(Path folder) {
   VerifyConfig read(Table table) {
     table.allowOnly(
-        "require allow all-groups all-extras repository repositories repository-hosts", "");
+        "require strict allow all-groups all-extras repository repositories repository-hosts", "");
     return new VerifyConfig(
         table.parsedIfAny("require", text -> ConfigReader.oneOf(text, VerifyConfig.REQUIRED)),
+        table.isTrue("strict"),
         table.tables("allow").stream().map(VerifyConfigReader::exception).toList(),
         table.isTrue("all-groups"),
         table.isTrue("all-extras"),

@@ -13,6 +13,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
+import org.asaman.formats.project.InlineScript;
 import org.asaman.formats.requirements.Hash;
 import org.asaman.formats.requirements.LockedFile;
 import org.asaman.formats.requirements.LockedIndex;
@@ -41,7 +42,8 @@ record ParsedLock(Path file, LockContents contents, Supplier<Map<String, String>
     static Optional<Format> of(Path file) {
       return switch (String.valueOf(file.getFileName())) {
         case "uv.lock" -> Optional.of(UV);
-        case String name when name.endsWith(".py.lock") -> Optional.of(UV);
+        case String name when name.endsWith(".py.lock") || InlineScript.ofLock(file).isPresent() ->
+            Optional.of(UV);
         case "pdm.lock" -> Optional.of(PDM);
         case "Pipfile.lock" -> Optional.of(PIPENV);
         case "poetry.lock" -> Optional.of(POETRY);

@@ -7,12 +7,15 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.asaman.formats.problem.AsamanException;
 
 /// Finds the files that say what a project installs.
 public final class ProjectFiles {
   private static final String FOLDER = "requirements";
+
+  private static final Pattern CONDA = Pattern.compile("pixi\\.(lock|toml)|.*\\.ya?ml");
 
   private ProjectFiles() {}
 
@@ -22,6 +25,35 @@ public final class ProjectFiles {
         .or(() -> otherLock(project))
         .map(List::of)
         .orElseGet(() -> inRequirementsFolder(project));
+  }
+
+  /// The file that lists the packages of a named one: the lock of a script, or else itself.
+  ///
+  /// @throws AsamanException if a script has no lock, or the file is one of conda's or pixi's
+  public static Path toRead(Path named) {
+    String name = String.valueOf(named.getFileName());
+    if (CONDA.matcher(name).matches()
+        || InlineScript.start(named)
+            .lines()
+            .anyMatch(line -> line.equals("@EXPLICIT") || line.startsWith("# $ conda create "))) {
+      throw AsamanException.badFile(
+          named,
+          "is in a format of conda or pixi, which asaman does not read",
+          "for its packages from an index, run in that environment: pip freeze | grep == | asaman verify -");
+    }
+    Path lock = named.resolveSibling(name + InlineScript.LOCK);
+    if (!name.endsWith(".py") && InlineScript.of(named).isEmpty()) {
+      return named;
+    }
+    if (!Files.isRegularFile(lock)) {
+      throw AsamanException.badFile(
+          named,
+          "is a script, and " + lock + " is missing",
+          InlineScript.of(named).isPresent()
+              ? "run uv lock --script " + named
+              : "name a lock or requirements file");
+    }
+    return lock;
   }
 
   /// The file that `asaman build` takes even if the folder is itself a project.

@@ -37,7 +37,7 @@ import org.tomlj.TomlPosition;
 import org.tomlj.TomlTable;
 import org.tomlj.TomlVersion;
 
-/// A table of a TOML file, read by what each key must hold.
+/// A table of a TOML 1.1 file, read by what each key must hold.
 ///
 /// What does not fit is refused with file, line and column. Keys are single names, never paths.
 public final class Table {
@@ -57,10 +57,6 @@ public final class Table {
   ///
   /// @param hint what to do if it cannot be read
   public static Table read(Path file, long limit, String hint) {
-    return read(file, limit, hint, TomlVersion.V1_0_0);
-  }
-
-  private static Table read(Path file, long limit, String hint, TomlVersion version) {
     try {
       if (!Files.isRegularFile(file)) {
         throw AsamanException.badFile(
@@ -69,7 +65,7 @@ public final class Table {
       if (Files.size(file) > limit) {
         throw AsamanException.badFile(file, "is larger than " + (limit >> 20) + " MiB", hint);
       }
-      return parse(file.toString(), Files.readString(file), hint, version);
+      return parse(file.toString(), Files.readString(file), hint);
     } catch (CharacterCodingException _) {
       throw AsamanException.badFile(file, "is not UTF-8", hint);
     } catch (IOException e) {
@@ -77,20 +73,17 @@ public final class Table {
     }
   }
 
-  /// The same for asaman's own settings, which may use TOML 1.1.
+  /// The same without a hint.
   public static Table readSettings(Path file, long limit) {
-    return read(file, limit, "", TomlVersion.LATEST);
+    return read(file, limit, "");
   }
 
   /// The root table of a text that is shown as `file`.
   public static Table parse(String file, String text, String hint) {
-    return parse(file, text, hint, TomlVersion.V1_0_0); // as pip and the build backends read it
-  }
 
-  private static Table parse(String file, String text, String hint, TomlVersion version) {
     TomlParseResult result;
     try {
-      result = Toml.parse(text, version);
+      result = Toml.parse(text, TomlVersion.V1_1_0);
     } catch (RuntimeException e) {
       // tomlj 2.2 fails on `[{ a = 1,]` before another table.
       throw AsamanException.badFile(file, "is not TOML: a bracket or brace is not closed", hint);

@@ -43,6 +43,7 @@ public record Provenance(
     Instant time,
     JsonNode parameters,
     Optional<Published> published) {
+  private static final String LENIENT = "without-inert-files";
   static final String TYPE = "https://slsa.dev/provenance/v1";
 
   /// What was built.
@@ -65,16 +66,19 @@ public record Provenance(
 
   /// A published wheel.
   ///
+  /// @param result with inert files counted, so that no reader takes it for more than it is
   /// @param what differs, in one line
+  /// @param lenient the result without them, if that is better
   /// @param repository is signed, but never read: each user compares with the repository
   public record Published(
       String file,
       String sha256,
       Result result,
       String what,
+      Optional<Result> lenient,
       Optional<RepositoryOutcome> repository) {
     public Published(String file, String sha256, Result result, String what) {
-      this(file, sha256, result, what, Optional.empty());
+      this(file, sha256, result, what, Optional.empty(), Optional.empty());
     }
   }
 
@@ -144,6 +148,10 @@ public record Provenance(
         .putObject("annotations")
         .put("result", published.result().toString())
         .put("what", published.what());
+    published
+        .lenient()
+        .ifPresent(
+            result -> compared.withObjectProperty("annotations").put(LENIENT, result.toString()));
     published
         .repository()
         .ifPresent(outcome ->
@@ -269,12 +277,19 @@ public record Provenance(
   private static Published published(JsonNode byproducts) throws RefusedException {
     unless(byproducts.isArray() && byproducts.size() == 1, Refusal.RESULT);
     JsonNode file = byproducts.path(0);
-    String word = text(file, "/annotations/result");
-    Optional<Result> result =
-        List.of(Result.values()).stream().filter(one -> one.toString().equals(word)).findFirst();
+    Optional<Result> result = result(text(file, "/annotations/result"));
     String sha256 = text(file, "/digest/sha256");
     unless(result.isPresent() && isSha256(sha256), Refusal.RESULT);
     return new Published(
-        text(file, "/name"), sha256, result.orElseThrow(), text(file, "/annotations/what"));
+        text(file, "/name"),
+        sha256,
+        result.orElseThrow(),
+        text(file, "/annotations/what"),
+        result(file.at("/annotations/" + LENIENT).asString("")),
+        Optional.empty());
+  }
+
+  private static Optional<Result> result(String word) {
+    return List.of(Result.values()).stream().filter(one -> one.toString().equals(word)).findFirst();
   }
 }

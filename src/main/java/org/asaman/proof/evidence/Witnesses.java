@@ -40,6 +40,7 @@ import tools.jackson.databind.node.MissingNode;
 ///
 /// @param require the worst result with which a builder agrees
 /// @param machineCode whether `equivalent` counts as such, and not as `compiled`
+/// @param strict whether inert files count
 /// @param index fetches their evidence
 /// @param keep takes the statements that count, for those who pass them on
 /// @param silent builders whose evidence cannot be fetched: they are not asked again
@@ -48,6 +49,7 @@ public record Witnesses(
     TrustConfig trust,
     Result require,
     boolean machineCode,
+    boolean strict,
     PackageIndex index,
     Consumer<byte[]> keep,
     Set<String> silent,
@@ -63,6 +65,7 @@ public record Witnesses(
         trust,
         require,
         false,
+        true,
         index,
         keep,
         ConcurrentHashMap.newKeySet(),
@@ -70,8 +73,8 @@ public record Witnesses(
         listener);
   }
 
-  public Witnesses withMachineCode(boolean asked) {
-    return new Witnesses(trust, require, asked, index, keep, silent, useful, listener);
+  public Witnesses with(boolean proofs, boolean strictly) {
+    return new Witnesses(trust, require, proofs, strictly, index, keep, silent, useful, listener);
   }
 
   /// Names the builders who had nothing on any wheel: their address or key may be wrong.
@@ -223,12 +226,15 @@ public record Witnesses(
     unless(file.equals(asked.wheel().fileName()), Refusal.OTHER_FILE);
     Result result = Result.MATCH;
     String what = "";
+    boolean noted = false;
     Optional<Votes.File> other = Optional.empty();
     if (said.published().isPresent()) {
       Provenance.Published published = said.published().get();
       unless(published.sha256().equals(asked.sha256()), Refusal.OTHER_CONTENT);
-      result = machineCode ? published.result() : published.result().withoutProof();
-      String summary = result == published.result() ? published.what() : ResultText.OTHER_COMPILER;
+      Result signed = published.lenient().filter(_ -> !strict).orElse(published.result());
+      noted = signed != published.result();
+      result = machineCode ? signed : signed.withoutProof();
+      String summary = result == signed ? published.what() : ResultText.OTHER_COMPILER;
       what = result == Result.MATCH ? summary : result + ": " + summary;
     } else if (!said.sha256().equals(asked.sha256())) {
       result = Result.DIFFERS;
@@ -238,12 +244,12 @@ public record Witnesses(
     } else {
       unless(asked.hasSettingsOf(said.parameters()), Refusal.SETTINGS);
     }
-    // A build from the repository proves nothing of the source distribution to others.
+    // A build from the repository, or one with notes, proves too little to be passed on.
     return new Vote(
         builder.name(),
         Optional.of(result),
         what,
-        Optional.of(statement).filter(_ -> said.source().isPresent()),
+        said.source().isPresent() && !noted ? Optional.of(statement) : Optional.empty(),
         other);
   }
 }

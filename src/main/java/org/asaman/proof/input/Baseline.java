@@ -18,6 +18,7 @@ import org.asaman.formats.otherlocks.InputReader;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.problem.Wording;
+import org.asaman.formats.project.InlineScript;
 import org.asaman.formats.project.ProjectFiles;
 import org.asaman.formats.toml.Table;
 
@@ -118,6 +119,7 @@ public record Baseline(String reference, Map<String, String> environment) {
         folder = folder.getParent()) {
       SETTINGS.stream().map(folder::resolve).forEach(files::add);
     }
+    InlineScript.ofLock(input).flatMap(_ -> InlineScript.scriptOf(file)).ifPresent(files::add);
     revision.copy(files, root);
     return new Earlier(file, root, Optional.of(revision));
   }

@@ -41,12 +41,25 @@ final class InstallableNames {
 
   /// Whether some installer takes the file as a wheel for this Python and machine.
   boolean isInstallable(DistributionFile file) {
-    return file.isWheel() && fits(parts(file.filename()));
+    return file.isWheel() && !isVariant(file.filename()) && fits(parts(file.filename()));
+  }
+
+  /// Whether a label follows the tags, as in `demo-1.0-py3-none-any-x86_64_v3.whl`. Installers take
+  /// such a wheel only on request.
+  boolean isVariant(String filename) {
+    List<String> parts = parts(filename);
+    int size = parts.size();
+    return filename.endsWith(".whl")
+        && (size == 6 || size == 7)
+        && parts.get(2).matches("\\d.*") == (size == 7)
+        && parts.get(size - 4).matches("[a-z]+\\d[\\w.]*")
+        && parts.getLast().matches("[0-9a-z_.]+")
+        && !fits(Stream.concat(parts.stream().limit(2), parts.stream().skip(size - 3L)).toList());
   }
 
   /// Whether the name is that of a wheel that no installer takes here.
   boolean isForOtherPlatform(String filename) {
-    return filename.endsWith(".whl") && !fits(parts(filename));
+    return filename.endsWith(".whl") && (isVariant(filename) || !fits(parts(filename)));
   }
 
   private boolean fits(List<String> parts) {

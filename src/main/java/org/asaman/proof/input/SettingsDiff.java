@@ -55,6 +55,7 @@ final class SettingsDiff {
   /// Whether any wheel that passed before may fail now.
   boolean affectsAll() {
     return require(after).compareTo(require(before)) < 0
+        || (after.verify().strict() && !before.verify().strict())
         || quorum(after) > quorum(before)
         || (after.verify().repository().enabled() && !before.verify().repository().enabled())
         || !after.verify().repository().hosts().containsAll(before.verify().repository().hosts())
@@ -95,6 +96,9 @@ final class SettingsDiff {
                         one.reason())));
     if (require(after).compareTo(require(before)) > 0) {
       add(Kind.REQUIRE, "", require(before), require(after));
+    }
+    if (old.strict() && !now.strict()) {
+      add(Kind.STRICT_OFF, "", "", "");
     }
     if (old.allGroups() && !now.allGroups()) {
       add(Kind.ALL_GROUPS, "", "", "");

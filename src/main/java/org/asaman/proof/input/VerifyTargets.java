@@ -132,7 +132,7 @@ public final class VerifyTargets {
       pipes.add(PipedInput.capture(path, input));
       files.add(pipes.getLast());
     } else if (Files.isRegularFile(path)) {
-      files.add(path);
+      files.add(ProjectFiles.toRead(path));
     } else {
       release(word);
     }
@@ -174,6 +174,9 @@ public final class VerifyTargets {
   /// Adds the lock or requirements files of a project.
   public void addProject(Path folder) {
     List<Path> found = ProjectFiles.of(folder);
+    if (found.isEmpty()) {
+      ProjectFiles.matching(folder, "{pixi.lock,environment.yml}").forEach(ProjectFiles::toRead);
+    }
     refuseIf(
         found.isEmpty(),
         "this folder has no lock or requirements file",

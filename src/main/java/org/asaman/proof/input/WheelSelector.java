@@ -103,9 +103,11 @@ public final class WheelSelector {
                     .filter(wheel -> !chosen.contains(wheel))
                     .map(wheel ->
                         new Coverage.LeftOut(
-                            allPlatforms || names.isInstallable(wheel)
-                                ? Coverage.Reason.KIND
-                                : Coverage.Reason.PLATFORM,
+                            names.isVariant(wheel.filename())
+                                ? Coverage.Reason.VARIANT
+                                : allPlatforms || names.isInstallable(wheel)
+                                    ? Coverage.Reason.KIND
+                                    : Coverage.Reason.PLATFORM,
                             wheel.filename())),
                 Stream.concat(binding.leftOut(release), otherSources(chosen, files, dependency)))
             .distinct()
@@ -206,6 +208,7 @@ public final class WheelSelector {
   private List<DistributionFile> chosen(List<DistributionFile> wheels) {
     List<DistributionFile> meant =
         wheels.stream()
+            .filter(wheel -> !names.isVariant(wheel.filename()))
             .filter(wheel ->
                 kind == HostedWheels.Kind.BEST
                     || HostedWheels.isPure(wheel) == (kind == HostedWheels.Kind.PURE))

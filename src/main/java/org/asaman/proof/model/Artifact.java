@@ -42,6 +42,10 @@ public record Artifact(String name, String version, String filename, String sha2
     }
   }
 
+  public static boolean isSdist(String filename) {
+    return !filename.isEmpty() && !filename.endsWith(".whl");
+  }
+
   /// Such as `six 1.16.0`.
   public String subject() {
     return (name + " " + version).strip();

@@ -27,6 +27,8 @@ public enum Concern {
   COMPILED,
   /// The hosted wheel has machine code with other bytes, and the same instructions and data.
   EQUIVALENT,
+  /// The hosted wheel has a text that the source does not explain, and that nothing runs or loads.
+  INERT,
   /// The hosted wheel has a file packed with gzip, or has it not, and the same is in it.
   COMPRESSED,
   /// What the hosted wheel tells of itself is worded otherwise.
@@ -44,7 +46,7 @@ public enum Concern {
   /// What is said of a wheel that has no graver difference.
   public Result result() {
     return switch (this) {
-      case COMPRESSED, METADATA, RECORD, ARCHIVE -> Result.REPACKED;
+      case INERT, COMPRESSED, METADATA, RECORD, ARCHIVE -> Result.REPACKED;
       case EQUIVALENT -> Result.EQUIVALENT;
       case COMPILED -> Result.COMPILED;
       default -> Result.DIFFERS;

@@ -39,6 +39,8 @@ public record Coverage(
   public enum Reason {
     /// A wheel that no installer takes for this Python and machine.
     PLATFORM,
+    /// A variant of a wheel, which installers take only on request.
+    VARIANT,
     /// A wheel that `--wheels` excludes.
     KIND,
     /// A package whose marker excludes this Python or machine.

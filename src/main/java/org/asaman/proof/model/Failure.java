@@ -2,6 +2,7 @@ package org.asaman.proof.model;
 
 import java.util.List;
 import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.Printable;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.requirements.Release;
 
@@ -18,12 +19,32 @@ public record Failure(Cause cause, boolean contradicts) {
           case Problem.Unresolved unresolved ->
               unresolved.unreached() ? Cause.NO_ANSWER : Cause.NO_TOOLS;
           case Problem.BadInterpreter _ -> Cause.NO_TOOLS;
-          case Problem.BadArchive _, Problem.BadWheel _, Problem.HashMismatch _ -> Cause.UNREADABLE;
+          case Problem.BadArchive _,
+              Problem.BadPlace _,
+              Problem.BadWheel _,
+              Problem.HashMismatch _ ->
+              Cause.UNREADABLE;
           case Problem.IndexFailed _, Problem.BadTool _ -> Cause.NO_ANSWER;
           default -> throw new AsamanException(problem);
         };
     return new Failure(
         cause, problem instanceof Problem.BadWheel || problem instanceof Problem.HashMismatch);
+  }
+
+  /// Makes any fault in the check of one release a problem of that release, so that the run goes
+  /// on.
+  public static Problem problemOf(Release release, Throwable fault) {
+    return switch (fault) {
+      case AsamanException known -> known.problem();
+      case OutOfMemoryError _ -> Problem.tooLarge(release.subject());
+      default ->
+          new Problem.BadArchive(
+              release.subject(),
+              "",
+              "could not be checked, for a fault in asaman ("
+                  + Printable.cut(fault.toString(), 200)
+                  + "); please report it");
+    };
   }
 
   /// The result of a release none of whose wheels could be looked at.

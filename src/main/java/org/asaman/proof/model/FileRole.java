@@ -4,7 +4,7 @@ import java.util.regex.Pattern;
 
 /// What an installed file can do, judging by its place. The most dangerous comes first.
 public enum FileRole {
-  /// Python runs it whenever it starts.
+  /// Python runs it whenever it starts. A requirement and an entry point count as much.
   STARTUP,
   /// A module, library or script.
   CODE,

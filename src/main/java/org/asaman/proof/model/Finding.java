@@ -28,11 +28,13 @@ public record Finding(
     List<Difference> differences,
     Optional<Excerpt> excerpt,
     Optional<CodeReport> code) {
-  /// What makes a wheel differ comes first, and of that, code that runs.
+  /// What makes a wheel differ comes first, by what it can do. A changed line is easier to miss
+  /// than an added file, so it comes before.
   public static final Comparator<Finding> WORST_FIRST =
       Comparator.comparing((Finding finding) -> finding.concern().result())
           .reversed()
           .thenComparing(Finding::role)
+          .thenComparing(finding -> !finding.changesLines())
           .thenComparing(Finding::concern);
 
   public Finding(
@@ -60,6 +62,35 @@ public record Finding(
   /// A finding in a file that was not compared with a rebuilt one.
   public static Finding of(Rule rule, String member, Optional<String> fact) {
     return new Finding(rule, member, fact, true, false, List.of());
+  }
+
+  /// The same about an inert file. It fails only a strict check.
+  public Finding asNote() {
+    return new Finding(rule, Concern.INERT, member, fact, hosted, made, differences, excerpt, code);
+  }
+
+  public boolean isNote() {
+    return concern == Concern.INERT;
+  }
+
+  /// The findings as a strict check sees them, the worst first.
+  static List<Finding> strictly(List<Finding> findings, List<Finding> notes) {
+    return Stream.concat(findings.stream(), notes.stream())
+        .map(one ->
+            one.isNote()
+                ? new Finding(
+                    one.rule,
+                    one.rule.concern(),
+                    one.member,
+                    one.fact,
+                    one.hosted,
+                    one.made,
+                    one.differences,
+                    one.excerpt,
+                    one.code)
+                : one)
+        .sorted(WORST_FIRST)
+        .toList();
   }
 
   public Finding showing(Optional<Excerpt> text) {
@@ -94,11 +125,24 @@ public record Finding(
     if (!hosted || concern.result() == Result.REPACKED) {
       return FileRole.DATA;
     }
+    if ((concern == Concern.REQUIREMENTS || concern == Concern.ENTRY_POINTS)
+        && member.matches("PKG-INFO|.*-info/[^/]+")) {
+      return FileRole.STARTUP;
+    }
     FileRole byPlace = FileRole.of(member);
     return byPlace == FileRole.DATA
-            && (concern == Concern.REQUIREMENTS || concern == Concern.MACHINE_CODE)
+            && (concern == Concern.REQUIREMENTS
+                || concern == Concern.MACHINE_CODE
+                || rule == Rule.UNEXPECTED_MACHINE_CODE)
         ? FileRole.CODE
         : byPlace;
+  }
+
+  /// Whether both sides have the file, with other content.
+  public boolean changesLines() {
+    return rule == Rule.CHANGED_FILE
+        || rule == Rule.CHANGED_SINCE_COMMIT
+        || rule == Rule.INSTALLED_CHANGED;
   }
 
   /// Whether something that is installed differs, beside what `.dist-info` tells.

@@ -31,7 +31,10 @@ public record RebuildOutcome(
         result,
         timesCopied
             ? ResultText.COPIED
-            : ResultText.summary(release, result, findings, remarks, causes),
+            : (result.compareTo(Result.COMPILED) <= 0 && findings.stream().anyMatch(Finding::isNote)
+                    ? ResultText.NOTED
+                    : "")
+                + ResultText.summary(release, result, findings, remarks, causes),
         timesCopied,
         causes,
         remarks,
@@ -54,6 +57,22 @@ public record RebuildOutcome(
   @Override
   public String word() {
     return result.toString();
+  }
+
+  /// Whether it passes only because inert files do not count.
+  public boolean hasNotes() {
+    return summary.startsWith(ResultText.NOTED);
+  }
+
+  RebuildOutcome strictly() {
+    List<Finding> all = Finding.strictly(findings, List.of());
+    return new RebuildOutcome(
+        hasNotes() ? Result.DIFFERS : result,
+        hasNotes() && !all.isEmpty() ? ResultText.worst(all) : summary,
+        timesCopied,
+        causes,
+        remarks,
+        findings.stream().anyMatch(Finding::isNote) ? all : findings);
   }
 
   /// Puts findings first that make the wheel differ, whatever the rebuild gave.
@@ -85,7 +104,7 @@ public record RebuildOutcome(
         ? this
         : new RebuildOutcome(
             Result.COMPILED,
-            ResultText.OTHER_COMPILER,
+            ResultText.notedLike(summary, ResultText.OTHER_COMPILER),
             false,
             causes,
             remarks,

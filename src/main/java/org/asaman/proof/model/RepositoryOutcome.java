@@ -13,6 +13,7 @@ import java.util.stream.Stream;
 /// @param obstacles what is wrong with the repository or the commit, or kept the check from running
 /// @param findings files with content that the commit does not explain, the worst first
 /// @param unchecked generated files that could not be checked
+/// @param inert such files that nothing runs or loads
 /// @param notes what is worth knowing and fails nothing
 /// @param compared the source distribution, or the wheel if there is none
 public record RepositoryOutcome(
@@ -20,16 +21,25 @@ public record RepositoryOutcome(
     List<Obstacle> obstacles,
     List<Finding> findings,
     List<Finding> unchecked,
+    List<Finding> inert,
     List<String> notes,
     Optional<Compared> compared)
     implements Outcome {
+  /// Sorts out the inert files.
   public RepositoryOutcome(
       Optional<Source> source,
       List<Obstacle> obstacles,
-      List<Finding> findings,
+      List<Finding> all,
       List<Finding> unchecked,
       List<String> notes) {
-    this(source, obstacles, findings, unchecked, notes, Optional.empty());
+    this(
+        source,
+        obstacles,
+        all.stream().filter(one -> !one.isNote()).toList(),
+        unchecked,
+        all.stream().filter(Finding::isNote).toList(),
+        notes,
+        Optional.empty());
   }
 
   /// A file of the release.
@@ -152,7 +162,8 @@ public record RepositoryOutcome(
   }
 
   public RepositoryOutcome about(Compared file) {
-    return new RepositoryOutcome(source, obstacles, findings, unchecked, notes, Optional.of(file));
+    return new RepositoryOutcome(
+        source, obstacles, findings, unchecked, inert, notes, Optional.of(file));
   }
 
   public RepositoryOutcome with(List<Finding> more) {
@@ -161,6 +172,18 @@ public record RepositoryOutcome(
         obstacles,
         Stream.concat(findings.stream(), more.stream()).sorted(Finding.WORST_FIRST).toList(),
         unchecked,
+        inert,
+        notes,
+        compared);
+  }
+
+  RepositoryOutcome strictly() {
+    return new RepositoryOutcome(
+        source,
+        obstacles,
+        Finding.strictly(findings, inert),
+        unchecked,
+        List.of(),
         notes,
         compared);
   }
@@ -171,6 +194,7 @@ public record RepositoryOutcome(
         obstacles,
         findings.stream().filter(accepted.negate()).toList(),
         unchecked.stream().filter(accepted.negate()).toList(),
+        inert,
         notes,
         compared);
   }

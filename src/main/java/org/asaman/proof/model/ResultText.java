@@ -2,6 +2,7 @@ package org.asaman.proof.model;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -23,8 +24,16 @@ public final class ResultText {
   /// Said of a match that has the published files' own times.
   static final String COPIED = "except for timestamps";
 
+  /// Starts the summary of a rebuild that passes with notes. A server keeps only that line.
+  static final String NOTED = "inert files differ; otherwise ";
+
   public static final String OTHER_COMPILER =
       "only machine code differs, as it does with another compiler";
+
+  /// Gives a new summary the start of an earlier one, if that tells of notes.
+  public static String notedLike(String earlier, String summary) {
+    return earlier.startsWith(NOTED) ? NOTED + summary : summary;
+  }
 
   /// What to look at, in one line.
   static String summary(
@@ -72,17 +81,13 @@ public final class ResultText {
   private static String byRule(Finding member) {
     return switch (member.rule()) {
       case ADDED_FILE ->
-          MACHINE_CODE.matcher(member.member()).matches()
+          MACHINE_CODE.matcher(member.member()).matches() && !member.differences().isEmpty()
               ? "is compiled, and a rebuild lacks it: the publisher may have used a switch"
               : "is not in the source distribution"
                   + (FileRole.of(member.member()) == FileRole.STARTUP
                       ? ", and runs whenever Python starts"
                       : "");
-      case CHANGED_FILE ->
-          member
-              .fact()
-              .map(line -> "has a line that the source does not give: " + line)
-              .orElse("differs from the source distribution");
+      case CHANGED_FILE -> change(member, "the source");
       case MACHINE_CODE ->
           member
               .fact()
@@ -106,6 +111,8 @@ public final class ResultText {
           "describes the package differently";
       case TEMPLATE -> "differs only in what a build tool writes from a template";
       case STRAY_FILE -> "is outside what the settings build or install";
+      case UNUSED_FILE -> "is left out, and the package does not need it";
+      case COPY -> "is a copy of another file of the source";
       case BUILT_CODE -> "is machine code that the project declares";
       case EMPTY_MARKER -> "is an empty file that a rebuild does not have";
       case PURE_FALLBACK -> "is compiled by a rebuild, and left out of this pure wheel";
@@ -126,11 +133,7 @@ public final class ResultText {
       case NOT_IN_COMMIT ->
           "is not in the commit"
               + (member.role() == FileRole.STARTUP ? ", and runs whenever Python starts" : "");
-      case CHANGED_SINCE_COMMIT ->
-          member
-              .fact()
-              .map(line -> "has a line that the commit does not give: " + line)
-              .orElse("differs from the commit");
+      case CHANGED_SINCE_COMMIT -> change(member, "the commit");
       case ONLY_IN_COMMIT -> "is missing, but the commit has it";
       case NOT_DECLARED_IN_COMMIT -> "differs from what the commit declares" + detail(member);
       case NOT_CHECKED -> "could not be checked" + detail(member);
@@ -156,6 +159,30 @@ public final class ResultText {
               .distinct()
               .collect(Collectors.joining(", ", "differs in ", ""));
     };
+  }
+
+  private static String change(Finding file, String other) {
+    List<Difference> all = file.differences();
+    Optional<String> dropped =
+        Finding.lines(all).stream()
+            .filter(line -> line.startsWith("+") && !line.substring(1).isBlank())
+            .map(line -> line.substring(1).strip())
+            .findFirst();
+    if (file.fact().isPresent()) {
+      return "has a line that " + other + " does not give: " + file.fact().get();
+    }
+    if (all.isEmpty() || all.getFirst().kind() != Difference.Kind.TEXT) {
+      return "has other bytes than "
+          + other
+          + all.stream()
+              .findFirst()
+              .map(one -> " (%s: %s, not %s)".formatted(one.place(), one.left(), one.right()))
+              .orElse("");
+    }
+    return Finding.added(all)
+        .map(line -> "has a line in another place than " + other + ": " + line)
+        .or(() -> dropped.map(line -> "lacks a line that " + other + " gives: " + line))
+        .orElse("has other blank lines than " + other + ", in " + all.getFirst().place());
   }
 
   private static String machineCode(List<Difference> differences) {

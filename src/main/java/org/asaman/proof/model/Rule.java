@@ -29,6 +29,8 @@ public enum Rule {
   EMPTY_MARKER(Concern.METADATA),
   TEMPLATE(Concern.METADATA),
   STRAY_FILE(Concern.METADATA),
+  UNUSED_FILE(Concern.METADATA),
+  COPY(Concern.METADATA),
   BUILT_CODE(Concern.COMPILED),
   RECORD(Concern.RECORD),
   ARCHIVE(Concern.ARCHIVE),

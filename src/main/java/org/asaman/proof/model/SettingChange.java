@@ -13,6 +13,7 @@ public record SettingChange(Kind kind, String file, String subject, String befor
   public enum Kind {
     EXCEPTION("new exception"),
     REQUIRE("weaker require"),
+    STRICT_OFF("strict turned off"),
     ALL_GROUPS("all-groups turned off"),
     ALL_EXTRAS("all-extras turned off"),
     REPOSITORY_OFF("repository turned off"),

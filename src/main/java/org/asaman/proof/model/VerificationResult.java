@@ -2,6 +2,7 @@ package org.asaman.proof.model;
 
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.asaman.formats.requirements.Origin;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Version;
@@ -63,6 +64,32 @@ public record VerificationResult(
         .filter(_ -> result() == Result.UNKNOWN)
         .map(ContentOutcome::findings)
         .orElse(rebuild.findings());
+  }
+
+  /// The inert files that the checks could not explain.
+  public List<Finding> notes() {
+    return Stream.concat(
+            contents
+                .filter(_ -> result() == Result.UNKNOWN)
+                .map(ContentOutcome::notes)
+                .orElse(rebuild.findings())
+                .stream()
+                .filter(Finding::isNote),
+            repository.stream().flatMap(outcome -> outcome.inert().stream()))
+        .toList();
+  }
+
+  /// The same with every note as a finding.
+  public VerificationResult strictly() {
+    return new VerificationResult(
+        artifact,
+        rebuild.strictly(),
+        attempt,
+        publication,
+        votes,
+        listedAt,
+        contents.map(ContentOutcome::strictly),
+        repository.map(RepositoryOutcome::strictly));
   }
 
   /// Whether it is not the published file, or was changed after installation.

@@ -6,8 +6,12 @@ import java.util.Deque;
 import java.util.HashSet;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.asaman.engine.index.Lazy;
 import org.asaman.formats.python.Node;
 import org.asaman.formats.python.PythonParser;
 import org.asaman.proof.tree.FilePaths;
@@ -15,12 +19,16 @@ import org.asaman.proof.tree.FilePaths;
 /// The project's own code that a build runs, such as `setup.py` or a hook.
 public final class BuildCode {
   private static final int MOST_FILES = 200;
+  private static final int MOST_SCRIPTS = 1000;
   private static final Pattern WORD = Pattern.compile("[\\w.-]+");
 
   private final ProjectFolder folder;
   private final Set<String> files = new TreeSet<>();
   private final Set<String> words = new HashSet<>();
   private final Set<String> literals = new HashSet<>();
+  private final Set<String> imported = new HashSet<>();
+  private final Set<String> helpers = new TreeSet<>();
+  private final Supplier<Set<String>> names = new Lazy<>(this::names);
   private final Deque<String> unread = new ArrayDeque<>();
 
   BuildCode(ProjectFolder folder) {
@@ -31,6 +39,11 @@ public final class BuildCode {
     if (folder.has(path) && files.add(FilePaths.normal(path))) {
       unread.add(FilePaths.normal(path));
     }
+  }
+
+  /// Notes a further script, which one of the [#files] runs.
+  void addHelper(String path) {
+    helpers.add(path);
   }
 
   /// Notes a module that the build imports.
@@ -56,6 +69,29 @@ public final class BuildCode {
     return literals.contains(text);
   }
 
+  /// Whether a string or an import of the code has a file or folder of this name in its path.
+  public boolean names(String name) {
+    return names.get().contains(name);
+  }
+
+  private Set<String> names() {
+    read();
+    Set<String> texts = new HashSet<>(literals);
+    texts.addAll(imported);
+    Stream.of(
+            files.stream(),
+            helpers.stream(),
+            literals.stream().filter(text -> text.endsWith(".json") && folder.has(text)))
+        .flatMap(Function.identity())
+        .filter(path -> !path.endsWith(".py"))
+        .limit(MOST_SCRIPTS)
+        .forEach(path ->
+            WORD.matcher(folder.tree.text(FilePaths.normal(path)).replaceAll("#.*", ""))
+                .results()
+                .forEach(word -> texts.add(word.group())));
+    return texts.stream().flatMap(text -> Stream.of(text.split("/"))).collect(Collectors.toSet());
+  }
+
   private void read() {
     Set<String> seen = new HashSet<>();
     while (!unread.isEmpty() && seen.size() < MOST_FILES) {
@@ -78,6 +114,7 @@ public final class BuildCode {
     } else if (node.kind() == Node.Kind.IMPORT && isEntry) {
       String module = node.part(0).text().replace('.', '/');
       imports(module);
+      imported.add(module);
       Stream.of(module, FilePaths.normal(FilePaths.folder(module)))
           .flatMap(path -> Stream.of(path + ".py", path + "/__init__.py"))
           .filter(folder::has)

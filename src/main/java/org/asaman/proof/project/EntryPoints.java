@@ -67,6 +67,12 @@ public record EntryPoints(Map<String, Map<String, String>> groups) {
     return groups.keys().stream().flatMap(group -> lines(group, groups.table(group).pairs()));
   }
 
+  /// A line without the minor version of Python at the end of a command's name, as in `pip3.12`.
+  public static String forAnyPython(String line) {
+    return line.replaceFirst(
+        "^(\\[(?:console|gui)_scripts] [^=]*[^=\\d.]3\\.)\\d{1,2}(?= = )", "$1\n");
+  }
+
   /// Reads a text of the settings as loosely as setuptools does.
   static Stream<String> lines(String text) {
     Stream.Builder<String> all = Stream.builder();

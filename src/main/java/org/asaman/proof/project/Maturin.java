@@ -101,7 +101,11 @@ final class Maturin implements Backend {
           FilePaths.folder(extension) + "__init__.py",
           "from .@ import *\n\n__doc__ = @.__doc__\nif hasattr(@, \"__all__\"):\n    __all__ = @.__all__"
               .replace("@", name));
-      build.copy(name + ".pyi", FilePaths.folder(extension) + "__init__.pyi", _ -> true);
+      // An sdist moves `pyproject.toml` out of a workspace's crate, and leaves the stub there.
+      build.copy(
+          folder.has(name + ".pyi") ? name + ".pyi" : FilePaths.folder(manifest) + name + ".pyi",
+          FilePaths.folder(extension) + "__init__.pyi",
+          _ -> true);
     }
     IgnoreRules excluded = IgnoreRules.of(patterns(settings, "exclude", "wheel"), folder);
     plan.remove((installed, from) -> excluded.matches(installed) || excluded.matches(from));

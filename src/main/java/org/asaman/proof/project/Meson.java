@@ -1,9 +1,13 @@
 package org.asaman.proof.project;
 
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Stream;
@@ -23,6 +27,7 @@ final class Meson implements Backend {
           "shared_module",
           "static_library",
           "subproject");
+  private static final String SCRIPT = "meson.build";
   private static final int MOST_ARGUMENTS = 5000;
 
   @Override
@@ -39,27 +44,43 @@ final class Meson implements Backend {
   public Metadata read(Build build) {
     Plan plan = build.plan();
     plan.open();
-    build.code().add("meson.build");
+    build.code().add(SCRIPT);
     UsualLayout.install(build);
     Map<String, Plan.Entry> usual = new TreeMap<>(plan.files());
     plan.remove((_, _) -> true);
-    List<String> scripts =
-        build.folder().tree.paths().stream()
-            .filter(path -> FilePaths.name(path).equals("meson.build"))
-            .toList();
-    build.folder().tree.prefetch(scripts);
+    build
+        .folder()
+        .tree
+        .prefetch(
+            build.folder().tree.paths().stream()
+                .filter(path -> FilePaths.name(path).equals(SCRIPT))
+                .toList());
     Set<String> listed = new HashSet<>();
-    for (String script : scripts) {
+    Set<String> seen = new HashSet<>();
+    Deque<String> scripts = new ArrayDeque<>(List.of(SCRIPT));
+    while (!scripts.isEmpty()) {
+      String script = scripts.pop();
+      if (!build.folder().has(script) || !seen.add(script)) {
+        continue;
+      }
+      build.code().addHelper(script);
       try {
-        read(build, script, PythonTokens.of(build.folder().text(script)), usual, listed);
+        List<Token> tokens = PythonTokens.of(build.folder().text(script));
+        read(build, script, tokens, usual, listed);
+        inner(build, FilePaths.folder(script), tokens)
+            .forEach(folder -> scripts.add(FilePaths.join(folder, SCRIPT)));
       } catch (IllegalArgumentException _) {
         plan.compiled.assumeFromSources(build.folder());
+        build
+            .folder()
+            .children(FilePaths.folder(script))
+            .forEach(folder -> scripts.add(folder + "/" + SCRIPT));
       }
     }
     // A folder without a script of its own is installed whole, or not at all.
     usual.forEach((path, entry) -> {
       if (!listed.contains(entry.source())) {
-        boolean chosen = build.folder().has(FilePaths.folder(entry.source()) + "meson.build");
+        boolean chosen = build.folder().has(FilePaths.folder(entry.source()) + SCRIPT);
         plan.install(
             path,
             entry.source(),
@@ -70,6 +91,31 @@ final class Meson implements Backend {
     });
     FromPython.byFiles(build);
     return Metadata.of(build.pyproject(), Metadata.UNKNOWN);
+  }
+
+  /// The folders whose scripts a script runs. If it computes a name, that may be any.
+  private static List<String> inner(Build build, String folder, List<Token> tokens) {
+    List<String> folders = new ArrayList<>();
+    for (int i = 0; i + 3 < tokens.size(); i++) {
+      if (tokens.get(i).is("subdir") && tokens.get(i + 1).is("(")) {
+        folders.addAll(
+            tokens.get(i + 2).kind() == Token.Kind.STRING
+                ? List.of(folder + tokens.get(i + 2).text())
+                : build.folder().children(folder));
+      }
+    }
+    return folders;
+  }
+
+  /// The folder that a call installs to, if it is a plain string.
+  private static Optional<String> place(List<Token> call) {
+    int at = call.indexOf(new Token(Token.Kind.NAME, "subdir"));
+    return at >= 0
+            && at + 3 < call.size()
+            && call.get(at + 2).kind() == Token.Kind.STRING
+            && (call.get(at + 3).is(",") || call.get(at + 3).is(")"))
+        ? Optional.of(call.get(at + 2).text())
+        : Optional.empty();
   }
 
   private static void read(
@@ -87,23 +133,24 @@ final class Meson implements Backend {
         lists.put(token.text(), strings(statement(build, tokens, i + 2), lists));
       } else if (tokens.get(i + 1).is("(") && COMPILING.contains(token.text())) {
         build.plan().compiled.unnamed |= !FilePaths.isTestOrSample(script);
+        Token name = tokens.get(i + 2);
+        if (token.is("extension_module") && name.kind() == Token.Kind.STRING) {
+          place(statement(build, tokens, i + 2))
+              .ifPresent(
+                  folder -> build.plan().compiled.modules.add(FilePaths.join(folder, name.text())));
+        }
       } else if (token.is("install_sources") && !FilePaths.isTestOrSample(script)) {
         List<Token> call = statement(build, tokens, i + 2);
         int keyword = call.indexOf(new Token(Token.Kind.SIGN, ":"));
-        int subdir = call.indexOf(new Token(Token.Kind.NAME, "subdir"));
-        boolean plain =
-            subdir >= 0
-                && subdir + 3 < call.size()
-                && call.get(subdir + 2).kind() == Token.Kind.STRING
-                && (call.get(subdir + 3).is(",") || call.get(subdir + 3).is(")"))
-                && call.stream().noneMatch(one -> one.is("preserve_path"));
+        Optional<String> place =
+            place(call).filter(_ -> call.stream().noneMatch(one -> one.is("preserve_path")));
         for (String name : strings(keyword < 0 ? call : call.subList(0, keyword), lists)) {
           String source = FilePaths.join(FilePaths.folder(script), name);
           String installed =
-              plain
-                  ? FilePaths.join(call.get(subdir + 2).text(), FilePaths.name(name))
-                  : source.replaceFirst("^(src|lib|python)/", "");
-          if (build.folder().has(source) && (plain || usual.containsKey(installed))) {
+              place
+                  .map(folder -> FilePaths.join(folder, FilePaths.name(name)))
+                  .orElse(source.replaceFirst("^(src|lib|python)/", ""));
+          if (build.folder().has(source) && (place.isPresent() || usual.containsKey(installed))) {
             listed.add(source);
             build
                 .plan()

@@ -53,10 +53,14 @@ public record Project(
     try {
       return read(folder, folder.toml("pyproject.toml"));
     } catch (AsamanException e) {
-      throw e.problem()
-              instanceof Problem.BadPlace(String file, int line, int column, String what, _)
-          ? folder.refused(file + ":" + line + ":" + column, what)
-          : e;
+      throw switch (e.problem()) {
+        case Problem.BadPlace(String file, int line, int column, String what, _) ->
+            folder.refused(file + ":" + line + ":" + column, what);
+        case Problem.BadFile(String file, String what, _)
+            when folder.read.contains(FilePaths.normal(file)) ->
+            folder.refused(file, what);
+        default -> e;
+      };
     }
   }
 

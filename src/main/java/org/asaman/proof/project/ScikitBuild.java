@@ -55,6 +55,9 @@ final class ScikitBuild implements Backend {
         .add(
             FilePaths.join(
                 settings.at("cmake").textIfAny("source-dir").orElse(""), "CMakeLists.txt"));
+    build.folder().tree.paths().stream()
+        .filter(path -> path.endsWith("/CMakeLists.txt") && !FilePaths.isTestOrSample(path))
+        .forEach(build.code()::addHelper);
     plan.compiled.unnamed =
         !wheel.has("cmake") || wheel.isTrue("cmake") || settings.has("overrides");
     FromPython.byFiles(build);

@@ -19,7 +19,9 @@ import org.asaman.proof.tree.FileTree;
 /// Machine code where the project declares something to compile. Its content is not checked.
 public final class DeclaredCode implements FileRule {
   private static final Pattern NAME =
-      Pattern.compile("(?i).*\\.(so(\\.\\d[\\d.]*)?|pyd|dll|dylib|exe|a|lib)|[^.]+");
+      Pattern.compile(
+          "(?is).*\\.(so(\\.\\d[\\w.+-]*)?|pyd|dll|dylib|exe|a|lib)|(.*/)?[^./]+|[^/]+\\.(dy)?libs/[^/]+");
+  private static final Pattern PYTHON = Pattern.compile("(?is).*\\.(py[cwz]?|pth)");
   private static final List<String> MAGIC =
       List.of(
           "7f454c46",
@@ -60,8 +62,7 @@ public final class DeclaredCode implements FileRule {
       return false;
     }
     String top = FilePaths.topName(path);
-    boolean own =
-        plan.owns(path) || ProjectName.normalise(top).equals(sides.release().name().value());
+    boolean own = plan.owns(path) || sides.isProjectName(top);
     if (path.startsWith(".data/scripts/")) {
       String name = FilePaths.topName(FilePaths.name(path));
       return compiled.hasProgram(name)
@@ -96,7 +97,7 @@ public final class DeclaredCode implements FileRule {
   /// For Linux, macOS, Windows or WebAssembly. Both name and header must fit: a Python module can
   /// start with `MZ` too.
   public static boolean isMachineCode(FileTree tree, String path) {
-    if (!NAME.matcher(FilePaths.name(path)).matches()) {
+    if (!NAME.matcher(path).matches() || PYTHON.matcher(path).matches()) {
       return false;
     }
     byte[] head = tree.head(path, 4096);

@@ -2,7 +2,6 @@ package org.asaman.proof.rules;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -194,12 +193,19 @@ final class DeclaredMetadata {
         sides.link == Link.REBUILD
             ? Declared.of(read.apply(sides.expected).orElse(List.of("?")))
             : declared(sides).entryPoints();
-    Set<String> possible = new HashSet<>(declared.possible());
-    Set<String> present = new HashSet<>(found.get());
+    Set<String> possible =
+        declared.possible().stream().map(EntryPoints::forAnyPython).collect(Collectors.toSet());
+    Set<String> present =
+        found.get().stream().map(EntryPoints::forAnyPython).collect(Collectors.toSet());
     return Optional.of(
         new Mismatch(
-            found.get().stream().filter(line -> !possible.contains(line)).toList(),
-            declared.certain().stream().filter(line -> !present.contains(line)).distinct().toList(),
+            found.get().stream()
+                .filter(line -> !possible.contains(EntryPoints.forAnyPython(line)))
+                .toList(),
+            declared.certain().stream()
+                .filter(line -> !present.contains(EntryPoints.forAnyPython(line)))
+                .distinct()
+                .toList(),
             declared.open() && sides.project().files() instanceof CommitFiles));
   }
 }

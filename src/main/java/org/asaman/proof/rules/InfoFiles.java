@@ -19,7 +19,7 @@ final class InfoFiles {
   private static final int MOST_BYTES = 16 << 20;
   private static final Pattern READ_BY_INSTALLERS =
       Pattern.compile(
-          "(?i)METADATA|PKG-INFO|WHEEL|RECORD|(direct_url|uv_\\w+)\\.json|(entry_points|requires|depends|namespace_packages|installed-files)\\.txt");
+          "(?i)METADATA|PKG-INFO|WHEEL|RECORD|(direct_url|variant|uv_\\w+)\\.json|(entry_points|requires|depends|namespace_packages|installed-files)\\.txt");
   private static final Pattern WHEEL_FIELD =
       Pattern.compile(
           "Wheel-Version: 1\\.\\d+|Root-Is-Purelib: (?i:true|false)|(Tag|Build|Generator): .*|");

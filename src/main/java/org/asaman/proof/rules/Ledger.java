@@ -7,6 +7,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.asaman.formats.problem.Printable;
@@ -15,6 +16,7 @@ import org.asaman.proof.compare.TextLines;
 import org.asaman.proof.model.Finding;
 import org.asaman.proof.model.Rule;
 import org.asaman.proof.tree.CommitFiles;
+import org.asaman.proof.tree.Fingerprint;
 
 /// Collects what no rule explains at the links that need no build. A later entry for a file
 /// replaces the earlier one.
@@ -45,7 +47,13 @@ public final class Ledger {
     return findings.containsKey(path);
   }
 
-  /// The worst first.
+  /// Turns the finding of an inert file into a note.
+  public void noteIfInert(Sides sides, String path, String member) {
+    findings.computeIfPresent(
+        member, (_, finding) -> InertFile.is(sides, path) ? finding.asNote() : finding);
+  }
+
+  /// Findings and notes, the worst first.
   public List<Finding> all() {
     return findings.values().stream().sorted(Finding.WORST_FIRST).toList();
   }
@@ -66,7 +74,28 @@ public final class Ledger {
             source
                 .filter(_ -> diffs++ < MOST_DIFFS)
                 .map(bytes -> TextLines.ignoringLineEnds(member, content.orElseThrow(), bytes))
-                .orElse(List.of())));
+                .filter(lines -> !lines.isEmpty())
+                .orElseGet(() ->
+                    List.of(
+                        sizes(
+                            member,
+                            sides.found.fingerprint(path),
+                            sides.expected.fingerprint(path))))));
+  }
+
+  private static Difference sizes(String member, Fingerprint found, Fingerprint expected) {
+    Function<Fingerprint, String> shown =
+        file ->
+            found.size() == expected.size()
+                ? file.sha256().substring(0, 12)
+                : file.size() + " bytes";
+    return new Difference(
+        member,
+        Difference.Kind.BINARY,
+        found.sameLines(expected) ? "line ends" : found.size() == expected.size() ? "hash" : "size",
+        shown.apply(found),
+        shown.apply(expected),
+        List.of());
   }
 
   /// Adds every requirement or entry point that only one side has. Returns whether the file has

@@ -13,6 +13,10 @@ final class LineEnds implements FileRule {
   private static final Pattern SHELL = Pattern.compile("(?s).*\\.(ba|z|k|c|tc|fi|da)?sh");
   private static final Pattern CONTINUED = Pattern.compile("\\\\\r?\n|<<");
 
+  static boolean isIndifferent(String path) {
+    return INDIFFERENT.matcher(path).matches();
+  }
+
   @Override
   public boolean explains(Sides sides, String path) {
     if (!sides.found.has(path)
@@ -23,7 +27,7 @@ final class LineEnds implements FileRule {
     String first = Content.text(sides.found.head(path, 100)).lines().findFirst().orElse("");
     boolean shell = SHELL.matcher(path).matches() || first.matches("#!.*sh\\b.*");
     if (sides.found.fingerprint(path).equals(sides.expected.fingerprint(path))
-        || (!shell && INDIFFERENT.matcher(path).matches())) {
+        || (!shell && isIndifferent(path))) {
       return true;
     }
     // In a shell, a backslash continues a line only before LF, and `exit` with a CR is no command.

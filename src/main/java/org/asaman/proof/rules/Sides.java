@@ -12,6 +12,7 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.asaman.engine.index.Lazy;
+import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.wheel.WheelName;
 import org.asaman.proof.project.EggInfo;
@@ -19,6 +20,7 @@ import org.asaman.proof.project.Plan;
 import org.asaman.proof.project.Project;
 import org.asaman.proof.tree.FilePaths;
 import org.asaman.proof.tree.FileTree;
+import org.asaman.proof.tree.Fingerprint;
 import org.asaman.proof.tree.MappedTree;
 
 /// The two trees of a link, with the same paths. The files of a wheel are at their
@@ -43,7 +45,12 @@ public final class Sides {
           () -> project().files().paths().stream().collect(Collectors.groupingBy(FilePaths::name)));
   private final Supplier<Set<String>> packages = new Lazy<>(this::packages);
   final Supplier<EggInfo> generated = new Lazy<>(() -> EggInfo.of(project()));
-  final Map<String, Map<String, String>> sourcesByContent = new HashMap<>();
+  final Supplier<Imports> imports;
+
+  /// Whether a folder of the source has all its modules in an installed one.
+  final Map<List<String>, Boolean> wholeCopies = new HashMap<>();
+
+  private final Map<String, Map<String, List<String>>> sourcesByContent = new HashMap<>();
 
   private Sides(
       Link link,
@@ -57,6 +64,7 @@ public final class Sides {
     this.expected = expected;
     this.wheel = wheel;
     this.project = project;
+    imports = new Lazy<>(() -> new Imports(expected));
     installedSources =
         new Lazy<>(() ->
             plans.stream()
@@ -80,7 +88,8 @@ public final class Sides {
 
   public static Sides ofContents(
       WheelName name, MappedTree wheel, MappedTree planned, Project source) {
-    return new Sides(Link.CONTENTS, wheel, planned, Optional.of(name), () -> source, List.of());
+    return new Sides(
+        Link.CONTENTS, wheel, planned, Optional.of(name), () -> source, List.of(source.plan()));
   }
 
   public static Sides ofRebuild(
@@ -106,7 +115,47 @@ public final class Sides {
   }
 
   boolean isInstalled(String path) {
-    return link != Link.SOURCE || installedSources.get().contains(path);
+    return link != Link.SOURCE || isPlanned(path);
+  }
+
+  boolean isPlanned(String source) {
+    return installedSources.get().contains(source);
+  }
+
+  /// Whether an installed path is inside one of the project's own packages.
+  boolean isOwn(String path) {
+    return project().plan().owns(path)
+        || (!path.startsWith(".") && expected.has(FilePaths.top(path) + "__init__.py"));
+  }
+
+  boolean isProjectName(String name) {
+    return ProjectName.normalise(name).equals(release().name().value());
+  }
+
+  /// The files of the trusted source that have this name and, but for line ends, this content.
+  List<String> sourcesLike(String name, Fingerprint content) {
+    return sourcesByContent
+        .computeIfAbsent(name, _ -> byContent(sourcesByName.get().getOrDefault(name, List.of())))
+        .getOrDefault(content.lines(), List.of());
+  }
+
+  /// The same for those that the build code names.
+  List<String> namedSourcesLike(Fingerprint content) {
+    return sourcesByContent
+        .computeIfAbsent(
+            "",
+            _ ->
+                byContent(
+                    project().files().paths().stream()
+                        .filter(path -> project().code().names(FilePaths.name(path)))
+                        .toList()))
+        .getOrDefault(content.lines(), List.of());
+  }
+
+  private Map<String, List<String>> byContent(List<String> paths) {
+    FileTree files = project().files();
+    files.prefetch(paths);
+    return paths.stream().collect(Collectors.groupingBy(path -> files.fingerprint(path).lines()));
   }
 
   /// The file of the trusted source that belongs at a path.

@@ -1,9 +1,6 @@
 package org.asaman.proof.rules;
 
-import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.asaman.proof.model.FileRole;
 import org.asaman.proof.tree.Content;
@@ -44,19 +41,7 @@ final class SourceDocument implements FileRule {
         (name.equals("LICENSE.txt")
                 ? Stream.of(name, "LICENSE", "LICENCE", "LICENSE.md", "LICENSE.rst")
                 : Stream.of(name))
-            .flatMap(one ->
-                Stream.ofNullable(
-                    sides.sourcesByContent.computeIfAbsent(one, _ -> named(sides, one)).get(lines)))
+            .flatMap(one -> sides.sourcesLike(one, sides.found.fingerprint(path)).stream())
             .findFirst());
-  }
-
-  private static Map<String, String> named(Sides sides, String name) {
-    FileTree files = sides.project().files();
-    List<String> paths = sides.sourcesByName.get().getOrDefault(name, List.of());
-    files.prefetch(paths);
-    return paths.stream()
-        .collect(
-            Collectors.toMap(
-                path -> files.fingerprint(path).lines(), path -> path, (first, _) -> first));
   }
 }

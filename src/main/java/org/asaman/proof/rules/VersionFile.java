@@ -75,15 +75,7 @@ final class VersionFile implements FileRule {
       return false;
     }
     Plan plan = sides.project().plan();
-    boolean named =
-        Stream.of(
-                Optional.of(path),
-                sides.link == Link.SOURCE
-                    ? Optional.of(path.replaceFirst("^src/", ""))
-                    : plan.source(path))
-            .flatMap(Optional::stream)
-            .anyMatch(plan::isVersionFile);
-    if (!named || sides.shadows(path)) {
+    if (!isNamed(sides, path) || sides.shadows(path)) {
       return false;
     }
     return sides.expected.has(path)
@@ -97,6 +89,18 @@ final class VersionFile implements FileRule {
                         && names(sides.found.text(path)).containsAll(names(Content.text(old))))
             .isPresent()
         : sides.link == Link.SOURCE || plan.owns(path) || path.matches("_\\w*version\\w*\\.py");
+  }
+
+  /// Whether the trusted settings name the file.
+  static boolean isNamed(Sides sides, String path) {
+    Plan plan = sides.project().plan();
+    return Stream.of(
+            Optional.of(path),
+            sides.link == Link.SOURCE
+                ? Optional.of(path.replaceFirst("^src/", ""))
+                : plan.source(path))
+        .flatMap(Optional::stream)
+        .anyMatch(plan::isVersionFile);
   }
 
   /// The names under which a module offers the version. Without one, an import fails.

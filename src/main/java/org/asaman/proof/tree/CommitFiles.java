@@ -177,7 +177,8 @@ public final class CommitFiles implements FileTree {
         .withId(id)
         .map(release.files()::fingerprint)
         .or(() -> content(path).map(Fingerprint::of))
-        .orElseGet(() -> new Fingerprint(id, id, MOST_TEXT + 1L)); // equals no file of the release
+        .orElseGet(
+            () -> new Fingerprint(id, id, MOST_TEXT + 1L, false)); // equals no file of the release
   }
 
   @Override

@@ -13,7 +13,8 @@ import org.asaman.formats.digest.Digest;
 /// Identifies the content of a file without holding it.
 ///
 /// @param lines the SHA-256 with each CRLF read as LF; for a binary file, that of its bytes
-public record Fingerprint(String sha256, String lines, long size) {
+/// @param text whether it has no NUL byte
+public record Fingerprint(String sha256, String lines, long size, boolean text) {
   public static Fingerprint of(InputStream in) throws IOException {
     MessageDigest exact = Digest.sha256();
     MessageDigest lines = null; // Most files have no CR, and are hashed once.
@@ -39,12 +40,12 @@ public record Fingerprint(String sha256, String lines, long size) {
     }
     String hash = HexFormat.of().formatHex(exact.digest());
     if (binary || lines == null) {
-      return new Fingerprint(hash, hash, size);
+      return new Fingerprint(hash, hash, size, !binary);
     }
     if (heldReturn) {
       lines.update((byte) '\r');
     }
-    return new Fingerprint(hash, HexFormat.of().formatHex(lines.digest()), size);
+    return new Fingerprint(hash, HexFormat.of().formatHex(lines.digest()), size, true);
   }
 
   public static Fingerprint of(byte[] content) {

@@ -2,10 +2,12 @@ package org.asaman.proof.verify;
 
 import java.util.List;
 import java.util.Optional;
+import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.requirements.Hash;
 import org.asaman.formats.requirements.Release;
 import org.asaman.proof.check.rebuild.Reproducer;
 import org.asaman.proof.model.ContentOutcome;
+import org.asaman.proof.model.Failure;
 import org.asaman.proof.model.Original;
 import org.asaman.proof.model.Result;
 import org.asaman.proof.model.VerificationResult;
@@ -31,14 +33,21 @@ record CheckSequence(
       Reproducer.Siblings siblings)
       throws InterruptedException {
     Optional<ContentOutcome> contents = compared.flatMap(VerificationResult::contents);
-    VerificationResult result =
-        switch (compared.filter(one -> isWrongDownload(wheel, one)).isPresent()
-            ? Depth.CONTENTS
-            : depth) {
-          case CONTENTS -> withKnownRebuild(wheel, compared.orElseThrow());
-          case REBUILD -> rebuilds.check(wheel, siblings, contents);
-          case REBUILD_AGAIN -> rebuilds.withoutCache(wheel, siblings, contents);
-        };
+    VerificationResult result;
+    try {
+      result =
+          switch (compared.filter(one -> isWrongDownload(wheel, one)).isPresent()
+              ? Depth.CONTENTS
+              : depth) {
+            case CONTENTS -> withKnownRebuild(wheel, compared.orElseThrow());
+            case REBUILD -> rebuilds.check(wheel, siblings, contents);
+            case REBUILD_AGAIN -> rebuilds.withoutCache(wheel, siblings, contents);
+          };
+    } catch (AsamanException e) {
+      throw e; // a fault of the run: those of a release are results already
+    } catch (RuntimeException | StackOverflowError e) {
+      result = quick.failed(wheel, Failure.problemOf(wheel.release(), e));
+    }
     return withCommit(result, wheel);
   }
 

@@ -12,6 +12,7 @@ import tools.jackson.databind.json.JsonMapper;
 record ContentCache(Store store, String program) {
   private record Entry(
       List<ResultJson.Member> findings,
+      List<ResultJson.Member> notes,
       boolean machineCode,
       boolean openPlan,
       int files,
@@ -19,6 +20,7 @@ record ContentCache(Store store, String program) {
     ContentOutcome outcome() {
       return new ContentOutcome(
           findings.stream().map(ResultJson.Member::finding).toList(),
+          notes.stream().map(ResultJson.Member::finding).toList(),
           new PackedOrigins(origins, files),
           machineCode,
           openPlan);
@@ -36,6 +38,7 @@ record ContentCache(Store store, String program) {
     Entry entry =
         new Entry(
             outcome.findings().stream().map(ResultJson.Member::of).toList(),
+            outcome.notes().stream().map(ResultJson.Member::of).toList(),
             outcome.hasMachineCode(),
             outcome.openPlan(),
             outcome.origins().size(),
@@ -48,7 +51,7 @@ record ContentCache(Store store, String program) {
     return Digest.ofUtf8(
         String.join(
             "\n",
-            "contents by rules " + Verifier.RULES,
+            "contents and notes by rules " + Verifier.RULES,
             program,
             wheel.filename(),
             wheel.sha256(),

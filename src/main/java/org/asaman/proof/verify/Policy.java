@@ -29,13 +29,24 @@ public record Policy(Result require, VerifyConfig config) {
     return new Verification(results.stream().map(this::entry).toList(), coverage);
   }
 
+  /// Whether notes fail. They do for all who ask for more than the default.
+  public boolean isStrict() {
+    return config.strict() || require != Result.COMPILED;
+  }
+
+  /// The result with the notes as this policy counts them.
+  public VerificationResult view(VerificationResult wheel) {
+    return isStrict() ? wheel.strictly() : wheel;
+  }
+
   /// Whether releases must also agree with their repositories.
   public boolean requiresRepository() {
     return config.repository().enabled();
   }
 
   /// Decides on the wheel and on its repository.
-  public Verification.Entry entry(VerificationResult wheel) {
+  public Verification.Entry entry(VerificationResult result) {
+    VerificationResult wheel = view(result);
     return new Verification.Entry(wheel, decide(wheel), decideRepository(wheel));
   }
 
@@ -65,7 +76,8 @@ public record Policy(Result require, VerifyConfig config) {
   }
 
   /// Decides on the link between the wheel and its source alone.
-  public Decision decide(VerificationResult wheel) {
+  public Decision decide(VerificationResult checked) {
+    VerificationResult wheel = view(checked);
     if (passesByCommit(wheel)) {
       return new Decision.Passes();
     }

@@ -95,10 +95,8 @@ final class QuickCheck {
                                               store.path(source.content()),
                                               store)),
                                   files.name().release()))));
-        } catch (AsamanException e) {
-          results.put(wheel, failed(wheel, e.problem()));
-        } catch (OutOfMemoryError _) {
-          results.put(wheel, failed(wheel, Problem.tooLarge(wheel.release().subject())));
+        } catch (RuntimeException | OutOfMemoryError | StackOverflowError e) {
+          results.put(wheel, failed(wheel, Failure.problemOf(wheel.release(), e)));
         }
       });
     } finally {
@@ -173,7 +171,7 @@ final class QuickCheck {
         .with(wheel.publication().with(Publication.Status.ALTERED));
   }
 
-  private VerificationResult failed(Original original, Problem problem) {
+  VerificationResult failed(Original original, Problem problem) {
     VerificationResult failure =
         Failure.of(problem).resultOf(original.release(), Wording.lines(problem));
     Artifact artifact =

@@ -5,13 +5,16 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Wording;
 import org.asaman.formats.requirements.Hash;
 import org.asaman.formats.requirements.Origin;
 import org.asaman.formats.requirements.Release;
 import org.asaman.proof.input.LockDiff;
+import org.asaman.proof.input.MissingFile;
 import org.asaman.proof.input.WheelSelector;
+import org.asaman.proof.model.Artifact;
 import org.asaman.proof.model.Cause;
 import org.asaman.proof.model.Coverage;
 import org.asaman.proof.model.Dependency;
@@ -40,7 +43,7 @@ record ReleasePlan(
       List<VerificationResult> settled =
           selected.wheels().isEmpty() && selected.missing().isEmpty()
               ? List.of(new Failure(Cause.NO_WHEEL, false).resultOf(release, List.of()))
-              : selected.missing().stream().map(file -> file.resultOf(release)).toList();
+              : missing(selected).map(file -> file.resultOf(release)).toList();
       return new ReleasePlan(
           release,
           List.copyOf(selected.wheels()),
@@ -57,6 +60,14 @@ record ReleasePlan(
           dependency.listedAt(),
           dependency.hashes());
     }
+  }
+
+  /// A source distribution needs no result of its own beside a wheel that is missing too.
+  private static Stream<MissingFile> missing(WheelSelector.Selected selected) {
+    boolean lacksWheel =
+        selected.missing().stream().anyMatch(file -> file.filename().endsWith(".whl"));
+    return selected.missing().stream()
+        .filter(file -> !lacksWheel || !Artifact.isSdist(file.filename()));
   }
 
   /// Leaves out the wheels that an earlier state of the dependency had too.

@@ -23,7 +23,8 @@ public record RepositoryJson(
     List<RepositoryOutcome.Obstacle> causes,
     List<ResultJson.Member> members,
     List<ResultJson.Member> unchecked,
-    List<String> notes) {
+    List<String> notes,
+    Optional<List<ResultJson.Member>> inert) {
   static RepositoryJson of(RepositoryOutcome outcome) {
     return of(outcome, ResultJson.Member::of);
   }
@@ -44,7 +45,8 @@ public record RepositoryJson(
         outcome.obstacles(),
         outcome.findings().stream().map(member).toList(),
         outcome.unchecked().stream().map(member).toList(),
-        outcome.notes());
+        outcome.notes(),
+        Optional.of(outcome.inert().stream().map(member).toList()));
   }
 
   RepositoryOutcome outcome() {
@@ -54,6 +56,7 @@ public record RepositoryJson(
         causes,
         members.stream().map(ResultJson.Member::finding).toList(),
         unchecked.stream().map(ResultJson.Member::finding).toList(),
+        inert.orElse(List.of()).stream().map(one -> one.finding().asNote()).toList(),
         notes,
         compared);
   }

@@ -16,7 +16,7 @@ import org.asaman.engine.service.BuildService;
 import org.asaman.engine.service.RequirementsInput;
 import org.asaman.formats.config.Config;
 import org.asaman.formats.digest.Digest;
-import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.Problem;
 import org.asaman.formats.problem.Wording;
 import org.asaman.formats.requirements.Hash;
 import org.asaman.formats.requirements.Release;
@@ -66,8 +66,8 @@ final class RepositoryRun {
       return source.strays().byContent().isEmpty()
           ? source.outcome()
           : source.outcome().with(installed(source.strays(), wheel));
-    } catch (AsamanException e) {
-      return unreadable(e);
+    } catch (RuntimeException | StackOverflowError e) {
+      return unreadable(Failure.problemOf(wheel.release(), e));
     }
   }
 
@@ -82,8 +82,8 @@ final class RepositoryRun {
             compare(release, sdist.file().with(new Hash("sha256", content.hash()))).outcome());
       }
       return Collections.max(outcomes, Comparator.comparing(RepositoryOutcome::status));
-    } catch (AsamanException e) {
-      return unreadable(e);
+    } catch (RuntimeException | StackOverflowError e) {
+      return unreadable(Failure.problemOf(release, e));
     }
   }
 
@@ -134,11 +134,11 @@ final class RepositoryRun {
     return checked;
   }
 
-  private static RepositoryOutcome unreadable(AsamanException failure) {
-    boolean temporary = Failure.of(failure.problem()).cause() == Cause.NO_ANSWER;
+  private static RepositoryOutcome unreadable(Problem problem) {
+    boolean temporary = Failure.of(problem).cause() == Cause.NO_ANSWER;
     return RepositoryOutcome.stopped(
         Optional.empty(),
         temporary ? RepositoryOutcome.Reason.UNREACHABLE : RepositoryOutcome.Reason.UNREADABLE,
-        Wording.oneLine(failure.problem()));
+        Wording.oneLine(problem));
   }
 }

@@ -6,6 +6,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.asaman.formats.requirements.Origin;
 import org.asaman.proof.compare.CodeReport;
 import org.asaman.proof.compare.Difference;
@@ -16,6 +17,7 @@ import org.asaman.proof.model.ContentOutcome;
 import org.asaman.proof.model.Excerpt;
 import org.asaman.proof.model.FileOrigin;
 import org.asaman.proof.model.Finding;
+import org.asaman.proof.model.Preview;
 import org.asaman.proof.model.Publication;
 import org.asaman.proof.model.Publisher;
 import org.asaman.proof.model.RebuildAttempt;
@@ -72,6 +74,7 @@ public record ResultJson(
       Concern concern,
       boolean grave,
       String what,
+      @JsonInclude(JsonInclude.Include.NON_EMPTY) Optional<List<Preview.Line>> preview,
       List<Place> differences,
       Optional<Rule> rule,
       Optional<String> fact,
@@ -85,6 +88,7 @@ public record ResultJson(
           finding.concern(),
           finding.concern().isGrave(),
           ResultText.what(finding),
+          Optional.of(Preview.of(finding, Preview.STORED)),
           finding.differences().stream()
               .map(one -> new Place(one.kind(), one.place(), one.left(), one.right(), one.lines()))
               .toList(),
@@ -122,19 +126,23 @@ public record ResultJson(
       String summary,
       List<Member> members,
       List<FileOrigin> origins,
-      Optional<String> plan) {
+      Optional<String> plan,
+      Optional<List<Member>> notes) {
     static Contents of(ContentOutcome outcome) {
       return new Contents(
           outcome.word(),
           outcome.summary(),
           outcome.findings().stream().map(Member::of).toList(),
           outcome.origins(),
-          Optional.of(outcome.openPlan() ? "open" : "exact"));
+          Optional.of(outcome.openPlan() ? "open" : "exact"),
+          Optional.of(outcome.notes().stream().map(Member::of).toList()));
     }
 
     ContentOutcome outcome() {
       return new ContentOutcome(
-          members.stream().map(Member::finding).toList(),
+          Stream.concat(members.stream(), notes.orElse(List.of()).stream())
+              .map(Member::finding)
+              .toList(),
           origins,
           !plan.equals(Optional.of("exact")));
     }

@@ -29,6 +29,7 @@ public record SignedResults(
   private void write(VerificationResult wheel, EvidenceFolder folder) {
     Optional<Votes> votes = wheel.votes();
     Artifact artifact = wheel.artifact();
+    VerificationResult strict = wheel.strictly();
     RebuildAttempt attempt = wheel.attempt();
     Optional<RecordedWheel> built = built(wheel);
     votes.ifPresent(all -> copy(all, folder));
@@ -40,9 +41,10 @@ public record SignedResults(
           new Provenance.Published(
               artifact.filename(),
               artifact.sha256(),
-              wheel.result(),
-              wheel.summary(),
-              wheel.repository()),
+              strict.result(),
+              strict.summary(),
+              Optional.of(wheel.result()).filter(_ -> wheel.rebuild().hasNotes()),
+              strict.repository()),
           votes);
     } else if (built.isPresent()) {
       if (wheel.result() == Result.MATCH && attempt.tries() > 0) {
@@ -55,7 +57,7 @@ public record SignedResults(
           Optional.empty(),
           Optional.empty(),
           votes,
-          wheel.repository());
+          strict.repository());
     } else {
       artifact.wheel().ifPresent(folder::withdraw);
     }

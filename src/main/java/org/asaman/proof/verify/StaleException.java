@@ -79,6 +79,10 @@ public record StaleException(VerifyConfig.Allowed exception, Why why) {
 
   /// Whether the check that the exception is for ran, and gave another result.
   private static boolean contradicts(VerificationResult wheel, VerifyConfig.Allowed exception) {
+    // A strict run still needs the exception.
+    if (!wheel.notes().isEmpty()) {
+      return false;
+    }
     // A build from the commit may explain what a quick run still needs the exception for.
     if (exception.result().startsWith("repository-") || !exception.paths().isEmpty()) {
       return wheel.quick().isPresent()

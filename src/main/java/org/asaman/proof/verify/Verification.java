@@ -1,15 +1,11 @@
 package org.asaman.proof.verify;
 
 import java.nio.file.Path;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.asaman.formats.config.VerifyConfig;
 import org.asaman.proof.model.Coverage;
-import org.asaman.proof.model.Finding;
-import org.asaman.proof.model.Result;
-import org.asaman.proof.model.Rule;
 import org.asaman.proof.model.VerificationResult;
 
 /// The results of a run with the policy's decisions. Formats only print it.
@@ -41,13 +37,6 @@ public record Verification(List<Entry> entries, Coverage coverage, List<StaleExc
               : Stream.empty(),
           repository.stream().flatMap(one -> one.exceptions().stream()));
     }
-
-    /// A wheel that fails without a finding, such as one with a wrong hash, may hold any code.
-    private Finding worst() {
-      return wheel.findings().stream()
-          .min(Finding.WORST_FIRST)
-          .orElseGet(() -> Finding.of(Rule.MACHINE_CODE, "", Optional.empty()));
-    }
   }
 
   public boolean passes() {
@@ -66,17 +55,9 @@ public record Verification(List<Entry> entries, Coverage coverage, List<StaleExc
         .toList();
   }
 
-  /// The wheels that need a look, whatever their repository holds; the worst first.
+  /// The wheels that need a look, whatever their repository holds.
   public List<Entry> failures() {
-    return entries.stream()
-        .filter(entry -> entry.decision().isFailure())
-        .sorted(
-            Comparator.comparing((Entry entry) -> entry.wheel().result() != Result.DIFFERS)
-                .thenComparing(entry ->
-                    entry.wheel().result() != Result.UNKNOWN || entry.wheel().findings().isEmpty())
-                .thenComparing(entry -> entry.wheel().result())
-                .thenComparing(Entry::worst, Finding.WORST_FIRST))
-        .toList();
+    return entries.stream().filter(entry -> entry.decision().isFailure()).toList();
   }
 
   /// The exceptions that accept a result, each once.

@@ -229,7 +229,7 @@ public record Verifier(BuildService service, VerifyOptions options, Listener lis
                     index,
                     statement -> store.makeFindable(store.put(statement)),
                     listener)
-                .withMachineCode(options.machineCode()));
+                .with(options.machineCode(), options.policy().isStrict()));
   }
 
   /// Whether a build on this system can give such a wheel.

@@ -59,17 +59,21 @@ function headline(wheels, failing) {
 }
 
 function overview(wheels) {
-  const weight = (wheel) => (view.weight?.(wheel) ?? 0) + (["differs", "unexplained", "different"].includes(view.result(wheel)) ? 1 : 0);
-  const failing = wheels.filter(view.fails).sort((a, b) => weight(b) - weight(a));
+  const failing = wheels.filter(view.fails);
+  const isDifferent = (wheel) => view.result(wheel) === "different";
+  const cards = view.cards?.(failing) ?? failing.toSorted((a, b) => isDifferent(b) - isDifferent(a)).map((wheel) => [wheel]);
+  // An entry for a source distribution is no wheel.
+  const counted = wheels.filter((wheel) => !wheel.filename || wheel.filename.endsWith(".whl"));
   return [
-    headline(wheels, failing),
+    headline(counted, failing),
     make("p.scope", view.scope?.(wheels)),
-    some(failing, 20, "div.failing", (wheel) => card(wheel, view.reason(wheel))),
+    some(cards, 20, "div.failing", ([wheel, ...others]) =>
+      card(wheel, others.length > 0 && make("p.note", `and ${count(others.length, "more wheel")}`), view.reason(wheel))),
     view.review?.(),
-    strip(totals(wheels)),
-    make("dl.totals", totals(wheels).filter(([, number]) => number > 0).map(([result, number]) => make(`div.${result}`,
+    strip(totals(counted)),
+    make("dl.totals", totals(counted).filter(([, number]) => number > 0).map(([result, number]) => make(`div.${result}`,
       make("dt", capital(result)),
-      make("dd", number, " ", make("small", percent(number, wheels.length))),
+      make("dd", number, " ", make("small", percent(number, counted.length))),
       view !== VERDICTS && make("dd.note", RESULTS[result][1])))),
     view.limits?.(wheels),
     wheels.length > 0 && [packages(wheels), view.overview(wheels)],

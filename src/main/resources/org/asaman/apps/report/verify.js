@@ -24,12 +24,12 @@ const chart = (title, words, rows) =>
     return bar(name, numbers, sum, enumeration(numbers.map(([result, number]) => `${number} ${result}`)));
   })));
 
-/** The first lines of what a finding is about. */
-function preview({ excerpt: file, differences: all }) {
-  const changed = all.filter((each) => each.kind === "text").flatMap((each) => each.lines);
-  const first = (lines) => lines.slice(0, 6).map((text) => (text.length > 200 ? `${text.slice(0, 200)}…` : text));
-  const shown = changed.length > 0 ? make("div.lines", first(changed).map(line)) : file && listing(first(file.lines));
-  return shown && make("div.difference", shown);
+/** The lines that matter of a finding. */
+function preview({ preview: lines = [] }) {
+  const isDiff = lines.some((each) => !each.published);
+  return lines.length > 0 && make("div.difference",
+    isDiff && make("p.place", "- is the published file, + its source."),
+    isDiff ? make("div.lines", lines.map((each) => line((each.published ? "-" : "+") + each.text))) : listing(lines.map((each) => each.text)));
 }
 
 const origins = (contents) => [
@@ -55,6 +55,8 @@ const fileFinding = (each) =>
     make("p", each.what),
     differences(each.differences.filter((difference) => !each.excerpt || difference.kind !== "member")),
     each.excerpt && excerpt(each.excerpt));
+
+const noteItem = (note) => make("li", note.member, make("span.none", " ", note.what));
 
 /* The comparison with the repository */
 
@@ -100,7 +102,9 @@ const VERIFIED = {
   result: (wheel) => outcome(wheel).result,
   isGood: (wheel) => wheel.result === "match",
   fails: (wheel) => ["fails", "unconfirmed"].includes(decision(wheel)),
-  weight: (wheel) => Math.max(wheel.repository?.result === "differs" ? 10 : 0, ...concerns(wheel).map((concern) => 10 - Object.keys(CONCERNS).indexOf(concern))),
+  // The report has the worst first. The wheels of a release share a card if they have the same findings.
+  cards: (failing) => [...Map.groupBy(failing, (wheel) =>
+    JSON.stringify([wheel.name, wheel.version, outcome(wheel).summary, findings(wheel), wheel.repository, decision(wheel)])).values()],
 
   reason: (wheel) => [
     make("p", outcome(wheel).summary),
@@ -113,6 +117,7 @@ const VERIFIED = {
   scope(wheels) {
     const unchecked = wheels.filter(hasUncheckedCode).length;
     const allowed = wheels.filter((wheel) => decision(wheel) === "allowed").length;
+    const notes = new Set(wheels.flatMap((wheel) => (wheel.notes ?? []).map((note) => `${wheel.name} ${wheel.version} ${note.member}`))).size;
     const omitted = leftOut().map(([words]) => words);
     return [
       data.since && `Only what is new since ${data.since.reference}. `,
@@ -121,6 +126,7 @@ const VERIFIED = {
       wheels.some((wheel) => wheel.repository) &&
         `The repository is verified for ${wheels.filter((wheel) => wheel.repository?.result === "verified").length} of ${count(wheels.length, "wheel")}. `,
       unchecked > 0 && `Machine code in ${count(unchecked, "wheel")} is not checked. `,
+      notes > 0 && `${count(notes, "note")} on inert files. `,
       allowed > 0 && `Exceptions accept ${count(allowed, "wheel")}. `,
       omitted.length > 0 && `Left out: ${enumeration(omitted)}.`,
     ];
@@ -136,6 +142,9 @@ const VERIFIED = {
         card(wheel, make("p", outcome(wheel).summary), repositoryReason(wheel), make("p", "Your reason: ", wheel.exception?.reason)))),
     block(["Exceptions that no longer apply", "Remove them from your settings."],
       data["stale-exceptions"]?.map((each) => make("p", code(each.package), " ", each.reason))),
+    block(["Inert files", "The source does not explain these, but nothing runs or loads them. --strict fails them."],
+      wheels.filter((wheel) => wheel.notes?.length > 0).map((wheel) =>
+        folded(`${wheel.filename}: ${count(wheel.notes.length, "note")}`, wheel.notes, noteItem))),
     block(["Left out", "This run says nothing about these."],
       leftOut().map(([words, names]) => folded(words, names, (name) => make("li", name)))),
   ],
@@ -170,7 +179,8 @@ const VERIFIED = {
     return [
       make("p.summary", badge(result), " ", RESULTS[result]?.[1]),
       make("p", summary),
-      block(["What differs", sides], some(findings(wheel), 50, "div", fileFinding)),
+      block(["What differs", sides], some(findings(wheel).filter((each) => each.concern !== "inert"), 50, "div", fileFinding)),
+      block(["Inert files"], some(wheel.notes ?? [], 50, "ul.members", noteItem)),
       repositorySection(wheel),
       block(["Origins", "The quick check compares each file with the source distribution, without a build."],
         wheel.contents && origins(wheel.contents)),

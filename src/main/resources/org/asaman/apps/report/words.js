@@ -61,6 +61,7 @@ const CONCERNS = {
 // Why a run leaves something out.
 const LEFT_OUT = {
   platform: ["wheel", "for other platforms"],
+  variant: ["wheel variant", "not verified"],
   kind: ["wheel", "excluded by --wheels"],
   marker: ["package", "excluded by markers"],
   group: ["package", "in groups"],

@@ -87,12 +87,15 @@ public final class ContentCheck {
             .map(explanation ->
                 new FileOrigin(member, kind(explanation.rule()), explanation.source()))
             .orElseGet(() -> new FileOrigin(member, Kind.UNEXPLAINED, report(path, member))));
+    ledger.noteIfInert(sides, path, member);
   }
 
   private static Kind kind(Rule rule) {
     return rule == Rule.BUILT_CODE
         ? Kind.MACHINE_CODE
-        : rule == Rule.LINE_ENDS || rule == Rule.SOURCE_DOCUMENT ? Kind.COPIED : Kind.GENERATED;
+        : rule == Rule.LINE_ENDS || rule == Rule.COPY || rule == Rule.SOURCE_DOCUMENT
+            ? Kind.COPIED
+            : Kind.GENERATED;
   }
 
   /// Names what is wrong with a file, and returns the source that it resembles.

@@ -62,6 +62,10 @@ record Causes(WheelFacts hosted, WheelFacts made, SdistContent sdist, WheelPair 
 
   private void content(Finding difference, Set<Cause> causes) {
     String member = difference.member();
+    if (difference.rule() == Rule.UNUSED_FILE) {
+      causes.add(Cause.CHECKOUT);
+      return;
+    }
     if (difference.rule() == Rule.LINE_ENDS || difference.rule() == Rule.TEMPLATE) {
       causes.add(
           difference.rule() == Rule.LINE_ENDS
@@ -79,7 +83,7 @@ record Causes(WheelFacts hosted, WheelFacts made, SdistContent sdist, WheelPair 
                   : sdist.has(made.sha256(member)) ? Cause.CHECKOUT : Cause.GENERATED);
       case MACHINE_CODE, COMPILED, EQUIVALENT -> causes.add(Cause.COMPILER);
       case GRAFTED -> causes.add(Cause.GRAFTED);
-      case ENTRY_POINTS, REQUIREMENTS -> causes.add(Cause.CHECKOUT);
+      case ENTRY_POINTS, REQUIREMENTS, INERT -> causes.add(Cause.CHECKOUT);
       case METADATA ->
           causes.add(
               member.contains("/sboms/")

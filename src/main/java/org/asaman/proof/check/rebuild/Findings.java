@@ -14,6 +14,7 @@ import org.asaman.formats.problem.Printable;
 import org.asaman.proof.compare.Difference;
 import org.asaman.proof.model.FileRole;
 import org.asaman.proof.model.Finding;
+import org.asaman.proof.model.Result;
 import org.asaman.proof.model.Rule;
 import org.asaman.proof.rules.Excerpts;
 
@@ -72,8 +73,12 @@ record Findings(WheelPair wheels, WheelFacts hosted, Set<String> roots) {
           case MACHINE_CODE -> wheels.unexplainedCode(path).stream().findFirst();
           default -> Optional.empty();
         };
-    return new Finding(
-        rule, path, fact, wheels.published.has(path), wheels.rebuilt.has(path), differences);
+    Finding finding =
+        new Finding(
+            rule, path, fact, wheels.published.has(path), wheels.rebuilt.has(path), differences);
+    return rule.concern().result() == Result.DIFFERS && wheels.isInert(path)
+        ? finding.asNote()
+        : finding;
   }
 
   private Rule unexcused(String path, List<Difference> differences) {

@@ -114,7 +114,8 @@ record Judge(Store store, HostedWheel hosted, SdistContent sdist, Supplier<Proje
     if (concerns.contains(Concern.ENTRY_POINTS) || concerns.contains(Concern.REQUIREMENTS)) {
       return Grade.DIFFERENT;
     }
-    List<Finding> installed = members.stream().filter(Finding::isInstalled).toList();
+    List<Finding> installed =
+        members.stream().filter(member -> member.isInstalled() && !member.isNote()).toList();
     if (installed.isEmpty()) {
       return concerns.stream().anyMatch(Concern::isGrave) ? Grade.DIFFERENT : Grade.METADATA_ONLY;
     }

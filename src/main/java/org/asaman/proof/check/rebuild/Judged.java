@@ -47,7 +47,7 @@ record Judged(
         && members.stream()
             .allMatch(member ->
                 switch (member.concern()) {
-                  case MACHINE_CODE, COMPILED, GRAFTED, RECORD, ARCHIVE -> true;
+                  case MACHINE_CODE, COMPILED, GRAFTED, INERT, RECORD, ARCHIVE -> true;
                   case METADATA -> member.member().matches(".*/(WHEEL|sboms/.*)");
                   default -> false;
                 });
@@ -60,7 +60,7 @@ record Judged(
         .allMatch(member ->
             switch (member.concern()) {
               case RECORD, ARCHIVE -> true;
-              case NOT_IN_SDIST, METADATA ->
+              case NOT_IN_SDIST, INERT, METADATA ->
                   member.isInstalled()
                       && !member.made()
                       && !WheelFacts.isMachineCode(member.member())

@@ -13,6 +13,7 @@ import org.asaman.proof.model.Finding;
 import org.asaman.proof.model.Rule;
 import org.asaman.proof.project.Project;
 import org.asaman.proof.rules.FileRules;
+import org.asaman.proof.rules.InertFile;
 import org.asaman.proof.rules.RebuiltCode;
 import org.asaman.proof.rules.Sides;
 import org.asaman.proof.tree.FilePaths;
@@ -57,6 +58,12 @@ final class WheelPair {
         : Optional.ofNullable(places.get(member))
             .flatMap(path -> FileRules.explain(sides, path))
             .map(FileRules.Explanation::rule);
+  }
+
+  boolean isInert(String member) {
+    return places.containsKey(member)
+        && !differsInType(member)
+        && InertFile.is(sides, places.getOrDefault(member, ""));
   }
 
   /// The path within the package's own `.dist-info`; empty for any other file.

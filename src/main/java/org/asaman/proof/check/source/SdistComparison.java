@@ -69,6 +69,7 @@ record SdistComparison(SdistTree sdist, CommitFiles commit, Project trusted, Lef
           Optional.of("it may be Cython's output, which only a build can confirm"));
     } else {
       left.ledger.add(Rule.NOT_IN_COMMIT, path, Optional.empty());
+      left.ledger.noteIfInert(sides, path, path);
     }
   }
 
@@ -118,9 +119,16 @@ record SdistComparison(SdistTree sdist, CommitFiles commit, Project trusted, Lef
     return isSelected(entry)
         || (trusted.plan().owns(installed)
             && !FilePaths.isTestOrSample(installed)
-            && (installed.endsWith(".py")
+            && ((installed.endsWith(".py") && !isData(entry))
                 || (trusted.uses("meson-python", "scikit-build-core", "unknown")
                     && !installed.contains("/."))));
+  }
+
+  /// setuptools packs a module in a folder that is no package only if the settings list it.
+  private boolean isData(Plan.Entry module) {
+    return trusted.uses("setuptools")
+        && module.need() == Plan.Need.OPTIONAL
+        && !commit.has(FilePaths.folder(module.source()) + "__init__.py");
   }
 
   /// Without a file that it reads, a build of the sdist may do something else.

@@ -3,6 +3,7 @@ package org.asaman.proof.check.source;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.asaman.engine.build.RecipeBuilds;
 import org.asaman.engine.git.CommitTree;
 import org.asaman.formats.config.Config;
@@ -11,6 +12,7 @@ import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.Version;
 import org.asaman.formats.wheel.WheelName;
 import org.asaman.proof.check.content.ContentCheck;
+import org.asaman.proof.model.Concern;
 import org.asaman.proof.model.ContentOutcome;
 import org.asaman.proof.model.FileOrigin;
 import org.asaman.proof.model.Finding;
@@ -41,7 +43,9 @@ public final class SourceComparison {
       List<String> notes,
       InstalledStrays strays) {
     public boolean isExplained() {
-      return obstacles.isEmpty() && findings.isEmpty() && unchecked.isEmpty();
+      return obstacles.isEmpty()
+          && findings.stream().allMatch(Finding::isNote)
+          && unchecked.isEmpty();
     }
   }
 
@@ -140,7 +144,8 @@ public final class SourceComparison {
   private static void compareWheel(
       WheelName name, WheelTree wheel, Project project, Ledger ledger) {
     ContentOutcome outcome = ContentCheck.compare(name, wheel, project);
-    for (Finding found : outcome.findings()) {
+    for (Finding found :
+        Stream.concat(outcome.findings().stream(), outcome.notes().stream()).toList()) {
       Rule rule =
           switch (found.rule()) {
             case ADDED_FILE, UNEXPECTED_MACHINE_CODE -> Rule.NOT_IN_COMMIT;
@@ -151,6 +156,7 @@ public final class SourceComparison {
       ledger.add(
           new Finding(
               rule,
+              found.isNote() ? Concern.INERT : rule.concern(),
               found.member(),
               found.fact(),
               found.hosted(),

@@ -1,0 +1,106 @@
+package org.asaman.proof.rules;
+
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.apache.commons.io.FilenameUtils;
+import org.asaman.proof.model.FileRole;
+import org.asaman.proof.project.BuildCode;
+import org.asaman.proof.tree.FilePaths;
+import org.asaman.proof.tree.FileTree;
+import org.asaman.proof.tree.Fingerprint;
+import org.asaman.proof.tree.WheelTree;
+
+/// A copy of another file of the source, where build code chooses the files. It goes into the
+/// project's own folders, and takes the place of nothing.
+final class CopiedFile implements FileRule {
+  private static final int MOST_CANDIDATES = 50;
+  private static final Pattern NEVER =
+      Pattern.compile(
+          "(?i)(^|/)(samples?|fixtures?|stubs/tests?|test[ _-]?(cases|data)|[^/]*-info)/|^(\\.|(build|dist)/)"
+              + "|(^|/)(test_[^/]*\\.py|[^/]*_test\\.py|conftest\\.py|PKG-INFO|setup\\.(py|cfg))$");
+  private static final Pattern BELOW_PREFIX =
+      Pattern.compile("(?s)\\.data/(headers|data/(share|etc|include|man))/.*");
+
+  @Override
+  public boolean explains(Sides sides, String path) {
+    return source(sides, path).isPresent();
+  }
+
+  @Override
+  public Optional<String> source(Sides sides, String path) {
+    if (!sides.project().plan().isOpen()
+        || !sides.isAdded(path)
+        || FileRole.runsAtStart(path)
+        || sides.shadows(path)) {
+      return Optional.empty();
+    }
+    String name = FilePaths.name(path);
+    FileTree files = sides.project().files();
+    Fingerprint content = sides.found.fingerprint(path);
+    return Stream.concat(
+            sides.sourcesLike(name, content).stream().limit(MOST_CANDIDATES),
+            sides.namedSourcesLike(content).stream()
+                .limit(MOST_CANDIDATES)
+                .filter(source -> mayBeRenamed(source, path)))
+        .filter(source -> isForInstalling(sides, source) && mayGoTo(sides, source, path))
+        .filter(source -> files.fingerprint(source).equals(content) || LineEnds.isIndifferent(path))
+        .filter(source -> isWhole(sides, source, path))
+        .findFirst();
+  }
+
+  /// A new name must not turn a text into code.
+  private static boolean mayBeRenamed(String source, String path) {
+    return path.startsWith(".data/scripts/")
+        ? FilePaths.topName(FilePaths.name(source)).equals(FilePaths.name(path))
+        : !path.startsWith(WheelTree.DATA)
+            && FilenameUtils.getExtension(source).equals(FilenameUtils.getExtension(path));
+  }
+
+  /// What is in a package and not in the plan is left out on purpose.
+  private static boolean isForInstalling(Sides sides, String source) {
+    return !FilePaths.isTestOrSample(source.toLowerCase(Locale.ROOT))
+        && !NEVER.matcher(source).find()
+        && (sides.isPlanned(source) || !sides.project().plan().isInPackage(source));
+  }
+
+  private static boolean mayGoTo(Sides sides, String source, String path) {
+    BuildCode code = sides.project().code();
+    if (path.startsWith(".data/scripts/")) {
+      return source.matches("(bin|scripts)/[^/]+") || code.names(FilePaths.name(source));
+    }
+    // A further package at the top keeps its name, and the build code must know it.
+    return sides.isOwn(path)
+        || BELOW_PREFIX.matcher(path).matches()
+        || (source.replaceFirst("^(src|lib|python)/", "").equals(path)
+            && code.names(path.split("/", 2)[0]));
+  }
+
+  /// The copy of a package has all of its modules. Without one, an import may fall back to weaker
+  /// code.
+  private static boolean isWhole(Sides sides, String source, String path) {
+    String from = FilePaths.folder(source);
+    String to = FilePaths.folder(path);
+    FileTree files = sides.project().files();
+    if (!path.endsWith(".py")
+        || !files.has(from + "__init__.py")
+        || (sides.expected.hasFolder(to) && !path.endsWith("/__init__.py"))) {
+      return true;
+    }
+    return sides.wholeCopies.computeIfAbsent(
+        List.of(from, to),
+        _ ->
+            files.below(from).stream()
+                .filter(module -> module.endsWith(".py") && isForInstalling(sides, module))
+                .map(module -> module.substring(from.length()))
+                .filter(inner -> inner.matches("[^/]+(/__init__\\.py)?"))
+                .allMatch(inner ->
+                    sides.found.has(to + inner)
+                        && sides
+                            .found
+                            .fingerprint(to + inner)
+                            .sameLines(files.fingerprint(from + inner))));
+  }
+}

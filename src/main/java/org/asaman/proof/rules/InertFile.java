@@ -1,0 +1,74 @@
+package org.asaman.proof.rules;
+
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.asaman.proof.model.FileRole;
+import org.asaman.proof.project.Plan;
+import org.asaman.proof.tree.Content;
+import org.asaman.proof.tree.FilePaths;
+
+/// A text that nothing runs or loads. If no rule explains it, it is a note and no finding.
+public final class InertFile {
+  private static final Pattern FOR_DEVELOPERS =
+      Pattern.compile(
+          "(?s).*(\\.(pyi|pxd|pc|cmake|c|cc|cpp|cxx|h|hh|hpp|hxx|cuh|inl|ipp)|/CMakeLists\\.txt)");
+  private static final Pattern BELOW_PREFIX =
+      Pattern.compile("(?s)\\.data/data/(include|share|lib(64)?/(cmake|pkgconfig))/.*");
+
+  private InertFile() {}
+
+  public static boolean is(Sides sides, String path) {
+    if (!sides.found.has(path)) {
+      return false;
+    }
+    String info = InfoFiles.name(sides, path);
+    if (sides.link != Link.SOURCE && !info.isEmpty()) {
+      // pkg_resources runs what is in `scripts`.
+      return !InfoFiles.isReadByInstallers(info)
+          && !info.startsWith("scripts/")
+          && isText(sides, path);
+    }
+    return sides.isAdded(path)
+        && isInPlace(sides, path)
+        && ((FOR_DEVELOPERS.matcher(path).matches() && isText(sides, path))
+            || marksHeaders(sides, path));
+  }
+
+  /// A header in the folder of another project could replace one of that project's.
+  private static boolean isInPlace(Sides sides, String path) {
+    if (sides.link == Link.SOURCE) {
+      // A build can read what an sdist adds. Only mypyc reads stubs.
+      Plan plan = sides.project().plan();
+      return plan.isInPackage(path)
+          && (path.endsWith(".pyi")
+              ? !plan.compiled().usesMypyc()
+              : !plan.isOpen() && !plan.compiled().anything());
+    }
+    String top = FilePaths.topName(path).replaceFirst("-stubs$", "");
+    return sides.isOwn(path)
+        || path.startsWith(".data/headers/")
+        || (path.endsWith(".pyi")
+            && (sides.expected.has(top + ".py")
+                || sides.expected.has(top + "/__init__.py")
+                || sides.isProjectName(top)))
+        || (BELOW_PREFIX.matcher(path).matches()
+            && Stream.of(path.split("[/.]")).anyMatch(sides::isProjectName));
+  }
+
+  /// An empty `__init__.py`, in a new folder of headers.
+  private static boolean marksHeaders(Sides sides, String path) {
+    String folder = FilePaths.folder(path);
+    return sides.link != Link.SOURCE
+        && path.endsWith("/__init__.py")
+        && sides.found.fingerprint(path).size() == 0
+        && !sides.expected.hasFolder(folder)
+        && !sides.shadows(path)
+        && sides.found.below(folder).stream().limit(100).anyMatch(other -> other.endsWith(".h"));
+  }
+
+  private static boolean isText(Sides sides, String path) {
+    return FileRole.of(path) == FileRole.DATA
+        && sides.found.fingerprint(path).text()
+        && !Content.isProgram(sides.found.head(path, 4));
+  }
+}

@@ -1,0 +1,71 @@
+package org.asaman.proof.rules;
+
+import java.util.List;
+import java.util.Objects;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.asaman.formats.python.PythonTokens;
+import org.asaman.formats.python.Token;
+import org.asaman.proof.model.FileRole;
+import org.asaman.proof.tree.FilePaths;
+
+/// A file that the wheel may lack, as the package does the same without it.
+final class LeftOutFile {
+  private static final Pattern TEST =
+      Pattern.compile("(?:^|/)(?:(_?tests?)/|(test_\\w*|\\w*_test|conftest|tests)\\.py$)");
+  private static final Pattern NAMESPACE =
+      Pattern.compile(
+          "(try : |except ImportError : |pass |from pkgutil import extend_path |import (pkgutil|pkg_resources) "
+              + "|__path__ = ((pkgutil|__import__ \\( 'pkgutil' \\)) \\. )?extend_path \\( __path__ , __name__ \\) "
+              + "|(pkg_resources|__import__ \\( 'pkg_resources' \\)) \\. declare_namespace \\( __name__ \\) ){1,12}");
+
+  private LeftOutFile() {}
+
+  /// An `__init__.py` that only declares a namespace. A folder without one is a namespace too.
+  static boolean isOfNamespace(Sides sides, String path) {
+    if (!path.endsWith("/__init__.py")
+        || !sides.isDropped(path)
+        || !sides.found.hasFolder(FilePaths.folder(path))
+        || sides.rivals(path).findAny().isPresent()
+        || sides.expected.content(path).isEmpty()) {
+      return false;
+    }
+    try {
+      List<String> words =
+          PythonTokens.of(sides.expected.text(path)).stream()
+              .dropWhile(token -> token.kind() == Token.Kind.STRING)
+              .map(token ->
+                  token.kind() == Token.Kind.STRING ? "'" + token.text() + "'" : token.text())
+              .filter(word -> !word.isEmpty())
+              .toList();
+      return words.isEmpty()
+          ? sides.expected.below(FilePaths.folder(path)).stream()
+              .allMatch(other ->
+                  other.equals(path) || !FilePaths.folder(other).equals(FilePaths.folder(path)))
+          : NAMESPACE.matcher(String.join(" ", words) + " ").matches();
+    } catch (IllegalArgumentException _) {
+      return false;
+    }
+  }
+
+  /// A test, or a private package that serves the build. No other module may name it.
+  static boolean isUnused(Sides sides, String path) {
+    if (!sides.isDropped(path) || path.startsWith(".") || FileRole.runsAtStart(path)) {
+      return false;
+    }
+    Matcher test = TEST.matcher(path);
+    if (test.find()) {
+      return !sides
+          .imports
+          .get()
+          .reach(
+              Objects.requireNonNullElse(test.group(1), test.group(2)), "test", TEST.asPredicate());
+    }
+    String folder = FilePaths.folder(path);
+    String name = FilePaths.name(FilePaths.normal(folder));
+    return name.matches("_+(setup|build)\\w*")
+        && !sides.found.hasFolder(folder)
+        && sides.project().code().names(name)
+        && !sides.imports.get().reach(name, name, other -> other.startsWith(folder));
+  }
+}

@@ -1,0 +1,167 @@
+package org.asaman.proof.rules;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.regex.Pattern;
+import org.asaman.formats.python.Node;
+import org.asaman.formats.python.PythonParser;
+import org.asaman.formats.requirements.Version;
+import org.asaman.proof.model.FileRole;
+import org.asaman.proof.project.Plan;
+import org.asaman.proof.tree.FilePaths;
+
+/// A module that only assigns literals and states the wheel's version, where the project expects
+/// one.
+final class VersionModule implements FileRule {
+  private static final int MOST_BYTES = 8192;
+
+  /// These say which build this is. Any other name may be a switch.
+  private static final Pattern DESCRIBES =
+      Pattern.compile(
+          "(?i)\\w*(version|revision|commit|release|git|hash|branch|date|time|major|minor|micro|patch)\\w*|__all__");
+
+  private static final Pattern READ_BY_PYTHON =
+      Pattern.compile("__(path|builtins|class|loader|spec|package|name|file|getattr|dir|cached)__");
+  private static final Pattern PLAIN = Pattern.compile("[\\w .,:+/@=~!-]{0,200}");
+
+  @Override
+  public boolean explains(Sides sides, String path) {
+    Optional<Map<String, Node>> found =
+        Optional.of(path)
+            .filter(_ -> path.endsWith(".py") && !FileRole.runsAtStart(FilePaths.name(path)))
+            .flatMap(_ -> sides.found.content(path, MOST_BYTES))
+            .flatMap(VersionModule::script)
+            .flatMap(VersionModule::literals)
+            .filter(names -> statesVersion(names, sides.release().version()));
+    if (found.isEmpty() || sides.shadows(path)) {
+      return false;
+    }
+    return sides.expected.has(path)
+        ? mayReplace(sides, path, found.get())
+        : mayAdd(sides, path, found.get());
+  }
+
+  private static boolean mayAdd(Sides sides, String path, Map<String, Node> found) {
+    Plan plan = sides.project().plan();
+    boolean named = VersionFile.isNamed(sides, path);
+    if (sides.link == Link.SOURCE) {
+      // The build may read it.
+      return named && found.keySet().stream().allMatch(DESCRIBES.asMatchPredicate());
+    }
+    if (!sides.isOwn(path) || !(named || (plan.isOpen() && !path.endsWith("/__init__.py")))) {
+      return false;
+    }
+    Set<String> taken = sides.imports.get().takenFrom(path);
+    return (named || !taken.isEmpty() || sides.project().code().names(FilePaths.name(path)))
+        && (!taken.contains("*") || found.keySet().stream().allMatch(DESCRIBES.asMatchPredicate()));
+  }
+
+  /// Only what describes the build may change, and no name that another module uses may go.
+  private static boolean mayReplace(Sides sides, String path, Map<String, Node> found) {
+    Optional<Node> old = sides.expected.content(path).flatMap(VersionModule::script);
+    if (old.isEmpty() || !(VersionFile.isNamed(sides, path) || sides.project().plan().isOpen())) {
+      return false;
+    }
+    Optional<Map<String, Node>> before = literals(old.get());
+    if (before.isPresent()) {
+      return before.get().keySet().stream().anyMatch(VersionModule::isVersionName)
+          && found.keySet().containsAll(before.get().keySet())
+          && found.keySet().stream()
+              .allMatch(name ->
+                  DESCRIBES.matcher(name).matches()
+                      || Objects.equals(found.get(name), before.get().get(name)));
+    }
+    // The build pins a module that works out the version each time.
+    return sides.link != Link.SOURCE
+        && FilePaths.name(path).contains("version")
+        && sides.project().plan().isOpen()
+        && sides.project().code().names(FilePaths.name(path))
+        && found.keySet().stream().allMatch(DESCRIBES.asMatchPredicate())
+        && old.get().parts().stream().noneMatch(statement -> statement.kind() == Node.Kind.CALL)
+        && sides.imports.get().takenFrom(path).stream()
+            .filter(name -> !found.containsKey(name))
+            .noneMatch(name -> name.equals("*") || binds(old.get(), name));
+  }
+
+  private static boolean binds(Node script, String name) {
+    return script.all().stream()
+        .anyMatch(node ->
+            switch (node.kind()) {
+              case ASSIGN ->
+                  node.parts().subList(0, node.parts().size() - 1).stream()
+                      .flatMap(target -> target.all().stream())
+                      .anyMatch(part -> part.text().equals(name));
+              case IMPORT, FUNCTION, CLASS -> node.text().equals(name);
+              default -> false;
+            });
+  }
+
+  private static Optional<Node> script(byte[] content) {
+    return PythonParser.parse(new String(content, UTF_8));
+  }
+
+  private static boolean isVersionName(String name) {
+    return name.matches("(?i)_*(full_)?version(_str(ing)?)?_*");
+  }
+
+  private static boolean statesVersion(Map<String, Node> names, Version version) {
+    List<Optional<Version>> stated =
+        names.entrySet().stream()
+            .filter(entry ->
+                isVersionName(entry.getKey()) && entry.getValue().kind() == Node.Kind.STRING)
+            .map(entry -> Version.tryParse(entry.getValue().text()))
+            .distinct()
+            .toList();
+    return stated.equals(List.of(Optional.of(version)))
+        && names.values().stream()
+            .flatMap(value -> value.all().stream())
+            .allMatch(node -> PLAIN.matcher(node.text()).matches());
+  }
+
+  /// The value of each name; empty if the module does anything else.
+  private static Optional<Map<String, Node>> literals(Node script) {
+    Map<String, Node> names = new HashMap<>();
+    for (Node statement : script.parts()) {
+      if (statement.kind() == Node.Kind.STRING
+          || (statement.kind() == Node.Kind.IMPORT
+              && statement.part(0).text().equals("__future__.annotations"))) {
+        continue;
+      }
+      if (statement.kind() != Node.Kind.ASSIGN || !statement.text().isEmpty()) {
+        return Optional.empty();
+      }
+      Node last = statement.parts().getLast();
+      Node value = last.kind() == Node.Kind.NAME ? names.getOrDefault(last.text(), last) : last;
+      for (Node target : statement.parts().subList(0, statement.parts().size() - 1)) {
+        // Python evaluates an annotation too.
+        Node name =
+            target.kind() == Node.Kind.BLOCK && target.part(1).kind() == Node.Kind.NAME
+                ? target.part(0)
+                : target;
+        if (name.kind() != Node.Kind.NAME
+            || !name.text().matches("\\w+")
+            || READ_BY_PYTHON.matcher(name.text()).matches()
+            || !value.all().stream().allMatch(VersionModule::isLiteral)) {
+          return Optional.empty();
+        }
+        names.put(name.text(), value);
+      }
+    }
+    return Optional.of(names);
+  }
+
+  private static boolean isLiteral(Node node) {
+    return switch (node.kind()) {
+      case STRING, LIST, DICT, PAIR -> true;
+      case NUMBER -> node.text().matches("\\d+(\\.\\d+)?");
+      case NAME -> node.text().matches("True|False|None");
+      default -> false;
+    };
+  }
+}
