@@ -84,6 +84,13 @@ def check_sarif(log):
     say(not valid(), "the schema refuses a wrong level")
 
 
+def check_json(report):
+    import fastjsonschema
+
+    fastjsonschema.validate(json.loads((CHECKOUT / "docs/static/verify-1.schema.json").read_text()), report)
+    return report["wheels"][0]["outcome"]
+
+
 def check_markdown(text):
     from markdown_it import MarkdownIt
 
@@ -111,6 +118,9 @@ def main():
     say("6 | last()" in done.stderr and "\x1b" not in done.stderr, "-v shows the whole file")
     check_sarif(json.loads(run("verify", "--format", "sarif", "--tries", "1").stdout))
     allow = check_markdown(run("verify", "--format", "markdown", "--tries", "1").stdout)
+
+    quick = json.loads(run("verify", "--quick", "--json", "-", cache="empty").stdout)
+    say([check_json(report), check_json(quick)] == ["differs", "unexplained"], "JSON follows its schema, and has the word of each depth")
 
     done = run("verify", "--quick", "--format", "sarif", cache="empty")
     say("unexplained demo 1.0" in done.stderr and "| <img" in done.stderr, "a quick run shows the code")

@@ -42,7 +42,7 @@ final class RepositoryResultsTest {
             List.of(new Hash("sha256", SHA256)),
             Optional.empty(),
             OptionalLong.empty());
-    return new Judge(Result.MATCH, VerifyConfig.NONE.withRepository(required))
+    return new Judge(Result.MATCH, VerifyConfig.NONE.with(required, false))
         .objections(
             new Project(ProjectName.of("tool"), "here", List.of(file), Optional.empty()),
             Map.of(SHA256, known))

@@ -73,7 +73,7 @@ class CasesTest {
         + (findings.isEmpty()
             ? "passes"
             : findings.stream()
-                .map(one -> one.rule() + " " + one.member())
+                .map(one -> (one.isNote() ? "note" : one.rule()) + " " + one.member())
                 .sorted()
                 .collect(Collectors.joining(", ")))
         + "\n";

@@ -23,6 +23,7 @@ import org.asaman.formats.requirements.Release;
 import org.asaman.formats.wheel.WheelName;
 import org.asaman.proof.check.content.ContentCheck;
 import org.asaman.proof.check.source.SourceComparison;
+import org.asaman.proof.model.ContentOutcome;
 import org.asaman.proof.model.Finding;
 import org.asaman.proof.model.Result;
 import org.asaman.proof.project.Project;
@@ -56,7 +57,8 @@ public final class Chain {
   public static List<Finding> quick(Store store, Path sdist, WheelName name, Path wheel) {
     try (SdistTree source = sdist(store, sdist);
         WheelTree files = new WheelTree(name.fileName(), wheel)) {
-      return ContentCheck.compare(name, files, Project.read(source, RELEASE)).findings();
+      ContentOutcome outcome = ContentCheck.compare(name, files, Project.read(source, RELEASE));
+      return Stream.concat(outcome.findings().stream(), outcome.notes().stream()).toList();
     }
   }
 
@@ -69,7 +71,7 @@ public final class Chain {
           new WheelPair(
               name, left, right, new SdistContent(Map.of()), () -> Project.read(source, RELEASE));
       return Findings.of(pair, WheelFacts.of(wheel), WheelFacts.of(built), List.of()).stream()
-          .filter(finding -> finding.concern().result() == Result.DIFFERS)
+          .filter(finding -> finding.isNote() || finding.concern().result() == Result.DIFFERS)
           .toList();
     }
   }

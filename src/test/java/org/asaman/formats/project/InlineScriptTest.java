@@ -1,0 +1,52 @@
+package org.asaman.formats.project;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.asaman.formats.config.ConfigReader;
+import org.asaman.formats.config.VerifyConfig;
+import org.asaman.formats.otherlocks.InputReader;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class InlineScriptTest {
+  @TempDir Path folder;
+
+  private Path script(String name, String toml) throws IOException {
+    return Files.writeString(
+        folder.resolve(name),
+        "#!/usr/bin/env python\n# /// script\n" + toml + "# ///\nimport idna\n");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"tool.py", "tool"})
+  void standsForItsLockAndHasItsOwnSettings(String name) throws IOException {
+    Path script = script(name, "# dependencies = []\n#\n# [tool.asaman.verify]\n# strict = true\n");
+    assertThatThrownBy(() -> ProjectFiles.toRead(script))
+        .hasMessageContaining(name + ".lock is missing");
+    Path lock = Files.createFile(folder.resolve(name + ".lock"));
+    Files.writeString(folder.resolve("asaman.toml"), "[verify]\nall-groups = true\n");
+    assertThat(ProjectFiles.toRead(script)).isEqualTo(lock);
+    assertThat(InputReader.isLock(lock)).isTrue();
+    assertThat(ConfigReader.beside(lock, _ -> {}).verify())
+        .isEqualTo(VerifyConfig.NONE.with(false, true));
+  }
+
+  @Test
+  void namesTheLineOfAMistake() throws IOException {
+    Path script = script("tool.py", "# a = 1\n# b = \n");
+    assertThatThrownBy(() -> InlineScript.of(script)).hasMessageContaining("tool.py:4");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"environment.yml", "conda-lock.yml", "pixi.lock", "pixi.toml"})
+  void saysWhatToDoWithAFileOfConda(String name) throws IOException {
+    Path file = Files.createFile(folder.resolve(name));
+    assertThatThrownBy(() -> ProjectFiles.toRead(file)).hasMessageContaining("conda or pixi");
+  }
+}
