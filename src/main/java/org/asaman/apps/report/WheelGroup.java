@@ -62,7 +62,8 @@ record WheelGroup(List<Verification.Entry> entries, Optional<RepositoryDecision>
 
   /// What fails without a finding, such as a moved tag, may hold any code.
   private Finding worst() {
-    return files().stream()
+    return Stream.concat(
+            files().stream(), repository.isPresent() ? Stream.empty() : wheel().findings().stream())
         .findFirst()
         .orElseGet(() -> Finding.of(Rule.MACHINE_CODE, "", Optional.empty()));
   }

@@ -57,24 +57,18 @@ final class Meson implements Backend {
                 .toList());
     Set<String> listed = new HashSet<>();
     Set<String> seen = new HashSet<>();
-    Deque<String> scripts = new ArrayDeque<>(List.of(SCRIPT));
+    Deque<Script> scripts = new ArrayDeque<>(List.of(new Script(SCRIPT, false)));
     while (!scripts.isEmpty()) {
-      String script = scripts.pop();
-      if (!build.folder().has(script) || !seen.add(script)) {
+      Script script = scripts.pop();
+      if (!build.folder().has(script.path()) || !seen.add(script.path())) {
         continue;
       }
-      build.code().addHelper(script);
+      build.code().addHelper(script.path());
       try {
-        List<Token> tokens = PythonTokens.of(build.folder().text(script));
-        read(build, script, tokens, usual, listed);
-        inner(build, FilePaths.folder(script), tokens)
-            .forEach(folder -> scripts.add(FilePaths.join(folder, SCRIPT)));
+        scripts.addAll(read(build, script, usual, listed));
       } catch (IllegalArgumentException _) {
         plan.compiled.assumeFromSources(build.folder());
-        build
-            .folder()
-            .children(FilePaths.folder(script))
-            .forEach(folder -> scripts.add(folder + "/" + SCRIPT));
+        scripts.addAll(script.anyInner(build));
       }
     }
     // A folder without a script of its own is installed whole, or not at all.
@@ -93,18 +87,13 @@ final class Meson implements Backend {
     return Metadata.of(build.pyproject(), Metadata.UNKNOWN);
   }
 
-  /// The folders whose scripts a script runs. If it computes a name, that may be any.
-  private static List<String> inner(Build build, String folder, List<Token> tokens) {
-    List<String> folders = new ArrayList<>();
-    for (int i = 0; i + 3 < tokens.size(); i++) {
-      if (tokens.get(i).is("subdir") && tokens.get(i + 1).is("(")) {
-        folders.addAll(
-            tokens.get(i + 2).kind() == Token.Kind.STRING
-                ? List.of(folder + tokens.get(i + 2).text())
-                : build.folder().children(folder));
-      }
+  /// @param conditional whether a build may skip it
+  private record Script(String path, boolean conditional) {
+    List<Script> anyInner(Build build) {
+      return build.folder().children(FilePaths.folder(path)).stream()
+          .map(folder -> new Script(folder + "/" + SCRIPT, conditional))
+          .toList();
     }
-    return folders;
   }
 
   /// The folder that a call installs to, if it is a plain string.
@@ -118,19 +107,30 @@ final class Meson implements Backend {
         : Optional.empty();
   }
 
-  private static void read(
-      Build build,
-      String script,
-      List<Token> tokens,
-      Map<String, Plan.Entry> usual,
-      Set<String> listed) {
+  /// Returns the scripts that this one runs.
+  private static List<Script> read(
+      Build build, Script file, Map<String, Plan.Entry> usual, Set<String> listed) {
+    String script = file.path();
+    List<Token> tokens = PythonTokens.of(build.folder().text(script));
+    List<Script> inner = new ArrayList<>();
     Map<String, List<String>> lists = new HashMap<>();
-    int conditions = 0;
+    int conditions = file.conditional() ? 1 : 0;
     for (int i = 0; i + 2 < tokens.size(); i++) {
       Token token = tokens.get(i);
       conditions += token.is("if") ? 1 : token.is("endif") ? -1 : 0;
       if (token.kind() == Token.Kind.NAME && tokens.get(i + 1).is("=")) {
-        lists.put(token.text(), strings(statement(build, tokens, i + 2), lists));
+        lists.put(token.text(), strings(build, statement(build, tokens, i + 2), lists));
+      } else if (tokens.get(i + 1).is("+=") && conditions == (file.conditional() ? 1 : 0)) {
+        lists.put(token.text(), strings(build, statement(build, tokens, i), lists));
+      } else if (token.is("subdir") && tokens.get(i + 1).is("(")) {
+        Token folder = tokens.get(i + 2);
+        inner.addAll(
+            folder.kind() == Token.Kind.STRING
+                ? List.of(
+                    new Script(
+                        FilePaths.join(FilePaths.folder(script) + folder.text(), SCRIPT),
+                        conditions > 0))
+                : file.anyInner(build));
       } else if (tokens.get(i + 1).is("(") && COMPILING.contains(token.text())) {
         build.plan().compiled.unnamed |= !FilePaths.isTestOrSample(script);
         Token name = tokens.get(i + 2);
@@ -144,7 +144,7 @@ final class Meson implements Backend {
         int keyword = call.indexOf(new Token(Token.Kind.SIGN, ":"));
         Optional<String> place =
             place(call).filter(_ -> call.stream().noneMatch(one -> one.is("preserve_path")));
-        for (String name : strings(keyword < 0 ? call : call.subList(0, keyword), lists)) {
+        for (String name : strings(build, keyword < 0 ? call : call.subList(0, keyword), lists)) {
           String source = FilePaths.join(FilePaths.folder(script), name);
           String installed =
               place
@@ -157,13 +157,14 @@ final class Meson implements Backend {
                 .install(
                     installed,
                     source,
-                    conditions > 0 || !source.endsWith(".py")
+                    conditions > (file.conditional() ? 1 : 0) || !source.endsWith(".py")
                         ? Plan.Need.OPTIONAL
-                        : Plan.Need.ALWAYS);
+                        : file.conditional() ? Plan.Need.WITH_FOLDER : Plan.Need.ALWAYS);
           }
         }
       }
     }
+    return inner;
   }
 
   private static List<Token> statement(Build build, List<Token> tokens, int start) {
@@ -175,13 +176,17 @@ final class Meson implements Backend {
     return statement;
   }
 
-  private static List<String> strings(List<Token> tokens, Map<String, List<String>> lists) {
-    return tokens.stream()
-        .flatMap(token ->
-            token.kind() == Token.Kind.STRING
-                ? Stream.of(token.text())
-                : lists.getOrDefault(token.text(), List.of()).stream())
-        .limit(MOST_ARGUMENTS)
-        .toList();
+  private static List<String> strings(
+      Build build, List<Token> tokens, Map<String, List<String>> lists) {
+    List<String> strings =
+        tokens.stream()
+            .flatMap(token ->
+                token.kind() == Token.Kind.STRING
+                    ? Stream.of(token.text())
+                    : lists.getOrDefault(token.text(), List.of()).stream())
+            .limit(MOST_ARGUMENTS)
+            .toList();
+    build.folder().spend(1000L * strings.size());
+    return strings;
   }
 }

@@ -19,7 +19,7 @@ final class CopiedFile implements FileRule {
   private static final int MOST_CANDIDATES = 50;
   private static final Pattern NEVER =
       Pattern.compile(
-          "(?i)(^|/)(samples?|fixtures?|stubs/tests?|test[ _-]?(cases|data)|[^/]*-info)/|^(\\.|(build|dist)/)"
+          "(?i)(^|/)(([^/]*[ _-])?(tests?|testing|samples?|examples?|fixtures?)([ _-][^/]*)?|(unit)?test(s|cases|data|suite)|[^/]*-info)/|^(\\.|(build|dist)/)"
               + "|(^|/)(test_[^/]*\\.py|[^/]*_test\\.py|conftest\\.py|PKG-INFO|setup\\.(py|cfg))$");
   private static final Pattern BELOW_PREFIX =
       Pattern.compile("(?s)\\.data/(headers|data/(share|etc|include|man))/.*");
@@ -59,10 +59,15 @@ final class CopiedFile implements FileRule {
             && FilenameUtils.getExtension(source).equals(FilenameUtils.getExtension(path));
   }
 
+  /// Whether a file is outside tests, samples and what the uploader generates.
+  static boolean mayBeInput(String source) {
+    return !FilePaths.isTestOrSample(source.toLowerCase(Locale.ROOT))
+        && !NEVER.matcher(source).find();
+  }
+
   /// What is in a package and not in the plan is left out on purpose.
   private static boolean isForInstalling(Sides sides, String source) {
-    return !FilePaths.isTestOrSample(source.toLowerCase(Locale.ROOT))
-        && !NEVER.matcher(source).find()
+    return mayBeInput(source)
         && (sides.isPlanned(source) || !sides.project().plan().isInPackage(source));
   }
 
@@ -71,10 +76,12 @@ final class CopiedFile implements FileRule {
     if (path.startsWith(".data/scripts/")) {
       return source.matches("(bin|scripts)/[^/]+") || code.names(FilePaths.name(source));
     }
-    // A further package at the top keeps its name, and the build code must know it.
+    // A further package at the top keeps its name, and the build code must know it. setuptools
+    // lists its packages, and `setup.py` may name one only to exclude it.
     return sides.isOwn(path)
         || BELOW_PREFIX.matcher(path).matches()
         || (source.replaceFirst("^(src|lib|python)/", "").equals(path)
+            && !sides.project().uses("setuptools")
             && code.names(path.split("/", 2)[0]));
   }
 

@@ -56,13 +56,13 @@ final class FilledTemplate implements FileRule {
         || sides.shadows(path)) {
       return Optional.empty();
     }
-    // A template that is not beside its file is in the same package, or outside all of them.
+    // The template of a module is beside it, or outside all packages.
     return Stream.concat(
             sides.source(path + ".in").stream(),
             templates.stream()
                 .limit(MOST_CANDIDATES)
                 .filter(template ->
-                    !FilePaths.isTestOrSample(template)
+                    CopiedFile.mayBeInput(template)
                         && !(python && sides.project().plan().isInPackage(template))))
         .filter(template ->
             text(sides.project().files(), template)

@@ -32,7 +32,7 @@ final class Imports {
 
   /// Whether a module may import one of this name, or something from it.
   ///
-  /// @param word a part of the name; the same word must come with the same `ignored`
+  /// @param word a part of the name, or empty; the same word must come with the same `ignored`
   boolean reach(String name, String word, Predicate<String> ignored) {
     Set<String> parts =
         partsByWord.computeIfAbsent(

@@ -39,9 +39,11 @@ final class LeftOutFile {
               .filter(word -> !word.isEmpty())
               .toList();
       return words.isEmpty()
-          ? sides.expected.below(FilePaths.folder(path)).stream()
-              .allMatch(other ->
-                  other.equals(path) || !FilePaths.folder(other).equals(FilePaths.folder(path)))
+          ? path.equals(FilePaths.top(path) + "__init__.py")
+              && !sides.isProjectName(FilePaths.topName(path))
+              && sides.expected.below(FilePaths.folder(path)).stream()
+                  .allMatch(other ->
+                      other.equals(path) || !FilePaths.folder(other).equals(FilePaths.folder(path)))
           : NAMESPACE.matcher(String.join(" ", words) + " ").matches();
     } catch (IllegalArgumentException _) {
       return false;
@@ -55,11 +57,12 @@ final class LeftOutFile {
     }
     Matcher test = TEST.matcher(path);
     if (test.find()) {
-      return !sides
-          .imports
-          .get()
-          .reach(
-              Objects.requireNonNullElse(test.group(1), test.group(2)), "test", TEST.asPredicate());
+      Imports imports = sides.imports.get();
+      String own = FilePaths.name(FilePaths.module(path).orElse(""));
+      // A test that stays may serve the package, so it must not import this one either.
+      return !imports.reach(
+              Objects.requireNonNullElse(test.group(1), test.group(2)), "test", TEST.asPredicate())
+          && (own.isEmpty() || !sides.keptImports.get().reach(own, "", _ -> false));
     }
     String folder = FilePaths.folder(path);
     String name = FilePaths.name(FilePaths.normal(folder));

@@ -46,6 +46,7 @@ public final class Sides {
   private final Supplier<Set<String>> packages = new Lazy<>(this::packages);
   final Supplier<EggInfo> generated = new Lazy<>(() -> EggInfo.of(project()));
   final Supplier<Imports> imports;
+  final Supplier<Imports> keptImports;
 
   /// Whether a folder of the source has all its modules in an installed one.
   final Map<List<String>, Boolean> wholeCopies = new HashMap<>();
@@ -65,6 +66,7 @@ public final class Sides {
     this.wheel = wheel;
     this.project = project;
     imports = new Lazy<>(() -> new Imports(expected));
+    keptImports = new Lazy<>(() -> new Imports(found));
     installedSources =
         new Lazy<>(() ->
             plans.stream()
@@ -122,10 +124,15 @@ public final class Sides {
     return installedSources.get().contains(source);
   }
 
-  /// Whether an installed path is inside one of the project's own packages.
+  /// Whether an installed path is inside one of the project's own packages. Other projects share a
+  /// namespace.
   boolean isOwn(String path) {
-    return project().plan().owns(path)
-        || (!path.startsWith(".") && expected.has(FilePaths.top(path) + "__init__.py"));
+    return !path.startsWith(".")
+        && FilePaths.above(path).stream()
+            .anyMatch(folder ->
+                !folder.isEmpty()
+                    && (expected.has(folder + "__init__.py")
+                        || isProjectName(FilePaths.normal(folder).replace('/', '.'))));
   }
 
   boolean isProjectName(String name) {

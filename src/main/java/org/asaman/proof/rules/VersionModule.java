@@ -3,6 +3,7 @@ package org.asaman.proof.rules;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -24,7 +25,7 @@ final class VersionModule implements FileRule {
   /// These say which build this is. Any other name may be a switch.
   private static final Pattern DESCRIBES =
       Pattern.compile(
-          "(?i)\\w*(version|revision|commit|release|git|hash|branch|date|time|major|minor|micro|patch)\\w*|__all__");
+          "(?i)_*((full|short|base|raw|git|scm|vcs|build|release)_)?(version(_(str|string|tuple|info|full|major|minor|micro|patch))?|revision|commit(_(id|hash))?|release|branch|date|major|minor|micro|patch)_*|_*(git|build)_(hash|sha|tag|time|timestamp|describe)_*|is_released?|__all__");
 
   private static final Pattern READ_BY_PYTHON =
       Pattern.compile("__(path|builtins|class|loader|spec|package|name|file|getattr|dir|cached)__");
@@ -58,7 +59,12 @@ final class VersionModule implements FileRule {
       return false;
     }
     Set<String> taken = sides.imports.get().takenFrom(path);
-    return (named || !taken.isEmpty() || sides.project().code().names(FilePaths.name(path)))
+    // An optional import of anything else may be one of local settings.
+    boolean imported =
+        !taken.isEmpty()
+            && taken.stream()
+                .allMatch(name -> name.matches("\\*?") || DESCRIBES.matcher(name).matches());
+    return (named || imported || sides.project().code().names(FilePaths.name(path)))
         && (!taken.contains("*") || found.keySet().stream().allMatch(DESCRIBES.asMatchPredicate()));
   }
 
@@ -86,20 +92,24 @@ final class VersionModule implements FileRule {
         && old.get().parts().stream().noneMatch(statement -> statement.kind() == Node.Kind.CALL)
         && sides.imports.get().takenFrom(path).stream()
             .filter(name -> !found.containsKey(name))
-            .noneMatch(name -> name.equals("*") || binds(old.get(), name));
+            .noneMatch(bound(old.get())::contains);
   }
 
-  private static boolean binds(Node script, String name) {
-    return script.all().stream()
-        .anyMatch(node ->
-            switch (node.kind()) {
-              case ASSIGN ->
-                  node.parts().subList(0, node.parts().size() - 1).stream()
-                      .flatMap(target -> target.all().stream())
-                      .anyMatch(part -> part.text().equals(name));
-              case IMPORT, FUNCTION, CLASS -> node.text().equals(name);
-              default -> false;
-            });
+  /// The names that a module sets, and `*`.
+  private static Set<String> bound(Node script) {
+    Set<String> names = new HashSet<>(Set.of("*"));
+    for (Node node : script.all()) {
+      switch (node.kind()) {
+        case ASSIGN ->
+            node.parts()
+                .subList(0, node.parts().size() - 1)
+                .forEach(target -> target.all().forEach(part -> names.add(part.text())));
+        case IMPORT, FUNCTION, CLASS -> names.add(node.text());
+        default -> {}
+      }
+    }
+    names.remove("");
+    return names;
   }
 
   private static Optional<Node> script(byte[] content) {
@@ -130,7 +140,7 @@ final class VersionModule implements FileRule {
     for (Node statement : script.parts()) {
       if (statement.kind() == Node.Kind.STRING
           || (statement.kind() == Node.Kind.IMPORT
-              && statement.part(0).text().equals("__future__.annotations"))) {
+              && statement.part(0).text().matches("__future__\\.annotations|typing\\.[A-Z]\\w*"))) {
         continue;
       }
       if (statement.kind() != Node.Kind.ASSIGN || !statement.text().isEmpty()) {
@@ -141,7 +151,8 @@ final class VersionModule implements FileRule {
       for (Node target : statement.parts().subList(0, statement.parts().size() - 1)) {
         // Python evaluates an annotation too.
         Node name =
-            target.kind() == Node.Kind.BLOCK && target.part(1).kind() == Node.Kind.NAME
+            target.kind() == Node.Kind.BLOCK
+                    && target.part(1).all().stream().allMatch(VersionModule::isOfType)
                 ? target.part(0)
                 : target;
         if (name.kind() != Node.Kind.NAME
@@ -154,6 +165,15 @@ final class VersionModule implements FileRule {
       }
     }
     return Optional.of(names);
+  }
+
+  private static boolean isOfType(Node node) {
+    return switch (node.kind()) {
+      case INDEX, LIST -> true;
+      case OPERATOR -> node.text().equals("|");
+      case NAME -> node.text().matches("str|int|bool|tuple|None|Final|Tuple|Optional|Union");
+      default -> false;
+    };
   }
 
   private static boolean isLiteral(Node node) {

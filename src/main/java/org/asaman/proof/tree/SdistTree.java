@@ -37,7 +37,7 @@ public final class SdistTree implements FileTree, AutoCloseable {
   private static final int MOST_LINKED = 100_000;
   private static final Pattern LIKELY =
       Pattern.compile(
-          "[^/]*|.*(\\.egg-info/.*|/meson\\.build|/Cargo\\.toml|ignore|version[^/]*)|req.*");
+          "[^/]*|.*(\\.egg-info/.*|/meson\\.build|/Cargo\\.toml|ignore|\\.in|version[^/]*)|req.*");
 
   private final String fileName;
   private final Path archive;

@@ -85,7 +85,7 @@ class QuickTextTest {
     assertThat(
             CodeText.preview(
                 new Finding(Rule.CHANGED_FILE, "a.py", Optional.empty(), true, true, changes), 3))
-        .containsExactly("pay()", "hide()");
+        .containsExactly("   source | b", "published | pay()", "published | hide()");
   }
 
   @Test

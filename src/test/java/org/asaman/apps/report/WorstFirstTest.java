@@ -48,8 +48,7 @@ class WorstFirstTest {
             "(and 12 more files)",
             "import marker",
             "core.py",
-            "a7.txt",
-            "and 3 more files; -v shows all",
+            "a0.txt is not in the source distribution (and 10 more in this folder)",
             "old.txt",
             "crlf.py differs only in line ends",
             "allow = [");

@@ -128,7 +128,9 @@ record SdistComparison(SdistTree sdist, CommitFiles commit, Project trusted, Lef
   private boolean isData(Plan.Entry module) {
     return trusted.uses("setuptools")
         && module.need() == Plan.Need.OPTIONAL
-        && !commit.has(FilePaths.folder(module.source()) + "__init__.py");
+        && FilePaths.above(module.source()).stream()
+            .filter(folder -> trusted.plan().isInPackage(folder + "__init__.py"))
+            .anyMatch(folder -> !commit.has(folder + "__init__.py"));
   }
 
   /// Without a file that it reads, a build of the sdist may do something else.

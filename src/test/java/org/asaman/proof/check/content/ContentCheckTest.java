@@ -181,12 +181,7 @@ class ContentCheckTest {
     accepts(INFO + "sboms/a.json", "{}");
     accepts(INFO + "DELVEWHEEL", "Version: 1.9.0\n");
     for (String name :
-        List.of(
-            "licenses/LICENSE",
-            "sboms/a.json",
-            "top_level.txt",
-            "namespace_packages.txt",
-            "a.py")) {
+        List.of("scripts/run", "direct_url.json", "namespace_packages.txt", "a.py")) {
       finds(Rule.ADDED_FILE, INFO + name, CODE);
     }
     finds(Rule.MALFORMED_METADATA, INFO + "WHEEL", CODE);
