@@ -1,6 +1,6 @@
 """Answers what a fuzzer asks of Python: a line of JSON each, `["packaging" | "pip" | "archive" | "toml", question]`.
 
-Needs packaging and pip of the versions that the other oracles name on PYTHONPATH.
+Needs packaging and pip of the versions that the other oracles name on PYTHONPATH, and tomli for TOML 1.1.
 """
 
 import contextlib
@@ -9,12 +9,12 @@ import json
 import logging
 import os
 import sys
-import tomllib
 import warnings
 
 import archive_oracle
 import packaging_oracle
 import pip_requirements_oracle
+import tomli
 from pip._internal.network.session import PipSession
 
 
@@ -37,9 +37,9 @@ def archive(path):
 
 def toml(text):
     try:
-        tomllib.loads(text)
+        tomli.loads(text)
         return True
-    except (tomllib.TOMLDecodeError, RecursionError):
+    except (tomli.TOMLDecodeError, RecursionError):
         return False
 
 

@@ -21,7 +21,7 @@ public final class Oracle {
 
   private static Process start() {
     try {
-      if (!Files.isDirectory(LIBRARIES.resolve("pip"))) {
+      if (!Files.isDirectory(LIBRARIES.resolve("tomli"))) {
         run(
                 "-m",
                 "pip",
@@ -30,7 +30,8 @@ public final class Oracle {
                 "--target",
                 LIBRARIES.toString(),
                 "packaging==26.3",
-                "pip==26.3")
+                "pip==26.3",
+                "tomli==2.4.1")
             .waitFor();
       }
       return run("src/test/python/fuzz_oracle.py");

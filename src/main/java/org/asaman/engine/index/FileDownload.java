@@ -13,6 +13,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.requirements.Hash;
@@ -26,12 +27,14 @@ final class FileDownload implements Transport.Exchange<Void>, AutoCloseable {
   /// RFC 9110, section 8.8.3, without what cannot be sent back.
   private static final Pattern STRONG_TAG = Pattern.compile("\"[!#-~]*\"");
 
+  private static final String SHA256 = "sha256";
+
   private final DistributionFile file;
   private final List<Hash> expected;
   private final Path target;
   private long written;
   private Optional<String> strongTag = Optional.empty();
-  private boolean right;
+  private Optional<Digest> right = Optional.empty();
 
   FileDownload(DistributionFile file, List<Hash> expected, Path target) {
     this.file = file;
@@ -93,18 +96,30 @@ final class FileDownload implements Transport.Exchange<Void>, AutoCloseable {
   private void append(Transport.Answer answer) throws IOException {
     long most = file.size().orElse(MOST_BYTES);
     byte[] buffer = new byte[1 << 16];
-    for (int count = answer.body().read(buffer); count >= 0; count = answer.body().read(buffer)) {
-      if (written + count > most) {
-        throw Transport.failed(
-            answer.url(), "sends more than the " + most + " bytes that are expected", "");
+    int held = 0;
+    try {
+      for (int count; (count = answer.body().read(buffer, held, buffer.length - held)) >= 0; ) {
+        if (written + held + count > most) {
+          throw Transport.failed(
+              answer.url(), "sends more than the " + most + " bytes that are expected", "");
+        }
+        held += count;
+        if (held == buffer.length) {
+          held = 0;
+          write(buffer);
+        }
       }
-      byte[] received = Arrays.copyOf(buffer, count);
-      onDisk(() -> Files.write(target, received, StandardOpenOption.APPEND));
-      written += count;
+    } finally {
+      write(Arrays.copyOf(buffer, held)); // another try goes on after these
     }
     if (file.size().isPresent() && written < most) {
       throw new EOFException(written + " of " + most + " bytes were sent");
     }
+  }
+
+  private void write(byte[] received) {
+    onDisk(() -> Files.write(target, received, StandardOpenOption.APPEND));
+    written += received.length;
   }
 
   /// It must have one of the expected hashes, and all that the index states.
@@ -112,15 +127,27 @@ final class FileDownload implements Transport.Exchange<Void>, AutoCloseable {
     List<Hash> actual =
         Hashes.of(
             target,
-            Stream.concat(expected.stream(), file.hashes().stream()).map(Hash::algorithm).toList());
+            Stream.concat(
+                    Stream.of(SHA256),
+                    Stream.concat(expected.stream(), file.hashes().stream()).map(Hash::algorithm))
+                .toList());
     Hashes.requireAny(file.filename(), expected, actual);
     file.hashes().forEach(hash -> Hashes.requireAny(file.filename(), List.of(hash), actual));
-    right = true;
+    right =
+        actual.stream()
+            .filter(hash -> hash.algorithm().equals(SHA256))
+            .findFirst()
+            .map(hash -> new Digest(hash.hex(), written));
+  }
+
+  /// Call it once the file has arrived.
+  Digest digest() {
+    return right.orElseThrow();
   }
 
   @Override
   public void close() {
-    if (!right) {
+    if (right.isEmpty()) {
       onDisk(() -> Files.deleteIfExists(target));
     }
   }

@@ -177,8 +177,8 @@ public final class PackageIndex {
     Path folder = store.temporaryFolder("download");
     try {
       Path target = folder.resolve("file");
-      download(file, expected, target);
-      Digest digest = store.putFile(target);
+      Digest digest = download(file, expected, target);
+      store.moveIn(target, digest);
       store.makeFindable(digest);
       return digest;
     } finally {
@@ -186,13 +186,14 @@ public final class PackageIndex {
     }
   }
 
-  void download(DistributionFile file, List<Hash> expected, Path target) {
+  Digest download(DistributionFile file, List<Hash> expected, Path target) {
     if (offline.isPresent()) {
       throw new AsamanException(
           new Problem.NotFound(file.filename(), offline.get(), "run asaman bundle again"));
     }
     try (FileDownload download = new FileDownload(file, expected, target)) {
       transport.get().get(file.url(), download);
+      return download.digest();
     }
   }
 

@@ -47,7 +47,10 @@ final class ServerStream extends FilterInputStream {
   /// Another try would be as slow, so none follows; a silent server may answer the next one.
   @Override
   public int read(byte[] target, int offset, int length) throws IOException {
-    int count = readUnlessSilent(target, offset, length);
+    int count =
+        in.available() > 0
+            ? in.read(target, offset, length)
+            : readUnlessSilent(target, offset, length);
     bytes += Math.max(0, count);
     Duration passed = Duration.ofNanos(System.nanoTime() - begin);
     if (!pace.isKept(passed, bytes)) {

@@ -134,6 +134,17 @@ public final class Store implements AutoCloseable {
     }
   }
 
+  /// Takes a file out of a [#temporaryFolder] that only this process has written.
+  public void moveIn(Path file, Digest digest) {
+    try {
+      if (!has(digest)) {
+        keep(file, digest);
+      }
+    } catch (IOException e) {
+      throw failed(e);
+    }
+  }
+
   private void keep(Path temporary, Digest digest) throws IOException {
     Permissions.set(temporary, "r--r--r--");
     move(temporary, file("cas", digest));

@@ -6,8 +6,10 @@ import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.asaman.engine.index.DistributionFile;
@@ -18,11 +20,14 @@ import org.asaman.formats.wheel.Tag;
 
 /// Reads the names of wheels as leniently as any installer does.
 final class InstallableNames {
-  private final Set<Tag> tags;
+  private static final Pattern NUMBER = Pattern.compile("(^[a-z]+3|_pp\\d|_)\\+?0*(?=\\d)");
+
+  private final Map<String, List<Tag>> byPlatform;
 
   InstallableNames(Interpreter python) {
-    tags = new HashSet<>(python.tags());
+    Set<Tag> tags = new HashSet<>(python.tags());
     tags.add(new Tag("cp3", "none", "any")); // pip before 20 takes it
+    byPlatform = tags.stream().collect(Collectors.groupingBy(Tag::platform));
   }
 
   /// The version of a wheel or source distribution. Older pip reads `1.0_1` as `1.0.post1`, and
@@ -74,23 +79,24 @@ final class InstallableNames {
                 ? parts.subList(size - 3, size)
                 : Collections.nCopies(3, String.join(".", parts.subList(2, size))))
             .stream().map(InstallableNames::readings).toList();
-    return tags.stream()
-        .anyMatch(tag ->
-            sets.get(0).contains(tag.interpreter())
-                && sets.get(1).contains(tag.abi())
-                && sets.get(2).contains(tag.platform()));
+    return sets.get(2).stream()
+        .flatMap(platform -> byPlatform.getOrDefault(platform, List.of()).stream())
+        .anyMatch(
+            tag -> sets.get(0).contains(tag.interpreter()) && sets.get(1).contains(tag.abi()));
   }
 
   /// uv parses the numbers in a tag, so `manylinux_2_017` means `manylinux_2_17`.
   private static Set<String> readings(String tagSet) {
     return Stream.of(tagSet.split("\\."))
-        .flatMap(tag -> Stream.of(tag, tag.replaceAll("(^[a-z]+3|_pp\\d|_)\\+?0*(?=\\d)", "$1")))
+        .flatMap(tag -> Stream.of(tag, NUMBER.matcher(tag).replaceAll("$1")))
         .collect(Collectors.toSet());
   }
 
   /// Older pip decodes the percent escapes of a name twice.
   private static List<String> parts(String filename) {
-    String escaped = filename.replaceAll("%(?!\\p{XDigit}{2})", "%25").replace("+", "%2B");
+    String escaped =
+        (filename.contains("%") ? filename.replaceAll("%(?!\\p{XDigit}{2})", "%25") : filename)
+            .replace("+", "%2B");
     return List.of(
         URLDecoder.decode(escaped, StandardCharsets.UTF_8)
             .toLowerCase(Locale.ROOT)

@@ -17,6 +17,7 @@ import org.asaman.engine.event.Listener;
 import org.asaman.engine.store.Store;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.requirements.MetadataHeaders;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Requirement;
 import org.asaman.formats.requirements.RequirementLine;
@@ -25,7 +26,8 @@ import org.asaman.proof.model.Artifact;
 import org.asaman.proof.model.Original;
 
 /// Finds what wheels need and their requirements files do not list. pip installs it all the same.
-record UnlistedDependencies(HostedWheels hosted, Map<String, String> markers, Listener listener) {
+public record UnlistedDependencies(
+    HostedWheels hosted, Map<String, String> markers, Listener listener) {
   private record Wanted(ProjectName name, Set<String> extras) {}
 
   /// Each such project, with one that needs it.
@@ -87,8 +89,7 @@ record UnlistedDependencies(HostedWheels hosted, Map<String, String> markers, Li
   /// One requirement on each line. It is cached, so that later runs open no wheel.
   private String requiresDist(Artifact wheel, boolean download) {
     Store store = hosted.store();
-    Digest key = Digest.ofUtf8("Requires-Dist of " + wheel.sha256());
-    Optional<byte[]> known = store.cached(key);
+    Optional<byte[]> known = store.cached(key(wheel.sha256()));
     if (known.isPresent()) {
       return new String(known.get(), UTF_8);
     }
@@ -97,11 +98,20 @@ record UnlistedDependencies(HostedWheels hosted, Map<String, String> markers, Li
     }
     Digest content =
         hosted.fetch(new Original.Published(wheel.filename(), wheel.sha256(), Optional.empty()));
+    return remember(store, wheel.sha256(), WheelMetadata.of(store.path(content)));
+  }
+
+  private static Digest key(String sha256) {
+    return Digest.ofUtf8("Requires-Dist of " + sha256);
+  }
+
+  /// Keeps what a wheel requires, for those who have it open anyway.
+  public static String remember(Store store, String sha256, MetadataHeaders metadata) {
     String text =
-        WheelMetadata.of(store.path(content)).all("Requires-Dist").stream()
+        metadata.all("Requires-Dist").stream()
             .map(field -> field.replaceAll("\\R", " "))
             .collect(Collectors.joining("\n"));
-    store.cache(key, text.getBytes(UTF_8));
+    store.cache(key(sha256), text.getBytes(UTF_8));
     return text;
   }
 }

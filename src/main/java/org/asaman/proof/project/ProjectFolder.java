@@ -4,8 +4,11 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Deque;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.NavigableSet;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import org.asaman.formats.problem.AsamanException;
@@ -23,6 +26,7 @@ final class ProjectFolder {
   final FileTree tree;
   final Release release;
   final Set<String> read = new TreeSet<>();
+  private final Map<String, List<String>> children = new HashMap<>();
   private long steps;
 
   ProjectFolder(FileTree tree, Release release) {
@@ -78,16 +82,20 @@ final class ProjectFolder {
 
   /// The paths of the files and folders directly in a folder.
   List<String> children(String path) {
-    String folder = FilePaths.asFolder(path);
+    List<String> known = children.computeIfAbsent(FilePaths.asFolder(path), this::list);
+    spend(100L * known.size());
+    return known;
+  }
+
+  private List<String> list(String folder) {
     NavigableSet<String> below = tree.below(folder);
     List<String> children = new ArrayList<>();
     for (String next = below.ceiling(folder); next != null; ) {
       int slash = next.indexOf('/', folder.length());
       children.add(slash < 0 ? next : next.substring(0, slash));
       next = slash < 0 ? below.higher(next) : below.ceiling(children.getLast() + "0");
-      spend(100);
     }
-    return children;
+    return List.copyOf(children);
   }
 
   Glob pattern(String text) {
@@ -110,7 +118,9 @@ final class ProjectFolder {
         String folder = rest.pop();
         spend(100);
         if (!Glob.isPattern(part)) {
-          next.add(FilePaths.join(folder, part));
+          Optional.of(FilePaths.join(folder, part))
+              .filter(path -> has(path) || hasFolder(path))
+              .ifPresent(next::add);
         } else if (!part.equals("**") || next.add(folder)) {
           children(folder).stream()
               .filter(
@@ -119,7 +129,7 @@ final class ProjectFolder {
               .forEach(part.equals("**") ? rest::add : next::add);
         }
       }
-      next.removeIf(path -> !has(path) && !hasFolder(path));
+
       found = next;
     }
     return found;

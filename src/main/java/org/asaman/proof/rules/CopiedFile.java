@@ -16,7 +16,7 @@ import org.asaman.proof.tree.WheelTree;
 /// A copy of another file of the source, where build code chooses the files. It goes into the
 /// project's own folders, and takes the place of nothing.
 final class CopiedFile implements FileRule {
-  private static final int MOST_CANDIDATES = 50;
+
   private static final Pattern NEVER =
       Pattern.compile(
           "(?i)(^|/)(([^/]*[ _-])?(tests?|testing|samples?|examples?|fixtures?)([ _-][^/]*)?|(unit)?test(s|cases|data|suite)|[^/]*-info)/|^(\\.|(build|dist)/)"
@@ -34,6 +34,7 @@ final class CopiedFile implements FileRule {
     if (!sides.project().plan().isOpen()
         || !sides.isAdded(path)
         || FileRole.runsAtStart(path)
+        || path.startsWith(WheelTree.INFO)
         || sides.shadows(path)) {
       return Optional.empty();
     }
@@ -41,10 +42,8 @@ final class CopiedFile implements FileRule {
     FileTree files = sides.project().files();
     Fingerprint content = sides.found.fingerprint(path);
     return Stream.concat(
-            sides.sourcesLike(name, content).stream().limit(MOST_CANDIDATES),
-            sides.namedSourcesLike(content).stream()
-                .limit(MOST_CANDIDATES)
-                .filter(source -> mayBeRenamed(source, path)))
+            sides.sourcesLike(name, content),
+            sides.namedSourcesLike(content).filter(source -> mayBeRenamed(source, path)))
         .filter(source -> isForInstalling(sides, source) && mayGoTo(sides, source, path))
         .filter(source -> files.fingerprint(source).equals(content) || LineEnds.isIndifferent(path))
         .filter(source -> isWhole(sides, source, path))

@@ -22,11 +22,13 @@ import org.asaman.proof.tree.FilePaths;
 import org.asaman.proof.tree.FileTree;
 import org.asaman.proof.tree.Fingerprint;
 import org.asaman.proof.tree.MappedTree;
+import org.asaman.proof.tree.SdistTree;
 
 /// The two trees of a link, with the same paths. The files of a wheel are at their
 /// [WheelTree#installed] paths.
 public final class Sides {
   private static final int MOST_RIVALS = 8;
+  private static final int MOST_EQUAL = 50;
 
   final Link link;
 
@@ -140,23 +142,31 @@ public final class Sides {
   }
 
   /// The files of the trusted source that have this name and, but for line ends, this content.
-  List<String> sourcesLike(String name, Fingerprint content) {
+  Stream<String> sourcesLike(String name, Fingerprint content) {
     return sourcesByContent
         .computeIfAbsent(name, _ -> byContent(sourcesByName.get().getOrDefault(name, List.of())))
-        .getOrDefault(content.lines(), List.of());
+        .getOrDefault(content.lines(), List.of())
+        .stream()
+        .limit(MOST_EQUAL);
   }
 
-  /// The same for those that the build code names.
-  List<String> namedSourcesLike(Fingerprint content) {
+  /// The same for those that the build code names. A commit must fetch what it compares, so there
+  /// the name is tested first.
+  Stream<String> namedSourcesLike(Fingerprint content) {
+    FileTree files = project().files();
+    Predicate<String> named = path -> project().code().names(FilePaths.name(path));
     return sourcesByContent
         .computeIfAbsent(
             "",
             _ ->
                 byContent(
-                    project().files().paths().stream()
-                        .filter(path -> project().code().names(FilePaths.name(path)))
+                    files.paths().stream()
+                        .filter(path -> files instanceof SdistTree || named.test(path))
                         .toList()))
-        .getOrDefault(content.lines(), List.of());
+        .getOrDefault(content.lines(), List.of())
+        .stream()
+        .limit(MOST_EQUAL)
+        .filter(named);
   }
 
   private Map<String, List<String>> byContent(List<String> paths) {

@@ -41,7 +41,7 @@ final class SourceDocument implements FileRule {
         (name.equals("LICENSE.txt")
                 ? Stream.of(name, "LICENSE", "LICENCE", "LICENSE.md", "LICENSE.rst")
                 : Stream.of(name))
-            .flatMap(one -> sides.sourcesLike(one, sides.found.fingerprint(path)).stream())
+            .flatMap(one -> sides.sourcesLike(one, sides.found.fingerprint(path)))
             .findFirst());
   }
 }

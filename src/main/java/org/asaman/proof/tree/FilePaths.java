@@ -59,6 +59,13 @@ public final class FilePaths {
   /// Resolves `.` and `..`, and drops outer slashes. A path that leaves the tree keeps its `..`,
   /// and so names no file.
   public static String normal(String path) {
+    if (!path.startsWith(".")
+        && !path.startsWith("/")
+        && !path.endsWith("/")
+        && !path.contains("/.")
+        && !path.contains("//")) {
+      return path;
+    }
     Deque<String> parts = new ArrayDeque<>();
     for (String part : path.split("/", -1)) {
       if (part.equals("..") && !parts.isEmpty() && !parts.getLast().equals("..")) {
@@ -71,7 +78,7 @@ public final class FilePaths {
   }
 
   public static String join(String folder, String path) {
-    return normal(folder + "/" + path);
+    return normal(folder.isEmpty() || folder.endsWith("/") ? folder + path : folder + "/" + path);
   }
 
   public static String asFolder(String path) {

@@ -46,6 +46,7 @@ public final class SdistTree implements FileTree, AutoCloseable {
   private final NavigableMap<String, Fingerprint> files = new TreeMap<>();
   private final Map<Fingerprint, byte[]> kept = new HashMap<>();
   private final Map<Fingerprint, Long> offsets = new HashMap<>();
+  private final Fingerprint.Reader fingerprints = new Fingerprint.Reader();
   private long keptBytes;
   private @Nullable Path copy;
 
@@ -119,11 +120,12 @@ public final class SdistTree implements FileTree, AutoCloseable {
 
   private void add(String path, InputStream in) throws IOException {
     if (keptBytes > MOST_KEPT || !LIKELY.matcher(path).matches()) {
-      files.put(path, Fingerprint.of(in));
+      files.put(path, fingerprints.read(in));
       return;
     }
     byte[] head = in.readNBytes(MOST_KEPT_FILE);
-    Fingerprint file = Fingerprint.of(new SequenceInputStream(new ByteArrayInputStream(head), in));
+    Fingerprint file =
+        fingerprints.read(new SequenceInputStream(new ByteArrayInputStream(head), in));
     files.put(path, file);
     if (file.size() == head.length) {
       kept.put(file, head);

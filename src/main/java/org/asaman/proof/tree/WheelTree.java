@@ -40,6 +40,7 @@ public final class WheelTree implements FileTree, AutoCloseable {
   private final ZipArchive archive;
   private final TreeMap<String, ZipMember> members = new TreeMap<>();
   private final Map<String, Fingerprint> fingerprints = new HashMap<>();
+  private final Fingerprint.Reader reader = new Fingerprint.Reader();
 
   /// Opens a wheel.
   ///
@@ -130,7 +131,7 @@ public final class WheelTree implements FileTree, AutoCloseable {
         path,
         _ -> {
           try (InputStream in = open(path)) {
-            return Fingerprint.of(in);
+            return reader.read(in);
           } catch (IOException e) {
             throw AsamanException.unreadable(path, e);
           }

@@ -14,10 +14,12 @@ import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.problem.Wording;
+import org.asaman.formats.requirements.MetadataHeaders;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.wheel.WheelName;
 import org.asaman.proof.check.content.ContentCheck;
 import org.asaman.proof.input.HostedWheels;
+import org.asaman.proof.input.UnlistedDependencies;
 import org.asaman.proof.model.Artifact;
 import org.asaman.proof.model.ContentOutcome;
 import org.asaman.proof.model.Failure;
@@ -139,6 +141,11 @@ final class QuickCheck {
             .orElseGet(() -> {
               Project source = projects.apply(wheel.source());
               try (WheelTree files = new WheelTree(wheel.name().fileName(), wheel.file())) {
+                files
+                    .content(files.infoFolder(wheel.name().release()) + "METADATA")
+                    .ifPresent(metadata ->
+                        UnlistedDependencies.remember(
+                            store, wheel.sha256(), MetadataHeaders.parse(metadata)));
                 return cache.keep(pair, ContentCheck.compare(wheel.name(), files, source));
               }
             });

@@ -52,6 +52,7 @@ record ReleaseChecks(
             IntStream.range(0, plans.size()).boxed().toList(),
             i -> {
               compared.putAll(checks.quick().check(open.get(i).wheels()));
+              Heap.trim();
               if (options.quick()) {
                 return finish(plans.get(i), compared);
               }

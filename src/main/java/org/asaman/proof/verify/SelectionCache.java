@@ -35,6 +35,7 @@ record SelectionCache(Store store, WheelSelector selector, String conditions) {
       return known.get().selected();
     }
     try {
+      Heap.trim();
       WheelSelector.Selected selected = selector.select(dependency);
       if (!selected.wheels().isEmpty()
           && selected.missing().isEmpty()
