@@ -98,7 +98,6 @@ def check_markdown(text):
     tokens = blocks + [child for block in blocks for child in block.children or []]
     marked = {token.type for token in tokens if token.type != "inline" and any(word in token.content for word in ("@c", "click", "last()"))}
     say(marked == {"fence", "code_inline"} and "\x1b" not in text and "\n::" not in text, "untrusted text stays code in Markdown")
-    return next(block.content for block in blocks if block.info == "toml")
 
 
 def main():
@@ -117,7 +116,7 @@ def main():
     say(wheel["members"][0]["excerpt"] == {"lines": LINES, "truncated": False} and done.stdout.isascii(), "JSON keeps every character")
     say("6 | last()" in done.stderr and "\x1b" not in done.stderr, "-v shows the whole file")
     check_sarif(json.loads(run("verify", "--format", "sarif", "--tries", "1").stdout))
-    allow = check_markdown(run("verify", "--format", "markdown", "--tries", "1").stdout)
+    check_markdown(run("verify", "--format", "markdown", "--tries", "1").stdout)
 
     quick = json.loads(run("verify", "--quick", "--json", "-", cache="empty").stdout)
     say([check_json(report), check_json(quick)] == ["differs", "unexplained"], "JSON follows its schema, and has the word of each depth")
@@ -126,12 +125,12 @@ def main():
     say("unexplained demo 1.0" in done.stderr and "| <img" in done.stderr, "a quick run shows the code")
     say("A rebuild may explain it" in json.loads(done.stdout)["runs"][0]["results"][0]["message"]["text"], "its SARIF suggests a rebuild")
 
-    old = 'allow = [{ package = "demo==0.9", result = "differs", reason = "old" },'
-    pathlib.Path("my app/pyproject.toml").write_text(allow.replace("...", "read it").replace("allow = [", old))
+    allow = '{ package = "demo==0.9", result = "differs", reason = "old" }, { package = "demo==1.0", result = "differs", reason = "read it" }'
+    pathlib.Path("my app/pyproject.toml").write_text(f"[tool.asaman.verify]\nallow = [{allow}]\n")
     done = run("verify", "--format", "json", "--json", "-", "--tries", "1")
     report = json.loads(done.stdout)
     reasons = [[one["reason"] for one in report[key]] for key in ("exceptions", "stale-exceptions")]
-    say((done.returncode, report["verdict"], reasons) == (0, "pass", [["read it"], ["old"]]), "the offered exception works")
+    say((done.returncode, report["verdict"], reasons) == (0, "pass", [["read it"], ["old"]]), "an exception works")
     say("demo==0.9 (differs) no longer applies" in done.stderr, "an old exception gets a warning")
     say(run("verify", "--format", "sarif", "--json", "-").returncode == 2, "two documents on standard output are refused")
     say(json.loads(run("build", "--json", "-").stdout)["schema"] == "asaman/build/1" and not os.path.exists("-"), "build takes --json -")

@@ -142,6 +142,17 @@ final class Console {
     err.flush();
   }
 
+  /// Whether a person can answer questions.
+  static boolean hasKeyboard() {
+    return new FfmTerminalProvider().isSystemStream(SystemStream.Input);
+  }
+
+  /// Prints a question, and stays on its line.
+  void prompt(String text) {
+    err.print(printable(text));
+    err.flush();
+  }
+
   /// Prints a problem, its first line complete in itself.
   void problem(Problem problem) {
     switch (problem) {

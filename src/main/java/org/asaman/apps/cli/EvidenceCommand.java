@@ -60,7 +60,14 @@ final class EvidenceCommand extends VerifyCommand {
   CommandLine in(Console caller) {
     CommandLine commandLine = super.in(caller);
     CommandSpec command = commandLine.getCommandSpec();
-    List.of("--rebuild", "--no-rebuild", "--evidence", "--quick", "--all-platforms")
+    List.of(
+            "--rebuild",
+            "--no-rebuild",
+            "--evidence",
+            "--quick",
+            "--all-platforms",
+            "--accept",
+            "--reason")
         .forEach(name -> command.remove(command.findOption(name)));
     return commandLine;
   }

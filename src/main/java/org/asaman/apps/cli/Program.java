@@ -311,6 +311,7 @@ public final class Program {
           Problem.IndexFailed _,
           Problem.RemoteFailed _,
           Problem.NotFound _,
+          Problem.Quarantined _,
           Problem.BadTool _,
           Problem.Unresolved _,
           Problem.Outdated _,

@@ -96,7 +96,7 @@ final class ServeRun implements Jobs {
     this.policy =
         Policy.of(
             Optional.empty(),
-            Owners.settings(ProjectFiles.besideSettings(options.settings()))
+            Owners.settingsToVerify(ProjectFiles.besideSettings(options.settings()))
                 .verify()
                 .with(options.repository, options.policy == org.asaman.apps.serve.Policy.STRICT));
     options.machineCode.check(policy);
@@ -240,11 +240,7 @@ final class ServeRun implements Jobs {
     if (!built.isEmpty() && !options.common.quiet) {
       options.console.line("built from source, as the index has no wheel: " + built);
     }
-    new VerifyText(
-            options.console::line,
-            options.common.quiet,
-            options.common.verbose,
-            !policy.config().allow().isEmpty())
+    new VerifyText(options.console::line, options.common.quiet, options.common.verbose)
         .print(policy.decide(results, coverage));
   }
 

@@ -13,6 +13,7 @@ import org.asaman.engine.event.Event;
 import org.asaman.engine.service.BuildService;
 import org.asaman.engine.service.ServerChoice;
 import org.asaman.engine.store.Owners;
+import org.asaman.formats.config.AcceptedFile;
 import org.asaman.formats.config.Config;
 import org.asaman.formats.config.TrustConfig;
 import org.asaman.formats.config.VerifyConfig;
@@ -24,6 +25,8 @@ import org.asaman.proof.evidence.EvidenceFolder;
 import org.asaman.proof.input.HostedWheels;
 import org.asaman.proof.input.VerifyTargets;
 import org.asaman.proof.model.Recipe;
+import org.asaman.proof.model.VerificationResult;
+import org.asaman.proof.verify.Acceptance;
 import org.asaman.proof.verify.Policy;
 import org.asaman.proof.verify.Rebuild;
 import org.asaman.proof.verify.SignedResults;
@@ -50,6 +53,7 @@ import picocli.CommandLine.Parameters;
     footer = {
       "asaman verify                 what your lock or requirements file lists",
       "asaman verify --quick         the same in seconds, without building",
+      "asaman verify --accept        read the findings, and decide on them once",
       "asaman verify six==1.16.0",
       "asaman verify .venv           what is installed, and what was changed since"
     })
@@ -113,6 +117,7 @@ class VerifyCommand extends ProgramCommand {
   @Mixin MachineCodeOption machineCode = new MachineCodeOption();
   @Mixin LockScopeOptions scope = new LockScopeOptions();
 
+  @Mixin AcceptOptions accept = new AcceptOptions();
   @Mixin SinceOption since = new SinceOption();
 
   @Mixin VerifyOutput report = new VerifyOutput();
@@ -241,6 +246,7 @@ class VerifyCommand extends ProgramCommand {
           "name a lock or requirements file");
     }
     targets = Stream.of(targets, requirements).flatMap(List::stream).toList();
+    accept.checkUsage(targets);
     VerifyTargets named = new VerifyTargets(targets, System.in);
     if (targets.isEmpty()) {
       named.addProject(Path.of(""));
@@ -251,7 +257,8 @@ class VerifyCommand extends ProgramCommand {
         "name one");
     since.baseline(named, console.environment()).ifPresent(named::since);
     Path project = named.files.isEmpty() ? Path.of("pyproject.toml") : named.files.getFirst();
-    Config config = Owners.settings(ProjectFiles.besideSettings(project));
+    Path settings = ProjectFiles.besideSettings(project);
+    Config config = Owners.settingsToVerify(settings);
     refuseIf(rebuild && noRebuild, "--rebuild and --no-rebuild cannot be combined", "use one");
     refuseIf(
         noRebuild && config.trust().isEmpty(),
@@ -262,7 +269,7 @@ class VerifyCommand extends ProgramCommand {
     refuseIf(
         named.files.stream()
             .map(ProjectFiles::besideSettings)
-            .map(Owners::settings)
+            .map(Owners::settingsToVerify)
             .anyMatch(other -> !other.judgesLike(config)),
         "the files have different settings of what is good enough",
         "verify them one by one");
@@ -304,16 +311,19 @@ class VerifyCommand extends ProgramCommand {
                   key);
               return done;
             });
+    List<VerificationResult> results = verification.results();
     recipes.ifPresent(folder ->
-        verification
-            .results()
-            .forEach(wheel -> wheel.attempt().recipe().ifPresent(recipe -> write(recipe, folder))));
-    report.print(
-        verification.reviewing(config.verify(), named.files),
-        !config.verify().allow().isEmpty(),
-        console,
-        common,
-        files);
+        results.forEach(
+            wheel -> wheel.attempt().recipe().ifPresent(recipe -> write(recipe, folder))));
+    if (accept.enabled) {
+      verification =
+          accept.run(
+              new Acceptance(options.policy(), verification, quick),
+              AcceptedFile.beside(settings),
+              named.mayBeElsewhere(settings),
+              console);
+    }
+    report.print(verification.reviewing(config.verify(), named.files), console, common, files);
     return verification.passes() ? ExitCode.OK : ExitCode.FAILED;
   }
 

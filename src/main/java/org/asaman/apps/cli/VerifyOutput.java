@@ -39,17 +39,12 @@ final class VerifyOutput {
         "name a file for --json");
   }
 
-  void print(
-      Verification verification,
-      boolean hasExceptions,
-      Console console,
-      CommonOptions common,
-      ResultFiles files) {
+  void print(Verification verification, Console console, CommonOptions common, ResultFiles files) {
     if (format != Format.TEXT) {
       console.reserveOutput();
     }
     AdviceText.warnings(verification).forEach(warning -> console.note("warning: " + warning));
-    new VerifyText(console::line, common.quiet, common.verbose, hasExceptions).print(verification);
+    new VerifyText(console::line, common.quiet, common.verbose).print(verification);
     switch (format) {
       case TEXT -> {}
       case JSON -> {
@@ -57,8 +52,7 @@ final class VerifyOutput {
           console.json(VerifyJson.of(Version.text(), verification));
         }
       }
-      case MARKDOWN ->
-          console.document(VerifyMarkdown.of(verification, hasExceptions, common.verbose));
+      case MARKDOWN -> console.document(VerifyMarkdown.of(verification));
       case SARIF -> console.json(VerifySarif.of(Version.text(), verification, Path.of("")));
     }
     if (files.json.isPresent() || files.html.isPresent()) {

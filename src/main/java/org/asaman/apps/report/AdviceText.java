@@ -1,25 +1,18 @@
 package org.asaman.apps.report;
 
-import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
 import org.asaman.formats.config.VerifyConfig;
-import org.asaman.formats.requirements.Release;
-import org.asaman.proof.model.Artifact;
 import org.asaman.proof.model.RepositoryOutcome;
-import org.asaman.proof.verify.Decision;
 import org.asaman.proof.verify.Verification;
 
 /// What to do about a failure: rebuild the wheel, or change the exceptions.
 public final class AdviceText {
   static final String REBUILD = "A rebuild may explain it: run asaman verify without --quick.";
-  static final String ALLOW =
-      "If you accept a result after a look, add its line to pyproject.toml, with your reason:";
-  private static final int MOST_HASHES = 3;
+  static final String ACCEPT =
+      "To accept a finding after a look, run the same command with --accept.";
 
   private AdviceText() {}
 
@@ -32,46 +25,8 @@ public final class AdviceText {
         && group.wheel().quick().filter(contents -> !contents.isTraced()).isPresent();
   }
 
-  /// The TOML that accepts these wheels. Empty if no exception can.
-  ///
-  /// @param everyHash whether each wheel gets a line, even if its release has many
-  static List<String> exceptions(
-      List<WheelGroup> groups, boolean hasExceptions, boolean everyHash) {
-    Map<String, List<String>> hashes = new LinkedHashMap<>();
-    for (WheelGroup group : groups) {
-      if (group.decision().equals(new Decision.Fails(true))) {
-        Artifact artifact = group.wheel().artifact();
-        String start =
-            "  { package = \"%s\", result = \"%s\", "
-                .formatted(
-                    artifact.release().map(Release::toString).orElse(artifact.name()),
-                    group.word());
-        hashes.computeIfAbsent(start, _ -> new ArrayList<>()).addAll(group.hashes());
-      }
-    }
-    if (hashes.isEmpty()) {
-      return List.of();
-    }
-    List<String> lines = new ArrayList<>();
-    if (!hasExceptions) {
-      lines.add("[tool.asaman.verify]");
-    }
-    lines.add("allow = [");
-    String end = "reason = \"...\" },";
-    hashes.forEach((start, all) -> {
-      if (all.size() > MOST_HASHES && !everyHash) {
-        lines.add(
-            "  # Covers "
-                + all.size()
-                + " wheels and any other of this version; -v prints a line for each hash.");
-        lines.add(start + end);
-      } else {
-        all.forEach(
-            hash -> lines.add(start + (hash.isEmpty() ? "" : "sha256 = \"" + hash + "\", ") + end));
-      }
-    });
-    lines.add("]");
-    return lines;
+  static boolean mayAccept(List<WheelGroup> groups) {
+    return groups.stream().anyMatch(group -> !group.review().open().isEmpty());
   }
 
   static String subject(VerifyConfig.Allowed exception) {
@@ -114,10 +69,6 @@ public final class AdviceText {
       if (outcome.isTemporary()) {
         hints.add(
             "A failed fetch is not remembered: check that git reaches the host, and run again.");
-      }
-      if (!outcome.unchecked().isEmpty()) {
-        hints.add(
-            "To accept generated files in every release, allow { package = \"NAME\", result = \"generated\", paths = [\"PATH\"], reason = \"...\" }.");
       }
     }
     return List.copyOf(hints);

@@ -10,6 +10,7 @@ import org.asaman.proof.model.FileRole;
 import org.asaman.proof.model.Finding;
 import org.asaman.proof.model.Preview;
 import org.asaman.proof.model.ResultText;
+import org.asaman.proof.model.Rule;
 import org.asaman.proof.tree.FilePaths;
 
 /// The lines of a file that reports show with a finding.
@@ -20,7 +21,9 @@ final class CodeText {
   private CodeText() {}
 
   static String name(Finding finding) {
-    return finding.member().isEmpty() ? "the archive" : finding.member();
+    return finding.member().isEmpty()
+        ? (finding.rule() == Rule.NEW_IN_UPDATE ? "the release" : "the archive")
+        : finding.member();
   }
 
   static String headline(Finding finding) {
@@ -33,7 +36,15 @@ final class CodeText {
     boolean diff = lines.stream().anyMatch(line -> !line.published());
     return lines.stream()
         .map(line ->
-            (!diff ? "" : line.published() ? "published " : "   source ") + "| " + line.text())
+            (!diff
+                    ? ""
+                    : line.published()
+                        ? "published "
+                        : finding.rule() == Rule.CHANGED_SINCE_ACCEPTED
+                            ? " accepted "
+                            : "   source ")
+                + "| "
+                + line.text())
         .toList();
   }
 
@@ -44,6 +55,7 @@ final class CodeText {
             Collectors.groupingBy(
                 file ->
                     file.role() == FileRole.STARTUP
+                            || file.rule() == Rule.NEW_IN_UPDATE
                             || (file.changesLines() && file.role() == FileRole.CODE)
                         ? file
                         : List.of(file.rule(), file.role(), FilePaths.folder(file.member())),

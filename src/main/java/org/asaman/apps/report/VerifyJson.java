@@ -11,10 +11,13 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Stream;
+import org.asaman.formats.config.Accepted;
 import org.asaman.formats.config.PathPattern;
 import org.asaman.formats.config.VerifyConfig;
+import org.asaman.proof.model.Finding;
 import org.asaman.proof.model.ResultText;
 import org.asaman.proof.verify.Decision;
+import org.asaman.proof.verify.Objection;
 import org.asaman.proof.verify.ResultJson;
 import org.asaman.proof.verify.Verification;
 
@@ -44,6 +47,14 @@ public final class VerifyJson {
                     entry.wheel().notes().stream()
                         .map(note -> new Note(note.member(), ResultText.what(note)))
                         .toList(),
+                    entry.wheel().publication().news().stream()
+                        .map(note -> new Note(note.member(), ResultText.what(note)))
+                        .toList(),
+                    entry
+                        .reviews()
+                        .flatMap(review -> review.accepted().entrySet().stream())
+                        .map(one -> AcceptedJson.of(one.getKey(), one.getValue()))
+                        .toList(),
                     word(entry.overall()),
                     exception(entry.overall()),
                     entry
@@ -71,10 +82,22 @@ public final class VerifyJson {
 
   record Note(String member, String what) {}
 
+  record AcceptedJson(Accepted.Check check, String member, String decision, String reason) {
+    static AcceptedJson of(Objection objection, Accepted by) {
+      return new AcceptedJson(
+          objection.check(),
+          objection.finding().map(Finding::member).orElse(""),
+          by.what(),
+          by.reason());
+    }
+  }
+
   record Decided(
       @JsonUnwrapped ResultJson wheel,
       String outcome,
       List<Note> notes,
+      List<Note> news,
+      List<AcceptedJson> accepted,
       String decision,
       @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<ExceptionJson> exception,
       @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Decisions> decisions) {}
@@ -100,7 +123,7 @@ public final class VerifyJson {
   private static String word(Decision decision) {
     return switch (decision) {
       case Decision.Passes _ -> "passes";
-      case Decision.Allowed _ -> "allowed";
+      case Decision.Allowed _, Decision.Settled _ -> "allowed";
       case Decision.Fails _ -> "fails";
       case Decision.Unconfirmed _ -> "unconfirmed";
       case Decision.NotCounted _ -> "not-counted";

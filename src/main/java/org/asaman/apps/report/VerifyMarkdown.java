@@ -27,9 +27,8 @@ public final class VerifyMarkdown {
   private VerifyMarkdown() {}
 
   /// Writes the report.
-  ///
-  /// @param hasExceptions whether the settings already have a list of them
-  public static String of(Verification verification, boolean hasExceptions, boolean verbose) {
+
+  public static String of(Verification verification) {
     VerifyMarkdown page = new VerifyMarkdown();
     page.paragraph("## asaman verify: " + (verification.passes() ? "passed" : "failed"));
     List<String> summary = new ArrayList<>();
@@ -44,7 +43,7 @@ public final class VerifyMarkdown {
     if (shown < failures.size()) {
       page.paragraph("And " + (failures.size() - shown) + " more; `--html FILE` shows all.");
     }
-    page.advise(failures.subList(0, shown), hasExceptions, verbose);
+    page.advise(failures.subList(0, shown));
     page.listVerified(RepositoryText.verified(verification));
     return page.text.toString();
   }
@@ -89,15 +88,13 @@ public final class VerifyMarkdown {
     }
   }
 
-  private void advise(List<WheelGroup> failures, boolean hasExceptions, boolean verbose) {
+  private void advise(List<WheelGroup> failures) {
     if (failures.stream().anyMatch(AdviceText::rebuildMayHelp)) {
       paragraph(AdviceText.REBUILD);
     }
     AdviceText.repositoryHints(failures).forEach(this::paragraph);
-    List<String> lines = AdviceText.exceptions(failures, hasExceptions, verbose);
-    if (!lines.isEmpty()) {
-      paragraph(AdviceText.ALLOW);
-      block("toml", lines);
+    if (AdviceText.mayAccept(failures)) {
+      paragraph(AdviceText.ACCEPT);
     }
   }
 

@@ -2,6 +2,8 @@ package org.asaman.apps.report;
 
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -10,6 +12,8 @@ import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.asaman.formats.config.Accepted;
+import org.asaman.formats.config.AcceptedFile;
 import org.asaman.formats.config.VerifyConfig;
 import org.asaman.formats.problem.Wording;
 import org.asaman.proof.evidence.Witnesses;
@@ -26,6 +30,8 @@ import org.asaman.proof.verify.Verification;
 
 /// The lines that say how a verification went as a whole.
 record VerifySummary(Verification verification, Consumer<String> out) {
+  private static final int MOST_NEWS = 12;
+
   void print() {
     List<VerificationResult> wheels =
         verification.entries().stream()
@@ -39,6 +45,7 @@ record VerifySummary(Verification verification, Consumer<String> out) {
         verification.results().stream()
             .filter(wheel -> Artifact.isSdist(wheel.artifact().filename())));
     notes();
+    accepted();
     machineCode(wheels);
     openPlans(wheels);
     RepositoryText.summary(verification).forEach(out);
@@ -95,6 +102,64 @@ record VerifySummary(Verification verification, Consumer<String> out) {
                 : Stream.empty())
         .distinct()
         .forEach(out);
+    wheels.stream()
+        .flatMap(wheel ->
+            wheel.publication().yanked().stream()
+                .map(reason ->
+                    "yanked: "
+                        + wheel.artifact().filename()
+                        + " ("
+                        + (reason.isEmpty() ? "the index gives no reason" : reason)
+                        + ")"))
+        .distinct()
+        .forEach(out);
+    news(wheels);
+  }
+
+  private void accepted() {
+    List<Accepted> used = verification.accepted();
+    long findings =
+        verification.entries().stream()
+            .flatMap(entry ->
+                entry
+                    .reviews()
+                    .flatMap(review -> review.accepted().keySet().stream())
+                    .map(one -> List.of(entry.wheel().artifact().name(), one.subject())))
+            .distinct()
+            .count();
+    long patterns = used.stream().filter(one -> one.subject() instanceof Accepted.Paths).count();
+    if (!used.isEmpty()) {
+      out.accept(
+          "accepted in "
+              + AcceptedFile.NAME
+              + ": "
+              + Wording.count(findings, "finding")
+              + " of "
+              + Wording.count(used.stream().map(Accepted::name).distinct().count(), "package")
+              + (patterns == 0
+                  ? ""
+                  : ", with " + Wording.count(patterns, "pattern") + " for any content"));
+    }
+  }
+
+  /// What the updated packages can newly do.
+  private void news(List<VerificationResult> wheels) {
+    Map<String, Set<String>> byRelease = new LinkedHashMap<>();
+    wheels.forEach(wheel ->
+        wheel
+            .publication()
+            .news()
+            .forEach(one ->
+                byRelease
+                    .computeIfAbsent(wheel.artifact().subject(), _ -> new LinkedHashSet<>())
+                    .add(CodeText.headline(one))));
+    byRelease.forEach((release, lines) -> {
+      out.accept("new in " + release + ", worth a look and no proof of anything:");
+      lines.stream().limit(MOST_NEWS).forEach(line -> out.accept("  " + line));
+      if (lines.size() > MOST_NEWS) {
+        out.accept("  and " + (lines.size() - MOST_NEWS) + " more; --json FILE has all");
+      }
+    });
   }
 
   private String nothing() {

@@ -2,13 +2,17 @@ package org.asaman.apps.report;
 
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.asaman.formats.requirements.ProjectName;
 import org.asaman.proof.compare.Difference;
+import org.asaman.proof.model.Coverage;
 import org.asaman.proof.model.FileRole;
 import org.asaman.proof.model.Finding;
 import org.asaman.proof.model.Preview;
@@ -22,14 +26,28 @@ import org.asaman.proof.verify.Verification;
 /// Prints a verification for a terminal: the summary, then each wheel that needs a look.
 ///
 /// @param out takes each line, and must make control characters visible
-/// @param hasExceptions whether the settings already have a list of them
-public record VerifyText(
-    Consumer<String> out, boolean quiet, boolean verbose, boolean hasExceptions) {
+
+public record VerifyText(Consumer<String> out, boolean quiet, boolean verbose) {
   private static final int MOST_WHEELS = 40;
   private static final int MOST_LINES = 3;
   private static final int FEW_FILES = 3;
   private static final int MOST_FILES = 10;
   private static final int MOST_COMMITS = 5;
+
+  /// What fails, with one part for each package, the worst first.
+  public static List<Verification> byPackage(Verification verification) {
+    return WheelGroup.failures(verification).stream()
+        .flatMap(group -> group.entries().stream())
+        .collect(
+            Collectors.groupingBy(
+                entry -> ProjectName.normalise(entry.wheel().artifact().name()),
+                LinkedHashMap::new,
+                Collectors.toList()))
+        .values()
+        .stream()
+        .map(entries -> new Verification(entries.stream().distinct().toList(), Coverage.NONE))
+        .toList();
+  }
 
   public void print(Verification verification) {
     List<WheelGroup> failures = WheelGroup.failures(verification);
@@ -82,9 +100,9 @@ public record VerifyText(
     if (verbose) {
       new CoverageText(verification.coverage(), out).list();
       Map<Finding, String> printed = new HashMap<>();
-      verification.entries().stream()
-          .map(Verification.Entry::wheel)
-          .forEach(wheel -> explain(wheel, oneOfSeveral.test(wheel), printed));
+      verification
+          .entries()
+          .forEach(entry -> explain(entry, oneOfSeveral.test(entry.wheel()), printed));
       WheelGroup.ofRepositories(verification).forEach(group -> explain(group, printed));
     }
   }
@@ -98,11 +116,9 @@ public record VerifyText(
       out.accept("");
       out.accept(hint);
     }
-    List<String> lines = AdviceText.exceptions(failures, hasExceptions, verbose);
-    if (!lines.isEmpty()) {
+    if (AdviceText.mayAccept(failures)) {
       out.accept("");
-      out.accept(AdviceText.ALLOW);
-      lines.forEach(line -> out.accept("  " + line));
+      out.accept(AdviceText.ACCEPT);
     }
   }
 
@@ -140,8 +156,11 @@ public record VerifyText(
   }
 
   /// Everything that is known of a wheel.
-  private void explain(VerificationResult wheel, boolean nameFile, Map<Finding, String> printed) {
-    List<Finding> findings = wheel.findings().stream().filter(one -> !one.isNote()).toList();
+  private void explain(Verification.Entry entry, boolean nameFile, Map<Finding, String> printed) {
+    VerificationResult wheel = entry.wheel();
+    Set<Finding> accepted = entry.review().acceptedFindings();
+    List<Finding> findings =
+        wheel.findings().stream().filter(one -> !one.isNote() && !accepted.contains(one)).toList();
     List<String> lines = new ArrayList<>();
     wheel
         .publication()
@@ -180,7 +199,11 @@ public record VerifyText(
     release.source().ifPresent(source -> out.accept("  " + source));
     outcome.obstacles().forEach(one -> out.accept("  " + one.sentence()));
     outcome.notes().forEach(note -> out.accept("  note: " + note));
-    explain(outcome.files(), release.names(), printed);
+    Set<Finding> accepted = release.review().acceptedFindings();
+    explain(
+        outcome.files().stream().filter(one -> !accepted.contains(one)).toList(),
+        release.names(),
+        printed);
   }
 
   private void explain(List<Finding> findings, String filename, Map<Finding, String> printed) {

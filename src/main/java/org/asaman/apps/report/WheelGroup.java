@@ -4,19 +4,23 @@ import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.asaman.formats.config.Accepted;
 import org.asaman.formats.requirements.Origin;
-import org.asaman.proof.model.ContentOutcome;
 import org.asaman.proof.model.FileRole;
 import org.asaman.proof.model.Finding;
 import org.asaman.proof.model.RepositoryOutcome;
 import org.asaman.proof.model.Result;
+import org.asaman.proof.model.ResultText;
 import org.asaman.proof.model.Rule;
 import org.asaman.proof.model.VerificationResult;
 import org.asaman.proof.model.Votes;
 import org.asaman.proof.verify.Decision;
+import org.asaman.proof.verify.Objection;
 import org.asaman.proof.verify.RepositoryDecision;
+import org.asaman.proof.verify.Review;
 import org.asaman.proof.verify.Verification;
 
 /// Wheels of one release with the same result and findings. Reports show them once.
@@ -127,11 +131,15 @@ record WheelGroup(List<Verification.Entry> entries, Optional<RepositoryDecision>
         alone.summary(),
         entry.decision(),
         wheel.listedAt(),
-        alone.files());
+        alone.files().stream().map(file -> file.identified(Optional.empty())).toList());
   }
 
   VerificationResult wheel() {
     return entries.getFirst().wheel();
+  }
+
+  Review review() {
+    return repository.map(RepositoryDecision::review).orElse(entries.getFirst().review());
   }
 
   Decision decision() {
@@ -142,7 +150,21 @@ record WheelGroup(List<Verification.Entry> entries, Optional<RepositoryDecision>
     if (repository.isPresent()) {
       return repository.get().open().summary();
     }
-    if (decision().isFailure() && wheel().quick().filter(ContentOutcome::isTraced).isPresent()) {
+    List<Objection> open = review().open();
+    boolean restated =
+        !review().accepted().isEmpty()
+            || files().stream()
+                .anyMatch(file ->
+                    file.rule() == Rule.CHANGED_SINCE_ACCEPTED
+                        || file.rule() == Rule.NEW_IN_UPDATE);
+    if (restated && !open.isEmpty() && open.stream().allMatch(one -> one.finding().isPresent())) {
+      return CodeText.headline(files().getFirst()) + ResultText.andMore(files().size() - 1);
+    }
+    if (decision().isFailure()
+        && wheel()
+            .quick()
+            .filter(contents -> contents.isTraced() || (restated && files().isEmpty()))
+            .isPresent()) {
       return "only a rebuild can give the result that you require: run without --quick";
     }
     String votes =
@@ -151,18 +173,26 @@ record WheelGroup(List<Verification.Entry> entries, Optional<RepositoryDecision>
             .filter(all -> !all.suffice() && (!all.agreeing().isEmpty() || !all.fromHere()))
             .map(Votes::toString)
             .orElse("");
-    return Stream.of(wheel().summary(), votes)
+    return Stream.of(
+            wheel().summary(),
+            wheel().publication().earlierSdist().map(version -> version + " had one").orElse(""),
+            votes)
         .filter(text -> !text.isEmpty())
         .collect(Collectors.joining("; "));
   }
 
-  /// The findings that an exception would accept, the worst first.
+  /// The findings that are not accepted, the worst first.
   List<Finding> files() {
     if (repository.isPresent()) {
       return repository.get().open().files();
     }
-    return wheel().findings().stream()
-        .filter(finding -> !finding.isNote())
+    Set<Finding> accepted = review().acceptedFindings();
+    return Stream.concat(
+            wheel().findings().stream(),
+            review().open().stream()
+                .filter(one -> one.check() == Accepted.Check.UPDATE)
+                .flatMap(one -> one.finding().stream()))
+        .filter(finding -> !finding.isNote() && !accepted.contains(finding))
         .filter(finding ->
             wheel().result() != Result.DIFFERS || finding.concern().result() != Result.REPACKED)
         .sorted(Finding.WORST_FIRST)

@@ -40,6 +40,7 @@ import org.asaman.formats.problem.Wording;
 import org.asaman.formats.requirements.Requirement;
 import org.asaman.proof.model.Dependency;
 import org.asaman.proof.model.Result;
+import org.asaman.proof.verify.ResultJson;
 
 /// An index for pip and others that says of each wheel whether it is proven to match its source.
 public final class IndexServer implements AutoCloseable {
@@ -84,7 +85,10 @@ public final class IndexServer implements AutoCloseable {
   /// Listens at once, and verifies what is in the queue.
   public IndexServer(Place place, Rules rules, Parts parts) {
     Log log = new Log(parts.log());
-    Judge judge = new Judge(rules.require(), rules.config());
+    Judge judge =
+        new Judge(
+            new org.asaman.proof.verify.Policy(rules.require(), rules.config()),
+            sha256 -> parts.wheels().report(sha256).map(ResultJson::read));
     if (judge.policy().requiresRepository()) {
       parts.wheels().repositories().queueUnchecked();
     }

@@ -5,6 +5,7 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Function;
 import org.asaman.engine.index.DistributionFile;
 import org.asaman.engine.index.Project;
 import org.asaman.formats.config.VerifyConfig;
@@ -16,11 +17,13 @@ import org.asaman.proof.model.VerificationResult;
 import org.asaman.proof.verify.Policy;
 
 /// Applies the decisions of the policy to the files of a project.
-record Judge(Policy policy) {
+///
+/// @param reports gives all that was found out about a wheel, by its SHA-256
+record Judge(Policy policy, Function<String, Optional<VerificationResult>> reports) {
   private static final String NOT_YET = "not verified yet; try again in a few minutes";
 
   Judge(Result require, VerifyConfig config) {
-    this(new Policy(require, config));
+    this(new Policy(require, config), _ -> Optional.empty());
   }
 
   /// Why files are not proven; empty for those that are.
@@ -55,10 +58,24 @@ record Judge(Policy policy) {
     return objections;
   }
 
+  /// The whole report is read only where a decision needs its findings.
+  Optional<VerificationResult> verified(Wheel wheel) {
+    return wheel
+        .verified()
+        .map(brief ->
+            policy.config().accepted().stream()
+                    .noneMatch(one -> one.name().value().equals(wheel.project()))
+                ? brief
+                : reports
+                    .apply(wheel.sha256())
+                    .map(whole -> wheel.repository().map(whole::with).orElse(whole))
+                    .orElse(brief));
+  }
+
   /// Why a wheel is not good enough; empty if it is.
   private String objection(Optional<Wheel> known) {
     return known
-        .flatMap(Wheel::verified)
+        .flatMap(this::verified)
         .map(policy::view)
         .map(wheel ->
             policy.decide(wheel).isFailure()

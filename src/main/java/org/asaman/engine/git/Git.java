@@ -47,6 +47,7 @@ public record Git(
           "cat-file",
           "check-attr",
           "config",
+          "diff-index",
           "fetch",
           "for-each-ref",
           "init",

@@ -9,6 +9,7 @@ import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -22,17 +23,59 @@ public record Revision(Git git, String commit) {
   private static final long MOST_BYTES = 256L << 20;
   private static final Pattern WITH_CONTENT = Pattern.compile("(?:\\p{XDigit}+ )?([a-z]+) (\\d+)");
 
-  /// Looks up a name in the repository that holds the folder.
+  /// The commit at which the work in a folder's repository left a revision: their merge base. If a
+  /// shallow clone lacks that, it is the revision itself. `A...B` names both sides.
   public static Revision find(Path folder, String name, Map<String, String> environment) {
     Path top =
         Path.of(
             new Git(folder, environment, TIME, MOST_BYTES).text("rev-parse", "--show-toplevel"));
     Git git = new Git(top, environment, TIME, MOST_BYTES);
-    return new Revision(
-        git,
-        git.find("rev-parse", "--verify", "--quiet", "--end-of-options", name + "^{commit}")
-            .filter(commit -> commit.matches("\\p{XDigit}+"))
-            .orElseThrow(() -> unknown(git, name)));
+    String[] sides = name.split("\\.\\.\\.", 2);
+    String base = commit(git, sides[0]).orElseThrow(() -> unknown(git, sides[0]));
+    Optional<String> own =
+        sides.length == 1 || sides[1].isEmpty()
+            ? commit(git, "HEAD")
+            : Optional.of(commit(git, sides[1]).orElseThrow(() -> unknown(git, sides[1])));
+    return new Revision(git, own.flatMap(head -> git.find("merge-base", base, head)).orElse(base));
+  }
+
+  private static Optional<String> commit(Git git, String name) {
+    return git.find("rev-parse", "--verify", "--quiet", "--end-of-options", name + "^{commit}")
+        .filter(commit -> commit.matches("\\p{XDigit}+"));
+  }
+
+  /// Where the commit has a file that git knows to have moved since, keeping its kind of name.
+  ///
+  /// @param today relative to the top of the repository
+  public String pathOf(Path today) {
+    String path = today.toString().replace(today.getFileSystem().getSeparator(), "/");
+    if (git.find("rev-parse", "--verify", "--quiet", "--end-of-options", commit + ":" + path)
+        .isPresent()) {
+      return path;
+    }
+
+    String[] moves =
+        git.text(
+                "diff-index",
+                "--cached",
+                "--find-renames",
+                "--diff-filter=R",
+                "--name-status",
+                "-z",
+                commit,
+                "--")
+            .split("\0");
+    for (int i = 0; i + 2 < moves.length; i += 3) {
+      String old = moves[i + 1];
+      if (moves[i + 2].equals(path)
+          && !("/" + old + "/").matches("(?s).*/\\.{0,2}/.*")
+          && (path.endsWith(".txt")
+              ? old.endsWith(".txt")
+              : ("/" + old).endsWith("/" + today.getFileName()))) {
+        return old;
+      }
+    }
+    return path;
   }
 
   private static AsamanException unknown(Git git, String name) {

@@ -42,6 +42,7 @@ public final class PackageIndex {
   private final ConcurrentMap<Index, LinkedFiles> flat = new ConcurrentHashMap<>();
   private final Optional<String> offline;
   private final Map<ProjectName, ReleaseFilter> filters = new ConcurrentHashMap<>();
+  private final Map<ProjectName, Map<String, String>> validators = new ConcurrentHashMap<>();
   private final ConcurrentMap<ProjectName, Lazy<Optional<Project>>> indexed;
   private final ConcurrentMap<ProjectName, Lazy<List<DistributionFile>>> further =
       new ConcurrentHashMap<>();
@@ -146,6 +147,54 @@ public final class PackageIndex {
       further.remove(name);
     }
     return project(name);
+  }
+
+  /// Throws if the index has locked the project as unsafe.
+  public void refuseQuarantined(ProjectName name) {
+    indexed(name)
+        .flatMap(Project::status)
+        .filter(status -> status.word().equals("quarantined"))
+        .ifPresent(status -> {
+          throw new AsamanException(new Problem.Quarantined(name.value(), status.reason()));
+        });
+  }
+
+  /// The files of a project, whatever [#narrowTo] has said.
+  public List<DistributionFile> allReleases(ProjectName name) {
+    if (filters.remove(name) != null) {
+      indexed.remove(name);
+      further.remove(name);
+    }
+    return everywhere(name);
+  }
+
+  /// The headers that ask whether a project's page is still what it was in this run. Empty unless
+  /// one index alone has the project's files.
+  public Map<String, String> validators(ProjectName name) {
+    return onlyPage(name).map(_ -> validators.getOrDefault(name, Map.of())).orElse(Map.of());
+  }
+
+  /// Asks with the [#validators] of an earlier run. A page that has changed is kept for this run.
+  public boolean isUnchanged(ProjectName name, Map<String, String> earlier) {
+    Optional<Index> only =
+        onlyPage(name).filter(_ -> !earlier.isEmpty() && !indexed.containsKey(name));
+    if (only.isEmpty()) {
+      return false;
+    }
+    Optional<SimplePage.Listing> found = page(only.get(), name, earlier);
+    if (found.filter(SimplePage.Listing::unchanged).isPresent()) {
+      return true;
+    }
+    indexed.putIfAbsent(
+        name, new Lazy<>(() -> found.map(listing -> project(only.get(), name, listing))));
+    return false;
+  }
+
+  private Optional<Index> onlyPage(ProjectName name) {
+    List<Index> all = noIndex ? List.of() : indexes(name);
+    return all.stream()
+        .filter(index -> all.size() == 1 && !index.flat() && linked(name).isEmpty())
+        .findFirst();
   }
 
   /// From now on, the pages of these projects may lack the files of other releases.
@@ -441,20 +490,28 @@ public final class PackageIndex {
         }
         return Optional.of(new Project(name, "in " + index, files, Optional.empty()));
       }
-      URI page = Urls.withPath(index.url(), index.url().getRawPath() + name.value() + "/");
-      Optional<SimplePage.Listing> found =
-          transport
-              .get()
-              .page(
-                  page,
-                  filters.getOrDefault(name, ReleaseFilter.ALL),
-                  () -> hidesUnknownProjects(index, name));
+      Optional<SimplePage.Listing> found = page(index, name, Map.of());
       if (found.isPresent()) {
-        return Optional.of(
-            new Project(name, "in " + index, found.get().files(), found.get().status()));
+        return Optional.of(project(index, name, found.get()));
       }
     }
     return Optional.empty();
+  }
+
+  private Optional<SimplePage.Listing> page(
+      Index index, ProjectName name, Map<String, String> conditions) {
+    URI page = Urls.withPath(index.url(), index.url().getRawPath() + name.value() + "/");
+    return transport
+        .get()
+        .page(
+            page,
+            new SimplePage(filters.getOrDefault(name, ReleaseFilter.ALL), conditions),
+            () -> hidesUnknownProjects(index, name));
+  }
+
+  private Project project(Index index, ProjectName name, SimplePage.Listing listing) {
+    validators.put(name, listing.validators());
+    return new Project(name, "in " + index, listing.files(), listing.status());
   }
 
   private List<Index> indexes(ProjectName name) {

@@ -10,6 +10,7 @@ import java.time.Instant;
 import java.time.format.DateTimeParseException;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -40,7 +41,18 @@ import tools.jackson.databind.node.ObjectNode;
 /// What an entry holds beside that is ignored; an entry without a name or address is left out.
 final class SimplePage implements Transport.Exchange<Optional<SimplePage.Listing>> {
   /// What a page lists.
-  record Listing(List<DistributionFile> files, Optional<Project.Status> status) {}
+  ///
+  /// @param validators the headers that ask whether it has changed since
+  /// @param unchanged whether the server says only that it has not
+  record Listing(
+      List<DistributionFile> files,
+      Optional<Project.Status> status,
+      Map<String, String> validators,
+      boolean unchanged) {
+    Listing(List<DistributionFile> files, Optional<Project.Status> status) {
+      this(files, status, Map.of(), false);
+    }
+  }
 
   private static final int MOST_BYTES = 64 << 20;
   private static final String ACCEPT =
@@ -57,19 +69,44 @@ final class SimplePage implements Transport.Exchange<Optional<SimplePage.Listing
 
   private final ReleaseFilter wanted;
 
-  SimplePage(ReleaseFilter wanted) {
+  private final Map<String, String> conditions;
+
+  SimplePage(ReleaseFilter wanted, Map<String, String> conditions) {
     this.wanted = wanted;
+    this.conditions = conditions;
+  }
+
+  @Override
+  public boolean takes(int status) {
+    return status == 304 && !conditions.isEmpty();
+  }
+
+  private static Listing validated(Listing listing, Transport.Answer answer) {
+    Map<String, String> validators = new HashMap<>();
+    Map.of("ETag", "If-None-Match", "Last-Modified", "If-Modified-Since")
+        .forEach((stated, asked) ->
+            answer
+                .header(stated)
+                .filter(value -> value.matches("[ -~]{1,200}"))
+                .ifPresent(value -> validators.put(asked, value)));
+    return new Listing(listing.files(), listing.status(), validators, false);
   }
 
   @Override
   public Map<String, String> requestHeaders() {
-    return Map.of("Accept", ACCEPT, "Accept-Encoding", "gzip", "Cache-Control", "max-age=0");
+    Map<String, String> headers = new HashMap<>(conditions);
+    headers.putAll(
+        Map.of("Accept", ACCEPT, "Accept-Encoding", "gzip", "Cache-Control", "max-age=0"));
+    return headers;
   }
 
   @Override
   public Optional<Listing> read(Transport.Answer answer) throws IOException {
     if (answer.missing()) {
       return Optional.empty();
+    }
+    if (takes(answer.status())) {
+      return Optional.of(new Listing(List.of(), Optional.empty(), conditions, true));
     }
     byte[] body = decoded(answer).readNBytes(MOST_BYTES + 1);
     if (body.length > MOST_BYTES) {
@@ -87,9 +124,11 @@ final class SimplePage implements Transport.Exchange<Optional<SimplePage.Listing
       }
       Listing listing = listing(answer.url(), body, type, header, wanted);
       return Optional.of(
-          wanted.isMetBy(listing.files())
-              ? listing
-              : listing(answer.url(), body, type, header, ReleaseFilter.ALL));
+          validated(
+              wanted.isMetBy(listing.files())
+                  ? listing
+                  : listing(answer.url(), body, type, header, ReleaseFilter.ALL),
+              answer));
     } catch (IllegalArgumentException | JacksonException e) {
       String why = e instanceof JacksonException ? "not JSON" : e.getMessage();
       throw Transport.failed(
@@ -166,7 +205,7 @@ final class SimplePage implements Transport.Exchange<Optional<SimplePage.Listing
                 file.size(),
                 attribute(link, "data-requires-python").filter(text -> !text.isBlank()),
                 attribute(link, "data-yanked"),
-                file.provenance(),
+                attribute(link, "data-provenance").flatMap(href -> Urls.link(base, href)),
                 attribute(link, "data-core-metadata")
                     .or(() -> attribute(link, "data-dist-info-metadata"))
                     .map(text -> text.split("=", 2))

@@ -131,12 +131,11 @@ final class Transport {
   /// Gets a page whose links will be believed: its address must be secure, or be trusted all the
   /// same, as pip has it too.
   Optional<SimplePage.Listing> page(URI url) {
-    return page(url, ReleaseFilter.ALL, () -> false);
+    return page(url, new SimplePage(ReleaseFilter.ALL, Map.of()), () -> false);
   }
 
   /// @param forbiddenIsMissing decides whether status 403 means that there is no such page
-  Optional<SimplePage.Listing> page(
-      URI url, ReleaseFilter wanted, BooleanSupplier forbiddenIsMissing) {
+  Optional<SimplePage.Listing> page(URI url, SimplePage page, BooleanSupplier forbiddenIsMissing) {
     boolean secure = Urls.isFile(url) || Urls.isHttps(url) || Urls.isThisMachine(url);
     if (!secure && !isTrusted(url)) {
       throw failed(
@@ -144,7 +143,7 @@ final class Transport {
           "is not secure, and the host is not trusted",
           "use https, or --trusted-host " + url.getHost());
     }
-    SimplePage page = new SimplePage(wanted);
+
     return get(
         url,
         new Exchange<>() {
@@ -155,7 +154,7 @@ final class Transport {
 
           @Override
           public boolean takes(int status) {
-            return status == 403 && forbiddenIsMissing.getAsBoolean();
+            return page.takes(status) || (status == 403 && forbiddenIsMissing.getAsBoolean());
           }
 
           @Override

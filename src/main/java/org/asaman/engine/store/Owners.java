@@ -9,6 +9,7 @@ import java.nio.file.attribute.PosixFileAttributes;
 import java.nio.file.attribute.PosixFilePermission;
 import java.nio.file.attribute.UserPrincipal;
 import java.util.Objects;
+import org.asaman.formats.config.AcceptedFile;
 import org.asaman.formats.config.Config;
 import org.asaman.formats.config.ConfigReader;
 import org.asaman.formats.problem.AsamanException;
@@ -26,6 +27,16 @@ public final class Owners {
   /// The settings beside a file that the user named, unless a stranger put them there.
   public static Config settings(Path named) {
     return ConfigReader.beside(named, found -> require(found, named));
+  }
+
+  /// The same with the findings that the project accepts.
+  public static Config settingsToVerify(Path named) {
+    Config config = settings(named);
+    Path file = AcceptedFile.beside(named);
+    if (Files.exists(file)) {
+      require(file, named);
+    }
+    return config.with(config.verify().with(AcceptedFile.read(file).decisions()));
   }
 
   /// Refuses a file that somebody put where this user looks for it, who is neither this user, root

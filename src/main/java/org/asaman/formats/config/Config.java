@@ -51,6 +51,10 @@ public record Config(
     return verify.equals(other.verify) && trust.equals(other.trust);
   }
 
+  public Config with(VerifyConfig other) {
+    return new Config(file, entries, seeds, binaries, other, trust, options, remote);
+  }
+
   /// These settings with what the command line adds to them.
   public Config with(Set<ProjectName> moreSeeds, Set<ProjectName> moreBinaries) {
     return new Config(

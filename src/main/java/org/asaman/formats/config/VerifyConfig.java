@@ -10,15 +10,18 @@ import org.asaman.formats.requirements.Version;
 ///
 /// @param require the weakest result that is good enough, if that is said
 /// @param strict whether notes fail too
+/// @param accepted the decisions of [AcceptedFile]
 public record VerifyConfig(
     Optional<String> require,
     boolean strict,
     List<Allowed> allow,
     boolean allGroups,
     boolean allExtras,
-    RepositoryConfig repository) {
+    RepositoryConfig repository,
+    List<Accepted> accepted) {
   public static final VerifyConfig NONE =
-      new VerifyConfig(Optional.empty(), false, List.of(), false, false, RepositoryConfig.NONE);
+      new VerifyConfig(
+          Optional.empty(), false, List.of(), false, false, RepositoryConfig.NONE, List.of());
 
   /// The result of an exception for paths, which holds for every version.
   public static final String GENERATED = "generated";
@@ -95,6 +98,16 @@ public record VerifyConfig(
         allGroups,
         allExtras,
         new RepositoryConfig(
-            withRepository || repository.enabled(), repository.repositories(), repository.hosts()));
+            withRepository || repository.enabled(), repository.repositories(), repository.hosts()),
+        accepted);
+  }
+
+  public VerifyConfig with(List<Accepted> decisions) {
+    return new VerifyConfig(require, strict, allow, allGroups, allExtras, repository, decisions);
+  }
+
+  /// Whether a text says more than a placeholder does.
+  public static boolean isReason(String text) {
+    return !text.isBlank() && !text.equals("...");
   }
 }

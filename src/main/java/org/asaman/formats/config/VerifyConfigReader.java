@@ -26,7 +26,8 @@ record VerifyConfigReader(Path folder) {
         new RepositoryConfig(
             table.isTrue("repository"),
             repositories(table.tableOrEmpty("repositories")),
-            table.parsedAll("repository-hosts", VerifyConfigReader::host)));
+            table.parsedAll("repository-hosts", VerifyConfigReader::host)),
+        List.of());
   }
 
   private static VerifyConfig.Allowed exception(Table table) {
@@ -94,8 +95,8 @@ record VerifyConfigReader(Path folder) {
     return text.toLowerCase(Locale.ROOT);
   }
 
-  private static String reason(String text) {
-    if (text.isBlank() || text.equals("...")) {
+  static String reason(String text) {
+    if (!VerifyConfig.isReason(text)) {
       throw new IllegalArgumentException("say why you accept it");
     }
     return text;

@@ -13,6 +13,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.requirements.ArchiveName;
@@ -27,6 +28,7 @@ import org.asaman.formats.requirements.RequirementLine;
 import org.asaman.formats.requirements.SpecifierSet;
 import org.asaman.formats.requirements.Target;
 import org.asaman.formats.requirements.Version;
+import org.asaman.formats.requirements.Whence;
 import org.asaman.formats.toml.Table;
 
 /// What a lock file pins, as lines of a requirements file.
@@ -215,7 +217,33 @@ final class LockedLines {
 
   /// A package that comes from no index.
   static RequirementLine elsewhere(Table table, ProjectName name, Optional<Marker> marker) {
-    return line(table, new Target.Elsewhere(name, versionIfValid(table), marker), List.of());
+    return line(
+        table, new Target.Elsewhere(name, versionIfValid(table), marker, whence(table)), List.of());
+  }
+
+  /// The locks of all tools name a place with some of these keys, in the entry or in a table of it.
+  private static Whence whence(Table entry) {
+    List<Table> tables =
+        Stream.concat(
+                Stream.of("source", "vcs", "archive", "directory")
+                    .filter(entry::isTable)
+                    .map(entry::table),
+                Stream.of(entry))
+            .toList();
+    return new Whence(
+        Stream.of(
+                "git",
+                "url",
+                "path",
+                "directory",
+                "editable",
+                "resolved_reference",
+                "commit-id",
+                "revision",
+                "subdirectory")
+            .flatMap(key ->
+                tables.stream().filter(table -> table.isText(key)).map(table -> table.text(key)))
+            .collect(Collectors.joining(" ")));
   }
 
   static RequirementLine line(Table table, Target target, List<Hash> hashes) {

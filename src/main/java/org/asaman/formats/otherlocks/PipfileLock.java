@@ -25,6 +25,7 @@ import org.asaman.formats.requirements.RequirementLine;
 import org.asaman.formats.requirements.SpecifierSet;
 import org.asaman.formats.requirements.Target;
 import org.asaman.formats.requirements.Version;
+import org.asaman.formats.requirements.Whence;
 import tools.jackson.core.JacksonException;
 import tools.jackson.core.JsonParser;
 import tools.jackson.core.JsonToken;
@@ -236,7 +237,15 @@ final class PipfileLock implements LockContents {
       return entry.as(new Target.OwnProject(Optional.of(name), marker));
     }
     return installed
-        ? entry.as(new Target.Elsewhere(name, entry.version(), marker))
+        ? entry.as(
+            new Target.Elsewhere(
+                name,
+                entry.version(),
+                marker,
+                new Whence(
+                    Stream.of(source.get(), "ref", "subdirectory")
+                        .flatMap(key -> entry.text(key).stream())
+                        .collect(Collectors.joining(" ")))))
         : entry.odd(
             name + " is locked from " + source.get() + " instead of an index",
             LockedLines.LOCK_AN_SDIST);

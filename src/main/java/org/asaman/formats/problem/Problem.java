@@ -57,7 +57,13 @@ public sealed interface Problem {
   record RemoteFailed(String server, String what, String hint) implements Problem {}
 
   /// A project, version or file that no index has, or none that fits what was asked.
-  record NotFound(String what, String where, String hint) implements Problem {}
+  record NotFound(String what, String where, String hint) implements Problem {
+    /// What is missing where a release has only wheels.
+    public static final String SDIST = "source distribution";
+  }
+
+  /// A project that its index has locked as unsafe (PEP 792). The reason may be empty.
+  record Quarantined(String project, String reason) implements Problem {}
 
   /// An interpreter that cannot be used.
   record BadInterpreter(String path, String what, String hint) implements Problem {}

@@ -66,6 +66,12 @@ public final class Wording {
       case Problem.IndexFailed p -> Stream.of(p.url() + ": " + p.what() + hint(p.hint()));
       case Problem.RemoteFailed p -> Stream.of(p.server() + ": " + p.what() + hint(p.hint()));
       case Problem.NotFound p -> Stream.of(p.what() + ": not found " + p.where() + hint(p.hint()));
+      case Problem.Quarantined p ->
+          Stream.of(
+              p.project()
+                  + ": is quarantined by the index"
+                  + (p.reason().isEmpty() ? "" : " (" + Printable.cut(p.reason(), 500) + ")")
+                  + hint("do not install it"));
       case Problem.BadInterpreter p -> Stream.of(p.path() + ": " + p.what() + hint(p.hint()));
       case Problem.BadTool p -> Stream.of(p.tool() + ": " + p.what() + hint(p.hint()));
       case Problem.Unresolved p ->

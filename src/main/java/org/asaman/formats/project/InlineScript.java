@@ -1,15 +1,9 @@
 package org.asaman.formats.project;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
-import java.io.IOException;
-import java.io.InputStream;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
-import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.toml.Table;
 
 /// A script that holds its own metadata in a comment (PEP 723).
@@ -21,7 +15,7 @@ public record InlineScript(Path file, Table metadata) {
 
   /// Empty if the file is missing or has no such block in its first MiB.
   public static Optional<InlineScript> of(Path file) {
-    List<String> lines = start(file).lines().toList();
+    List<String> lines = ProjectFiles.start(file, MOST_BYTES).lines().toList();
     int first = lines.indexOf("# /// script") + 1;
     List<String> comments =
         lines.stream()
@@ -52,16 +46,5 @@ public record InlineScript(Path file, Table metadata) {
     return name.endsWith(LOCK) && !name.equals(LOCK)
         ? Optional.of(lock.resolveSibling(name.substring(0, name.length() - LOCK.length())))
         : Optional.empty();
-  }
-
-  static String start(Path file) {
-    if (!Files.isRegularFile(file)) {
-      return "";
-    }
-    try (InputStream in = Files.newInputStream(file)) {
-      return new String(in.readNBytes(MOST_BYTES), UTF_8).replaceFirst("^\uFEFF", "");
-    } catch (IOException e) {
-      throw AsamanException.unreadable(file, e);
-    }
   }
 }

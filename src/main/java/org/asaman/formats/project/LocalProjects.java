@@ -12,6 +12,7 @@ import org.asaman.formats.requirements.DirectReference;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Target;
 import org.asaman.formats.requirements.Version;
+import org.asaman.formats.requirements.Whence;
 import org.asaman.formats.toml.Table;
 
 /// Recognises the user's own projects among dependencies from folders and repositories.
@@ -47,7 +48,10 @@ public final class LocalProjects {
     }
     return name.map(known ->
         new Target.Elsewhere(
-            known, declared(folder.get(), "version", Version::parse), reference.marker()));
+            known,
+            declared(folder.get(), "version", Version::parse),
+            reference.marker(),
+            new Whence(reference.place())));
   }
 
   /// `pip freeze` prints an editable project as its remote and its current commit. The name alone

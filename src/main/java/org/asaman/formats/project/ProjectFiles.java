@@ -1,6 +1,9 @@
 package org.asaman.formats.project;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -33,7 +36,7 @@ public final class ProjectFiles {
   public static Path toRead(Path named) {
     String name = String.valueOf(named.getFileName());
     if (CONDA.matcher(name).matches()
-        || InlineScript.start(named)
+        || start(named, 4096)
             .lines()
             .anyMatch(line -> line.equals("@EXPLICIT") || line.startsWith("# $ conda create "))) {
       throw AsamanException.badFile(
@@ -87,6 +90,18 @@ public final class ProjectFiles {
     return folder.endsWith(FOLDER) && first(folder, "asaman.toml", "pyproject.toml").isEmpty()
         ? folder
         : file;
+  }
+
+  /// The first bytes of a file as text; empty if it is no regular file.
+  public static String start(Path file, int most) {
+    if (!Files.isRegularFile(file)) {
+      return "";
+    }
+    try (InputStream in = Files.newInputStream(file)) {
+      return new String(in.readNBytes(most), UTF_8).replaceFirst("^\uFEFF", "");
+    } catch (IOException e) {
+      throw AsamanException.unreadable(file, e);
+    }
   }
 
   private static Optional<Path> first(Path folder, String... names) {

@@ -83,7 +83,8 @@ public record DirectReference(
         name.or(() -> validName(versioned ? archive.group(1) : last))
             .orElseThrow(() -> new IllegalArgumentException("names no project; write NAME @ URL")),
         versioned ? Version.tryParse(archive.group(2)) : Optional.empty(),
-        marker);
+        marker,
+        new Whence(place));
   }
 
   private static String decoded(String text) {

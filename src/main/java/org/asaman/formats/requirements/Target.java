@@ -100,7 +100,8 @@ public sealed interface Target {
   }
 
   /// A dependency from a repository, a URL or a path.
-  record Elsewhere(ProjectName project, Optional<Version> version, Optional<Marker> marker)
+  record Elsewhere(
+      ProjectName project, Optional<Version> version, Optional<Marker> marker, Whence whence)
       implements NoArchive {
     @Override
     public Optional<ProjectName> name() {

@@ -57,6 +57,11 @@ public final class Table {
   ///
   /// @param hint what to do if it cannot be read
   public static Table read(Path file, long limit, String hint) {
+    return parse(file.toString(), text(file, limit, hint), hint);
+  }
+
+  /// The text of such a file.
+  public static String text(Path file, long limit, String hint) {
     try {
       if (!Files.isRegularFile(file)) {
         throw AsamanException.badFile(
@@ -65,7 +70,7 @@ public final class Table {
       if (Files.size(file) > limit) {
         throw AsamanException.badFile(file, "is larger than " + (limit >> 20) + " MiB", hint);
       }
-      return parse(file.toString(), Files.readString(file), hint);
+      return Files.readString(file);
     } catch (CharacterCodingException _) {
       throw AsamanException.badFile(file, "is not UTF-8", hint);
     } catch (IOException e) {

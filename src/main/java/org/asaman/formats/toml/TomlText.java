@@ -6,6 +6,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import org.asaman.formats.problem.Printable;
 import org.asaman.formats.requirements.Hash;
 import org.tomlj.Toml;
 
@@ -24,6 +25,17 @@ public final class TomlText {
         .mapToObj(Character::toString)
         .forEach(c -> text.append(c.charAt(0) < 0x80 ? Toml.tomlEscape(c) : c));
     return text.append('"').toString();
+  }
+
+  /// The same with every character escaped that a reviewer could not see.
+  public static String visible(String value) {
+    return string(value)
+        .codePoints()
+        .mapToObj(c ->
+            Printable.of(Character.toString(c)).equals(Character.toString(c))
+                ? Character.toString(c)
+                : "\\U%08x".formatted(c))
+        .collect(Collectors.joining());
   }
 
   public static String key(String key) {

@@ -8,12 +8,14 @@ import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /// What can be seen of an ELF file without running it, whichever compiler wrote it: what it
 /// exports, imports and needs, how its sections may be used, and its texts.
@@ -122,6 +124,12 @@ public final class MachineCode {
           "(https?|[a-z]{2,4})://[\\w.-]*|/(bin|etc|tmp|home|proc|var)/[\\w./-]*"
               + "|[\\w.-]+\\.(com|net|org|io|sh|example)\\b");
 
+  private static final Pattern RISKY =
+      Pattern.compile(
+          "system|popen|v?fork|clone3?|daemon|f?exec[lv]p?e?|execveat|posix_spawnp?|socket|connect|bind|listen|sendto|getaddrinfo|gethostbyname\\w*|dlm?open|mprotect|ptrace|memfd_create|PyRun_\\w+|Py_CompileString\\w*");
+  private static final Pattern URL =
+      Pattern.compile(
+          "(?:https?|ftp|wss?)://(?:[\\w.:%-]{1,100}+@)?([\\w-]{1,63}+(?:\\.[\\w-]{1,63}+){1,10})");
   private static final Pattern TEXT = Pattern.compile("[ -~]{" + PART + ",}");
   private static final Pattern WORD = Pattern.compile("[!-~]{" + SHORTEST + ",}");
 
@@ -191,6 +199,38 @@ public final class MachineCode {
       return new MachineCode(one).beyond(new MachineCode(other));
     } catch (IOException | RuntimeException e) {
       return List.of("its machine code cannot be read: " + e.getMessage());
+    }
+  }
+
+  /// The few traits of a file that rarely change from one honest release to the next.
+  ///
+  /// @param imports those that start processes, open sockets, or load or run other code
+  public record Signs(
+      boolean readable,
+      Set<String> imports,
+      Set<String> hosts,
+      Set<String> libraries,
+      int constructors) {}
+
+  public static Signs signs(byte[] file) {
+    try {
+      MachineCode code = new MachineCode(file);
+      return new Signs(
+          true,
+          code.symbols(false).stream()
+              .filter(RISKY.asMatchPredicate())
+              .collect(Collectors.toCollection(TreeSet::new)),
+          URL.matcher(code.text(""))
+              .results()
+              .map(url -> url.group(1).toLowerCase(Locale.ROOT))
+              .collect(Collectors.toCollection(TreeSet::new)),
+          code.needed(),
+          Stream.of(".init_array", ".preinit_array", ".ctors")
+                  .mapToInt(name -> code.content(name).limit())
+                  .sum()
+              / (code.wide ? 8 : 4));
+    } catch (IOException | RuntimeException _) {
+      return new Signs(false, Set.of(), Set.of(), Set.of(), 0);
     }
   }
 

@@ -13,6 +13,7 @@ import java.util.Optional;
 import java.util.Set;
 import org.asaman.engine.git.Revision;
 import org.asaman.engine.store.Owners;
+import org.asaman.formats.config.AcceptedFile;
 import org.asaman.formats.config.Config;
 import org.asaman.formats.otherlocks.InputReader;
 import org.asaman.formats.problem.AsamanException;
@@ -29,6 +30,7 @@ public record Baseline(String reference, Map<String, String> environment) {
   private static final List<String> SETTINGS =
       List.of(
           "asaman.toml",
+          AcceptedFile.NAME,
           "pyproject.toml",
           "uv.toml",
           "poetry.toml",
@@ -87,7 +89,7 @@ public record Baseline(String reference, Map<String, String> environment) {
                   root);
         }
       }
-      return Owners.settings(beside);
+      return Owners.settingsToVerify(beside);
     }
   }
 
@@ -112,7 +114,7 @@ public record Baseline(String reference, Map<String, String> environment) {
     // The search for uv's settings must end here, even if the cache lies in the project.
     Files.createFile(scratch.resolve("pyproject.toml"));
     Path root = Files.createDirectory(scratch.resolve("repository"));
-    Path file = root.resolve(revision.git().folder().relativize(input));
+    Path file = root.resolve(revision.pathOf(revision.git().folder().relativize(input)));
     List<Path> files = new ArrayList<>(List.of(file));
     for (Path folder = file.getParent();
         folder != null && folder.startsWith(root);

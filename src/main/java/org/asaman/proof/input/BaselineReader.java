@@ -22,6 +22,7 @@ import org.asaman.engine.python.Interpreter;
 import org.asaman.engine.service.RequirementsInput;
 import org.asaman.engine.store.Owners;
 import org.asaman.engine.store.Store;
+import org.asaman.formats.config.AcceptedFile;
 import org.asaman.formats.config.Config;
 import org.asaman.formats.config.VerifyConfig;
 import org.asaman.formats.otherlocks.InputReader;
@@ -45,6 +46,8 @@ public final class BaselineReader {
   private final Set<Release> behindMarkers;
   private final Listener listener;
   private final Set<SettingChange> loosened = new LinkedHashSet<>();
+  private final List<RequirementLine> lines = new ArrayList<>();
+  private final List<RequirementLine> direct = new ArrayList<>();
 
   /// @param selection of the command line, without what today's settings add
   /// @param behindMarkers the releases of this run that only other platforms install
@@ -93,7 +96,8 @@ public final class BaselineReader {
       }
     }
     known.removeIf(one -> renewed.contains(one.release()));
-    return new LockDiff(new Since(baseline.reference(), List.copyOf(loosened)), known);
+    return new LockDiff(
+        new Since(baseline.reference(), List.copyOf(loosened)), known, lines, direct);
   }
 
   private List<Dependency> ofFile(RequirementsInput input, Path older) throws IOException {
@@ -109,6 +113,7 @@ public final class BaselineReader {
         }
       }
     }
+    direct.addAll(old.lines());
     return compareIndexes(input, indexOptions(old).toList(), indexOptions(input).toList())
         ? dependencies(old).toList()
         : allNew(input, "the indexes changed");
@@ -116,7 +121,7 @@ public final class BaselineReader {
 
   private List<Dependency> ofRevision(RequirementsInput input, Path today, Baseline.Earlier earlier)
       throws IOException {
-    Config now = Owners.settings(ProjectFiles.besideSettings(today));
+    Config now = Owners.settingsToVerify(ProjectFiles.besideSettings(today));
     Config before;
     try {
       before = earlier.settings();
@@ -147,6 +152,9 @@ public final class BaselineReader {
           .equals(pythons(today, earlier.revision().orElseThrow().git().folder()))) {
         return allNew(input, "the project's Python changed");
       }
+      old.lines().stream()
+          .filter(line -> line.target().name().filter(settings::losesException).isEmpty())
+          .forEach(direct::add);
       return settings.affectsAll()
           ? allNew(input, "the settings changed")
           : dependencies(old).filter(one -> !settings.affects(one.release())).toList();
@@ -156,7 +164,14 @@ public final class BaselineReader {
   }
 
   private SettingsDiff compareSettings(Config before, Config now, Baseline.Earlier earlier) {
-    Path file = Path.of(now.file().isEmpty() ? earlier.relocate(before.file()) : now.file());
+    Path file =
+        Path.of(
+            now.file().isEmpty()
+                ? earlier.relocate(
+                    before.file().isEmpty()
+                        ? AcceptedFile.beside(earlier.file()).toString()
+                        : before.file())
+                : now.file());
     SettingsDiff settings =
         new SettingsDiff(
             before,
@@ -172,6 +187,7 @@ public final class BaselineReader {
     RequirementsInput input =
         RequirementsInput.read(List.of(file), true, python, baseline.environment(), chosen)
             .getFirst();
+    lines.addAll(input.lines());
     return !behindMarkers.isEmpty()
         ? new RequirementsInput(
             input.path(),

@@ -68,6 +68,15 @@ public record HostedWheels(Store store, PackageIndex index) {
         .or(() -> new ReleaseDates(store, index).newestAt(SETUPTOOLS, moment));
   }
 
+  /// The newest earlier release that has a source distribution.
+  public Optional<Version> lastSdistBefore(Release release) {
+    return index.allReleases(release.name()).stream()
+        .filter(file -> !file.isWheel())
+        .flatMap(file -> file.version(release.name()).stream())
+        .filter(version -> version.compareTo(release.version()) < 0)
+        .max(Comparator.naturalOrder());
+  }
+
   /// The wheel that is meant, if the index has it, and the sdist of its release.
   public Files find(Original original) {
     return switch (original) {
@@ -109,7 +118,7 @@ public record HostedWheels(Store store, PackageIndex index) {
                 .source()
                 .orElseThrow(() ->
                     new AsamanException(
-                        new Problem.NotFound("source distribution", project(name).from(), ""))));
+                        new Problem.NotFound(Problem.NotFound.SDIST, project(name).from(), ""))));
     List<DistributionFile> all = index.everywhere(name);
     String version = wheel.release().version().toString();
     SpecifierSet pin = SpecifierSet.pinnedTo(Version.parse(version.replaceFirst("\\+.*", "")));
@@ -126,7 +135,7 @@ public record HostedWheels(Store store, PackageIndex index) {
         !all.stream().filter(own).allMatch(HostedWheels::isPure));
   }
 
-  private DistributionFile file(Original.Published wheel) {
+  public DistributionFile file(Original.Published wheel) {
     return withHash(
         index.everywhere(wheel.release().name()).stream()
             .filter(file -> file.filename().equals(wheel.filename()))
@@ -239,13 +248,14 @@ public record HostedWheels(Store store, PackageIndex index) {
       return new Files(wheel, sdist.file(), alsoNative);
     } catch (AsamanException e) {
       if (!wheels.isEmpty() && e.problem() instanceof Problem.NotFound(_, String where, _)) {
-        throw new AsamanException(new Problem.NotFound("source distribution", where, ""), e);
+        throw new AsamanException(new Problem.NotFound(Problem.NotFound.SDIST, where, ""), e);
       }
       throw e;
     }
   }
 
   private Project project(ProjectName name) {
+    index.refuseQuarantined(name);
     return index
         .project(name)
         .orElseThrow(() ->

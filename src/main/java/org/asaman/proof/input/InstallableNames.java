@@ -59,7 +59,10 @@ final class InstallableNames {
         && parts.get(2).matches("\\d.*") == (size == 7)
         && parts.get(size - 4).matches("[a-z]+\\d[\\w.]*")
         && parts.getLast().matches("[0-9a-z_.]+")
-        && !fits(Stream.concat(parts.stream().limit(2), parts.stream().skip(size - 3L)).toList());
+        && !fits(Stream.concat(parts.stream().limit(2), parts.stream().skip(size - 3L)).toList())
+        // Older pip reads the label as part of the last platform, and takes any other of several.
+        && !fits(
+            List.of("", "", parts.get(size - 4), parts.get(size - 3), parts.get(size - 2) + "-"));
   }
 
   /// Whether the name is that of a wheel that no installer takes here.

@@ -1,12 +1,17 @@
 package org.asaman.proof.input;
 
+import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.asaman.formats.requirements.Hash;
 import org.asaman.formats.requirements.LockedFile;
+import org.asaman.formats.requirements.Release;
+import org.asaman.formats.requirements.RequirementLine;
+import org.asaman.formats.requirements.Target;
 import org.asaman.proof.model.Dependency;
 import org.asaman.proof.model.Original;
 import org.asaman.proof.model.Since;
@@ -15,7 +20,39 @@ import org.asaman.proof.model.Since;
 /// that a file is the same.
 ///
 /// @param known the earlier dependencies for which the same settings still hold
-public record LockDiff(Since since, List<Dependency> known) {
+/// @param lines all that the input listed earlier
+/// @param direct those of them from a repository or a URL for which the same settings still hold
+public record LockDiff(
+    Since since,
+    List<Dependency> known,
+    List<RequirementLine> lines,
+    List<RequirementLine> direct) {
+  /// Whether a dependency that no index has is pinned to the same commit or hashes as before.
+  public boolean isUnchanged(RequirementLine now) {
+    boolean pinned =
+        now.target() instanceof Target.Elsewhere other
+            ? other.whence().isPinned()
+            : now.target() instanceof Target.Url && !now.hashes().isEmpty();
+    return pinned
+        && direct.stream()
+            .anyMatch(
+                old -> old.target().equals(now.target()) && old.hashes().equals(now.hashes()));
+  }
+
+  /// The release that an update replaces: the nearest older one, or else the oldest newer one.
+  public Optional<Dependency> before(Release now) {
+    List<Dependency> all =
+        lines.stream()
+            .flatMap(line -> Dependency.of(line).stream())
+            .filter(old -> old.release().name().equals(now.name()))
+            .sorted(Comparator.comparing(old -> old.release().version()))
+            .toList();
+    return all.reversed().stream()
+        .filter(old -> old.release().version().compareTo(now.version()) <= 0)
+        .findFirst()
+        .or(() -> all.stream().findFirst());
+  }
+
   /// Whether exactly these files were permitted. This needs no index.
   public boolean isUnchanged(Dependency now) {
     return earlier(now)

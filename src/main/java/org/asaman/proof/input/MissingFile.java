@@ -13,11 +13,16 @@ import org.asaman.proof.model.Result;
 import org.asaman.proof.model.ResultText;
 import org.asaman.proof.model.VerificationResult;
 
-/// A locked file that no configured index has, and that an installer could take from another.
+/// A file that an installer could take, and that asaman cannot: no configured index has it, or it
+/// is a wheel with an invalid name.
 ///
 /// @param filename empty for all the hashes of a release that come without a name
 /// @param origin the index that the lock names, unless it is a configured one
 public record MissingFile(String filename, List<Hash> hashes, Optional<LockedIndex> origin) {
+  static boolean isValidName(String filename) {
+    return !filename.endsWith(".whl") || new Artifact("", "", filename, "").wheel().isPresent();
+  }
+
   public VerificationResult resultOf(Release release) {
     Hash hash = hashes.getFirst();
     Artifact artifact =
@@ -34,11 +39,19 @@ public record MissingFile(String filename, List<Hash> hashes, Optional<LockedInd
     return VerificationResult.of(
         artifact,
         RebuildOutcome.of(
-            release, Result.UNKNOWN, false, List.of(Cause.NOT_IN_INDEX), remarks, List.of()));
+            release,
+            Result.UNKNOWN,
+            false,
+            List.of(isValidName(filename) ? Cause.NOT_IN_INDEX : Cause.UNREADABLE),
+            remarks,
+            List.of()));
   }
 
   /// What is missing, and what to do.
   public String describe() {
+    if (!isValidName(filename)) {
+      return filename + ": has an invalid name, but some installers take it";
+    }
     String what =
         filename.isEmpty()
             ? "a file with " + hashes.getFirst() + ResultText.andMore(hashes.size() - 1)
@@ -50,6 +63,7 @@ public record MissingFile(String filename, List<Hash> hashes, Optional<LockedInd
                 " as locked; it comes from "
                     + index
                     + ": if you trust that index, add it with --extra-index-url")
-            .orElse("; add the index that has it with --extra-index-url");
+            .orElse(
+                "; if it was there before, it was deleted or quarantined; if it comes from another index, add that with --extra-index-url");
   }
 }

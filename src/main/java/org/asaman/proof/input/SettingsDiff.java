@@ -1,20 +1,26 @@
 package org.asaman.proof.input;
 
+import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.asaman.formats.config.Accepted;
+import org.asaman.formats.config.AcceptedFile;
 import org.asaman.formats.config.Config;
 import org.asaman.formats.config.RepositoryConfig;
 import org.asaman.formats.config.TrustConfig;
 import org.asaman.formats.config.VerifyConfig;
+import org.asaman.formats.problem.Printable;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
 import org.asaman.proof.model.Result;
@@ -30,6 +36,7 @@ final class SettingsDiff {
   private final Config after;
   private final String file;
   private final UnaryOperator<String> relocate;
+  private final Set<ProjectName> lessAccepted;
   private final List<SettingChange> loosened = new ArrayList<>();
 
   /// @param relocate turns the paths in an earlier value into today's
@@ -38,6 +45,8 @@ final class SettingsDiff {
     this.after = after;
     this.file = file;
     this.relocate = relocate;
+    lessAccepted =
+        onlyIn(before.verify(), after.verify()).map(Accepted::name).collect(Collectors.toSet());
     compareVerify(before.verify(), after.verify());
     compareRepositories(before.verify().repository(), after.verify().repository());
     compareTrust();
@@ -65,8 +74,7 @@ final class SettingsDiff {
 
   /// Whether the release lost an exception, has another repository, or is built differently.
   boolean affects(Release release) {
-    return uncovered(before.verify(), after.verify())
-            .anyMatch(gone -> gone.name().equals(release.name()))
+    return losesException(release.name())
         || !relocate
             .apply(repository(before, release.name()))
             .equals(repository(after, release.name()))
@@ -74,6 +82,20 @@ final class SettingsDiff {
             .of(release.name(), release.version())
             .facts()
             .equals(after.of(release.name(), release.version()).facts());
+  }
+
+  /// Whether something was accepted of a package that no longer is.
+  boolean losesException(ProjectName name) {
+    return uncovered(before.verify(), after.verify()).anyMatch(gone -> gone.name().equals(name))
+        || lessAccepted.contains(name);
+  }
+
+  /// The decisions that the other settings lack. A new reason makes no new decision.
+  private static Stream<Accepted> onlyIn(VerifyConfig settings, VerifyConfig others) {
+    Function<Accepted, List<?>> effect =
+        one -> List.of(one.name(), one.check(), one.subject(), one.seenIn());
+    Set<List<?>> known = others.accepted().stream().map(effect).collect(Collectors.toSet());
+    return settings.accepted().stream().filter(one -> !known.contains(effect.apply(one)));
   }
 
   static String withoutLogin(String text) {
@@ -94,6 +116,25 @@ final class SettingsDiff {
                             .map(hash -> "sha256 " + hash)
                             .orElse(one.paths().isEmpty() ? "any file" : one.paths().toString()),
                         one.reason())));
+    String decisions = AcceptedFile.beside(Path.of(file)).toString();
+    onlyIn(now, old)
+        .collect(
+            Collectors.groupingBy(
+                one -> List.of(one.name().value(), one.reason()),
+                LinkedHashMap::new,
+                Collectors.mapping(Accepted::what, Collectors.toList())))
+        .forEach((key, all) ->
+            loosened.add(
+                new SettingChange(
+                    Kind.ACCEPTED,
+                    decisions,
+                    key.getFirst(),
+                    "",
+                    Printable.cut(String.join(", ", all), 1000)
+                        + (all.size() > 1 ? ", " + all.size() + " in all" : "")
+                        + " ("
+                        + key.getLast()
+                        + ")")));
     if (require(after).compareTo(require(before)) > 0) {
       add(Kind.REQUIRE, "", require(before), require(after));
     }

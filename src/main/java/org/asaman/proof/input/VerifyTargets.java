@@ -6,10 +6,14 @@ import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -33,6 +37,7 @@ import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.Requirement;
 import org.asaman.formats.requirements.RequirementLine;
 import org.asaman.formats.requirements.Target;
+import org.asaman.formats.requirements.Whence;
 import org.asaman.proof.check.installed.InstalledFiles;
 import org.asaman.proof.model.Artifact;
 import org.asaman.proof.model.Coverage;
@@ -74,6 +79,8 @@ public final class VerifyTargets {
   public final List<Coverage.LeftOut> leftOut = new ArrayList<>();
 
   private final List<ProjectName> newest = new ArrayList<>();
+  private final Map<VerificationResult, RequirementLine> direct = new HashMap<>();
+  private final Set<Path> read = new HashSet<>();
   private final List<Path> pipes = new ArrayList<>();
   private final List<Path> folders = new ArrayList<>();
   private Optional<Baseline> baseline = Optional.empty();
@@ -110,8 +117,41 @@ public final class VerifyTargets {
     List<Dependency> unchanged =
         diff.stream().flatMap(one -> dependencies.stream().filter(one::isUnchanged)).toList();
     dependencies.removeAll(unchanged);
+    direct.forEach((result, line) -> {
+      if (diff.filter(one -> one.isUnchanged(line)).isPresent()
+          && unknown.removeIf(result::equals)) {
+        leftOut.add(new Coverage.LeftOut(Coverage.Reason.UNCHANGED, result.artifact().subject()));
+      }
+    });
     unchanged.forEach(one ->
         leftOut.add(new Coverage.LeftOut(Coverage.Reason.UNCHANGED, one.release().subject())));
+  }
+
+  /// Whether something that shares the settings, and that this run did not read, may install a
+  /// package. Call it after [#resolve].
+  ///
+  /// @param settings a path beside them
+  public Predicate<ProjectName> mayBeElsewhere(Path settings) {
+    if (files.isEmpty() || !pipes.isEmpty()) {
+      return _ -> true;
+    }
+    Path folder = settings.resolveSibling("");
+    String unread =
+        Stream.of(
+                ProjectFiles.matching(folder, "*.{txt,lock}"),
+                ProjectFiles.matching(folder, "pylock*.toml"),
+                ProjectFiles.inRequirementsFolder(folder))
+            .flatMap(List::stream)
+            .filter(file -> !read.contains(file.toAbsolutePath().normalize()))
+            .map(file ->
+                ProjectFiles.start(file, 64 << 20)
+                    .toLowerCase(Locale.ROOT)
+                    .replaceAll("[-_.]+", "-"))
+            .collect(Collectors.joining("\n"));
+    return name ->
+        Pattern.compile("(?<![\\w-])" + Pattern.quote(name.value()) + "(?![\\w-])")
+            .matcher(unread)
+            .find();
   }
 
   public Optional<LockDiff> diff() {
@@ -147,7 +187,8 @@ public final class VerifyTargets {
     }
     others.forEach(release ->
         unknown.add(
-            VerificationResult.directReference(release.name(), Optional.of(release.version()))));
+            VerificationResult.directReference(
+                release.name(), Optional.of(release.version()), Whence.UNKNOWN)));
   }
 
   /// The lock or requirements files that a folder stands for. A folder of downloaded wheels often
@@ -285,7 +326,10 @@ public final class VerifyTargets {
       Dependency.of(line)
           .ifPresentOrElse(
               dependencies::add,
-              () -> unknown.add(withoutRelease(line.target()).at(Optional.of(line.origin()))));
+              () -> {
+                unknown.add(withoutRelease(line.target()).at(Optional.of(line.origin())));
+                direct.put(unknown.getLast(), line);
+              });
     }
   }
 
@@ -296,11 +340,9 @@ public final class VerifyTargets {
   }
 
   private void warnOfUnreadFiles(List<RequirementsInput> inputs, Listener listener) {
-    Set<Path> read =
-        inputs.stream()
-            .flatMap(input -> input.file().files().stream())
-            .map(Path::normalize)
-            .collect(Collectors.toSet());
+    inputs.stream()
+        .flatMap(input -> input.file().files().stream())
+        .forEach(file -> read.add(file.toAbsolutePath().normalize()));
     String unread =
         folders.stream()
             .flatMap(folder ->
@@ -310,7 +352,7 @@ public final class VerifyTargets {
                     ProjectFiles.inRequirementsFolder(folder)))
             .flatMap(List::stream)
             .map(Path::normalize)
-            .filter(file -> !read.contains(file))
+            .filter(file -> !read.contains(file.toAbsolutePath().normalize()))
             .distinct()
             .map(Path::toString)
             .collect(Collectors.joining(", "));
@@ -333,11 +375,18 @@ public final class VerifyTargets {
               odd.name().map(name -> Artifact.of(name, odd.version())).orElse(shown),
               Wording.oneLine(odd.problem()));
       case Target.Elsewhere other ->
-          VerificationResult.directReference(other.project(), other.version());
+          VerificationResult.directReference(other.project(), other.version(), other.whence());
       case Target.Url _, Target.ArchivePath _, Target.OwnProject _ ->
           target
               .name()
-              .map(name -> VerificationResult.directReference(name, Optional.empty()))
+              .map(name ->
+                  VerificationResult.directReference(
+                      name,
+                      Optional.empty(),
+                      new Whence(
+                          target instanceof Target.Url url
+                              ? url.uri().toString()
+                              : target.toString())))
               .orElseGet(
                   () -> VerificationResult.unknown(shown, "names no project; write NAME @ URL"));
     };

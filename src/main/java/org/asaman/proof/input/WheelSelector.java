@@ -5,6 +5,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
@@ -19,6 +20,7 @@ import org.asaman.engine.index.SdistFinder;
 import org.asaman.engine.python.Interpreter;
 import org.asaman.engine.store.Store;
 import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.Printable;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.requirements.Hash;
 import org.asaman.formats.requirements.LockedIndex;
@@ -62,12 +64,18 @@ public final class WheelSelector {
 
   /// The wheels of one dependency. If there are none and none is missing, an installer builds its
   /// source distribution.
+  ///
+  /// @param yanked the index's reason, by the name of the wheel
   public record Selected(
-      List<Original.Published> wheels, List<Coverage.LeftOut> leftOut, List<MissingFile> missing) {}
+      List<Original.Published> wheels,
+      List<Coverage.LeftOut> leftOut,
+      List<MissingFile> missing,
+      Map<String, String> yanked) {}
 
   /// Fails if the index contradicts the input, or lacks a release that no lock describes.
   public Selected select(Dependency dependency) {
     Release release = dependency.release();
+    index.refuseQuarantined(release.name());
     Optional<LockedIndex> elsewhere =
         dependency.index().filter(named -> !isConfigured(release.name(), named));
     List<DistributionFile> all = index.everywhere(release.name());
@@ -83,8 +91,10 @@ public final class WheelSelector {
                 .filter(file -> complete || file.has(dependency.hashes()))
                 .toList(),
             dependency);
-    List<DistributionFile> chosen = chosen(permitted);
-    if (complete && chosen.isEmpty() && files.stream().allMatch(DistributionFile::isWheel)) {
+    List<DistributionFile> taken = chosen(permitted);
+    List<DistributionFile> chosen =
+        taken.stream().filter(wheel -> MissingFile.isValidName(wheel.filename())).toList();
+    if (complete && taken.isEmpty() && files.stream().allMatch(DistributionFile::isWheel)) {
       List<Sdist> _ = new SdistFinder(index).pinned(release.name(), release.version(), List.of());
     }
     return new Selected(
@@ -100,7 +110,7 @@ public final class WheelSelector {
             .toList(),
         Stream.concat(
                 permitted.stream()
-                    .filter(wheel -> !chosen.contains(wheel))
+                    .filter(wheel -> !taken.contains(wheel))
                     .map(wheel ->
                         new Coverage.LeftOut(
                             names.isVariant(wheel.filename())
@@ -112,7 +122,23 @@ public final class WheelSelector {
                 Stream.concat(binding.leftOut(release), otherSources(chosen, files, dependency)))
             .distinct()
             .toList(),
-        binding.missing());
+        Stream.concat(
+                binding.missing().stream(),
+                taken.stream()
+                    .filter(wheel -> !chosen.contains(wheel))
+                    .map(wheel ->
+                        new MissingFile(
+                            wheel.filename(),
+                            List.of(new Hash("sha256", sha256(wheel))),
+                            Optional.empty())))
+            .toList(),
+        chosen.stream()
+            .filter(wheel -> wheel.yanked().isPresent())
+            .collect(
+                Collectors.toMap(
+                    DistributionFile::filename,
+                    wheel -> Printable.cut(wheel.yanked().orElseThrow(), 500),
+                    (first, _) -> first)));
   }
 
   /// An installer may build any permitted source distribution where no wheel fits.
@@ -232,14 +258,7 @@ public final class WheelSelector {
   }
 
   private static WheelName name(DistributionFile wheel) {
-    try {
-      return WheelName.parse(wheel.filename());
-    } catch (IllegalArgumentException e) {
-      throw new AsamanException(
-          new Problem.BadArchive(
-              wheel.filename(), "", "has an invalid name, but some installers take it"),
-          e);
-    }
+    return WheelName.parse(wheel.filename());
   }
 
   private String sha256(DistributionFile file) {

@@ -24,6 +24,7 @@ public enum Cause {
   OLD_PYTHON("its build tools need an older Python than those that were found"),
   BUILD_FAILS("the source distribution does not build here"),
   NOT_IN_INDEX("no configured index has a file that the input lists"),
+  QUARANTINED("the index has quarantined the project"),
   DIRECT_REFERENCE("it comes from a repository, a URL or a path"),
   NO_SDIST("there is no source distribution"),
   NO_WHEEL("no such wheel is published: pip builds it from the source distribution"),

@@ -3,6 +3,7 @@ package org.asaman.proof.model;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import org.asaman.formats.requirements.ProjectName;
 
 /// What a run was for, and what it did not verify.
 ///
@@ -33,7 +34,15 @@ public record Coverage(
   }
 
   /// A file or package that the input permits and that was not verified.
-  public record LeftOut(Reason reason, String name) {}
+  public record LeftOut(Reason reason, String name) {
+    /// The normalised name of its package.
+    public String project() {
+      return ProjectName.normalise(
+          name.replaceFirst("[^\\w.-].*", "")
+              .replaceFirst(
+                  name.endsWith(".whl") ? "-.*" : reason == Reason.SDIST ? "-[^-]*$" : "$", ""));
+    }
+  }
 
   /// Why something was left out.
   public enum Reason {

@@ -4,6 +4,7 @@ import java.util.List;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Printable;
 import org.asaman.formats.problem.Problem;
+import org.asaman.formats.problem.SetupException;
 import org.asaman.formats.requirements.Release;
 
 /// What a problem with one release means for its result.
@@ -14,7 +15,9 @@ public record Failure(Cause cause, boolean contradicts) {
   public static Failure of(Problem problem) {
     Cause cause =
         switch (problem) {
-          case Problem.NotFound _ -> Cause.NO_SDIST;
+          case Problem.NotFound missing ->
+              missing.what().equals(Problem.NotFound.SDIST) ? Cause.NO_SDIST : Cause.NOT_IN_INDEX;
+          case Problem.Quarantined _ -> Cause.QUARANTINED;
           case Problem.StaleLock _, Problem.BuildFailed _ -> Cause.BUILD_FAILS;
           case Problem.Unresolved unresolved ->
               unresolved.unreached() ? Cause.NO_ANSWER : Cause.NO_TOOLS;
@@ -35,6 +38,7 @@ public record Failure(Cause cause, boolean contradicts) {
   /// on.
   public static Problem problemOf(Release release, Throwable fault) {
     return switch (fault) {
+      case SetupException ofRun -> throw ofRun;
       case AsamanException known -> known.problem();
       case OutOfMemoryError _ -> Problem.tooLarge(release.subject());
       default ->

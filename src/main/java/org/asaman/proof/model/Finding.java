@@ -18,6 +18,7 @@ import org.asaman.proof.compare.Difference.Kind;
 /// @param made whether the rebuilt wheel has it
 /// @param differences between the published wheel (left) and the rebuilt one (right)
 /// @param code what `--machine-code` found
+/// @param identity empty for a harmless difference, and in what earlier versions stored
 public record Finding(
     Rule rule,
     Concern concern,
@@ -27,7 +28,8 @@ public record Finding(
     boolean made,
     List<Difference> differences,
     Optional<Excerpt> excerpt,
-    Optional<CodeReport> code) {
+    Optional<CodeReport> code,
+    Optional<Identity> identity) {
   /// What makes a wheel differ comes first, by what it can do. A changed line is easier to miss
   /// than an added file, so it comes before.
   public static final Comparator<Finding> WORST_FIRST =
@@ -46,7 +48,16 @@ public record Finding(
       boolean made,
       List<Difference> differences) {
     this(
-        rule, concern, member, fact, hosted, made, differences, Optional.empty(), Optional.empty());
+        rule,
+        concern,
+        member,
+        fact,
+        hosted,
+        made,
+        differences,
+        Optional.empty(),
+        Optional.empty(),
+        Optional.empty());
   }
 
   public Finding(
@@ -66,7 +77,8 @@ public record Finding(
 
   /// The same about an inert file. It fails only a strict check.
   public Finding asNote() {
-    return new Finding(rule, Concern.INERT, member, fact, hosted, made, differences, excerpt, code);
+    return new Finding(
+        rule, Concern.INERT, member, fact, hosted, made, differences, excerpt, code, identity);
   }
 
   public boolean isNote() {
@@ -87,14 +99,39 @@ public record Finding(
                     one.made,
                     one.differences,
                     one.excerpt,
-                    one.code)
+                    one.code,
+                    one.identity)
                 : one)
         .sorted(WORST_FIRST)
         .toList();
   }
 
+  public Finding identified(Identity by) {
+    return identified(Optional.of(by));
+  }
+
+  public Finding identified(Optional<Identity> by) {
+    return new Finding(rule, concern, member, fact, hosted, made, differences, excerpt, code, by);
+  }
+
+  /// The same file, compared with another.
+  public Finding against(Rule other, Optional<String> line, List<Difference> lines) {
+    return new Finding(
+        other,
+        isNote() ? concern : other.concern(),
+        member,
+        line,
+        hosted,
+        made,
+        lines,
+        Optional.empty(),
+        code,
+        identity);
+  }
+
   public Finding showing(Optional<Excerpt> text) {
-    return new Finding(rule, concern, member, fact, hosted, made, differences, text, code);
+    return new Finding(
+        rule, concern, member, fact, hosted, made, differences, text, code, identity);
   }
 
   /// Adds what the comparison of functions found.
@@ -108,7 +145,8 @@ public record Finding(
         made,
         Stream.concat(listings.stream(), differences.stream()).toList(),
         excerpt,
-        Optional.of(report));
+        Optional.of(report),
+        identity);
   }
 
   /// Whether both wheels have the file, with machine code that is not proven equivalent.
@@ -142,6 +180,7 @@ public record Finding(
   public boolean changesLines() {
     return rule == Rule.CHANGED_FILE
         || rule == Rule.CHANGED_SINCE_COMMIT
+        || rule == Rule.CHANGED_SINCE_ACCEPTED
         || rule == Rule.INSTALLED_CHANGED;
   }
 

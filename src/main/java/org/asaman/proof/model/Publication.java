@@ -1,11 +1,26 @@
 package org.asaman.proof.model;
 
 import java.time.Instant;
+import java.util.List;
 import java.util.Optional;
+import org.asaman.formats.requirements.Version;
 
-/// What the index says of a wheel.
+/// What the index says of a wheel, and of the releases before it.
+///
+/// @param yanked the index's reason, which may be empty
+/// @param earlierSdist of a release without a source distribution: the last one that had one
+/// @param news what it can do that the release before `--since` could not
 public record Publication(
-    Status status, Optional<Publisher> publisher, Optional<Instant> uploaded) {
+    Status status,
+    Optional<Publisher> publisher,
+    Optional<Instant> uploaded,
+    Optional<String> yanked,
+    Optional<Version> earlierSdist,
+    List<Finding> news) {
+  public Publication(Status status, Optional<Publisher> publisher, Optional<Instant> uploaded) {
+    this(status, publisher, uploaded, Optional.empty(), Optional.empty(), List.of());
+  }
+
   public static final Publication NOT_ASKED =
       new Publication(Status.NOT_ASKED, Optional.empty(), Optional.empty());
 
@@ -20,7 +35,15 @@ public record Publication(
   }
 
   public Publication with(Status other) {
-    return new Publication(other, publisher, uploaded);
+    return new Publication(other, publisher, uploaded, yanked, earlierSdist, news);
+  }
+
+  public Publication with(Optional<String> reason, List<Finding> abilities) {
+    return new Publication(status, publisher, uploaded, reason, earlierSdist, abilities);
+  }
+
+  public Publication after(Optional<Version> sdist) {
+    return new Publication(status, publisher, uploaded, yanked, sdist, news);
   }
 
   /// The remark on a wheel that is not the index's.

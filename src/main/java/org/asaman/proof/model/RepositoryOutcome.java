@@ -188,10 +188,10 @@ public record RepositoryOutcome(
         compared);
   }
 
-  public RepositoryOutcome without(Predicate<Finding> accepted) {
+  public RepositoryOutcome without(Predicate<Finding> accepted, Predicate<Obstacle> settled) {
     return new RepositoryOutcome(
         source,
-        obstacles,
+        obstacles.stream().filter(settled.negate()).toList(),
         findings.stream().filter(accepted.negate()).toList(),
         unchecked.stream().filter(accepted.negate()).toList(),
         inert,

@@ -134,6 +134,8 @@ public final class ResultText {
           "is not in the commit"
               + (member.role() == FileRole.STARTUP ? ", and runs whenever Python starts" : "");
       case CHANGED_SINCE_COMMIT -> change(member, "the commit");
+      case CHANGED_SINCE_ACCEPTED -> change(member, "the accepted file");
+      case NEW_IN_UPDATE -> member.fact().orElse("");
       case ONLY_IN_COMMIT -> "is missing, but the commit has it";
       case NOT_DECLARED_IN_COMMIT -> "differs from what the commit declares" + detail(member);
       case NOT_CHECKED -> "could not be checked" + detail(member);

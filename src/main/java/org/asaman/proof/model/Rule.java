@@ -51,6 +51,9 @@ public enum Rule {
   NOT_IN_COMMIT(Concern.NOT_IN_SDIST),
   CHANGED_SINCE_COMMIT(Concern.OTHER_CODE),
   ONLY_IN_COMMIT(Concern.LESS),
+  CHANGED_SINCE_ACCEPTED(Concern.OTHER_CODE),
+  /// The fact says what the release before could not do.
+  NEW_IN_UPDATE(Concern.ENTRY_POINTS),
   /// The fact is the requirement, entry point or path.
   NOT_DECLARED_IN_COMMIT(Concern.REQUIREMENTS),
   /// The fact is the cause.

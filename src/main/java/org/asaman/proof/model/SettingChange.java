@@ -12,6 +12,7 @@ public record SettingChange(Kind kind, String file, String subject, String befor
   /// What changed.
   public enum Kind {
     EXCEPTION("new exception"),
+    ACCEPTED("newly accepted for"),
     REQUIRE("weaker require"),
     STRICT_OFF("strict turned off"),
     ALL_GROUPS("all-groups turned off"),

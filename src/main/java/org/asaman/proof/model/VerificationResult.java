@@ -2,10 +2,12 @@ package org.asaman.proof.model;
 
 import java.util.List;
 import java.util.Optional;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.asaman.formats.requirements.Origin;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Version;
+import org.asaman.formats.requirements.Whence;
 
 /// All that the checks found out about one wheel. Whether that is good enough is for the policy to
 /// say.
@@ -79,6 +81,40 @@ public record VerificationResult(
         .toList();
   }
 
+  /// The same with each finding exchanged for another about the same file.
+  public VerificationResult replacing(UnaryOperator<Finding> change) {
+    UnaryOperator<List<Finding>> all = findings -> findings.stream().map(change).toList();
+    return new VerificationResult(
+        artifact,
+        new RebuildOutcome(
+            rebuild.result(),
+            rebuild.summary(),
+            rebuild.timesCopied(),
+            rebuild.causes(),
+            rebuild.remarks(),
+            all.apply(rebuild.findings())),
+        attempt,
+        publication,
+        votes,
+        listedAt,
+        contents.map(one ->
+            new ContentOutcome(
+                all.apply(one.findings()),
+                one.notes(),
+                one.origins(),
+                one.hasMachineCode(),
+                one.openPlan())),
+        repository.map(one ->
+            new RepositoryOutcome(
+                one.source(),
+                one.obstacles(),
+                all.apply(one.findings()),
+                one.unchecked(),
+                one.inert(),
+                one.notes(),
+                one.compared())));
+  }
+
   /// The same with every note as a finding.
   public VerificationResult strictly() {
     return new VerificationResult(
@@ -135,7 +171,8 @@ public record VerificationResult(
   }
 
   /// The result of a dependency from a repository, a URL or a path.
-  public static VerificationResult directReference(ProjectName name, Optional<Version> version) {
+  public static VerificationResult directReference(
+      ProjectName name, Optional<Version> version, Whence whence) {
     return of(
         Artifact.of(name, version),
         new RebuildOutcome(
@@ -143,7 +180,7 @@ public record VerificationResult(
             "does not come from an index",
             false,
             List.of(Cause.DIRECT_REFERENCE),
-            List.of(),
+            Stream.of(whence.address()).filter(address -> !address.isEmpty()).toList(),
             List.of()));
   }
 

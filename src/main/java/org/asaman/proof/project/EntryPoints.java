@@ -74,7 +74,7 @@ public record EntryPoints(Map<String, Map<String, String>> groups) {
   }
 
   /// Reads a text of the settings as loosely as setuptools does.
-  static Stream<String> lines(String text) {
+  public static Stream<String> lines(String text) {
     Stream.Builder<String> all = Stream.builder();
     String group = "";
     for (String line :

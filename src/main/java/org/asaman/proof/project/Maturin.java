@@ -84,11 +84,13 @@ final class Maturin implements Backend {
         .forEach(path -> {
           // Only newer versions take the folder of Python's sources off an included file.
           String inner = ProjectFolder.inside(root, path);
-          // Some leave out the files of the top folder, such as `rust-toolchain.toml`.
+          // Some leave out the files of the top folder, and all that are outside that of Python.
           plan.install(
               inner,
               path,
-              inner.equals(path) && path.contains("/") ? Plan.Need.ALWAYS : Plan.Need.OPTIONAL);
+              FilePaths.normal(root).isEmpty() && path.contains("/")
+                  ? Plan.Need.ALWAYS
+                  : Plan.Need.OPTIONAL);
           plan.install(path, path, Plan.Need.OPTIONAL);
         });
     build.copy(settings.textIfAny("data").orElse(module + ".data"), ".data", _ -> true);

@@ -132,6 +132,22 @@ public record Requires(
     return comparisons().filter(one -> variable(one).equals("extra")).map(Requires::literal);
   }
 
+  /// Whether some installation without extras may need it.
+  public boolean mayApplyWithoutExtras() {
+    return markers.stream().allMatch(Requires::mayHoldWithoutExtras);
+  }
+
+  private static boolean mayHoldWithoutExtras(Marker marker) {
+    return switch (marker) {
+      case Marker.Comparison one ->
+          !variable(one).equals("extra") || !one.operator().equals("==") || literal(one).isEmpty();
+      case Marker.Sequence(List<Marker> parts, List<String> words) ->
+          words.contains("or")
+              ? parts.stream().anyMatch(Requires::mayHoldWithoutExtras)
+              : parts.stream().allMatch(Requires::mayHoldWithoutExtras);
+    };
+  }
+
   boolean isReadable() {
     return !versions.isEmpty();
   }

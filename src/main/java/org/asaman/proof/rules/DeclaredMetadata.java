@@ -8,6 +8,7 @@ import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.asaman.formats.digest.Digest;
 import org.asaman.formats.requirements.MetadataHeaders;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.SpecifierSet;
@@ -42,6 +43,32 @@ final class DeclaredMetadata {
 
   static boolean hasEntryPoints(Sides sides, String path) {
     return entryPoints(sides, path).filter(Mismatch::isEmpty).isPresent();
+  }
+
+  /// The digest of the lines that differ, which outlasts the version in the file. Empty for any
+  /// other file, and where installers may read more in it.
+  static Optional<String> digest(Sides sides, String path) {
+    Optional<byte[]> content =
+        InfoFiles.name(sides, path).isEmpty()
+            ? Optional.empty()
+            : InfoFiles.content(sides.found, path);
+    return content
+        .flatMap(bytes ->
+            path.endsWith("/entry_points.txt")
+                ? EntryPoints.parse(bytes).flatMap(_ -> entryPoints(sides, path))
+                : requirements(sides, path)
+                    .filter(_ ->
+                        path.endsWith("/requires.txt")
+                            || CoreMetadata.parse(bytes).readings().size() == 1))
+        .filter(mismatch -> !mismatch.isEmpty())
+        .map(mismatch ->
+            Digest.ofUtf8(
+                    Stream.concat(
+                            mismatch.added().stream().map("+"::concat),
+                            mismatch.dropped().stream().map("-"::concat))
+                        .sorted()
+                        .collect(Collectors.joining("\0")))
+                .hash());
   }
 
   private static Metadata declared(Sides sides) {

@@ -8,14 +8,18 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Function;
+import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.Printable;
 import org.asaman.proof.compare.Difference;
 import org.asaman.proof.compare.TextLines;
 import org.asaman.proof.model.Finding;
+import org.asaman.proof.model.Identity;
 import org.asaman.proof.model.Rule;
 import org.asaman.proof.tree.CommitFiles;
+import org.asaman.proof.tree.FileTree;
 import org.asaman.proof.tree.Fingerprint;
 
 /// Collects what no rule explains at the links that need no build. A later entry for a file
@@ -32,7 +36,10 @@ public final class Ledger {
   }
 
   public void add(Finding finding) {
-    findings.put(finding.member(), finding);
+    findings.merge(
+        finding.member(),
+        finding,
+        (old, next) -> next.identified(next.identity().or(old::identity)));
   }
 
   public void missing(Rule rule, String path) {
@@ -51,6 +58,28 @@ public final class Ledger {
   public void noteIfInert(Sides sides, String path, String member) {
     findings.computeIfPresent(
         member, (_, finding) -> InertFile.is(sides, path) ? finding.asNote() : finding);
+  }
+
+  /// Gives their digests to the findings that have none.
+  public void identify(UnaryOperator<Finding> identifier) {
+    findings.replaceAll(
+        (_, finding) -> finding.identity().isPresent() ? finding : identifier.apply(finding));
+  }
+
+  /// Where the content is not what is wrong with a file, the digest covers the finding too.
+  public static Finding identify(
+      Finding finding, FileTree release, String path, Optional<Fingerprint> source) {
+    String own =
+        release.has(finding.member()) ? release.fingerprint(finding.member()).sha256() : "";
+    boolean byContent =
+        !Set.of(Rule.LINK, Rule.FILE_TYPE, Rule.NOT_DECLARED_IN_COMMIT).contains(finding.rule());
+    return finding.identified(
+        new Identity(
+            path,
+            byContent
+                ? own
+                : Digest.ofUtf8(own + finding.rule() + finding.fact().orElse("")).hash(),
+            source.map(Fingerprint::sha256).orElse("")));
   }
 
   /// Findings and notes, the worst first.

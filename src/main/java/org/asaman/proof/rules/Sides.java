@@ -15,6 +15,8 @@ import org.asaman.engine.index.Lazy;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.wheel.WheelName;
+import org.asaman.proof.model.Finding;
+import org.asaman.proof.model.Identity;
 import org.asaman.proof.project.EggInfo;
 import org.asaman.proof.project.Plan;
 import org.asaman.proof.project.Project;
@@ -179,6 +181,17 @@ public final class Sides {
   public Optional<String> source(String path) {
     return (link == Link.SOURCE ? Optional.of(path) : project().plan().source(path))
         .filter(project().files()::has);
+  }
+
+  /// Gives a finding the digests by which a user can accept it.
+  ///
+  /// @param release has the finding's member, unless that is missing
+  public Finding identify(Finding finding, FileTree release, String path) {
+    FileTree files = project().files();
+    return DeclaredMetadata.digest(this, path)
+        .map(lines -> finding.identified(new Identity(path, lines, "")))
+        .orElseGet(
+            () -> Ledger.identify(finding, release, path, source(path).map(files::fingerprint)));
   }
 
   boolean foundIs(String path, Predicate<byte[]> test) {

@@ -6,6 +6,7 @@ import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.requirements.Hash;
 import org.asaman.formats.requirements.Release;
 import org.asaman.proof.check.rebuild.Reproducer;
+import org.asaman.proof.model.Cause;
 import org.asaman.proof.model.ContentOutcome;
 import org.asaman.proof.model.Failure;
 import org.asaman.proof.model.Original;
@@ -48,6 +49,17 @@ record CheckSequence(
     } catch (RuntimeException | StackOverflowError e) {
       result = quick.failed(wheel, Failure.problemOf(wheel.release(), e));
     }
+    if (result.rebuild().causes().contains(Cause.NO_SDIST)) {
+      try {
+        result =
+            result.with(
+                result
+                    .publication()
+                    .after(rebuilds.reproducer().hostedWheels().lastSdistBefore(wheel.release())));
+      } catch (AsamanException e) {
+        result = quick.failed(wheel, e.problem());
+      }
+    }
     return withCommit(result, wheel);
   }
 
@@ -74,7 +86,8 @@ record CheckSequence(
   /// An earlier or trusted rebuild decides if it found a difference, or passes where the comparison
   /// does not.
   private VerificationResult withKnownRebuild(Original wheel, VerificationResult compared) {
-    boolean passes = policy.decide(compared) instanceof Decision.Passes;
+    Decision decision = policy.decide(compared);
+    boolean passes = decision instanceof Decision.Passes || decision instanceof Decision.Settled;
     return rebuilds
         .known(wheel)
         .filter(_ -> !compared.isAltered())

@@ -51,7 +51,7 @@ record ContentCache(Store store, String program) {
     return Digest.ofUtf8(
         String.join(
             "\n",
-            "contents and notes by rules " + Verifier.RULES,
+            "contents by rules " + Verifier.RULES,
             program,
             wheel.filename(),
             wheel.sha256(),

@@ -10,6 +10,9 @@ public sealed interface Decision {
   /// An exception in the settings accepts it.
   record Allowed(VerifyConfig.Allowed exception) implements Decision {}
 
+  /// The project has accepted all that was found.
+  record Settled() implements Decision {}
+
   /// The release has no wheel, so the installer builds the source itself.
   record NotCounted() implements Decision {}
 

@@ -36,7 +36,8 @@ record InstalledCheck(
             .stream()
             .toList(),
         List.of(),
-        selected.missing());
+        selected.missing(),
+        selected.yanked());
   }
 
   private Path file(Original.Published wheel) {

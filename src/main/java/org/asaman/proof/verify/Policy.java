@@ -2,6 +2,7 @@ package org.asaman.proof.verify;
 
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.asaman.formats.config.VerifyConfig;
 import org.asaman.formats.requirements.ProjectName;
@@ -20,6 +21,10 @@ import org.asaman.proof.model.Votes;
 ///
 /// @param require the worst result that passes
 public record Policy(Result require, VerifyConfig config) {
+  /// These are faults of the run, or files that the index has withdrawn.
+  private static final Set<Cause> NEVER_ACCEPTED =
+      Set.of(Cause.NO_ANSWER, Cause.NOT_IN_INDEX, Cause.OLD_PYTHON);
+
   /// The policy of the settings; a `require` from the command line overrides theirs.
   public static Policy of(Optional<String> require, VerifyConfig config) {
     return new Policy(require.or(config::require).map(Result::of).orElse(Result.COMPILED), config);
@@ -47,7 +52,26 @@ public record Policy(Result require, VerifyConfig config) {
   /// Decides on the wheel and on its repository.
   public Verification.Entry entry(VerificationResult result) {
     VerificationResult wheel = view(result);
-    return new Verification.Entry(wheel, decide(wheel), decideRepository(wheel));
+    Decision plain = byExceptions(wheel);
+    boolean acceptable =
+        plain.equals(new Decision.Fails(true))
+            && wheel.rebuild().causes().stream().noneMatch(NEVER_ACCEPTED::contains);
+    Review review =
+        plain.isFailure() && !acceptable
+            ? Review.NONE
+            : Review.of(
+                wheel,
+                Stream.of(
+                        acceptable ? Objection.ofWheel(wheel, require) : List.<Objection>of(),
+                        config.strict() ? Objection.ofUpdate(wheel) : List.<Objection>of())
+                    .flatMap(List::stream)
+                    .toList(),
+                config.accepted());
+    Decision decision =
+        review.isSettled()
+            ? new Decision.Settled()
+            : review.open().isEmpty() ? plain : new Decision.Fails(true);
+    return new Verification.Entry(wheel, decision, review, decideRepository(wheel));
   }
 
   private Optional<RepositoryDecision> decideRepository(VerificationResult wheel) {
@@ -58,7 +82,7 @@ public record Policy(Result require, VerifyConfig config) {
             wheel
                 .artifact()
                 .release()
-                .map(release -> RepositoryDecision.of(release, outcome, config)));
+                .map(release -> RepositoryDecision.of(wheel, release, outcome, config)));
   }
 
   /// A wheel without a source distribution that the commit explains ranks like a traced one.
@@ -76,8 +100,14 @@ public record Policy(Result require, VerifyConfig config) {
   }
 
   /// Decides on the link between the wheel and its source alone.
-  public Decision decide(VerificationResult checked) {
-    VerificationResult wheel = view(checked);
+  public Decision decide(VerificationResult wheel) {
+    return entry(wheel).decision();
+  }
+
+  private Decision byExceptions(VerificationResult wheel) {
+    if (wheel.rebuild().causes().contains(Cause.QUARANTINED)) {
+      return new Decision.Fails(false);
+    }
     if (passesByCommit(wheel)) {
       return new Decision.Passes();
     }

@@ -3,7 +3,10 @@ package org.asaman.proof.verify;
 import static org.asaman.formats.problem.AsamanException.refuseIf;
 
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.stream.Stream;
 import org.asaman.engine.build.Parallel;
 import org.asaman.engine.build.RecipeBuilds;
@@ -14,7 +17,9 @@ import org.asaman.engine.service.BuildService;
 import org.asaman.engine.service.RequirementsInput;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
+import org.asaman.formats.requirements.Release;
 import org.asaman.proof.check.installed.InstalledFiles;
+import org.asaman.proof.check.update.UpdateCheck;
 import org.asaman.proof.evidence.Witnesses;
 import org.asaman.proof.input.HostedWheels;
 import org.asaman.proof.input.InputCoverage;
@@ -22,11 +27,14 @@ import org.asaman.proof.input.VerifyTargets;
 import org.asaman.proof.input.WheelSelector;
 import org.asaman.proof.model.Coverage;
 import org.asaman.proof.model.Dependency;
+import org.asaman.proof.model.Finding;
 import org.asaman.proof.model.Original;
 import org.asaman.proof.model.VerificationResult;
 
 /// Verifies the published wheels of one run: selects them, then checks each release.
 final class PublishedRun {
+  private static final int COMPARISONS_AT_ONCE = 2;
+
   private final VerifyTargets targets;
   private final VerifyOptions options;
   private final WheelSelector selector;
@@ -55,6 +63,7 @@ final class PublishedRun {
     this.selections =
         new SelectionCache(
             hosted.store(),
+            hosted.index(),
             selector,
             List.of(
                     options.program(),
@@ -79,6 +88,9 @@ final class PublishedRun {
           .narrowTo(
               Stream.of(
                       targets.dependencies.stream().map(Dependency::release),
+                      targets.dependencies.stream()
+                          .flatMap(one -> before(one.release()).stream())
+                          .map(Dependency::release),
                       targets.originals.stream().map(Original::release),
                       targets.environments.stream().flatMap(one -> one.releases(false).stream()))
                   .flatMap(some -> some)
@@ -100,7 +112,7 @@ final class PublishedRun {
             listener.on(
                 new Event.Finished(plan.release().subject(), Event.Outcome.CACHED, "unchanged")));
     plans.removeIf(ReleasePlan::isEmpty);
-    List<VerificationResult> results = new ArrayList<>(check(plans, listener));
+    List<VerificationResult> results = new ArrayList<>(withNews(plans, check(plans, listener)));
     for (InstalledFiles environment : targets.environments) {
       InstalledCheck installed = new InstalledCheck(environment, hosted, python, listener);
       List<ReleasePlan> own =
@@ -113,7 +125,44 @@ final class PublishedRun {
       results.addAll(installed.check(check(own, rebuilding(listener))));
     }
     checks.rebuilds().witnesses().filter(_ -> releases > 0).ifPresent(Witnesses::warnOfUseless);
-    return results;
+    selections.warning().ifPresent(listener::on);
+    return results.stream().map(new SinceAccepted(hosted, options.policy())::applyTo).toList();
+  }
+
+  private Optional<Dependency> before(Release release) {
+    return targets.diff().flatMap(diff -> diff.before(release));
+  }
+
+  /// Adds what each wheel of an update can do that the release before could not.
+  private List<VerificationResult> withNews(
+      List<ReleasePlan> plans, List<VerificationResult> results) throws InterruptedException {
+    if (targets.diff().isEmpty()) {
+      return results;
+    }
+    Map<String, Original.Published> wheels = new HashMap<>();
+    plans.stream()
+        .flatMap(plan -> plan.wheels().stream())
+        .forEach(wheel -> {
+          if (wheel instanceof Original.Published published) {
+            wheels.put(published.sha256(), published);
+          }
+        });
+    return Parallel.build(
+        COMPARISONS_AT_ONCE,
+        results,
+        result -> {
+          Original.Published wheel = wheels.get(result.artifact().sha256());
+          List<Finding> news =
+              wheel == null || result.isAltered()
+                  ? List.of()
+                  : before(wheel.release())
+                      .map(old ->
+                          new UpdateCheck(hosted)
+                              .compare(wheel, old.release(), () -> selections.select(old).wheels()))
+                      .orElse(List.of());
+          Heap.trim();
+          return result.with(result.publication().with(result.publication().yanked(), news));
+        });
   }
 
   /// Complete once [#run] has returned.

@@ -75,7 +75,9 @@ record ReleaseChecks(
     plan.wheels().stream()
         .filter(wheel -> checks.rebuilds().cache().latest(wheel).isEmpty())
         .flatMap(wheel -> Stream.ofNullable(compared.get(wheel)))
-        .filter(result -> options.policy().decide(result).isFailure())
+        .map(options.policy()::entry)
+        .filter(entry -> entry.decision().isFailure() && entry.review().accepted().isEmpty())
+        .map(Verification.Entry::wheel)
         .flatMap(result -> result.quick().stream())
         .filter(outcome -> !outcome.isTraced())
         .findFirst()
@@ -105,7 +107,17 @@ record ReleaseChecks(
               siblings));
     }
     listener.on(finished(plan.release().subject(), results));
-    return results.stream().map(result -> result.at(plan.listedAt())).toList();
+    return results.stream()
+        .map(result ->
+            result
+                .at(plan.listedAt())
+                .with(
+                    result
+                        .publication()
+                        .with(
+                            Optional.ofNullable(plan.yanked().get(result.artifact().filename())),
+                            List.of())))
+        .toList();
   }
 
   private static Event finished(String subject, List<VerificationResult> results) {

@@ -2,6 +2,7 @@ package org.asaman.proof.verify;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -29,10 +30,17 @@ record ReleasePlan(
     List<VerificationResult> settled,
     List<Coverage.LeftOut> leftOut,
     Optional<Origin> listedAt,
-    List<Hash> hashes) {
+    List<Hash> hashes,
+    Map<String, String> yanked) {
   static ReleasePlan of(Original wheel) {
     return new ReleasePlan(
-        wheel.release(), List.of(wheel), List.of(), List.of(), Optional.empty(), List.of());
+        wheel.release(),
+        List.of(wheel),
+        List.of(),
+        List.of(),
+        Optional.empty(),
+        List.of(),
+        Map.of());
   }
 
   static ReleasePlan of(
@@ -50,7 +58,8 @@ record ReleasePlan(
           settled,
           selected.leftOut(),
           dependency.listedAt(),
-          dependency.hashes());
+          dependency.hashes(),
+          selected.yanked());
     } catch (AsamanException e) {
       return new ReleasePlan(
           release,
@@ -58,7 +67,8 @@ record ReleasePlan(
           List.of(Failure.of(e.problem()).resultOf(release, Wording.lines(e.problem()))),
           List.of(),
           dependency.listedAt(),
-          dependency.hashes());
+          dependency.hashes(),
+          Map.of());
     }
   }
 
@@ -83,7 +93,7 @@ record ReleasePlan(
         fresh.add(wheel);
       }
     }
-    return new ReleasePlan(release, fresh, settled, skipped, listedAt, hashes);
+    return new ReleasePlan(release, fresh, settled, skipped, listedAt, hashes, yanked);
   }
 
   boolean isEmpty() {
@@ -92,6 +102,12 @@ record ReleasePlan(
 
   ReleasePlan only(Predicate<Original> wanted) {
     return new ReleasePlan(
-        release, wheels.stream().filter(wanted).toList(), settled, leftOut, listedAt, hashes);
+        release,
+        wheels.stream().filter(wanted).toList(),
+        settled,
+        leftOut,
+        listedAt,
+        hashes,
+        yanked);
   }
 }

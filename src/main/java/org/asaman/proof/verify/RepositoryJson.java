@@ -70,12 +70,13 @@ public record RepositoryJson(
                 file ->
                     ResultJson.Member.of(
                         new Finding(
-                            file.rule(),
-                            file.member(),
-                            file.fact(),
-                            file.hosted(),
-                            file.made(),
-                            List.of()))));
+                                file.rule(),
+                                file.member(),
+                                file.fact(),
+                                file.hosted(),
+                                file.made(),
+                                List.of())
+                            .identified(file.identity()))));
   }
 
   public static RepositoryOutcome read(String text) {

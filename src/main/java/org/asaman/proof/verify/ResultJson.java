@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.asaman.formats.requirements.Origin;
+import org.asaman.formats.requirements.Version;
 import org.asaman.proof.compare.CodeReport;
 import org.asaman.proof.compare.Difference;
 import org.asaman.proof.model.Artifact;
@@ -17,6 +18,7 @@ import org.asaman.proof.model.ContentOutcome;
 import org.asaman.proof.model.Excerpt;
 import org.asaman.proof.model.FileOrigin;
 import org.asaman.proof.model.Finding;
+import org.asaman.proof.model.Identity;
 import org.asaman.proof.model.Preview;
 import org.asaman.proof.model.Publication;
 import org.asaman.proof.model.Publisher;
@@ -61,7 +63,10 @@ public record ResultJson(
     @JsonInclude(JsonInclude.Include.NON_ABSENT) @JsonProperty("listed-at")
         Optional<Origin> listedAt,
     @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Contents> contents,
-    @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<RepositoryJson> repository) {
+    @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<RepositoryJson> repository,
+    @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<String> yanked,
+    @JsonInclude(JsonInclude.Include.NON_ABSENT) @JsonProperty("earlier-sdist")
+        Optional<String> earlierSdist) {
   private static final JsonMapper JSON =
       JsonMapper.builder()
           .disable(MapperFeature.SORT_PROPERTIES_ALPHABETICALLY)
@@ -81,8 +86,9 @@ public record ResultJson(
       boolean hosted,
       boolean made,
       @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Excerpt> excerpt,
-      @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<CodeReport> code) {
-    static Member of(Finding finding) {
+      @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<CodeReport> code,
+      @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Identity> identity) {
+    public static Member of(Finding finding) {
       return new Member(
           finding.member(),
           finding.concern(),
@@ -97,7 +103,8 @@ public record ResultJson(
           finding.hosted(),
           finding.made(),
           finding.excerpt(),
-          finding.code());
+          finding.code(),
+          finding.identity());
     }
 
     Finding finding() {
@@ -114,7 +121,8 @@ public record ResultJson(
                       member, one.kind(), one.place(), one.hosted(), one.made(), one.lines()))
               .toList(),
           excerpt,
-          code);
+          code,
+          identity);
     }
   }
 
@@ -180,7 +188,9 @@ public record ResultJson(
         wheel.votes(),
         wheel.listedAt(),
         wheel.contents().map(Contents::of),
-        wheel.repository().map(RepositoryJson::of));
+        wheel.repository().map(RepositoryJson::of),
+        publication.yanked(),
+        publication.earlierSdist().map(Version::toString));
   }
 
   public static String write(VerificationResult wheel) {
@@ -212,7 +222,10 @@ public record ResultJson(
                 .map(same -> same ? Publication.Status.PUBLISHED : Publication.Status.ALTERED)
                 .orElse(Publication.Status.NOT_ASKED),
             publisher,
-            uploaded),
+            uploaded,
+            yanked,
+            earlierSdist.flatMap(Version::tryParse),
+            List.of()),
         votes,
         listedAt,
         contents.map(Contents::outcome),

@@ -4,6 +4,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
+import org.asaman.formats.config.Accepted;
 import org.asaman.formats.config.VerifyConfig;
 import org.asaman.proof.model.Coverage;
 import org.asaman.proof.model.VerificationResult;
@@ -16,9 +17,17 @@ public record Verification(List<Entry> entries, Coverage coverage, List<StaleExc
 
   /// One result with the decisions on the wheel and on its repository.
   public record Entry(
-      VerificationResult wheel, Decision decision, Optional<RepositoryDecision> repository) {
+      VerificationResult wheel,
+      Decision decision,
+      Review review,
+      Optional<RepositoryDecision> repository) {
     public Entry(VerificationResult wheel, Decision decision) {
-      this(wheel, decision, Optional.empty());
+      this(wheel, decision, Review.NONE, Optional.empty());
+    }
+
+    /// Those of the wheel and of its repository.
+    public Stream<Review> reviews() {
+      return Stream.concat(Stream.of(review), repository.stream().map(RepositoryDecision::review));
     }
 
     /// The worse of the two decisions.
@@ -63,6 +72,15 @@ public record Verification(List<Entry> entries, Coverage coverage, List<StaleExc
   /// The exceptions that accept a result, each once.
   public List<VerifyConfig.Allowed> exceptions() {
     return entries.stream().flatMap(Entry::exceptions).distinct().toList();
+  }
+
+  /// The decisions that accept something in this run.
+  public List<Accepted> accepted() {
+    return entries.stream()
+        .flatMap(Entry::reviews)
+        .flatMap(review -> review.accepted().values().stream())
+        .distinct()
+        .toList();
   }
 
   /// Notes the exceptions of the settings that no longer apply.

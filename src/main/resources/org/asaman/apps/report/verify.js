@@ -3,7 +3,17 @@
 /** Whether the result rests on the comparison without a build alone. */
 const isQuick = (wheel) => Boolean(wheel.contents) && wheel.causes.includes("not-run");
 const outcome = (wheel) => (isQuick(wheel) ? wheel.contents : wheel);
-const findings = (wheel) => (wheel.contents && outcome(wheel).result === "unknown" ? wheel.contents : outcome(wheel)).members;
+const allFindings = (wheel) => (wheel.contents && outcome(wheel).result === "unknown" ? wheel.contents : outcome(wheel)).members;
+
+/** The findings that the project has not accepted. */
+function unaccepted(wheel, all, checks) {
+  const accepted = new Set(wheel.accepted?.filter((each) => checks.includes(each.check)).map((each) => each.member));
+  return all.filter((each) => !accepted.has(each.member));
+}
+
+const findings = (wheel) => unaccepted(wheel, allFindings(wheel), ["quick", "rebuild"]);
+const restated = (wheel, open, summary) => (wheel.accepted?.length > 0 && open.length > 0 ? `${open[0].member} ${open[0].what}` : summary);
+const reasons = (wheel) => [...new Set([wheel.exception, ...(wheel.accepted ?? [])].filter(Boolean).map((each) => each.reason))].join("; ");
 const hasUncheckedCode = (wheel) => isQuick(wheel) && wheel.contents.origins.some((origin) => origin.kind === "machine-code");
 const listedAt = ({ "listed-at": at }) => at && code(at.line > 0 ? `${at.file}:${at.line}` : at.file);
 
@@ -62,12 +72,12 @@ const noteItem = (note) => make("li", note.member, make("span.none", " ", note.w
 
 const repositoryBadge = ({ result }) =>
   badge({ verified: "match", differs: "differs" }[result] ?? "unknown", `repository ${result}`);
-const repositoryFiles = (repository) => [...repository.members, ...repository.unchecked];
+const repositoryFiles = (wheel) => unaccepted(wheel, [...wheel.repository.members, ...wheel.repository.unchecked], ["repository"]);
 
-const repositoryReason = ({ repository }) => repository && repository.result !== "verified" &&
-  [make("p", repositoryBadge(repository), " ", repository.summary), repositoryFiles(repository).slice(0, 1).map(preview)];
+const repositoryReason = (wheel, repository = wheel.repository) => repository && repository.result !== "verified" &&
+  [make("p", repositoryBadge(repository), " ", restated(wheel, repositoryFiles(wheel), repository.summary)), repositoryFiles(wheel).slice(0, 1).map(preview)];
 
-const repositorySection = ({ repository }) => repository &&
+const repositorySection = (wheel, repository = wheel.repository) => repository &&
   block(["Repository", "- is the published file, + the commit."],
     make("p", repositoryBadge(repository), " ", repository.summary),
     facts(
@@ -78,21 +88,16 @@ const repositorySection = ({ repository }) => repository &&
       ["Branch", code(repository.branch)],
       ["Folder", code(repository.folder)],
       ["Compared", code(repository.compared?.filename)]),
-    some(repositoryFiles(repository), 50, "div", fileFinding),
+    some(repositoryFiles(wheel), 50, "div", fileFinding),
     some(repository.notes, 10, "div", (text) => make("p.note", text)));
 
 function acceptance(wheel) {
   if (decision(wheel) === "allowed") {
-    return block(["Exception"], make("p", "Your settings accept it: ", wheel.exception?.reason));
+    return block(["Exception"], make("p", "Your settings accept it: ", reasons(wheel)));
   }
-  const { decisions, repository } = wheel;
-  const entries = [
-    (decisions?.wheel ?? decision(wheel)) === "fails" && wheel.published !== false && wheel.sha256 && [outcome(wheel).result, wheel.sha256],
-    decisions?.repository === "fails" && repository.compared && [`repository-${repository.result}`, repository.compared.sha256],
-  ].filter(Boolean).map(([result, sha256]) =>
-    `{ package = "${wheel.name}==${wheel.version}", result = "${result}", sha256 = "${sha256}", reason = "..." }`);
-  return block(["Accept it", "Add this to [tool.asaman.verify] after a look, with your reason."],
-    entries.length > 0 && make("p", code(`allow = [${entries.join(", ")}]`)));
+  return block(["Accept it", "After a look, run your command again with this option."],
+    decision(wheel) === "fails" && wheel.published !== false && !wheel.causes.some((cause) => ["quarantined", "no-answer", "not-in-index"].includes(cause)) &&
+      make("p", code("asaman verify --accept")));
 }
 
 const VERIFIED = {
@@ -107,7 +112,8 @@ const VERIFIED = {
     JSON.stringify([wheel.name, wheel.version, outcome(wheel).summary, findings(wheel), wheel.repository, decision(wheel)])).values()],
 
   reason: (wheel) => [
-    make("p", outcome(wheel).summary),
+    make("p", restated(wheel, findings(wheel), outcome(wheel).summary)),
+    some(wheel.news ?? [], 5, "ul.members", noteItem),
     decision(wheel) === "unconfirmed" && make("p", "Too few of the builders that you trust confirm it."),
     outcome(wheel).result === "unknown" && wheel.contents && make("p", "Quick check: ", badge(wheel.contents.result), " ", wheel.contents.summary),
     findings(wheel).slice(0, 1).map(preview),
@@ -139,9 +145,12 @@ const VERIFIED = {
   limits: (wheels) => [
     block(["Exceptions used", "These wheels pass only because your settings accept them."],
       wheels.filter((wheel) => decision(wheel) === "allowed").map((wheel) =>
-        card(wheel, make("p", outcome(wheel).summary), repositoryReason(wheel), make("p", "Your reason: ", wheel.exception?.reason)))),
+        card(wheel, make("p", outcome(wheel).summary), repositoryReason(wheel), make("p", "Your reason: ", reasons(wheel))))),
     block(["Exceptions that no longer apply", "Remove them from your settings."],
       data["stale-exceptions"]?.map((each) => make("p", code(each.package), " ", each.reason))),
+    block(["New in this update", "The release before could not do this. These are signs to look at, and no proof."],
+      wheels.filter((wheel) => wheel.news?.length > 0).map((wheel) => card(wheel, some(wheel.news, 20, "ul.members", noteItem)))),
+    block(["Yanked"], wheels.filter((wheel) => wheel.yanked !== undefined).map((wheel) => make("p", code(wheel.filename), " ", wheel.yanked))),
     block(["Inert files", "The source does not explain these, but nothing runs or loads them. --strict fails them."],
       wheels.filter((wheel) => wheel.notes?.length > 0).map((wheel) =>
         folded(`${wheel.filename}: ${count(wheel.notes.length, "note")}`, wheel.notes, noteItem))),
@@ -175,7 +184,7 @@ const VERIFIED = {
 
   section({ recipe, ...wheel }) {
     const { result, summary } = outcome(wheel);
-    const sides = `- is the published wheel, + ${findings(wheel) === wheel.members ? "the one built from its source" : "its source distribution"}.`;
+    const sides = `- is the published wheel, + ${allFindings(wheel) === wheel.members ? "the one built from its source" : "its source distribution"}.`;
     return [
       make("p.summary", badge(result), " ", RESULTS[result]?.[1]),
       make("p", summary),

@@ -79,6 +79,26 @@ final class QuickVerifyTest {
     assertThat(field("/contents/result")).containsExactly("unexplained");
   }
 
+  @ParameterizedTest
+  @CsvSource({"any-x86_64_v3, 0, the wheel variant", "any.other-v3, 1, has an invalid name"})
+  void aWheelVariantDoesNotSpoilItsSibling(String end, int exitCode, String words)
+      throws IOException {
+    Upload variant =
+        world.wheel(PURE, ReleaseWorld.MARKED).named("tool-1.0-py3-none-" + end + ".whl");
+    Path file = publish(world.sdist, world.wheel(PURE, ReleaseWorld.HONEST), variant);
+    assertThat(verify(exitCode, file, "--quick").out()).contains(words, variant.name());
+    assertThat(field("/outcome")).contains("traced");
+  }
+
+  @Test
+  void readsSettingsInTomlOfVersionOnePointOne() throws IOException {
+    SdistBuilder source = new SdistBuilder("tool", "1.0").file("tool.py", ReleaseWorld.HONEST);
+    source.file(
+        "pyproject.toml",
+        source.files().get("pyproject.toml") + "\n[tool.other]\na = {\n b = 1,\n}\n");
+    verify(0, publish(world.sdist(source), world.wheel(PURE, ReleaseWorld.HONEST)), "--quick");
+  }
+
   @Test
   void aFullRunAnnouncesAFindingAndBuildsOnce() throws IOException {
     Path file = publish(world.sdist, world.wheel(PURE, ReleaseWorld.MARKED));
@@ -102,7 +122,7 @@ final class QuickVerifyTest {
             world.uvLock(wheels, "", marker))) {
       verify(0, file, "--quick");
       verify(1, file, "--quick", "--all-platforms");
-      assertThat(field("/contents/result")).containsExactly("traced", "unexplained");
+      assertThat(field("/contents/result")).containsExactly("unexplained", "traced");
     }
     assertThat(
             verify(

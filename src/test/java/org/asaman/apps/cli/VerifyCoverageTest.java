@@ -116,10 +116,7 @@ final class VerifyCoverageTest {
     write("app/requirements/base.txt", "-e .\ntool==1.0\nhelper @ git+https://h.invalid/x\n");
     write("app/requirements/prod.txt", "-r base.txt\n");
     assertThat(world.verify(project.toString(), "tool").out())
-        .contains(
-            "1 of 2 wheels",
-            "{ package = \"helper\", result = \"unknown\"",
-            "1 package of your own");
+        .contains("1 of 2 wheels", "--accept", "1 package of your own");
     write(
         "app/pyproject.toml",
         "[tool.asaman.verify]\nallow = [{ package = 'helper', result = 'unknown', reason = 'ours' }]\n");

@@ -68,9 +68,12 @@ final class VerifyRepositoryTest {
     }
     assertThat(world.field("/decision")).isEqualTo("fails");
     assertThat(world.field("/decisions/wheel")).isEqualTo("passes");
-    String advice = check(1);
-    world.settings(advice.substring(advice.indexOf("allow = [")).replace("...", "read"));
+    world.settings(
+        "allow = [{ package = 'tool==1.0', result = 'repository-differs', reason = 'read' }]");
     assertThat(check(0)).contains("allowed: tool 1.0: repository-differs (read)");
+    world.settings("");
+    assertThat(world.verify(0, "--quick", "--repository", "--accept", "--reason", "read"))
+        .contains("accepted in");
     world.publish(release.backend("print('more')"));
     check(1);
   }

@@ -43,8 +43,7 @@ class QuickTextTest {
 
   private static String text(List<Verification.Entry> wheels, boolean verbose) {
     List<String> lines = new ArrayList<>();
-    new VerifyText(lines::add, false, verbose, false)
-        .print(new Verification(wheels, Coverage.NONE));
+    new VerifyText(lines::add, false, verbose).print(new Verification(wheels, Coverage.NONE));
     return String.join("\n", lines);
   }
 
@@ -61,9 +60,8 @@ class QuickTextTest {
             "first()",
             "A rebuild may explain it")
         .containsOnlyOnce("first()")
-        .containsOnlyOnce("result = \"unexplained\"")
         .doesNotContain("last()", "match", "unknown");
-    assertThat(text(wheels, true)).containsOnlyOnce("5 | last()").contains("sha256 = \"hash59\"");
+    assertThat(text(wheels, true)).containsOnlyOnce("5 | last()");
   }
 
   @Test
@@ -72,7 +70,7 @@ class QuickTextTest {
             text(
                 List.of(wheel(0, "first()"), wheel(1, "first();" + " ".repeat(500) + "pay()")),
                 false))
-        .contains("first(); ... pay()", "sha256 = \"hash1\"");
+        .contains("first(); ... pay()");
   }
 
   @Test

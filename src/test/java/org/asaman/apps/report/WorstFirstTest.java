@@ -41,7 +41,7 @@ class WorstFirstTest {
             wheel("b", List.of(added("old.txt"))),
             wheel("c", findings));
     List<String> lines = new ArrayList<>();
-    new VerifyText(lines::add, false, false, false).print(new Verification(wheels, Coverage.NONE));
+    new VerifyText(lines::add, false, false).print(new Verification(wheels, Coverage.NONE));
     assertThat(String.join("\n", lines))
         .containsSubsequence(
             "start.pth",
@@ -50,7 +50,6 @@ class WorstFirstTest {
             "core.py",
             "a0.txt is not in the source distribution (and 10 more in this folder)",
             "old.txt",
-            "crlf.py differs only in line ends",
-            "allow = [");
+            "crlf.py differs only in line ends");
   }
 }

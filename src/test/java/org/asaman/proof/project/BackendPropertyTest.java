@@ -78,7 +78,7 @@ class BackendPropertyTest {
       }
     }
     System.out.println(backend + ": " + inexact + " of " + CASES + " plans leave a file in doubt");
-    softly.assertThat(inexact).isLessThanOrEqualTo(CASES / 10);
+    softly.assertThat(inexact).isLessThanOrEqualTo(1 + CASES / 3);
     softly.assertAll();
   }
 

@@ -70,6 +70,20 @@ public final class ContentCheck {
       }
     }
     findMissing();
+    Map<String, String> places = new HashMap<>();
+    found.origins().forEach((path, member) -> places.put(member, path));
+    String stem = info.replace(WheelTree.INFO, "");
+    ledger.identify(finding -> {
+      String member = finding.member();
+      return sides.identify(
+          finding,
+          wheel,
+          places.getOrDefault(
+              member,
+              !wheel.has(member) && member.matches("\\Q" + stem + "\\E\\.(data|dist-info)/.*")
+                  ? member.substring(stem.length())
+                  : member));
+    });
     return new ContentOutcome(
         Excerpts.attach(ledger.all(), wheel),
         List.copyOf(origins.values()),
@@ -107,7 +121,7 @@ public final class ContentCheck {
       ledger.changed(Rule.CHANGED_FILE, sides, path, member);
       return Optional.of(planned.origin(path));
     }
-    if (path.matches("\\.dist-info/(METADATA|WHEEL|RECORD|DELVEWHEEL)")) {
+    if (path.matches("\\.dist-info/(METADATA|WHEEL|RECORD)")) {
       ledger.add(
           path.endsWith("/RECORD") ? Rule.FOREIGN_RECORD : Rule.MALFORMED_METADATA,
           member,

@@ -76,9 +76,9 @@ record Findings(WheelPair wheels, WheelFacts hosted, Set<String> roots) {
     Finding finding =
         new Finding(
             rule, path, fact, wheels.published.has(path), wheels.rebuilt.has(path), differences);
-    return rule.concern().result() == Result.DIFFERS && wheels.isInert(path)
-        ? finding.asNote()
-        : finding;
+    return rule.concern().result() != Result.DIFFERS
+        ? finding
+        : wheels.identify(wheels.isInert(path) ? finding.asNote() : finding);
   }
 
   private Rule unexcused(String path, List<Difference> differences) {

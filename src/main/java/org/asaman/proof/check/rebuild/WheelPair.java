@@ -60,6 +60,11 @@ final class WheelPair {
             .map(FileRules.Explanation::rule);
   }
 
+  Finding identify(Finding finding) {
+    return sides.identify(
+        finding, published, places.getOrDefault(finding.member(), finding.member()));
+  }
+
   boolean isInert(String member) {
     return places.containsKey(member)
         && !differsInType(member)

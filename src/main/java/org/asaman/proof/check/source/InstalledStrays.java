@@ -9,6 +9,7 @@ import java.util.stream.Stream;
 import org.asaman.proof.model.Finding;
 import org.asaman.proof.model.Rule;
 import org.asaman.proof.rules.Excerpts;
+import org.asaman.proof.rules.Ledger;
 import org.asaman.proof.tree.FilePaths;
 import org.asaman.proof.tree.FileTree;
 import org.asaman.proof.tree.WheelTree;
@@ -23,7 +24,12 @@ public record InstalledStrays(Map<String, Finding> byContent) {
     Map<String, Finding> found = new HashMap<>();
     Excerpts.attach(
             strays.stream()
-                .map(path -> Finding.of(Rule.NOT_IN_COMMIT, path, Optional.empty()))
+                .map(path ->
+                    Ledger.identify(
+                        Finding.of(Rule.NOT_IN_COMMIT, path, Optional.empty()),
+                        release,
+                        path,
+                        Optional.of(path).filter(commit::has).map(commit::fingerprint)))
                 .toList(),
             release)
         .stream()

@@ -37,6 +37,7 @@ record SdistComparison(SdistTree sdist, CommitFiles commit, Project trusted, Lef
     sdist.links().forEach(this::checkLink);
     comparePlans(sides, published.plan());
     compareSettings(published);
+    left.ledger.identify(finding -> sides.identify(finding, sdist, finding.member()));
   }
 
   /// Settings that cannot be read differ from the commit's, which is a finding itself.

@@ -155,13 +155,14 @@ public final class SourceComparison {
           };
       ledger.add(
           new Finding(
-              rule,
-              found.isNote() ? Concern.INERT : rule.concern(),
-              found.member(),
-              found.fact(),
-              found.hosted(),
-              found.made(),
-              found.differences()));
+                  rule,
+                  found.isNote() ? Concern.INERT : rule.concern(),
+                  found.member(),
+                  found.fact(),
+                  found.hosted(),
+                  found.made(),
+                  found.differences())
+              .identified(found.identity()));
     }
     outcome.origins().stream()
         .filter(origin -> origin.kind() == FileOrigin.Kind.MACHINE_CODE)

@@ -185,7 +185,7 @@ class ContentCheckTest {
       finds(Rule.ADDED_FILE, INFO + name, CODE);
     }
     finds(Rule.MALFORMED_METADATA, INFO + "WHEEL", CODE);
-    finds(Rule.MALFORMED_METADATA, INFO + "DELVEWHEEL", CODE);
+
     finds(Rule.FOREIGN_RECORD, INFO + "RECORD", "pip/__init__.py,,\n");
     finds(Rule.ADDED_FILE, "other-1.0.dist-info/WHEEL", "Wheel-Version: 1.0\n");
   }

@@ -1,0 +1,226 @@
+package org.asaman.formats.config;
+
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.requirements.ProjectName;
+import org.asaman.formats.toml.Table;
+import org.asaman.formats.toml.TomlText;
+
+/// `asaman-accepted.toml`: the findings that a project accepts.
+///
+/// Each decision is one table. A change adds and removes whole tables, so the text of the others
+/// stays as people wrote it.
+public final class AcceptedFile {
+  public static final String NAME = "asaman-accepted.toml";
+
+  private static final int VERSION = 1;
+  private static final int LIMIT = 16 << 20;
+  private static final String NOTHING = "nothing";
+  private static final String MISSING = "missing";
+  private static final List<String> START =
+      List.of(
+          "# Findings that this project accepts. asaman verify --accept adds and removes them.",
+          "# Your comments and reasons stay.",
+          "version = " + VERSION);
+
+  /// A decision with its lines.
+  ///
+  /// @param remarks comments above it that an empty line parts from it
+  private record Block(Accepted decision, List<String> remarks, List<String> lines) {}
+
+  private final String file;
+  private final String lineEnd;
+  private final List<String> head;
+  private final List<Block> blocks = new ArrayList<>();
+  private final List<String> tail;
+
+  /// Where the file is for the settings beside an input.
+  public static Path beside(Path input) {
+    return input.resolveSibling(NAME);
+  }
+
+  /// A file that does not exist has no decisions.
+  public static AcceptedFile read(Path file) {
+    return new AcceptedFile(
+        file.toString(),
+        Files.exists(file) ? Table.text(file, LIMIT, "") : String.join("\n", START));
+  }
+
+  private AcceptedFile(String file, String text) {
+    this.file = file;
+    lineEnd = text.contains("\r\n") ? "\r\n" : "\n";
+    List<String> lines = text.lines().toList();
+    Table root = Table.parse(file, text, "correct it, or restore the file from git");
+    if (root.numberIfAny("version").orElse(0) != VERSION) {
+      throw root.refuse(
+          "version",
+          "this asaman reads only version = " + VERSION,
+          "upgrade asaman if the file is newer");
+    }
+    root.allowOnly("version accepted", "");
+    Table all = root.tableOrEmpty("accepted");
+    NavigableMap<Integer, Accepted> byLine = new TreeMap<>();
+    for (String key : all.keys()) {
+      for (Table table : all.tables(key)) {
+        if (!lines.get(table.line() - 1).strip().startsWith("[[")) {
+          throw all.refuse(
+              key, "a decision needs a table of its own", "start it with [[accepted." + key + "]]");
+        }
+        byLine.put(table.line() - 1, decision(name(all, key), table));
+      }
+    }
+    int done = end(lines, byLine.isEmpty() ? lines.size() : byLine.firstKey());
+    head = lines.subList(0, done);
+    for (Map.Entry<Integer, Accepted> table : byLine.entrySet()) {
+      int start = table.getKey();
+      while (start > done && !lines.get(start - 1).isBlank()) {
+        start--;
+      }
+      int end =
+          end(lines, Objects.requireNonNullElse(byLine.higherKey(table.getKey()), lines.size()));
+      blocks.add(
+          new Block(
+              table.getValue(), comments(lines.subList(done, start)), lines.subList(start, end)));
+      done = end;
+    }
+    tail = comments(lines.subList(done, lines.size()));
+  }
+
+  private static ProjectName name(Table all, String key) {
+    try {
+      return ProjectName.of(key);
+    } catch (IllegalArgumentException e) {
+      throw all.refuse(key, String.valueOf(e.getMessage()), "");
+    }
+  }
+
+  /// Where the keys before a line end.
+  private static int end(List<String> lines, int next) {
+    int end = next;
+    while (end > 0 && lines.get(end - 1).matches("\\s*(#.*)?")) {
+      end--;
+    }
+    return end;
+  }
+
+  private static List<String> comments(List<String> lines) {
+    return lines.stream().filter(line -> !line.isBlank()).toList();
+  }
+
+  private static Accepted decision(ProjectName name, Table table) {
+    Accepted.Subject subject;
+    if (table.has("cause")) {
+      table.allowOnly("cause detail sha256 check seen-in reason", "");
+      subject =
+          new Accepted.Cause(
+              table.text("cause"),
+              table.textIfAny("detail").orElse(""),
+              table.parsedIfAny("sha256", text -> digest(text, "")).orElse(""));
+    } else if (table.has("paths")) {
+      table.allowOnly("paths check seen-in reason", "");
+      subject = new Accepted.Paths(table.parsed("paths", PathPattern::new));
+    } else {
+      table.allowOnly("path sha256 source check seen-in reason", "");
+      subject =
+          new Accepted.File(
+              table.text("path"),
+              table.parsed("sha256", text -> digest(text, MISSING)),
+              table.parsed("source", text -> digest(text, NOTHING)));
+    }
+    List<String> checks = Stream.of(Accepted.Check.values()).map(Object::toString).toList();
+    return new Accepted(
+        name,
+        Accepted.Check.valueOf(
+            table
+                .parsed("check", text -> ConfigReader.oneOf(text, checks))
+                .toUpperCase(Locale.ROOT)),
+        subject,
+        table.textIfAny("seen-in").orElse(""),
+        table.parsed("reason", VerifyConfigReader::reason));
+  }
+
+  /// Of a file above 4 MiB, a commit gives only git's shorter id.
+  private static String digest(String text, String none) {
+    if (!text.equals(none) && !text.matches("[0-9a-f]{64}|[0-9a-f]{40}")) {
+      throw new IllegalArgumentException(
+          "write a SHA-256" + (none.isEmpty() ? "" : ", or \"" + none + "\""));
+    }
+    return text.equals(none) ? "" : text;
+  }
+
+  public List<Accepted> decisions() {
+    return blocks.stream().map(Block::decision).toList();
+  }
+
+  /// The text of the file after a change, sorted by package and subject.
+  public String changed(Collection<Accepted> added, Set<Accepted> dropped) {
+    List<Block> all = new ArrayList<>(blocks);
+    added.stream().distinct().forEach(one -> all.add(new Block(one, List.of(), lines(one))));
+    all.sort(
+        Comparator.comparing((Block block) -> block.decision().name())
+            .thenComparing(block -> block.decision().what())
+            .thenComparing(block -> block.decision().subject().toString()));
+    List<List<String>> parts = new ArrayList<>(List.of(head));
+    List<Accepted> kept = new ArrayList<>();
+    for (Block block : all) {
+      parts.add(block.remarks());
+      if (!dropped.contains(block.decision())) {
+        parts.add(block.lines());
+        kept.add(block.decision());
+      }
+    }
+    parts.add(tail);
+    String text =
+        parts.stream()
+            .filter(part -> !part.isEmpty())
+            .map(part -> String.join(lineEnd, part) + lineEnd)
+            .collect(Collectors.joining(lineEnd));
+    if (text.length() > LIMIT
+        || !new HashSet<>(new AcceptedFile(file, text).decisions()).equals(new HashSet<>(kept))) {
+      throw AsamanException.badFile(
+          file, "cannot be changed safely", "keep it below 16 MiB, with each reason on one line");
+    }
+    return text;
+  }
+
+  private static List<String> lines(Accepted decision) {
+    Map<String, String> keys = new LinkedHashMap<>();
+    switch (decision.subject()) {
+      case Accepted.File(String path, String sha256, String source) -> {
+        keys.put("path", path);
+        keys.put("sha256", sha256.isEmpty() ? MISSING : sha256);
+        keys.put("source", source.isEmpty() ? NOTHING : source);
+      }
+      case Accepted.Paths(PathPattern pattern) -> keys.put("paths", pattern.text());
+      case Accepted.Cause(String id, String detail, String sha256) -> {
+        keys.put("cause", id);
+        keys.put("detail", detail);
+        keys.put("sha256", sha256);
+      }
+    }
+    keys.put("check", decision.check().toString());
+    keys.put("seen-in", decision.seenIn());
+    keys.put("reason", decision.reason());
+    return Stream.concat(
+            Stream.of("[[accepted." + TomlText.key(decision.name().value()) + "]]"),
+            keys.entrySet().stream()
+                .filter(key -> !key.getValue().isEmpty())
+                .map(key -> key.getKey() + " = " + TomlText.visible(key.getValue())))
+        .toList();
+  }
+}

@@ -1,0 +1,111 @@
+package org.asaman.proof.check.update;
+
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import org.asaman.engine.index.DistributionFile;
+import org.asaman.formats.digest.Digest;
+import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.Wording;
+import org.asaman.formats.requirements.Release;
+import org.asaman.formats.wheel.Tag;
+import org.asaman.proof.input.HostedWheels;
+import org.asaman.proof.model.Finding;
+import org.asaman.proof.model.Identity;
+import org.asaman.proof.model.Original;
+import org.asaman.proof.model.Rule;
+import org.asaman.proof.rules.Ledger;
+import org.asaman.proof.tree.WheelTree;
+
+/// Lists what a release can do that the one before could not. These are signs to look at, and no
+/// proof of anything.
+public record UpdateCheck(HostedWheels hosted) {
+  private static final int MOST_EARLIER = 3;
+
+  /// @param before the release that the project had
+  /// @param earlier gives its wheels
+  public List<Finding> compare(
+      Original.Published wheel, Release before, Supplier<List<Original.Published>> earlier) {
+    List<Finding> news = new ArrayList<>();
+    BiConsumer<String, Abilities.Ability> add =
+        (member, ability) ->
+            news.add(
+                Finding.of(Rule.NEW_IN_UPDATE, member, Optional.of(Ledger.shown(ability.words())))
+                    .identified(
+                        new Identity(
+                            member.isEmpty()
+                                ? "the release"
+                                : member.replaceFirst("^[^/]+(\\.dist-info/)", "$1"),
+                            Digest.ofUtf8(wheel.release() + "\n" + ability).hash(),
+                            "")));
+    Consumer<String> addPlain = words -> add.accept("", new Abilities.Ability(words, ""));
+    try {
+      List<Original.Published> nearest =
+          earlier.get().stream()
+              .sorted(
+                  Comparator.comparing((Original.Published old) -> isPure(old) != isPure(wheel))
+                      .thenComparing(
+                          old -> Collections.disjoint(old.name().tags(), wheel.name().tags())))
+              .limit(MOST_EARLIER)
+              .toList();
+      if (nearest.isEmpty()) {
+        addPlain.accept(
+            "could not be compared with " + before.version() + ", of which the index has no wheel");
+      } else if (nearest.stream().noneMatch(old -> old.sha256().equals(wheel.sha256()))) {
+        abilities(wheel)
+            .beyond(nearest.stream().map(this::abilities).toList())
+            .forEach(one -> add.accept(one.getKey(), one.getValue()));
+        if (nearest.getFirst().source().isPresent() && wheel.source().isEmpty()) {
+          addPlain.accept("has no source distribution, but " + before.version() + " had one");
+        }
+        attestation(hosted.file(wheel), hosted.file(nearest.getFirst())).ifPresent(addPlain);
+      }
+    } catch (AsamanException e) {
+      addPlain.accept(
+          "could not be compared with " + before.version() + ": " + Wording.oneLine(e.problem()));
+    }
+    return news.stream()
+        .collect(
+            Collectors.toMap(
+                one -> List.of(one.member(), one.fact()),
+                one -> one,
+                (first, _) -> first,
+                LinkedHashMap::new))
+        .values()
+        .stream()
+        .toList();
+  }
+
+  private static boolean isPure(Original.Published wheel) {
+    return wheel.name().tags().stream().allMatch(Tag::isAnyPlatform);
+  }
+
+  private Abilities abilities(Original.Published wheel) {
+    try (WheelTree files =
+        new WheelTree(wheel.filename(), hosted.store().path(hosted.fetch(wheel)))) {
+      return Abilities.of(wheel.name(), files);
+    }
+  }
+
+  private Optional<String> attestation(DistributionFile now, DistributionFile before) {
+    return hosted
+        .index()
+        .publisher(before)
+        .flatMap(old -> {
+          Optional<String> publisher = hosted.index().publisher(now);
+          return publisher.isEmpty()
+              ? Optional.of(
+                  "has no attestation that could be read; the release before had one of " + old)
+              : publisher
+                  .filter(name -> !name.equals(old))
+                  .map(name -> "has an attestation of another publisher: " + name + ", not " + old);
+        });
+  }
+}

@@ -1,0 +1,118 @@
+package org.asaman.proof.verify;
+
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import org.asaman.formats.config.Accepted;
+import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.requirements.ProjectName;
+import org.asaman.proof.compare.TextLines;
+import org.asaman.proof.input.HostedWheels;
+import org.asaman.proof.model.Finding;
+import org.asaman.proof.model.Rule;
+import org.asaman.proof.model.VerificationResult;
+import org.asaman.proof.rules.Ledger;
+import org.asaman.proof.tree.FilePaths;
+import org.asaman.proof.tree.FileTree;
+import org.asaman.proof.tree.ReleaseFiles;
+
+/// Shows a file that changed since it was accepted as its difference from the accepted one.
+record SinceAccepted(HostedWheels hosted, Policy policy) {
+  private static final int MOST_FILES = 50;
+
+  VerificationResult applyTo(VerificationResult wheel) {
+    String name = ProjectName.normalise(wheel.artifact().name());
+    Map<String, List<Accepted>> byPath =
+        policy.config().accepted().stream()
+            .filter(
+                one -> one.name().value().equals(name) && one.subject() instanceof Accepted.File)
+            .collect(Collectors.groupingBy(Accepted::what));
+    if (byPath.isEmpty()) {
+      return wheel;
+    }
+    Map<Finding, Finding> shown = new HashMap<>();
+    Map<String, Optional<ReleaseFiles>> archives = new HashMap<>();
+    Function<String, Optional<FileTree>> open =
+        filename ->
+            archives
+                .computeIfAbsent(filename, _ -> fetch(ProjectName.of(name), filename))
+                .map(ReleaseFiles::files);
+    try {
+      for (Objection objection : Acceptance.open(List.of(policy.entry(wheel)))) {
+        if (objection.subject() instanceof Accepted.File now && shown.size() < MOST_FILES) {
+          Finding finding = objection.finding().orElseThrow();
+          byPath.getOrDefault(now.path(), List.of()).stream()
+              .filter(old ->
+                  old.check().holdsFor(objection.check()) && old.check() != Accepted.Check.UPDATE)
+              .flatMap(old ->
+                  compare(
+                      finding,
+                      now,
+                      (Accepted.File) old.subject(),
+                      () -> open.apply(objection.seenIn()),
+                      () -> open.apply(old.seenIn()))
+                      .stream())
+              .min(Comparator.comparingInt(one -> Finding.lines(one.differences()).size()))
+              .ifPresent(one -> shown.put(finding, one));
+        }
+      }
+    } finally {
+      archives.values().forEach(archive -> archive.ifPresent(ReleaseFiles::close));
+    }
+    return wheel.replacing(finding -> shown.getOrDefault(finding, finding));
+  }
+
+  /// Empty if either text cannot be had. The finding then stays as it is.
+  private static Optional<Finding> compare(
+      Finding finding,
+      Accepted.File now,
+      Accepted.File accepted,
+      Supplier<Optional<FileTree>> today,
+      Supplier<Optional<FileTree>> earlier) {
+    // Where the source changed too, the difference from it says more.
+    if (!now.source().equals(accepted.source()) || finding.rule() == Rule.BUNDLED_LIBRARY) {
+      return Optional.empty();
+    }
+    return today
+        .get()
+        .flatMap(tree -> text(tree, now))
+        .flatMap(text ->
+            earlier
+                .get()
+                .flatMap(tree -> text(tree, accepted))
+                .map(old ->
+                    finding.against(
+                        Rule.CHANGED_SINCE_ACCEPTED,
+                        Ledger.firstAdded(text, old).map(Ledger::shown),
+                        TextLines.ignoringLineEnds(finding.member(), text, old))))
+        .filter(changed -> !changed.differences().isEmpty());
+  }
+
+  private static Optional<byte[]> text(FileTree tree, Accepted.File file) {
+    String name = FilePaths.name(file.path());
+    return tree.paths().stream()
+        .filter(path ->
+            FilePaths.name(path).equals(name)
+                && tree.fingerprint(path).sha256().equals(file.sha256()))
+        .findFirst()
+        .flatMap(tree::content);
+  }
+
+  private Optional<ReleaseFiles> fetch(ProjectName project, String filename) {
+    try {
+      return hosted.index().allReleases(project).stream()
+          .filter(file -> file.filename().equals(filename))
+          .findFirst()
+          .map(file ->
+              ReleaseFiles.read(
+                  filename, hosted.store().path(hosted.fetch(project, file)), hosted.store()));
+    } catch (AsamanException _) {
+      return Optional.empty();
+    }
+  }
+}
