@@ -77,9 +77,8 @@ final class AcceptDialog {
             one.subject() instanceof Accepted.File(String path, String sha256, String source)
                     && !sha256.isEmpty()
                 ? Stream.of(
-                    source.isEmpty() && path.contains("/")
-                        ? FilePaths.folder(path)
-                            + FilePaths.name(path).replaceFirst("^.*?(\\.[^.]*)?$", "*$1")
+                    source.isEmpty() && path.matches(".*/[^/]+\\.[^/]+")
+                        ? FilePaths.folder(path) + FilePaths.name(path).replaceFirst("^.*\\.", "*.")
                         : path)
                 : Stream.empty())
         .findFirst();

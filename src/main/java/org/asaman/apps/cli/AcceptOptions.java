@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.io.InputStreamReader;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -61,6 +62,7 @@ final class AcceptOptions {
     AcceptDialog dialog =
         new AcceptDialog(console, new BufferedReader(new InputStreamReader(System.in, UTF_8)));
     List<Accepted> all = new ArrayList<>();
+    Set<ProjectName> undecided = new HashSet<>();
     for (Verification release : VerifyText.byPackage(acceptance.withoutCache())) {
       List<Objection> open = Acceptance.open(release.entries());
       if (!open.isEmpty() && !dialog.hasEnded()) {
@@ -70,11 +72,20 @@ final class AcceptOptions {
                 .map(text -> open.stream().map(one -> one.accept(name, text)).toList())
                 .orElseGet(() -> dialog.ask(name, release, open));
         all.addAll(added);
+        if (added.isEmpty()) {
+          undecided.add(name);
+        }
         // An answer is kept even if the user stops at the next question.
         write(file, reason.isEmpty() ? added : List.of(), Set.of());
       }
     }
-    Set<Accepted> dropped = acceptance.obsolete(elsewhere);
+    // An open finding is shown against the decision that it would replace.
+    Set<Accepted> dropped =
+        dialog.hasEnded() ? Set.of() : acceptance.obsolete(elsewhere.or(undecided::contains));
+    dropped.stream()
+        .map(one -> "dropped, as it no longer applies: " + one.name() + ": " + one.what())
+        .sorted()
+        .forEach(console::note);
     write(file, reason.isEmpty() ? List.of() : all, dropped);
     console.note(
         all.isEmpty() && dropped.isEmpty()

@@ -19,6 +19,7 @@ import org.asaman.proof.model.Preview;
 import org.asaman.proof.model.RepositoryOutcome;
 import org.asaman.proof.model.Result;
 import org.asaman.proof.model.ResultText;
+import org.asaman.proof.model.Rule;
 import org.asaman.proof.model.VerificationResult;
 import org.asaman.proof.model.Votes;
 import org.asaman.proof.verify.Verification;
@@ -208,7 +209,14 @@ public record VerifyText(Consumer<String> out, boolean quiet, boolean verbose) {
 
   private void explain(List<Finding> findings, String filename, Map<Finding, String> printed) {
     for (Finding finding : findings) {
-      out.accept("  " + CodeText.name(finding) + ": " + ResultText.what(finding));
+      out.accept(
+          "  "
+              + CodeText.name(finding)
+              + ": "
+              + ResultText.what(finding)
+              + (finding.rule() == Rule.CHANGED_SINCE_ACCEPTED
+                  ? " (- published, + accepted)"
+                  : ""));
       String earlier = finding.excerpt().isEmpty() ? null : printed.putIfAbsent(finding, filename);
       if (earlier != null) {
         out.accept("      see " + earlier + " above");

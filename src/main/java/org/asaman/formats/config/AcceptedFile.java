@@ -91,8 +91,11 @@ public final class AcceptedFile {
       while (start > done && !lines.get(start - 1).isBlank()) {
         start--;
       }
-      int end =
-          end(lines, Objects.requireNonNullElse(byLine.higherKey(table.getKey()), lines.size()));
+      int next = Objects.requireNonNullElse(byLine.higherKey(table.getKey()), lines.size());
+      int end = end(lines, next);
+      while (end < next && !lines.get(end).isBlank()) {
+        end++;
+      }
       blocks.add(
           new Block(
               table.getValue(), comments(lines.subList(done, start)), lines.subList(start, end)));
@@ -182,6 +185,8 @@ public final class AcceptedFile {
       if (!dropped.contains(block.decision())) {
         parts.add(block.lines());
         kept.add(block.decision());
+      } else {
+        parts.add(block.lines().stream().filter(line -> line.strip().startsWith("#")).toList());
       }
     }
     parts.add(tail);

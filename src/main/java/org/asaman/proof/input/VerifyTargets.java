@@ -138,7 +138,7 @@ public final class VerifyTargets {
     Path folder = settings.resolveSibling("");
     String unread =
         Stream.of(
-                ProjectFiles.matching(folder, "*.{txt,lock}"),
+                ProjectFiles.matching(folder, "*.{txt,in,lock}"),
                 ProjectFiles.matching(folder, "pylock*.toml"),
                 ProjectFiles.inRequirementsFolder(folder))
             .flatMap(List::stream)

@@ -1,5 +1,6 @@
 package org.asaman.proof.rules;
 
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -190,8 +191,23 @@ public final class Sides {
     FileTree files = project().files();
     return DeclaredMetadata.digest(this, path)
         .map(lines -> finding.identified(new Identity(path, lines, "")))
-        .orElseGet(
-            () -> Ledger.identify(finding, release, path, source(path).map(files::fingerprint)));
+        .orElseGet(() ->
+            Ledger.identify(
+                finding,
+                release,
+                path,
+                source(path)
+                    .map(files::fingerprint)
+                    .or(() -> hidden(path).map(expected::fingerprint))));
+  }
+
+  /// A module of the trusted side that Python would no longer import.
+  private Optional<String> hidden(String path) {
+    return Stream.concat(
+            rivals(path).filter(other -> other.endsWith(".py") && expected.has(other)),
+            FilePaths.module(path).filter(_ -> hidesFolder(path)).stream()
+                .map(module -> expected.below(module + "/").first()))
+        .min(Comparator.naturalOrder());
   }
 
   boolean foundIs(String path, Predicate<byte[]> test) {

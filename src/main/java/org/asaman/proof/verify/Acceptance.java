@@ -98,8 +98,9 @@ public record Acceptance(Policy policy, Verification run, boolean quick) {
         && switch (decision.check()) {
           case QUICK ->
               wheel.contents().isPresent()
-                  || wheel.rebuild().causes().contains(Cause.NO_SDIST)
-                      && decision.subject() instanceof Accepted.Cause;
+                  || (decision.subject() instanceof Accepted.Cause
+                      && Stream.of(Cause.NO_SDIST, Cause.DIRECT_REFERENCE)
+                          .anyMatch(wheel.rebuild().causes()::contains));
           case REBUILD ->
               !quick
                   && wheel.result() != Result.UNKNOWN

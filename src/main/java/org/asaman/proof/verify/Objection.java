@@ -75,9 +75,7 @@ public record Objection(
               : wheel.quick().isPresent() ? "traced" : rest;
       all.add(
           cause(
-              wheel.quick().isPresent() || causes.contains(Cause.UNREADABLE)
-                  ? Check.QUICK
-                  : Check.REBUILD,
+              wheel.quick().isPresent() ? Check.QUICK : Check.REBUILD,
               id,
               "",
               artifact.sha256(),
@@ -157,7 +155,7 @@ public record Objection(
         && finding
             .filter(file ->
                 file.role() != FileRole.STARTUP
-                    && !FileRole.runsAtStart(file.member().replaceFirst("^src/", "")))
+                    && !file.member().matches("(?s).*\\.pth|(.*/)?(site|user)customize[./].*"))
             .filter(file ->
                 !file.member().matches("PKG-INFO|.*-info/.*")
                     && file.rule() != Rule.NOT_DECLARED_IN_COMMIT)

@@ -21,9 +21,9 @@ import org.asaman.proof.model.Votes;
 ///
 /// @param require the worst result that passes
 public record Policy(Result require, VerifyConfig config) {
-  /// These are faults of the run, or files that the index has withdrawn.
+  /// These are or may be faults of the run, or files that the index has withdrawn.
   private static final Set<Cause> NEVER_ACCEPTED =
-      Set.of(Cause.NO_ANSWER, Cause.NOT_IN_INDEX, Cause.OLD_PYTHON);
+      Set.of(Cause.NO_ANSWER, Cause.UNREADABLE, Cause.NOT_IN_INDEX, Cause.OLD_PYTHON);
 
   /// The policy of the settings; a `require` from the command line overrides theirs.
   public static Policy of(Optional<String> require, VerifyConfig config) {
@@ -55,7 +55,9 @@ public record Policy(Result require, VerifyConfig config) {
     Decision plain = byExceptions(wheel);
     boolean acceptable =
         plain.equals(new Decision.Fails(true))
-            && wheel.rebuild().causes().stream().noneMatch(NEVER_ACCEPTED::contains);
+            && wheel.rebuild().causes().stream().noneMatch(NEVER_ACCEPTED::contains)
+            && (!wheel.artifact().sha256().isEmpty()
+                || wheel.rebuild().causes().contains(Cause.DIRECT_REFERENCE));
     Review review =
         plain.isFailure() && !acceptable
             ? Review.NONE

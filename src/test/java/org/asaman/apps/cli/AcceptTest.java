@@ -116,6 +116,17 @@ final class AcceptTest {
   }
 
   @Test
+  void anOldFileCannotHideANewerModule() throws IOException {
+    release("1.0", Map.of("tool/__init__.py", EXTRA));
+    accept();
+    pin(
+        "1.1",
+        sdist("1.1", "answer = 43\n"),
+        world.wheel("1.1" + PURE, Map.of("tool.py", "answer = 43\n", "tool/__init__.py", EXTRA)));
+    assertThat(verify(1, "--quick")).contains("tool/__init__.py");
+  }
+
+  @Test
   void aPackageThatLosesItsSourceDistributionFails() throws IOException {
     pin("1.0", world.wheel("1.0" + PURE, ReleaseWorld.HONEST));
     accept();
@@ -167,7 +178,7 @@ final class AcceptTest {
     SdistBuilder source =
         new SdistBuilder("tool", "1.0")
             .file("tool.py", ReleaseWorld.HONEST)
-            .backend("open('tool.py', 'a').write(\"print('not in the source')\\n\")");
+            .file("module.py", ReleaseWorld.MARKED);
     pin("1.0", world.sdist(source), world.wheel("1.0" + PURE, ReleaseWorld.MARKED));
     verify(0);
     verify(0, "--quick");

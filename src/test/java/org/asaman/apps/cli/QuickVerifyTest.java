@@ -137,7 +137,7 @@ final class QuickVerifyTest {
         .doesNotContain("markers");
     verify(0, world.uvLock(wheels, "docs", marker), "--quick", "--all-platforms");
     verify(1, world.requirements("tool==1.0", wheels), "--all-platforms");
-    assertThat(field("/tries").stream().map("0"::equals)).containsExactly(false, true);
+    assertThat(field("/tries").stream().map("0"::equals)).containsExactly(true, false);
   }
 
   @Test

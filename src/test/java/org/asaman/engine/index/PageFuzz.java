@@ -14,7 +14,7 @@ public final class PageFuzz {
   public static void read(String type, byte[] data) throws IOException {
     HttpHeaders headers = HttpHeaders.of(Map.of("Content-Type", List.of(type)), (_, _) -> true);
     var _ =
-        new SimplePage(ReleaseFilter.ALL)
+        new SimplePage(ReleaseFilter.ALL, Map.of())
             .read(
                 new Transport.Answer(
                     URI.create("https://index.example/simple/tool/"),

@@ -52,8 +52,12 @@ class AcceptedFileTest {
             .replace("\n", "\r\n");
     assertThat(file(text).changed(List.of(decision("b", "b.py")), Set.of(decision("a", "a.py"))))
         .containsSubsequence(
-            "# apart\r\n", "b.py", "# about c\r\n[[accepted.c]] # beside\r\n# inside\r\n", "# last")
-        .doesNotContain("about a", "a.py");
+            "# apart\r\n",
+            "# about a",
+            "b.py",
+            "# about c\r\n[[accepted.c]] # beside\r\n# inside\r\n",
+            "# last")
+        .doesNotContain("a.py");
   }
 
   @Test
