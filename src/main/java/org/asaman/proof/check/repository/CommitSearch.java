@@ -7,7 +7,6 @@ import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
@@ -45,15 +44,11 @@ final class CommitSearch {
   private final Optional<Instant> uploaded;
 
   CommitSearch(
-      Clone copy,
-      Refs refs,
-      Release release,
-      Map<String, String> blobIds,
-      Optional<Instant> uploaded) {
+      Clone copy, Refs refs, Release release, Overlap overlap, Optional<Instant> uploaded) {
     this.copy = copy;
     this.refs = refs;
     this.tags = new ReleaseTags(release);
-    this.overlap = new Overlap(copy, blobIds);
+    this.overlap = overlap;
     this.uploaded = uploaded;
   }
 

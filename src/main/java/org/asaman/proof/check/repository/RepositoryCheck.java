@@ -141,7 +141,11 @@ public final class RepositoryCheck {
       Refs refs = copy.refs();
       CommitSearch search =
           new CommitSearch(
-              copy, refs, subject.release(), subject.files().blobIds(), subject.uploaded());
+              copy,
+              refs,
+              subject.release(),
+              new Overlap(copy, subject.files().blobIds()),
+              subject.uploaded());
       Optional<Candidate> tagged = search.tagged();
       new SeenTag(git.store(), claim.remote(), subject.release())
           .check(refs, tagged)
