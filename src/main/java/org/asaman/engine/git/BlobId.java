@@ -14,17 +14,14 @@ import org.asaman.formats.digest.Digest;
 public final class BlobId {
   private BlobId() {}
 
-  public static String sha1(long size, InputStream content) throws IOException {
-    return of("sha1", size, content);
-  }
-
   /// Whether content has this name, in a repository with SHA-1 or SHA-256.
   public static boolean names(String id, long size, InputStream content) throws IOException {
-    return id.equals(of(id.length() == 40 ? "sha1" : "sha256", size, content));
+    return id.equals(of(id, size, content));
   }
 
-  private static String of(String algorithm, long size, InputStream content) throws IOException {
-    MessageDigest hash = Digest.by(algorithm);
+  /// The name in a repository whose ids are as long as `like`.
+  public static String of(String like, long size, InputStream content) throws IOException {
+    MessageDigest hash = Digest.by(like.length() == 40 ? "sha1" : "sha256");
     hash.update(("blob " + size + "\0").getBytes(UTF_8));
     content.transferTo(new DigestOutputStream(OutputStream.nullOutputStream(), hash));
     return HexFormat.of().formatHex(hash.digest());

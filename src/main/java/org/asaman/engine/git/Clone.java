@@ -1,6 +1,7 @@
 package org.asaman.engine.git;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.io.ByteArrayOutputStream;
 import java.io.OutputStream;
@@ -121,6 +122,20 @@ public final class Clone implements AutoCloseable {
                 tree.group(1),
                 Instant.ofEpochSecond(time.find() ? Long.parseLong(time.group(1)) : 0)))
         : Optional.empty();
+  }
+
+  String formatted(String commit, String format) {
+    String text =
+        git.text(
+            "log",
+            "-1",
+            "--no-show-signature",
+            "--no-use-mailmap",
+            "--date=default",
+            "--encoding=UTF-8",
+            "--format=format:" + format + ".",
+            commit);
+    return new String(text.substring(0, text.length() - 1).getBytes(UTF_8), ISO_8859_1);
   }
 
   /// A commit is its own ancestor.

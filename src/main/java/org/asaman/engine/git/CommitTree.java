@@ -41,6 +41,10 @@ public interface CommitTree {
 
   Optional<String> tag();
 
+  /// What `git log` writes for one placeholder, such as `%an`, with one character for each byte.
+  /// Empty for those that do not follow from the commit alone.
+  Optional<String> formatted(String placeholder);
+
   /// Looks into submodules, but follows no link. This is cheap, and fetches no content.
   Optional<Entry> entry(String path);
 

@@ -55,6 +55,13 @@ final class FetchedTree implements CommitTree {
   }
 
   @Override
+  public Optional<String> formatted(String placeholder) {
+    return Optional.of(placeholder)
+        .filter(text -> text.matches("%([ac][nNeElLdDtiIs]|[HTPsfbBn%]|x\\p{XDigit}{2})"))
+        .map(text -> root.copy().formatted(commit.id(), text));
+  }
+
+  @Override
   public Optional<Entry> entry(String path) {
     return locate(path).map(Located::entry);
   }

@@ -15,7 +15,6 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.asaman.engine.store.Store;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
@@ -297,21 +296,17 @@ public final class PackageIndex {
                 .findFirst());
   }
 
-  /// Whom the index states as the publisher of a file, such as `GitHub psf/requests`, from its
-  /// attestations (PEP 740): nothing of it is verified here. Empty if there are none, or they
-  /// cannot be read.
+  /// The publisher in a file's attestation, such as `GitHub psf/requests`.
   public Optional<String> publisher(DistributionFile file) {
+    return attestation(file).map(Attestation::publisher);
+  }
+
+  /// Empty if the index has none, or it cannot be read.
+  public Optional<Attestation> attestation(DistributionFile file) {
     try {
       return file.provenance()
           .flatMap(url -> read(url, MOST_PROVENANCE))
-          .map(content -> JsonMapper.shared().readTree(content))
-          .map(provenance -> provenance.at("/attestation_bundles/0/publisher"))
-          .filter(publisher -> publisher.path("kind").isString())
-          .map(publisher ->
-              Stream.of("kind", "repository", "email")
-                  .map(name -> publisher.path(name).asString(""))
-                  .filter(text -> !text.isEmpty())
-                  .collect(Collectors.joining(" ")));
+          .flatMap(content -> Attestation.of(JsonMapper.shared().readTree(content)));
     } catch (AsamanException | JacksonException _) {
       return Optional.empty(); // it says nothing of the file itself
     }

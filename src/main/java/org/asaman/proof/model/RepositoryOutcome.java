@@ -94,7 +94,8 @@ public record RepositoryOutcome(
           + commit.map(" at "::concat).orElse("")
           + (place.isEmpty() ? "" : " (" + place + ")")
           + ", named by the "
-          + claimedBy.toString().replace('-', ' ');
+          + claimedBy.toString().replace('-', ' ')
+          + (claimedBy == ClaimedBy.ATTESTATION ? " that the index vouches for" : "");
     }
 
     public static Source of(String repository, ClaimedBy claimedBy) {
@@ -110,6 +111,9 @@ public record RepositoryOutcome(
     NOT_ON_BRANCH(Status.DIFFERS, "the commit is on no branch"),
     TAG_MOVED(Status.DIFFERS, "the tag has moved"),
     NO_COMMIT(Status.UNKNOWN, "no tag or commit has this release"),
+    GENERATED(
+        Status.UNKNOWN,
+        "the release seems to be generated: no folder of the repository declares this project"),
     NO_REPOSITORY(Status.UNKNOWN, "the release names no repository"),
     NEW_REPOSITORY(Status.UNKNOWN, "earlier releases do not confirm the repository"),
     HOST_NOT_ALLOWED(Status.UNKNOWN, "the address is not https on a known code host"),

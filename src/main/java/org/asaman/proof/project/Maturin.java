@@ -5,8 +5,10 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.asaman.formats.toml.Table;
+import org.asaman.proof.tree.CommitFiles;
 import org.asaman.proof.tree.FilePaths;
 
 /// maturin installs the Python package beside a crate, and one compiled module or the crate's
@@ -39,12 +41,18 @@ final class Maturin implements Backend {
                 folder.has("rust/Cargo.toml") && (inSrc || settings.has("python-source"))
                     ? "rust/Cargo.toml"
                     : "Cargo.toml");
+    UnaryOperator<String> packed = UnaryOperator.identity();
+    if (folder.tree instanceof CommitFiles commit) {
+      manifest = commit.fromTop(manifest);
+      packed = commit::packed;
+    }
     Table cargo = folder.toml(manifest);
     Table old = cargo.at("package.metadata.maturin");
     String root =
         settings
             .textIfAny("python-source")
             .or(() -> old.textIfAny("python-source"))
+            .map(packed)
             .orElse(inSrc ? "src" : "");
     String module =
         settings

@@ -27,7 +27,8 @@ public record Project(
     Plan plan,
     Metadata metadata,
     BuildCode code,
-    Set<String> read) {
+    Set<String> read,
+    GitAttributes attributes) {
   private static final List<Backend> BACKENDS =
       List.of(
           new Hatchling(),
@@ -114,20 +115,8 @@ public record Project(
         });
     build.plan().widen(folder, build.plan()::isVersionFile);
     build.plan().dropShadows();
-    IgnoreRules unexported =
-        IgnoreRules.of(
-            folder
-                .tree
-                .text(".gitattributes")
-                .lines()
-                .map(line -> List.of(line.strip().split("\\s+")))
-                .flatMap(words ->
-                    words.stream()
-                        .skip(1)
-                        .filter(word -> word.matches("[-!]?export-ignore"))
-                        .map(word -> (word.startsWith("e") ? "" : "!") + words.getFirst())),
-            folder);
-    build.plan().unpacked = build.plan().unpacked.or(unexported::matches);
+    GitAttributes attributes = new GitAttributes(folder);
+    build.plan().unpacked = build.plan().unpacked.or(attributes::isUnexported);
     return new Project(
         folder.tree,
         folder.release,
@@ -136,12 +125,13 @@ public record Project(
         build.plan(),
         metadata,
         build.code(),
-        folder.read);
+        folder.read,
+        attributes);
   }
 
   /// The same settings for other files.
   public Project withFiles(FileTree other) {
-    return new Project(other, release, pyproject, backend, plan, metadata, code, read);
+    return new Project(other, release, pyproject, backend, plan, metadata, code, read, attributes);
   }
 
   public boolean uses(String... backends) {

@@ -32,7 +32,10 @@ public final class RequirementSet {
   private static final Pattern NUMBERS = Pattern.compile("\\d{1,9}(\\.\\d{1,9}){0,5}");
   private static final Set<String> PYTHON = Set.of("python_version", "python_full_version");
 
-  private final String project;
+  private static final Marker ALWAYS = Marker.parse("python_version >= '0'");
+private static final Marker NEVER = Marker.parse("python_version < '0'");
+
+private final String project;
   private final Optional<SpecifierSet> pythons;
   private final List<Requires> lines;
   private final Map<Requires.Target, List<Requires>> byTarget;
@@ -90,7 +93,8 @@ public final class RequirementSet {
         for (Requires line : given) {
           for (String extra : outer.target().extras()) {
             if (line.extras().anyMatch(extra::equals)) {
-              List<Marker> markers = new ArrayList<>(outer.markers());
+              work += 100;
+List<Marker> markers = new ArrayList<>(outer.markers());
               line.markers().forEach(marker -> markers.add(withExtra(marker, extra)));
               (isOwn(line) ? next : all)
                   .add(new Requires(line.text(), line.target(), line.versions(), markers));
@@ -108,19 +112,14 @@ public final class RequirementSet {
     return work > 200L * MOST_CASES;
   }
 
-  /// A comparison with version 0 stands for true or false.
+  
   private static Marker withExtra(Marker marker, String extra) {
     return switch (marker) {
       case Marker.Sequence(List<Marker> parts, List<String> words) ->
           new Marker.Sequence(parts.stream().map(part -> withExtra(part, extra)).toList(), words);
       case Marker.Comparison one
           when Requires.variable(one).equals("extra") && one.operator().matches("==|!=") ->
-          Marker.parse(
-              "python_version "
-                  + (Requires.literal(one).equals(extra) == one.operator().equals("==")
-                      ? ">="
-                      : "<")
-                  + " '0'");
+          Requires.literal(one).equals(extra) == one.operator().equals("==") ? ALWAYS : NEVER;
       case Marker.Comparison one -> one;
     };
   }

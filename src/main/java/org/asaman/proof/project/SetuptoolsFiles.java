@@ -49,7 +49,8 @@ final class SetuptoolsFiles {
             options.get("package_dir"),
             (name, path) -> values.strings(path).map(text -> Map.entry(name, text)));
     exact(places).possible().forEach(place -> folders.put(place.getKey(), place.getValue()));
-    Declared<String> names = exact(values.strings(options.get("packages")));
+    Declared<String> names = values.strings(options.get("packages"));
+if (names.open() || (!names.isExact() && options.script.isPresent())) { plan.open(); }
     Declared<String> modules = exact(values.strings(options.get("py_modules")));
     if (Stream.of("packages", "py_modules").allMatch(name -> options.get(name).isNothing())
         && (!options.names("ext_modules") || build.pyproject().has("project"))) {

@@ -27,6 +27,8 @@ public final class FileRules {
           new Listed(Rule.ENTRY_POINTS_FORMAT, ALL, DeclaredMetadata::hasEntryPoints),
           new Listed(Rule.SOURCE_DOCUMENT, WHEELS, new SourceDocument()),
           new Listed(Rule.LINE_ENDS, ALL, new LineEnds()),
+          new Listed(Rule.TEMPLATE, Set.of(SOURCE, CONTENTS), new ConvertedFile()),
+          new Listed(Rule.TEMPLATE, Set.of(SOURCE, CONTENTS), new TaggedVersion()),
           new Listed(Rule.HIDDEN_FILE, ALL, MarkerFiles::isDroppedToolFile),
           new Listed(Rule.EMPTY_MARKER, ALL, MarkerFiles::isAddedEmpty),
           new Listed(Rule.GZIP, WHEELS, new Gzip()),

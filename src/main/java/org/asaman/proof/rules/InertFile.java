@@ -1,13 +1,15 @@
 package org.asaman.proof.rules;
 
+import java.util.Map;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.asaman.proof.model.FileRole;
 import org.asaman.proof.project.Plan;
 import org.asaman.proof.tree.Content;
 import org.asaman.proof.tree.FilePaths;
+import org.asaman.proof.tree.WheelTree;
 
-/// A text that nothing runs or loads. If no rule explains it, it is a note and no finding.
+/// A file that nothing runs or loads. If no rule explains it, it is a note and no finding.
 public final class InertFile {
   private static final Pattern FOR_DEVELOPERS =
       Pattern.compile(
@@ -15,13 +17,30 @@ public final class InertFile {
   private static final Pattern BELOW_PREFIX =
       Pattern.compile("(?s)\\.data/data/(include|share|lib(64)?/(cmake|pkgconfig))/.*");
 
+  private static final Map<String, String> LITTER =
+      Map.of(
+          "\\.DS_Store",
+          "\0\0\0\1Bud1",
+          "\\._.*(?<!\\.zip|\\.egg|\\.whl|\\.jar)",
+          "\0\5\26\7",
+          "\\..*\\.sw[a-p]",
+          "b0VIM ",
+          "Thumbs\\.db",
+          "\320\317\21\340");
+
   private InertFile() {}
 
   public static boolean is(Sides sides, String path) {
     if (!sides.found.has(path)) {
       return false;
     }
-    String info = InfoFiles.name(sides, path);
+    if (sides.isAdded(path) && isLitter(sides, path)) {
+      return true;
+    }
+    if (sides.link == Link.SOURCE && !sides.isAdded(path)) {
+// A release job may adapt the description's links for the index.
+return path.matches("README\\.(md|rst)") && isText(sides, path) && !sides.isInstalled(path) && !sides.project().code().mayUse(path) && sides.project().pyproject().at("project").isText("readme"); }
+String info = InfoFiles.name(sides, path);
     if (sides.link != Link.SOURCE && !info.isEmpty()) {
       // pkg_resources runs what is in `scripts`.
       return !InfoFiles.isReadByInstallers(info)
@@ -32,6 +51,18 @@ public final class InertFile {
         && isInPlace(sides, path)
         && ((FOR_DEVELOPERS.matcher(path).matches() && isText(sides, path))
             || marksHeaders(sides, path));
+  }
+
+  /// What a file manager or an editor leaves behind. No parser takes such a start for its own
+  /// format.
+  private static boolean isLitter(Sides sides, String path) {
+    String name = FilePaths.name(path);
+    return !FileRole.runsAtStart(name)
+        && !path.startsWith(WheelTree.DATA)
+        && LITTER.entrySet().stream()
+            .anyMatch(kind ->
+                name.matches(kind.getKey())
+                    && Content.text(sides.found.head(path, 8)).startsWith(kind.getValue()));
   }
 
   /// A header in the folder of another project could replace one of that project's.

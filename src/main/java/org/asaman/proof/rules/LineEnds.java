@@ -2,6 +2,7 @@ package org.asaman.proof.rules;
 
 import java.util.regex.Pattern;
 import org.asaman.proof.tree.Content;
+import org.asaman.proof.tree.FilePaths;
 
 /// A text with CRLF for LF, or the reverse, where that changes nothing.
 final class LineEnds implements FileRule {
@@ -28,6 +29,15 @@ final class LineEnds implements FileRule {
     boolean shell = SHELL.matcher(path).matches() || first.matches("#!.*sh\\b.*");
     if (sides.found.fingerprint(path).equals(sides.expected.fingerprint(path))
         || (!shell && isIndifferent(path))) {
+      return true;
+    }
+    // Git on Windows converts whole files, also the scripts that no build or user runs.
+    if (!sides.isInstalled(path)
+        && !sides.project().plan().isOpen()
+        && !sides.project().plan().compiled().anything()
+        && !sides.project().code().mayUse(FilePaths.name(path))
+        && sides.foundIs(
+            path, content -> !Content.text(content).replace("\r\n", "").contains("\n"))) {
       return true;
     }
     // In a shell, a backslash continues a line only before LF, and `exit` with a CR is no command.

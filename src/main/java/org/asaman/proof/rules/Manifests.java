@@ -10,62 +10,108 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.asaman.formats.problem.AsamanException;
-import org.asaman.formats.requirements.Version;
 import org.asaman.formats.toml.Table;
+import org.asaman.proof.tree.CommitFiles;
 import org.asaman.proof.tree.FilePaths;
 import org.jspecify.annotations.Nullable;
 
-/// Checks the `pyproject.toml` and `Cargo.toml` that PDM, uv and maturin rewrite.
+/// Checks the `pyproject.toml` and `Cargo.toml` that backends and release jobs rewrite.
 final class Manifests implements FileRule {
+  private static final Set<String> OF_WORKSPACE =
+      Set.of("workspace", "profile", "patch", "replace");
+
   @Override
   public boolean explains(Sides sides, String path) {
     // uv_build keeps the original beside the file that it rewrites.
-    if (path.equals("pyproject.toml.orig")) {
-      return sides.found.has(path)
-          && sides.expected.has("pyproject.toml")
-          && sides.found.fingerprint(path).sameLines(sides.expected.fingerprint("pyproject.toml"));
+    String source = path.equals("pyproject.toml.orig") ? "pyproject.toml" : path;
+    Optional<byte[]> found = sides.found.content(path);
+    if (!FilePaths.name(source).matches("(pyproject|Cargo)\\.toml")
+        || sides.isInstalled(path)
+        || found.isEmpty()) {
+      return false;
     }
-    return FilePaths.name(path).matches("(pyproject|Cargo)\\.toml")
-        && !sides.isInstalled(path)
-        && sides.both(
-            path,
-            (content, original) -> isRewritten(path, content, original, sides.release().version()));
-  }
-
-  /// Whether both hold the same data, apart from the version, the readme and dropped workspace
-  /// members.
-  private static boolean isRewritten(
-      String path, byte[] content, byte[] original, Version version) {
     try {
-      Map<List<String>, Object> found = Table.parse(path, new String(content, UTF_8), "").leaves();
-      Map<List<String>, Object> expected =
-          Table.parse(path, new String(original, UTF_8), "").leaves();
-      boolean dynamic = items(expected.get(List.of("project", "dynamic"))).contains("version");
-      return comments(original).containsAll(comments(content))
-          && Stream.concat(found.keySet().stream(), expected.keySet().stream())
-              .allMatch(key -> {
-                Object now = found.get(key);
-                Object before = expected.get(key);
-                return Objects.equals(now, before)
-                    || switch (String.join(".", key)) {
-                      case "project.version" ->
-                          dynamic
-                              && Version.tryParse(String.valueOf(now)).equals(Optional.of(version));
-                      case "project.dynamic" ->
-                          items(now)
-                              .equals(
-                                  items(before).stream()
-                                      .filter(item -> !item.equals("version"))
-                                      .toList());
-                      case "package.readme" -> FilePaths.isDocument(String.valueOf(now));
-                      case "workspace.members", "workspace.default-members" ->
-                          items(before).containsAll(items(now));
-                      default -> false;
-                    };
-              });
+      return sides
+          .expected
+          .content(source)
+          .filter(original ->
+              comments(original).containsAll(comments(found.get()))
+                  && new Rewrite(
+                          sides, source, leaves(source, found.get()), leaves(source, original))
+                      .isKnown())
+          .isPresent();
     } catch (AsamanException _) {
       return false;
     }
+  }
+
+  private record Rewrite(
+      Sides sides,
+      String path,
+      Map<List<String>, Object> found,
+      Map<List<String>, Object> expected) {
+    boolean isKnown() {
+      boolean stripped = isStripped();
+      return Stream.concat(found.keySet().stream(), expected.keySet().stream())
+          .filter(key -> !Objects.equals(found.get(key), expected.get(key)))
+          .filter(key -> !stripped || OF_WORKSPACE.contains(key.getFirst()))
+          .allMatch(key -> mayChange(key, found.get(key), expected.get(key)));
+    }
+
+    /// Of a workspace's own crate that the build does not need, maturin keeps only the workspace.
+    private boolean isStripped() {
+      return path.equals("Cargo.toml")
+          && sides.project().uses("maturin")
+          && !sides.project().read().contains(path)
+          && found.keySet().stream().allMatch(key -> OF_WORKSPACE.contains(key.getFirst()));
+    }
+
+    private boolean mayChange(List<String> key, @Nullable Object now, @Nullable Object before) {
+      String text = String.valueOf(now);
+      boolean dynamic = items(expected.get(List.of("project", "dynamic"))).contains("version");
+      return key.stream().noneMatch(name -> name.contains("."))
+          && switch (String.join(".", key)) {
+            case "project.version" ->
+                TaggedVersion.isNew(sides, text) && (dynamic || isTagged(before));
+            case "tool.poetry.version" ->
+                now == null ? dynamic : TaggedVersion.isNew(sides, text) && isTagged(before);
+            case "package.version", "workspace.package.version" ->
+                TaggedVersion.isNew(sides, text) && isTagged(before);
+            case "project.dynamic" ->
+                items(now)
+                    .equals(
+                        items(before).stream().filter(item -> !item.equals("version")).toList());
+            case "tool.poetry-dynamic-versioning.enable" -> Objects.equals(now, false);
+            case "package.readme", "package.license-file" -> FilePaths.isDocument(text);
+            case "project.readme", "project.readme.file", "project.license.file" ->
+                isMoved(text, before);
+            case "tool.maturin" -> now == null && String.valueOf(before).matches("\\W*");
+case "tool.maturin.python-source" -> isMoved(text, before);
+            case "tool.maturin.manifest-path" ->
+                FilePaths.name(text).equals("Cargo.toml")
+                    && sides.project().read().contains(FilePaths.normal(text));
+            case "workspace.members", "workspace.default-members" ->
+                items(before).containsAll(items(now));
+            // maturin drops the targets whose files it does not pack.
+            case "example", "test", "bench" -> items(before).containsAll(items(now));
+            default -> false;
+          };
+    }
+
+    private boolean isTagged(@Nullable Object before) {
+      return before instanceof String stated && TaggedVersion.outweighs(sides.project(), stated);
+    }
+
+    /// Whether a path names the same place, but from the top of the sdist.
+    private boolean isMoved(String now, @Nullable Object before) {
+      return before instanceof String old
+          && sides.expected instanceof CommitFiles commit
+          && commit.packed(old).equals(FilePaths.normal(now));
+    }
+  }
+
+  private static Map<List<String>, Object> leaves(String path, byte[] content) {
+    return Table.parse(path, new String(content, UTF_8), "").leaves();
   }
 
   /// No backend adds a comment.

@@ -6,6 +6,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.asaman.formats.python.IniFile;
 import org.asaman.proof.tree.FileTree;
@@ -24,7 +25,8 @@ final class SetupConfig implements FileRule {
       return false;
     }
     Optional<IniFile> found = IniFile.parse(sides.found.text(path));
-    Optional<IniFile> expected = IniFile.parse(sides.expected.text(path));
+    String version = found.flatMap(file -> file.option("metadata", "version")).orElse("");
+    Optional<IniFile> expected = IniFile.parse(withTaggedVersion(sides, version));
     if (found.isEmpty()
         || expected.isEmpty()
         || !comments(sides.expected).containsAll(comments(sides.found))) {
@@ -41,6 +43,20 @@ final class SetupConfig implements FileRule {
                     .orElse(true))
             .collect(Collectors.toSet());
     return options(found.get(), free).equals(options(expected.get(), free));
+  }
+
+  private static String withTaggedVersion(Sides sides, String version) {
+    String text = sides.expected.text("setup.cfg");
+    return sides
+        .project()
+        .metadata()
+        .version()
+        .filter(old ->
+            TaggedVersion.isNew(sides, version) && TaggedVersion.outweighs(sides.project(), old))
+        .map(old ->
+            text.replaceFirst(
+                "(?m)^version *= *" + Pattern.quote(old) + "$", "version = " + version))
+        .orElse(text);
   }
 
   /// setuptools adds no comment.

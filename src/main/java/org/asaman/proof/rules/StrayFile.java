@@ -2,6 +2,7 @@ package org.asaman.proof.rules;
 
 import java.util.Set;
 import java.util.regex.Pattern;
+import org.asaman.proof.model.FileRole;
 import org.asaman.proof.project.Project;
 import org.asaman.proof.tree.Content;
 import org.asaman.proof.tree.FilePaths;
@@ -12,6 +13,12 @@ final class StrayFile implements FileRule {
   private static final Pattern DEVELOPMENT =
       Pattern.compile(
           "_?tests?|testing|docs?|examples?|benchmarks?|\\.(\\w+_cache|idea|vscode|tox|nox|github|hypothesis)");
+
+  /// Some version of an installer or a backend may read these.
+  private static final Pattern SETTINGS =
+      Pattern.compile(
+          "(?is)[^/]*\\.(toml|cfg|conf|ini|in)(\\..*)?|(.*/)?(\\.(git|hg).*|PKG-INFO|\\.\\w*ignore)|build/.*");
+
   private static final Set<String> LOCKS = Set.of("uv.lock", "poetry.lock", "pdm.lock");
   private static final Pattern PLAIN_TOOLS =
       Pattern.compile(
@@ -53,6 +60,10 @@ final class StrayFile implements FileRule {
       return text && plain && !project.metadata().requirements().open();
     }
     return (DEVELOPMENT.matcher(top).matches() && !top.equals(path))
+        || (plain
+            && FileRole.of(path) == FileRole.DATA
+            && !project.plan().compiled().anything()
+            && !SETTINGS.matcher(path).matches())
         || (plain && top.startsWith(".") && !top.matches("(?i)\\.(git|hg)(ignore)?"));
   }
 }

@@ -36,13 +36,32 @@ public final class CommitFiles implements FileTree {
   private final Map<String, String> submodules = new TreeMap<>();
   private int visited;
 
+  /// The folder of the repository at which the release starts.
+  private String top;
+
+  private CommitFiles(CommitTree tree, ReleaseFiles release, String folder) {
+    this.tree = tree;
+    this.folder = FilePaths.asFolder(folder);
+    this.top = this.folder;
+    this.release = release;
+  }
+
+  /// Only these files of a folder.
+  public static CommitFiles some(
+      CommitTree tree, String folder, List<String> names, ReleaseFiles release) {
+    CommitFiles some = new CommitFiles(tree, release, folder);
+    names.forEach(name ->
+        some.resolve(some.folder + name)
+            .filter(Entry::isBlob)
+            .ifPresent(file -> some.files.put(name, file)));
+    return some;
+  }
+
   /// Lists the folder, and the submodules that the release has files of.
   ///
   /// @param folder of the project in the repository; empty for the top
   public CommitFiles(CommitTree tree, String folder, ReleaseFiles release) {
-    this.tree = tree;
-    this.folder = FilePaths.asFolder(folder);
-    this.release = release;
+    this(tree, release, folder);
     list(this.folder, "", true);
     enter(path -> release.files().hasFolder(path + "/"));
     // Backends pack the nearest licence or `.gitignore` of a folder above the project.
@@ -56,6 +75,77 @@ public final class CommitFiles implements FileTree {
         }
       }
     }
+  }
+
+  /// Adds a file or folder under another path. It may lie outside the project's folder.
+  public void include(String source, String path) {
+    resolve(folder + source)
+        .filter(_ -> !source.startsWith("/"))
+        .ifPresent(entry -> {
+          if (entry.isBlob()) {
+            files.put(FilePaths.normal(path), entry);
+          } else {
+            list(FilePaths.asFolder(entry.path()), FilePaths.asFolder(path), true);
+          }
+        });
+  }
+
+  /// Starts the tree at a folder above the project's, and puts some of the project's files there
+  /// too. Its packages hide folders of the same name.
+  public void moveTo(String outer, Predicate<String> moved) {
+    Map<String, Entry> own = new TreeMap<>(files);
+    files.clear();
+    submodules.clear();
+    top = outer;
+    list(outer, "", true);
+    enter(path -> release.files().hasFolder(path + "/"));
+    own.keySet().stream()
+        .filter(path -> path.endsWith("/__init__.py"))
+        .map(FilePaths::folder)
+        .forEach(inner ->
+            below(inner)
+                .removeIf(path ->
+                    !path.matches(".*(\\.rs|/Cargo\\.toml)")
+                        && !(outer + path).startsWith(folder)));
+    own.forEach((path, entry) -> {
+      if (moved.test(path) && !(FilePaths.isDocument(path) && isInRelease(path))) {
+        files.put(path, entry);
+      }
+    });
+  }
+
+  /// Where the tree has a path of the project's settings. That differs only after [#moveTo].
+  public String packed(String path) {
+    return FilePaths.normal(path).startsWith("../") ? fromTop(path) : FilePaths.normal(path);
+  }
+
+  /// The path from the top of the tree to a path of the project's folder.
+  public String fromTop(String path) {
+    return FilePaths.join(folder.substring(top.length()), path);
+  }
+
+  /// The path of a file in the repository.
+  public String place(String path) {
+    return has(path) ? Objects.requireNonNull(files.get(path)).path() : top + path;
+  }
+
+  /// Git's id of a file, which must exist.
+  public String id(String path) {
+    return Objects.requireNonNull(files.get(path), path).id();
+  }
+
+  /// Whether the release has a file with the same path and content.
+  public boolean isInRelease(String path) {
+    return has(path) && id(path).equals(release.blobIds(tree.commit()).get(path));
+  }
+
+  /// The text of a file at a path of the repository; empty if it is missing or too large.
+  public String textAt(String place) {
+    return tree.entry(place)
+        .filter(entry -> entry.isBlob() && entry.mode() != Mode.LINK)
+        .flatMap(entry -> content(entry, MOST_TEXT))
+        .map(bytes -> new String(bytes, UTF_8))
+        .orElse("");
   }
 
   /// Adds the files of these submodules, which git must fetch first. Returns whether there were
@@ -134,18 +224,16 @@ public final class CommitFiles implements FileTree {
 
   /// The text of a link, if the commit has one at this path.
   public Optional<String> link(String path) {
-    return tree.entry(folder + path)
-        .filter(entry -> entry.mode() == Mode.LINK)
-        .flatMap(this::target);
+    return tree.entry(top + path).filter(entry -> entry.mode() == Mode.LINK).flatMap(this::target);
   }
 
   public boolean isSubmodule(String path) {
-    return tree.entry(folder + path).filter(entry -> entry.mode() == Mode.SUBMODULE).isPresent();
+    return tree.entry(top + path).filter(entry -> entry.mode() == Mode.SUBMODULE).isPresent();
   }
 
   /// The submodule that a path lies in, if git could not fetch it.
   public Optional<CommitTree.Submodule> unavailable(String path) {
-    return tree.submodule(folder + path).filter(module -> module.unavailable().isPresent());
+    return tree.submodule(top + path).filter(module -> module.unavailable().isPresent());
   }
 
   /// The folders above this one that have a file of this name, the nearest first.
@@ -172,7 +260,7 @@ public final class CommitFiles implements FileTree {
 
   @Override
   public Fingerprint fingerprint(String path) {
-    String id = Objects.requireNonNull(files.get(path), path).id();
+    String id = id(path);
     return release
         .withId(id)
         .map(release.files()::fingerprint)
@@ -183,13 +271,15 @@ public final class CommitFiles implements FileTree {
 
   @Override
   public Optional<byte[]> content(String path, int most) {
-    int limit = Math.min(most, MOST_TEXT);
     return Optional.ofNullable(files.get(path))
-        .flatMap(entry ->
-            release
-                .withId(entry.id())
-                .map(same -> release.files().content(same, limit))
-                .orElseGet(() -> tree.content(entry, limit)));
+        .flatMap(entry -> content(entry, Math.min(most, MOST_TEXT)));
+  }
+
+  private Optional<byte[]> content(Entry entry, int most) {
+    return release
+        .withId(entry.id())
+        .map(same -> release.files().content(same, most))
+        .orElseGet(() -> tree.content(entry, most));
   }
 
   @Override

@@ -1,7 +1,11 @@
 package org.asaman.proof.tree;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.Collections;
 import java.util.HashMap;
@@ -10,6 +14,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.regex.Pattern;
 import org.asaman.engine.git.BlobId;
 import org.asaman.engine.store.Store;
@@ -22,8 +27,9 @@ public final class ReleaseFiles implements AutoCloseable {
   private final String fileName;
   private final FileTree files;
   private final Runnable closer;
-  private final SortedMap<String, String> ids = new TreeMap<>();
-  private final Map<String, String> byId = new HashMap<>();
+  private final Map<Integer, Ids> byLength = new ConcurrentHashMap<>();
+
+  private record Ids(SortedMap<String, String> byPath, Map<String, String> paths) {}
 
   private ReleaseFiles(String fileName, FileTree files, Runnable closer) {
     this.fileName = fileName;
@@ -35,35 +41,39 @@ public final class ReleaseFiles implements AutoCloseable {
   ///
   /// @throws AsamanException if the archive is malformed or too large
   public static ReleaseFiles read(String fileName, Path archive, Store store) {
-    Map<Fingerprint, String> known = new HashMap<>();
-    if (!fileName.endsWith(".whl")) {
-      SdistTree sdist = SdistTree.read(fileName, archive, store);
-      sdist.pass((path, in) ->
-          known.put(sdist.fingerprint(path), BlobId.sha1(sdist.fingerprint(path).size(), in)));
-      return new ReleaseFiles(fileName, sdist, sdist::close).with(known);
+    if (fileName.endsWith(".whl")) {
+      WheelTree wheel = new WheelTree(fileName, archive);
+      return new ReleaseFiles(fileName, wheel, wheel::close);
     }
-    WheelTree wheel = new WheelTree(fileName, archive);
-    try {
-      for (String path : wheel.paths()) {
-        try (InputStream in = wheel.open(path)) {
-          known.put(wheel.fingerprint(path), BlobId.sha1(wheel.fingerprint(path).size(), in));
+    SdistTree sdist = SdistTree.read(fileName, archive, store);
+    return new ReleaseFiles(fileName, sdist, sdist::close);
+  }
+
+  private Ids ids(String like) {
+    return byLength.computeIfAbsent(like.length(), _ -> hash(like));
+  }
+
+  private Ids hash(String like) {
+    Map<Fingerprint, String> known = new HashMap<>();
+    if (files instanceof SdistTree sdist) {
+      sdist.pass((path, in) ->
+          known.put(files.fingerprint(path), BlobId.of(like, files.fingerprint(path).size(), in)));
+    } else {
+      for (String path : files.paths()) {
+        try (InputStream in = files.open(path)) {
+          known.put(files.fingerprint(path), BlobId.of(like, files.fingerprint(path).size(), in));
         } catch (IOException e) {
           throw AsamanException.unreadable(fileName, e);
         }
       }
-    } catch (AsamanException e) {
-      wheel.close();
-      throw e;
     }
-    return new ReleaseFiles(fileName, wheel, wheel::close).with(known);
-  }
-
-  private ReleaseFiles with(Map<Fingerprint, String> known) {
+    Ids ids = new Ids(new TreeMap<>(), new HashMap<>());
     files
         .paths()
-        .forEach(path -> ids.put(path, Objects.requireNonNull(known.get(files.fingerprint(path)))));
-    ids.forEach((path, id) -> byId.putIfAbsent(id, path));
-    return this;
+        .forEach(path ->
+            ids.byPath().put(path, Objects.requireNonNull(known.get(files.fingerprint(path)))));
+    ids.byPath().forEach((path, id) -> ids.paths().putIfAbsent(id, path));
+    return ids;
   }
 
   public String fileName() {
@@ -80,24 +90,41 @@ public final class ReleaseFiles implements AutoCloseable {
   }
 
   /// Git's id of each file, by path.
-  public SortedMap<String, String> blobIds() {
-    return Collections.unmodifiableSortedMap(ids);
+  ///
+  /// @param like any id of the repository, which tells its hash
+  public SortedMap<String, String> blobIds(String like) {
+    return Collections.unmodifiableSortedMap(ids(like).byPath());
+  }
+
+  /// The id that git gives a text from a checkout with CRLF, which it stores with LF.
+  public Optional<String> idWithLf(String path, String like) {
+    Fingerprint file = files.fingerprint(path);
+    if (file.lines().equals(file.sha256())) {
+      return Optional.empty();
+    }
+    byte[] text =
+        Content.text(files.content(path).orElse(new byte[0]))
+            .replace("\r\n", "\n")
+            .getBytes(ISO_8859_1);
+    try {
+      return Optional.of(BlobId.of(like, text.length, new ByteArrayInputStream(text)));
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
   }
 
   /// The fields of PKG-INFO or METADATA.
-  public MetadataHeaders metadata() {
-    String name = isWheel() ? "[^/]+\\.dist-info/METADATA" : "PKG-INFO";
-    return MetadataHeaders.parse(
-        files.paths().stream()
+  public MetadataHeaders metadata() { return MetadataHeaders.parse(metadataFile()); }
+
+public byte[] metadataFile() { String name = isWheel() ? "[^/]+\\.dist-info/METADATA" : "PKG-INFO";
+    return files.paths().stream()
             .filter(Pattern.compile(name).asMatchPredicate())
-            .findFirst()
-            .flatMap(files::content)
-            .orElse(new byte[0]));
+            .findFirst().flatMap(files::content).orElse(new byte[0]);
   }
 
   /// A path with this content.
   Optional<String> withId(String id) {
-    return Optional.ofNullable(byId.get(id));
+    return Optional.ofNullable(ids(id).paths().get(id));
   }
 
   @Override

@@ -33,7 +33,7 @@ public record Objection(
 
   /// These say nothing against a release's files, so a decision holds for later releases too.
   private static final Set<Reason> OF_PACKAGE =
-      Set.of(Reason.NO_REPOSITORY, Reason.HOST_NOT_ALLOWED, Reason.TOO_LARGE);
+      Set.of(Reason.NO_REPOSITORY, Reason.HOST_NOT_ALLOWED, Reason.TOO_LARGE, Reason.GENERATED);
 
   /// What keeps a wheel from the required result. The caller knows whether it may be accepted.
   static List<Objection> ofWheel(VerificationResult wheel, Result require) {

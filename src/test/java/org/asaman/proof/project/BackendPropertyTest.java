@@ -96,10 +96,9 @@ class BackendPropertyTest {
     Map<String, String> ofCommit = installed(project.resolve("commit/wheel.zip"));
     Map<String, String> sources;
     // Versions of a backend, or two runs of it, disagree on these.
-    Set<String> doubtful = new HashSet<>();
-    try (SdistTree source = Chain.sdist(store, sdist)) {
+    Set<String> doubtful = new HashSet<>(); boolean open; try (SdistTree source = Chain.sdist(store, sdist)) {
       Plan plan = Project.read(source, Chain.RELEASE).plan();
-      sources = texts(source);
+      sources = texts(source); open = plan.isOpen();
       plan.files().keySet().stream()
           .filter(path -> plan.files().get(path).need() == Plan.Need.OPTIONAL)
           .forEach(doubtful::add);
@@ -117,8 +116,10 @@ class BackendPropertyTest {
     for (int i = 0; i < 8; i++) {
       Path changed = Chain.zip(folder, "", changed(wheel, sources, random));
       if (Chain.quick(store, sdist, name, changed).isEmpty()) {
-        softly
-            .assertThat(without(doubtful, installed(changed)))
+        Map<String, String> passed = without(doubtful, installed(changed));
+// An open plan allows further copies of the source's files.
+passed.entrySet().removeIf(file -> open && !honest.containsKey(file.getKey()) && sources.containsValue(file.getValue()));
+softly.assertThat(passed)
             .as("changed wheel of " + about)
             .isEqualTo(without(doubtful, honest));
       }

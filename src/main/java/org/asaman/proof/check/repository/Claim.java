@@ -1,5 +1,7 @@
 package org.asaman.proof.check.repository;
 
+import org.asaman.proof.tree.FilePaths;
+import org.asaman.formats.requirements.ProjectName;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -9,12 +11,21 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.asaman.engine.git.CodeHosts;
 import org.asaman.engine.git.Remote;
+import org.asaman.engine.index.Attestation;
 import org.asaman.formats.requirements.MetadataHeaders;
 import org.asaman.proof.model.RepositoryOutcome.ClaimedBy;
 
 /// A repository, and who says that a release comes from it.
-record Claim(Remote remote, ClaimedBy by) {
-  /// Labels of links, the most telling first. Funding links often lead to another project.
+///
+/// @param commit the one that an attestation names
+record Claim(Remote remote, ClaimedBy by, Optional<String> commit) {
+  Claim(Remote remote, ClaimedBy by) {
+    this(remote, by, Optional.empty());
+  }
+
+  private static final Pattern LINK = Pattern.compile("https?://[\\w./~-]{1,200}(?<!\\.)");
+
+/// Labels of links, the most telling first. Funding links often lead to another project.
   private static final List<Pattern> LABELS =
       Stream.of(
               "(github|gitlab|git)?(sources?(code)?|repo(sitory)?|code)?",
@@ -24,15 +35,17 @@ record Claim(Remote remote, ClaimedBy by) {
           .toList();
 
   /// That of the attestation, then that of the metadata, as far as they are on known hosts.
-  ///
-  /// @param publisher as [PackageIndex#publisher] gives it
-  static List<Claim> of(Optional<String> publisher, List<String> links, CodeHosts hosts) {
+  static List<Claim> of(Optional<Attestation> attestation, List<String> links, CodeHosts hosts) {
     Map<String, Claim> claims = new LinkedHashMap<>();
     Stream.of(
-            publisher
-                .filter(name -> name.matches("Git(Hub|Lab) \\S+"))
-                .flatMap(name -> hosts.repository("https://" + name.replace(" ", ".com/")))
-                .map(address -> new Claim(new Remote(address, false), ClaimedBy.ATTESTATION)),
+            attestation
+                .flatMap(Attestation::repository)
+                .flatMap(hosts::repository)
+                .map(address ->
+                    new Claim(
+                        new Remote(address, false),
+                        ClaimedBy.ATTESTATION,
+                        attestation.flatMap(Attestation::commit))),
             links.stream()
                 .flatMap(link -> hosts.repository(link).stream())
                 .findFirst()
@@ -48,7 +61,15 @@ record Claim(Remote remote, ClaimedBy by) {
     return LABELS.stream().flatMap(label -> links(metadata, label)).distinct().toList();
   }
 
-  /// The link that is labelled as the source, whatever its host.
+  /// The repository that a description links to, if it is the only one with the project's name.
+static Optional<String> inDescription(String text, ProjectName project, CodeHosts hosts) {
+ List<String> named = LINK.matcher(text).results().flatMap(link -> hosts.repository(link.group()).stream())
+   .filter(address -> ProjectName.normalise(FilePaths.name(address)).replaceAll("^python-|-(python|py)$", "").equals(project.value().replaceAll("^python-|-(python|py)$", "")))
+   .map(address -> address.toLowerCase(Locale.ROOT)).distinct().toList();
+ return named.size() == 1 ? Optional.of(named.getFirst()) : Optional.empty();
+}
+
+/// The link that is labelled as the source, whatever its host.
   static Optional<String> sourceLink(MetadataHeaders metadata) {
     return links(metadata, LABELS.getFirst()).findFirst();
   }

@@ -4,9 +4,11 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
@@ -87,6 +89,35 @@ final class CommitSearch {
         .map(best ->
             new Candidate(
                 best.commit(), best.tag(), branch(best.commit()), best.place(), best.score()));
+  }
+
+  /// The commit that an attestation names. A host also serves the commits of forks, so only a
+  /// branch's history is searched.
+  Optional<Candidate> attested(String id) {
+    for (List<Ref> branches : List.of(refs.mainBranches(), refs.branches())) {
+      Map<Commit, Ref> found = new HashMap<>();
+      copy.history(
+          branches,
+          Optional.empty(),
+          Integer.MAX_VALUE,
+          (commit, branch) -> {
+            if (commit.id().equals(id)) {
+              found.put(commit, branch);
+            }
+          });
+      if (!found.isEmpty()) {
+        Commit commit = found.keySet().iterator().next();
+        String place = overlap.place(commit);
+        return Optional.of(
+            new Candidate(
+                commit,
+                Optional.empty(),
+                Optional.ofNullable(found.get(commit)),
+                place,
+                overlap.score(commit, place)));
+      }
+    }
+    return Optional.empty();
   }
 
   /// Whether the tag cannot be that of another project in the repository.

@@ -61,7 +61,7 @@ record EarlierReleases(PackageIndex index, GitCache git) {
       MetadataHeaders links = links(release.name(), file);
       Version version = file.version(release.name()).orElseThrow();
       List<Remote> earlier =
-          Claim.of(index.publisher(file), Claim.links(links), git.hosts()).stream()
+          Claim.of(index.attestation(file), Claim.links(links), git.hosts()).stream()
               .map(Claim::remote)
               .toList();
       if (earlier.isEmpty()) {
@@ -113,13 +113,12 @@ record EarlierReleases(PackageIndex index, GitCache git) {
   Optional<Claim> lastNamed(Release release, Optional<Instant> uploaded) {
     Instant settled = uploaded.map(time -> time.minus(SETTLED)).orElse(Instant.MIN);
     for (DistributionFile file :
-        newestFirst(release, uploaded).stream().limit(MOST_SEARCHED).toList()) {
+        newestFirst(release, uploaded).stream().filter(one -> one.uploadTime().filter(settled::isAfter).isPresent()).limit(MOST_SEARCHED).toList()) {
       MetadataHeaders links = links(release.name(), file);
       List<Claim> claims = Claim.of(Optional.empty(), Claim.links(links), git.hosts());
       if (!claims.isEmpty() || Claim.sourceLink(links).isPresent()) {
         return claims.stream()
             .findFirst()
-            .filter(_ -> file.uploadTime().filter(settled::isAfter).isPresent())
             .map(claim -> new Claim(claim.remote(), RepositoryOutcome.ClaimedBy.EARLIER_RELEASE));
       }
     }
@@ -170,40 +169,40 @@ record EarlierReleases(PackageIndex index, GitCache git) {
         .toList();
   }
 
-  /// The URL fields alone.
+  /// The URL fields alone. If they name no repository, that of the description counts as one.
   private MetadataHeaders links(ProjectName project, DistributionFile file) {
-    Optional<Digest> key = file.sha256().map(hash -> Digest.ofUtf8("links of a release 2 " + hash));
+    Optional<Digest> key = file.sha256().map(hash -> Digest.ofUtf8("links of a release 3  " + hash));
     return MetadataHeaders.parse(
         key.flatMap(git.store()::cached)
             .orElseGet(() -> {
-              MetadataHeaders all = metadata(project, file);
+              byte[] content = metadata(project, file); MetadataHeaders all = MetadataHeaders.parse(content);
+String described = Claim.inDescription(new String(content, UTF_8), project, git.hosts()).filter(_ -> Claim.of(Optional.empty(), Claim.links(all), git.hosts()).isEmpty() && Claim.sourceLink(all).isEmpty()).map(address -> "Home-page: " + address + "\n").orElse("");
               byte[] fields =
                   Stream.of("Project-URL", "Home-page", "Download-URL")
                       .flatMap(field ->
                           all.all(field).stream()
                               .filter(value -> !value.contains("\n"))
                               .map(value -> field + ": " + value + "\n"))
-                      .collect(Collectors.joining())
+                      .collect(Collectors.joining("", "", described))
                       .getBytes(UTF_8);
               key.ifPresent(known -> git.store().cache(known, fields));
               return fields;
             }));
   }
 
-  private MetadataHeaders metadata(ProjectName project, DistributionFile file) {
+  private byte[] metadata(ProjectName project, DistributionFile file) {
     return file.metadata()
         .flatMap(hash ->
             index
                 .read(URI.create(file.url() + ".metadata"), MOST_METADATA)
                 .filter(content -> Digest.of(content).hash().equals(hash.hex())))
-        .map(MetadataHeaders::parse)
         .orElseGet(() -> {
           try (ReleaseFiles files =
               ReleaseFiles.read(
                   file.filename(),
                   git.store().path(index.downloadKnown(project, file, git.store())),
                   git.store())) {
-            return files.metadata();
+            return files.metadataFile();
           }
         });
   }

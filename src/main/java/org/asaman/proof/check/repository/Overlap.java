@@ -8,18 +8,20 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.asaman.engine.git.Clone;
 import org.asaman.engine.git.Commit;
 import org.asaman.engine.git.CommitTree.Entry;
 import org.asaman.engine.git.CommitTree.Mode;
+import org.asaman.formats.requirements.Release;
+import org.asaman.proof.tree.FilePaths;
+import org.asaman.proof.tree.FileTree;
+import org.asaman.proof.tree.ReleaseFiles;
 
 /// Measures how much of a release a commit has, by ids alone. It only chooses what is compared.
 final class Overlap {
   /// A file gets one point for its path, and these with equal content.
   private static final int EQUAL = 3;
-
-  private static final List<String> PROJECT_FILES =
-      List.of("pyproject.toml", "setup.py", "setup.cfg");
 
   /// @param extra how many entries only the commit has, in the folders of the release
   record Score(int points, int extra) {
@@ -34,19 +36,28 @@ final class Overlap {
 
   /// A folder of the release. Commits share most trees, so it remembers its score for each.
   private static final class Folder {
-    final Map<String, String> files = new HashMap<>();
+    final Map<String, List<String>> files = new HashMap<>();
     final Map<String, Folder> folders = new HashMap<>();
     final Map<String, Score> scores = new HashMap<>();
   }
 
   private final Clone copy;
-  private final Map<String, String> ids;
+  private final Map<String, List<String>> ids = new HashMap<>();
+  private final ProjectFolders projects;
+  private final FileTree files;
   private final Folder top = new Folder();
   private int count;
 
-  Overlap(Clone copy, Map<String, String> ids) {
+  /// @param like any id of the repository
+  Overlap(Clone copy, Release release, ReleaseFiles files, String like) {
     this.copy = copy;
-    this.ids = ids;
+    this.files = files.files();
+    this.projects = new ProjectFolders(release, files);
+    files
+        .blobIds(like)
+        .forEach((path, id) ->
+            ids.put(
+                path, Stream.concat(Stream.of(id), files.idWithLf(path, like).stream()).toList()));
     ids.forEach((path, id) -> {
       if (path.equals("PKG-INFO") || path.contains(".egg-info/") || path.contains(".dist-info/")) {
         return;
@@ -63,8 +74,9 @@ final class Overlap {
 
   /// The folder of the commit that best corresponds to the top of the release.
   String place(Commit commit) {
+    List<String> named = projects.in(copy.files(commit, Optional.empty()));
     for (String usual : List.of("", "src")) {
-      if (score(commit, usual).points() >= 0.9 * EQUAL * count) {
+      if (mayHold(named, usual) && score(commit, usual).points() >= 0.9 * EQUAL * count) {
         return usual;
       }
     }
@@ -76,27 +88,50 @@ final class Overlap {
               String path = entry.path();
               int slash = -1;
               do {
-                String id = ids.get(path.substring(slash + 1));
+                List<String> id = ids.get(path.substring(slash + 1));
                 if (id != null) {
                   votes.merge(
                       path.substring(0, Math.max(0, slash)),
-                      id.equals(entry.id()) ? EQUAL : 1,
+                      id.contains(entry.id()) ? EQUAL : 1,
                       Integer::sum);
                 }
                 slash = path.indexOf('/', slash + 1);
               } while (slash >= 0);
             });
+    named.forEach(folder -> votes.putIfAbsent(folder, 0));
+    votes.keySet().removeIf(place -> !mayHold(named, place));
     return Collections.max(votes.entrySet(), Map.Entry.comparingByValue()).getKey();
   }
 
-  /// The nearest folder at or above a place that describes a project, or else the place.
+  /// A release starts in its project's folder, or above it if it has that folder too.
+  private boolean mayHold(List<String> named, String place) {
+    String top = FilePaths.asFolder(place);
+    return named.isEmpty()
+        || named.stream()
+            .map(FilePaths::asFolder)
+            .anyMatch(folder ->
+                top.startsWith(folder)
+                    || (folder.startsWith(top)
+                        && files.has(folder.substring(top.length()) + "Cargo.toml")));
+  }
+
+  /// The folder that declares the release's name. Without one, the nearest at or above a place that
+  /// describes a project, or else the place.
   String project(Commit commit, String place) {
+    Optional<String> named =
+        projects.in(copy.files(commit, Optional.empty())).stream()
+            .max(
+                Comparator.comparing((String folder) -> mayHold(List.of(folder), place))
+                    .thenComparingInt(folder -> score(commit, folder).points()));
+    if (named.isPresent()) {
+      return named.get();
+    }
     for (String folder = place;
         ;
         folder = folder.substring(0, Math.max(0, folder.lastIndexOf('/')))) {
       if (tree(commit, folder)
           .map(copy::folder)
-          .filter(entries -> PROJECT_FILES.stream().anyMatch(entries::containsKey))
+          .filter(entries -> ProjectFolders.SETTINGS.stream().anyMatch(entries::containsKey))
           .isPresent()) {
         return folder;
       }
@@ -116,14 +151,14 @@ final class Overlap {
       score = Score.NONE;
       for (Entry entry : copy.folder(tree).values()) {
         Folder below = folder.folders.get(entry.path());
-        String id = folder.files.get(entry.path());
+        List<String> id = folder.files.get(entry.path());
         score =
             score.plus(
                 below != null && entry.mode() == Mode.FOLDER
                     ? score(below, entry.id())
                     : id == null
                         ? new Score(0, 1)
-                        : new Score(id.equals(entry.id()) ? EQUAL : 1, 0));
+                        : new Score(id.contains(entry.id()) ? EQUAL : 1, 0));
       }
       folder.scores.put(tree, score);
     }

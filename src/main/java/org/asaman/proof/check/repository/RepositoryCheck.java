@@ -96,7 +96,7 @@ public final class RepositoryCheck {
       return follow(new Claim(new Remote(configured, true), ClaimedBy.SETTINGS), subject);
     }
     List<Claim> claims =
-        Claim.of(index.publisher(file), Claim.links(files.metadata()), git.hosts());
+        Claim.of(index.attestation(file), Claim.links(files.metadata()), git.hosts());
     if (claims.isEmpty()) {
       Optional<String> link =
           Claim.sourceLink(files.metadata()).map(url -> new Remote(url, false).toString());
@@ -144,13 +144,32 @@ public final class RepositoryCheck {
               copy,
               refs,
               subject.release(),
-              new Overlap(copy, subject.files().blobIds()),
+              new Overlap(
+                  copy,
+                  subject.release(),
+                  subject.files(),
+                  refs.branches().stream()
+                      .map(Refs.Ref::commit)
+                      .findFirst()
+                      .orElse("0".repeat(40))),
               subject.uploaded());
       Optional<Candidate> tagged = search.tagged();
       new SeenTag(git.store(), claim.remote(), subject.release())
           .check(refs, tagged)
           .ifPresent(obstacles::add);
-      found = choose(subject, search, tagged);
+      // A workflow may build another commit than the one that started it.
+      found =
+          compare(
+                  subject,
+                  search,
+                  claim
+                      .commit()
+                      .filter(id -> tagged.filter(one -> one.commit().id().equals(id)).isEmpty())
+                      .flatMap(search::attested))
+              .filter(Compared::fits);
+      if (found.isEmpty()) {
+        found = choose(subject, search, tagged);
+      }
       obstacle(found).ifPresent(obstacles::add);
       if (found.isPresent()) {
         Candidate chosen = found.get().candidate();
@@ -162,15 +181,25 @@ public final class RepositoryCheck {
                 chosen.tag(),
                 chosen.branch().map(Refs.Ref::name),
                 search.folder(chosen));
+        boolean attested = claim.commit().equals(source.commit());
+        claim
+            .commit()
+            .ifPresent(id ->
+                notes.add(
+                    attested
+                        ? "the attestation names this commit; asaman does not check its signature"
+                        : "the attestation names "
+                            + id
+                            + ", which is on no branch or does not explain the release"));
         if (chosen.tag().isEmpty() && found.get().fits()) {
           notes.add(
               tagged
                       .flatMap(Candidate::tag)
                       .map("the tag %s is another commit"::formatted)
                       .orElse("the release has no tag")
-                  + "; the commit was found by content");
+                  + (attested ? "" : "; the commit was found by content"));
         }
-        obstacles.addAll(found.get().files().obstacles());
+        obstacles.addAll(0, found.get().files().obstacles());
         notes.addAll(found.get().files().notes());
       }
       if (claim.by() == ClaimedBy.ATTESTATION || claim.by() == ClaimedBy.METADATA) {
@@ -195,7 +224,7 @@ public final class RepositoryCheck {
         List.copyOf(notes));
   }
 
-  /// Compares with two commits at most, since a comparison may need a build.
+  /// Compares with two more commits at most, since a comparison may need a build.
   private static Optional<Compared> choose(
       Subject subject, CommitSearch search, Optional<Candidate> tagged)
       throws InterruptedException {
@@ -219,16 +248,25 @@ public final class RepositoryCheck {
       return Optional.empty();
     }
     Candidate candidate = found.get();
+    // Another project's tag says nothing of this one's version.
+    Optional<String> tag =
+        candidate
+            .tag()
+            .filter(name ->
+                new ReleaseTags(subject.release())
+                    .prefix(name)
+                    .filter(prefix -> prefix != ReleaseTags.Prefix.OTHER)
+                    .isPresent());
+    CommitTree tree =
+        search.files(
+            new Candidate(
+                candidate.commit(), tag, candidate.branch(), candidate.place(), candidate.score()));
     return Optional.of(
         new Compared(
             candidate,
             subject
                 .comparison()
-                .compare(
-                    subject.release(),
-                    subject.files(),
-                    search.files(candidate),
-                    search.folder(candidate))));
+                .compare(subject.release(), subject.files(), tree, search.folder(candidate))));
   }
 
   private static Optional<Obstacle> obstacle(Optional<Compared> found) {

@@ -28,6 +28,7 @@ import org.asaman.proof.tree.CommitFiles;
 import org.asaman.proof.tree.Content;
 import org.asaman.proof.tree.FilePaths;
 import org.asaman.proof.tree.FileTree;
+import org.asaman.proof.tree.Fingerprint;
 import org.asaman.proof.tree.ReleaseFiles;
 
 /// Builds the commit in the sandbox, and clears the leftovers that the build gives too.
@@ -43,7 +44,7 @@ record CommitBuild(
       project.commit().export(tree);
       Set<String> built = Set.of();
       try (ReleaseFiles made = build(builds.source(tree, release, inFolder(config), work), work)) {
-        built = made.blobIds().keySet();
+        built = made.files().paths();
         compare(made);
       } catch (AsamanException e) {
         failed(e);
@@ -116,14 +117,16 @@ record CommitBuild(
 
     for (Finding found : left.ledger.all()) {
       String path = found.member();
-      String id = made.blobIds().get(path);
+      Fingerprint file = made.files().has(path) ? made.files().fingerprint(path) : null;
       // An equal copy does not show that both builds install it.
       if (found.rule() == Rule.NOT_DECLARED_IN_COMMIT && !isMetadata(path) && project.has(path)) {
         continue;
       }
-      if (id == null ? !found.hosted() && !dependsOnGit() : id.equals(files.blobIds().get(path))) {
+      if (file == null
+          ? !found.hosted() && !dependsOnGit()
+          : files.files().has(path) && file.equals(files.files().fingerprint(path))) {
         left.ledger.explained(path);
-      } else if (id != null
+      } else if (file != null
           && meaning(made.files(), path)
               .filter(one -> meaning(files.files(), path).equals(Optional.of(one)))
               .isPresent()) {
@@ -133,7 +136,7 @@ record CommitBuild(
             Rule.NOT_CHECKED,
             path,
             Optional.of(
-                id == null
+                file == null
                     ? "a build of the commit does not make it"
                     : "a build of the commit gives other content"));
       }

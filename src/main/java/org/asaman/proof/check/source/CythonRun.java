@@ -23,6 +23,7 @@ import org.asaman.proof.model.Finding;
 import org.asaman.proof.model.Rule;
 import org.asaman.proof.tree.CommitFiles;
 import org.asaman.proof.tree.Content;
+import org.asaman.proof.tree.Fingerprint;
 import org.asaman.proof.tree.ReleaseFiles;
 import org.asaman.proof.tree.SdistTree;
 
@@ -73,17 +74,19 @@ record CythonRun(
               tools,
               BuildVariant.NONE,
               out);
-      Map<String, String> made;
+      Map<String, Fingerprint> made;
       try (ReleaseFiles output =
           ReleaseFiles.read(String.valueOf(archive.getFileName()), archive, builds.store())) {
-        made = output.blobIds();
+        made =
+            output.files().paths().stream()
+                .collect(Collectors.toMap(path -> path, output.files()::fingerprint));
       }
       for (Job job : List.copyOf(jobs)) {
-        String id = made.get(job.output());
-        if (id != null && id.equals(files.blobIds().get(job.output()))) {
+        Fingerprint file = made.get(job.output());
+        if (file != null && file.equals(files.files().fingerprint(job.output()))) {
           left.ledger.explained(job.output());
           jobs.remove(job);
-        } else if (id != null) {
+        } else if (file != null) {
           left.ledger.add(
               Rule.NOT_CHECKED,
               job.output(),

@@ -36,6 +36,10 @@ final class Leftovers {
             Ledger.shown(submodule.path() + ": " + submodule.unavailable().orElse(""))));
   }
 
+  void generated() {
+    obstacles.add(new RepositoryOutcome.Obstacle(RepositoryOutcome.Reason.GENERATED, ""));
+  }
+
   void buildFailed(String why) {
     failure = failure.or(() -> Optional.of("could not build the commit: " + why));
   }

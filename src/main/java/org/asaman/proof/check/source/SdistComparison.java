@@ -58,7 +58,7 @@ record SdistComparison(SdistTree sdist, CommitFiles commit, Project trusted, Lef
     } else if (rule.isPresent() || left.ledger.metadata(sides, path, path)) {
       return;
     } else if (commit.has(path)) {
-      left.ledger.changed(Rule.CHANGED_SINCE_COMMIT, sides, path, path);
+      left.ledger.changed(Rule.CHANGED_SINCE_COMMIT, sides, path, path); left.ledger.noteIfInert(sides, path, path);
     } else if (CythonOutput.hasSource(path, commit)
         && sdist
             .content(path)

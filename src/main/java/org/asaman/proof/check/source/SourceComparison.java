@@ -20,8 +20,10 @@ import org.asaman.proof.model.RepositoryOutcome;
 import org.asaman.proof.model.Rule;
 import org.asaman.proof.project.Project;
 import org.asaman.proof.rules.Ledger;
+import org.asaman.proof.rules.TaggedVersion;
 import org.asaman.proof.tree.CommitFiles;
 import org.asaman.proof.tree.FilePaths;
+import org.asaman.proof.tree.FileTree;
 import org.asaman.proof.tree.ReleaseFiles;
 import org.asaman.proof.tree.SdistTree;
 import org.asaman.proof.tree.WheelTree;
@@ -69,7 +71,7 @@ public final class SourceComparison {
       Config config)
       throws InterruptedException {
     CommitFiles commit = new CommitFiles(tree, folder, files);
-    Project project = read(commit, release);
+    Project project = read(commit, files.files(), release);
     Leftovers left = new Leftovers();
     if (files.files() instanceof WheelTree wheel) {
       compareWheel(WheelName.parse(files.fileName()), wheel, project, left.ledger);
@@ -91,11 +93,16 @@ public final class SourceComparison {
                 Rule.NOT_DECLARED_IN_COMMIT,
                 SETTINGS.stream().filter(commit::has).findFirst().orElse("PKG-INFO"),
                 Optional.of(fact)));
+    if (!files.isWheel()
+        && !left.ledger.all().stream().allMatch(Finding::isNote)
+        && isGenerated(files.files(), project)) {
+      left.generated();
+    }
     return left.outcome(files.files(), commit);
   }
 
   /// A submodule inside a package counts even if the release leaves it out.
-  private static Project read(CommitFiles commit, Release release) {
+  private static Project read(CommitFiles commit, FileTree published, Release release) {
     commit.prefetch(
         List.of(
             "pyproject.toml",
@@ -104,8 +111,26 @@ public final class SourceComparison {
             "MANIFEST.in",
             ".gitignore",
             ".gitattributes"));
+    if (published instanceof SdistTree sdist) {
+      PackedLayout.apply(commit, sdist);
+    }
     Project project = Project.read(commit, release);
     return commit.enter(project.plan()::isInPackage) ? Project.read(commit, release) : project;
+  }
+
+  /// Whether the release's settings are not the commit's, and the commit has none with its name.
+  private static boolean isGenerated(FileTree sdist, Project project) {
+    FileTree commit = project.files();
+    return SETTINGS.stream()
+            .noneMatch(path ->
+                sdist.has(path)
+                    && commit.has(path)
+                    && sdist.fingerprint(path).sameLines(commit.fingerprint(path)))
+        && project
+            .metadata()
+            .name()
+            .map(name -> !ProjectName.normalise(name).equals(project.release().name().value()))
+            .orElse(!commit.has("setup.py"));
   }
 
   /// A repository may hold other projects, such as samples. No build makes one of them the release.
@@ -135,6 +160,7 @@ public final class SourceComparison {
                     Version.tryParse(text)
                         .filter(version -> !version.equals(release.version()))
                         .isPresent())
+                .filter(text -> !TaggedVersion.outweighs(project, text))
                 .map("it has the version "::concat))
         .or(() ->
             Optional.of(commit.folder() + " is not the project's own folder").filter(_ -> sample));

@@ -1,0 +1,118 @@
+package org.asaman.proof.rules;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.IntStream;
+import org.asaman.formats.requirements.Version;
+import org.asaman.proof.project.Project;
+import org.asaman.proof.tree.CommitFiles;
+import org.asaman.proof.tree.Content;
+import org.asaman.proof.tree.FilePaths;
+
+/// A release job writes the tag's version over the one in the commit. Nothing else in the file may
+/// change. [Manifests] does the same for TOML.
+public final class TaggedVersion implements FileRule {
+  private static final Pattern NOTHING =
+      Pattern.compile(
+          "(?i)v?0(\\.0){0,3}([.+-]?[a-z][\\w.+-]{0,30})?|[\\W_]*+(\\w+_)?(version|dev|placeholder|tag|unknown)\\w*+\\W*+|");
+  private static final Pattern FIRST = Pattern.compile("0\\.(1|1\\.0|0\\.1)(\\.dev0)?");
+  private static final Pattern STATED =
+      Pattern.compile(
+          "(?<head>(?<indent>\\s*+)(?<call>.*[(,] ?(?=version))?\"?(?<name>__version__|__VERSION__|_?version|_?VERSION)\"?(?:: str)? *+[=:] *+['\"]?+)"
+              + "(?<value>[^'\"\\\\\\s]*+)(?<tail>.*+)");
+  private static final Pattern TUPLE =
+      Pattern.compile(
+          "((?:__version_(?:tuple|info)__|VERSION) = \\()((?:(?:\\d++|\"[\\w.+]++\")(?:, ?)?){1,9})(\\).*+)");
+
+  /// Whether the commit's own tag names the release, and so outweighs the version in its files. In
+  /// a subfolder the tag may be another project's, so there the files must have a placeholder.
+  public static boolean outweighs(Project project, String stated) {
+    return project.files() instanceof CommitFiles commit
+        && commit.commit().tag().isPresent()
+        && (commit.folder().isEmpty()
+            || NOTHING.matcher(stated).matches()
+            || FIRST.matcher(stated).matches());
+  }
+
+  @Override
+  public boolean explains(Sides sides, String path) {
+    if (!path.matches("(?is)(.*/)?(_*+version(\\.txt)?|package\\.json|(Cargo|uv)\\.lock|.*\\.py)")
+        || !sides.expected.has(path)
+        || !outweighs(sides.project(), sides.project().metadata().version().orElse(""))) {
+      return false;
+    }
+    return sides.both(
+        path,
+        (content, stored) -> {
+          String found = lines(content);
+          String expected = lines(stored);
+          if (FilePaths.name(path).matches("(?i)_*+version(\\.txt)?")) {
+            return expected.strip().matches("\\S{0,40}")
+                && isNew(sides, found.strip())
+                && outweighs(sides.project(), expected.strip());
+          }
+          List<String> now = List.of(found.split("\n", -1));
+          List<String> before = List.of(expected.split("\n", -1));
+          return now.size() == before.size()
+              && IntStream.range(0, now.size())
+                  .filter(line -> !now.get(line).equals(before.get(line)))
+                  .allMatch(line ->
+                      now.get(line).length() + before.get(line).length() < 1000
+                          && !isOfRegistry(before, line)
+                          && (isWritten(sides, path, before.get(line), now.get(line))
+                              || isTuple(sides, before.get(line), now.get(line))));
+        });
+  }
+
+  private static String lines(byte[] content) {
+    return Content.text(content).replace("\r\n", "\n");
+  }
+
+  /// In a lock, the line after a dependency's version says where it comes from.
+  private static boolean isOfRegistry(List<String> lines, int line) {
+    return line + 1 < lines.size()
+        && lines.get(line + 1).matches("source = (\"|\\{ (registry|git|url)).*");
+  }
+
+  /// Any other `version` may be that of a protocol, so it must have held the project's version.
+  private static boolean isWritten(Sides sides, String path, String before, String now) {
+    Matcher old = STATED.matcher(before);
+    if (!old.matches()
+        || !now.startsWith(old.group("head"))
+        || !now.endsWith(old.group("tail"))
+        || now.length() < old.group("head").length() + old.group("tail").length()) {
+      return false;
+    }
+    String value = old.group("value");
+    boolean inCode = path.endsWith(".py") && !path.equals("setup.py");
+    boolean own = old.group("name").startsWith("__");
+    return isNew(
+            sides,
+            now.substring(old.group("head").length(), now.length() - old.group("tail").length()))
+        && outweighs(sides.project(), value)
+        && (!path.endsWith(".py") || old.group("head").matches(".*['\"]"))
+        && (!inCode || (old.group("call") == null && (own || old.group("indent").isEmpty())))
+        && (own
+            || NOTHING.matcher(value).matches()
+            || sides.project().metadata().version().equals(Optional.of(value)));
+  }
+
+  private static boolean isTuple(Sides sides, String before, String now) {
+    Matcher old = TUPLE.matcher(before);
+    Matcher found = TUPLE.matcher(now);
+    return old.matches()
+        && found.matches()
+        && old.group(2).matches("[0, ]+")
+        && (old.group(1) + old.group(3)).equals(found.group(1) + found.group(3))
+        && isNew(
+            sides,
+            found.group(2).replace("\"", "").replaceAll(", ?", ".").replaceFirst("\\.$", ""));
+  }
+
+  static boolean isNew(Sides sides, String text) {
+    return text.matches("[\\w.+!-]{1,100}")
+        && Version.tryParse(text).equals(Optional.of(sides.release().version()));
+  }
+}
