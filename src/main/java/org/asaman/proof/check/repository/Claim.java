@@ -55,8 +55,8 @@ record Claim(Remote remote, ClaimedBy by, Optional<String> commit) {
     return List.copyOf(claims.values());
   }
 
-  /// The URL fields, the likeliest repository first. The description is no source: it links to
-  /// anything.
+  /// The URL fields, the likeliest repository first. A release's own description is no source: it
+/// links to anything.
   static List<String> links(MetadataHeaders metadata) {
     return LABELS.stream().flatMap(label -> links(metadata, label)).distinct().toList();
   }
@@ -65,8 +65,7 @@ record Claim(Remote remote, ClaimedBy by, Optional<String> commit) {
 static Optional<String> inDescription(String text, ProjectName project, CodeHosts hosts) {
  List<String> named = LINK.matcher(text).results().flatMap(link -> hosts.repository(link.group()).stream())
    .filter(address -> ProjectName.normalise(FilePaths.name(address)).replaceAll("^python-|-(python|py)$", "").equals(project.value().replaceAll("^python-|-(python|py)$", "")))
-   .map(address -> address.toLowerCase(Locale.ROOT)).distinct().toList();
- return named.size() == 1 ? Optional.of(named.getFirst()) : Optional.empty();
+   .toList(); return named.stream().findFirst().filter(first -> named.stream().allMatch(first::equalsIgnoreCase));
 }
 
 /// The link that is labelled as the source, whatever its host.

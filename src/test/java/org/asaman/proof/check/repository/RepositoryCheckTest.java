@@ -289,8 +289,19 @@ class RepositoryCheckTest {
     assertThat(host.requests).isEmpty();
   }
 
-  @Test
-  void forgetsThatAHostWasDown() throws Exception {
+  @Test void takesTheRepositoryThatASettledDescriptionLinksTo() throws Exception {
+ commit(CLEAN); git("tag 1.1");
+ String description = "Summary: none\n\nBuilt on https://github.com/o/base. See " + URL + "/issues.";
+ publish("1.0", description, CLEAN, Map.of("upload-time", "2024-01-01T00:00:00Z"));
+ publish("1.1", "Summary: none", CLEAN, Map.of("upload-time", "2024-03-01T00:00:00Z"));
+ publish("1.2", description + " https://github.com/marker/demo", CLEAN, Map.of("upload-time", "2024-05-01T00:00:00Z"));
+ publish("1.3", "Home-page: https://github.com/marker/demo", MARKED, Map.of("upload-time", "2024-07-01T00:00:00Z"));
+ host.commit("marker/demo", project("", MARKED));
+ assertThat(verified("1.1").claimedBy()).isEqualTo(ClaimedBy.EARLIER_RELEASE);
+ fails("1.3", Status.UNKNOWN, Reason.NEW_REPOSITORY);
+}
+
+@Test void forgetsThatAHostWasDown() throws Exception {
     String commit = commit(CLEAN);
     publish("1.0", URL, CLEAN);
     host.status = 503;
@@ -387,7 +398,7 @@ class RepositoryCheckTest {
     commit(CLEAN);
     git("tag 1.1");
     git("tag 1.2");
-    git("tag 1.3");
+   
     publish("1.0", "Home-page: " + URL, CLEAN, Map.of("upload-time", "2024-01-01T00:00:00Z"));
     publish("1.1", "Summary: none", CLEAN, Map.of("upload-time", "2024-01-02T00:00:00Z"));
     publish("1.2", "Summary: none", CLEAN, Map.of("upload-time", "2024-06-01T00:00:00Z"));
