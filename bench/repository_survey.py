@@ -62,11 +62,12 @@ def main() -> None:
     parser.add_argument("copies", type=Path, help="a folder with each repository as HOST/OWNER/NAME, and a link for each former name")
     parser.add_argument("work", type=Path, help="a folder for the cache and the reports")
     parser.add_argument("--asaman", default=HERE.parent / "asaman")
+    parser.add_argument("--releases", type=Path, default=HERE / "repositories.txt")
     parser.add_argument("--build-index", metavar="URL", help="also build the commits, with tools from this index")
     parser.add_argument("--skip", nargs="*", default=["lxml"], metavar="NAME", help="do not build these large packages")
     options = parser.parse_args()
     options.work.mkdir(parents=True, exist_ok=True)
-    outcomes = verify(options, "quick", ["--quick", "-r", str(HERE / "repositories.txt")])
+    outcomes = verify(options, "quick", ["--quick", "-r", str(options.releases)])
     show(outcomes)
     left = [pin for pin, outcome in outcomes.items() if outcome.has_leftovers and pin.split("==")[0] not in options.skip]
     if left and options.build_index:

@@ -24,13 +24,13 @@ public final class GitAttributes {
 
   private final ProjectFolder folder;
   private final Map<String, List<Line>> files = new HashMap<>();
-  private final Map<String, List<String>> macros = new HashMap<>();
+  private final Map<String, List<String>> macros = new HashMap<>(Map.of("binary", List.of("-text")));
 
   GitAttributes(ProjectFolder folder) {
     this.folder = folder;
   }
 
-  /// The value of an attribute of a file; `true` if it is only set.
+  /// The value of an attribute of a file; `true` if it is only set, and `false` if it is unset.
   public Optional<String> value(String path, String name) {
     return inRepository(place(path), name);
   }
@@ -62,7 +62,7 @@ public final class GitAttributes {
                 .filter(word ->
                     word.startsWith(name + "=")
                         || word.equals(name)
-                        || word.substring(1).equals(name))
+                        || word.equals("-" + name) || word.equals("!" + name))
                 .toList();
         folder.spend(100);
         if (!words.isEmpty()
@@ -70,8 +70,7 @@ public final class GitAttributes {
             && line.glob().matches(path.substring(outer.length()))) {
           value =
               Optional.of(words.getLast())
-                  .filter(word -> word.startsWith(name))
-                  .map(word -> word.equals(name) ? SET : word.substring(name.length() + 1));
+                  .filter(word -> !word.startsWith("!")).map(word -> word.equals(name) ? SET : word.startsWith("-") ? "false" : word.substring(name.length() + 1));
         }
       }
     }

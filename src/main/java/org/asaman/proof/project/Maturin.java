@@ -1,5 +1,6 @@
 package org.asaman.proof.project;
 
+import java.util.function.Predicate;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -47,7 +48,8 @@ final class Maturin implements Backend {
       packed = commit::packed;
     }
     Table cargo = folder.toml(manifest);
-    Table old = cargo.at("package.metadata.maturin");
+    Predicate<String> own = path -> !(folder.tree instanceof CommitFiles commit) || !commit.isOutside(path) || settings.textIfAny("python-source").orElse("").startsWith("..");
+Table old = cargo.at("package.metadata.maturin");
     String root =
         settings
             .textIfAny("python-source")
@@ -63,9 +65,7 @@ final class Maturin implements Backend {
             .replace('-', '_');
     String top = FilePaths.topName(module);
     String source = FilePaths.join(root, top);
-    boolean mixed =
-        folder.hasFolder(source)
-            && (folder.has(source + "/__init__.py") || !folder.has(source + "/Cargo.toml"));
+    boolean mixed = folder.hasFolder(source) && folder.files(source).stream().anyMatch(own) && (folder.has(source + "/__init__.py") || !folder.has(source + "/Cargo.toml"));
     if (mixed) {
       packages.add(top);
     }
@@ -118,7 +118,7 @@ final class Maturin implements Backend {
           _ -> true);
     }
     IgnoreRules excluded = IgnoreRules.of(patterns(settings, "exclude", "wheel"), folder);
-    plan.remove((installed, from) -> excluded.matches(installed) || excluded.matches(from));
+    plan.remove((installed, from) -> excluded.matches(installed) || excluded.matches(from) || !(own.test(from) || from.endsWith(".pyi")));
     plan.unpacked = IgnoreRules.of(patterns(settings, "exclude", "sdist"), folder)::matches;
     String crate = FilePaths.folder(manifest);
     cargo

@@ -113,7 +113,11 @@ public record Project(
             build.plan().versionFiles.add(FilePaths.normal(path));
           }
         });
-    build.plan().widen(folder, build.plan()::isVersionFile);
+    // This path starts at the root of the repository.
+Table scm = pyproject.at("tool.setuptools_scm");
+int depth = scm.isText("root") ? FilePaths.normal(scm.text("root")).split("\\.\\.", -1).length - 1 : 0;
+scm.textIfAny("write_to").map(path -> path.replaceFirst("^([^/]+/){" + Math.min(depth, 20) + "}", "")).ifPresent(build.plan().versionFiles::add);
+build.plan().widen(folder, build.plan()::isVersionFile);
     build.plan().dropShadows();
     GitAttributes attributes = new GitAttributes(folder);
     build.plan().unpacked = build.plan().unpacked.or(attributes::isUnexported);

@@ -39,7 +39,7 @@ final class ConvertedFile implements FileRule {
           && Long.parseLong(pointer.group(2)) == found.size();
     }
     Optional<String> encoding = attributes.value(source, "working-tree-encoding");
-    boolean crlf = attributes.value(source, "eol").equals(Optional.of("crlf"));
+    boolean crlf = attributes.value(source, "eol").equals(Optional.of("crlf")) && !attributes.value(source, "text").equals(Optional.of("false"));
     boolean ident = attributes.isSet(source, "ident");
     boolean filled = attributes.isSet(source, "export-subst");
     return (crlf || ident || filled || encoding.isPresent())
@@ -53,7 +53,7 @@ final class ConvertedFile implements FileRule {
               return Stream.concat(
                       Stream.of(identified),
                       Stream.of(identified.replaceAll("\r?\n", "\r\n"))
-                          .filter(_ -> crlf || LineEnds.isIndifferent(path)))
+                          .filter(_ -> text.indexOf(0) < 0 && (crlf || LineEnds.isIndifferent(path))))
                   .flatMap(one ->
                       encoding.map(name -> encoded(one, name)).orElseGet(() -> Stream.of(one)))
                   .anyMatch(one ->

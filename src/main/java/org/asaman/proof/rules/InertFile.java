@@ -17,16 +17,7 @@ public final class InertFile {
   private static final Pattern BELOW_PREFIX =
       Pattern.compile("(?s)\\.data/data/(include|share|lib(64)?/(cmake|pkgconfig))/.*");
 
-  private static final Map<String, String> LITTER =
-      Map.of(
-          "\\.DS_Store",
-          "\0\0\0\1Bud1",
-          "\\._.*(?<!\\.zip|\\.egg|\\.whl|\\.jar)",
-          "\0\5\26\7",
-          "\\..*\\.sw[a-p]",
-          "b0VIM ",
-          "Thumbs\\.db",
-          "\320\317\21\340");
+  private static final Map<String, String> LITTER = Map.of("\\.DS_Store", "\0\0\0\1Bud1", "\\._.*", "\0\5\26\7", "Thumbs\\.db", "\320\317\21\340");
 
   private InertFile() {}
 
@@ -53,17 +44,13 @@ String info = InfoFiles.name(sides, path);
             || marksHeaders(sides, path));
   }
 
-  /// What a file manager or an editor leaves behind. No parser takes such a start for its own
-  /// format.
-  private static boolean isLitter(Sides sides, String path) {
-    String name = FilePaths.name(path);
-    return !FileRole.runsAtStart(name)
-        && !path.startsWith(WheelTree.DATA)
-        && LITTER.entrySet().stream()
-            .anyMatch(kind ->
-                name.matches(kind.getKey())
-                    && Content.text(sides.found.head(path, 8)).startsWith(kind.getValue()));
-  }
+  /// What a file manager leaves beside other files. No parser takes such a start for its own format,
+/// but Python finds a zip file by its end, and imports any folder.
+private static boolean isLitter(Sides sides, String path) {
+ String name = FilePaths.name(path);
+ return !FileRole.runsAtStart(name) && !path.startsWith(WheelTree.DATA) && sides.expected.hasFolder(FilePaths.folder(path))
+  && LITTER.entrySet().stream().anyMatch(kind -> name.matches(kind.getKey()) && sides.foundIs(path, content -> Content.text(content).startsWith(kind.getValue()) && !Content.text(content).contains("PK\5\6")));
+}
 
   /// A header in the folder of another project could replace one of that project's.
   private static boolean isInPlace(Sides sides, String path) {

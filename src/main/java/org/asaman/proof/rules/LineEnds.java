@@ -9,7 +9,7 @@ final class LineEnds implements FileRule {
   /// The readers of these take both line ends alike, also after a backslash.
   private static final Pattern INDIFFERENT =
       Pattern.compile(
-          "(?is).*\\.(py[iwx]?|px[di]|[ch](pp|xx)?|cc|rs|f|f90|java|go|[cm]?js|[jt]sx?|map|s?css|html?|xml|svg|md|rst|txt|json|toml|ya?ml|cfg|ini|pot?|csv|tex|ipynb|bat|ps1)");
+          "(?is).*\\.(py[iwx]?|px[di]|[ch](pp|xx)?|cc|rs|f|f90|java|go|[cm]?js|[jt]sx?|map|s?css|html?|xml|svg|md|rst|txt|json|toml|ya?ml|cfg|ini|pot?|csv|tex|ipynb|bat|ps1|j2|jinja2?)");
 
   private static final Pattern SHELL = Pattern.compile("(?s).*\\.(ba|z|k|c|tc|fi|da)?sh");
   private static final Pattern CONTINUED = Pattern.compile("\\\\\r?\n|<<");

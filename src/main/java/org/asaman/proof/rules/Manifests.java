@@ -85,7 +85,8 @@ final class Manifests implements FileRule {
             case "package.readme", "package.license-file" -> FilePaths.isDocument(text);
             case "project.readme", "project.readme.file", "project.license.file" ->
                 isMoved(text, before);
-            case "tool.maturin" -> now == null && String.valueOf(before).matches("\\W*");
+            // A table that is empty on one side.
+case "tool.maturin", "tool.poetry" -> Stream.of(now, before).filter(Objects::nonNull).allMatch(one -> one.toString().matches("\\W*"));
 case "tool.maturin.python-source" -> isMoved(text, before);
             case "tool.maturin.manifest-path" ->
                 FilePaths.name(text).equals("Cargo.toml")

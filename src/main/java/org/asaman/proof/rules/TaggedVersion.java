@@ -1,5 +1,6 @@
 package org.asaman.proof.rules;
 
+import org.asaman.formats.requirements.ProjectName;
 import java.util.List;
 import java.util.Optional;
 import java.util.regex.Matcher;
@@ -16,30 +17,33 @@ import org.asaman.proof.tree.FilePaths;
 public final class TaggedVersion implements FileRule {
   private static final Pattern NOTHING =
       Pattern.compile(
-          "(?i)v?0(\\.0){0,3}([.+-]?[a-z][\\w.+-]{0,30})?|[\\W_]*+(\\w+_)?(version|dev|placeholder|tag|unknown)\\w*+\\W*+|");
+          "(?i)v?0(\\.0){1,3}([.+-]?[a-z][\\w.+-]{0,30})?|[\\W_]*+(\\w+_)?(version|dev|placeholder|tag|unknown)\\w*+\\W*+|");
   private static final Pattern FIRST = Pattern.compile("0\\.(1|1\\.0|0\\.1)(\\.dev0)?");
-  private static final Pattern STATED =
+  /// The files in which a project states its own version, and not that of something it bundles.
+private static final Pattern OWN_FILE = Pattern.compile("(?i)(src/|lib/|python/)?([^/]+/)?(_*+(init|version|about|meta(data)?|constants?|setup|conf)_*+(\\.(py|txt))?|package\\.json)|(src/)?[^/]+");
+
+private static final Pattern STATED =
       Pattern.compile(
-          "(?<head>(?<indent>\\s*+)(?<call>.*[(,] ?(?=version))?\"?(?<name>__version__|__VERSION__|_?version|_?VERSION)\"?(?:: str)? *+[=:] *+['\"]?+)"
-              + "(?<value>[^'\"\\\\\\s]*+)(?<tail>.*+)");
+          "(?<head>(?<indent>\\s*+)(?<call>.*[(,] ?(?=version))?(?:_*+version_*+ = (?=_*+version))?\"?(?<name>__version__|__VERSION__|_?version|_?VERSION)\"?(?:: str)? *+[=:] *+['\"]?+)"
+              + "(?<value>\\{\\{ \\w++ }}|[^'\"\\\\\\s]*+)(?<tail>.*+)");
   private static final Pattern TUPLE =
       Pattern.compile(
           "((?:__version_(?:tuple|info)__|VERSION) = \\()((?:(?:\\d++|\"[\\w.+]++\")(?:, ?)?){1,9})(\\).*+)");
 
   /// Whether the commit's own tag names the release, and so outweighs the version in its files. In
-  /// a subfolder the tag may be another project's, so there the files must have a placeholder.
+  /// a subfolder the tag may be another project's, so it must have the name, or the files a
+/// placeholder.
   public static boolean outweighs(Project project, String stated) {
     return project.files() instanceof CommitFiles commit
         && commit.commit().tag().isPresent()
-        && (commit.folder().isEmpty()
-            || NOTHING.matcher(stated).matches()
+        && (commit.folder().isEmpty() || ProjectName.normalise(commit.commit().tag().orElseThrow()).matches(Pattern.quote(project.release().name().value()) + "\\W+v?\\d.*") || NOTHING.matcher(stated).matches()
             || FIRST.matcher(stated).matches());
   }
 
   @Override
   public boolean explains(Sides sides, String path) {
     if (!path.matches("(?is)(.*/)?(_*+version(\\.txt)?|package\\.json|(Cargo|uv)\\.lock|.*\\.py)")
-        || !sides.expected.has(path)
+        || !sides.expected.has(path) || sides.project().metadata().version().filter(stated -> isNew(sides, stated)).isPresent()
         || !outweighs(sides.project(), sides.project().metadata().version().orElse(""))) {
       return false;
     }
@@ -51,7 +55,7 @@ public final class TaggedVersion implements FileRule {
           if (FilePaths.name(path).matches("(?i)_*+version(\\.txt)?")) {
             return expected.strip().matches("\\S{0,40}")
                 && isNew(sides, found.strip())
-                && outweighs(sides.project(), expected.strip());
+                && isOld(sides, path, expected.strip(), true);
           }
           List<String> now = List.of(found.split("\n", -1));
           List<String> before = List.of(expected.split("\n", -1));
@@ -62,7 +66,7 @@ public final class TaggedVersion implements FileRule {
                       now.get(line).length() + before.get(line).length() < 1000
                           && !isOfRegistry(before, line)
                           && (isWritten(sides, path, before.get(line), now.get(line))
-                              || isTuple(sides, before.get(line), now.get(line))));
+                              || isTuple(sides, path, before.get(line), now.get(line))));
         });
   }
 
@@ -91,25 +95,26 @@ public final class TaggedVersion implements FileRule {
     return isNew(
             sides,
             now.substring(old.group("head").length(), now.length() - old.group("tail").length()))
-        && outweighs(sides.project(), value)
         && (!path.endsWith(".py") || old.group("head").matches(".*['\"]"))
         && (!inCode || (old.group("call") == null && (own || old.group("indent").isEmpty())))
-        && (own
-            || NOTHING.matcher(value).matches()
-            || sides.project().metadata().version().equals(Optional.of(value)));
-  }
+        && isOld(sides, path, value, own); }
 
-  private static boolean isTuple(Sides sides, String before, String now) {
+/// @param named whether the place can mean nothing but a project's version
+private static boolean isOld(Sides sides, String path, String value, boolean named) {
+ Optional<String> stated = sides.project().metadata().version();
+ return outweighs(sides.project(), value) && (stated.equals(Optional.of(value)) || (OWN_FILE.matcher(path).matches() && (NOTHING.matcher(value).matches() || (named && stated.isEmpty() && value.contains(".")))));
+}
+
+  private static boolean isTuple(Sides sides, String path, String before, String now) {
     Matcher old = TUPLE.matcher(before);
     Matcher found = TUPLE.matcher(now);
     return old.matches()
         && found.matches()
-        && old.group(2).matches("[0, ]+")
+        && isOld(sides, path, dotted(old.group(2)), old.group(1).startsWith("__"))
         && (old.group(1) + old.group(3)).equals(found.group(1) + found.group(3))
-        && isNew(
-            sides,
-            found.group(2).replace("\"", "").replaceAll(", ?", ".").replaceFirst("\\.$", ""));
-  }
+        && isNew(sides, dotted(found.group(2))); }
+
+private static String dotted(String tuple) { return tuple.replace("\"", "").replaceAll(", ?", ".").replaceFirst("\\.$", ""); }
 
   static boolean isNew(Sides sides, String text) {
     return text.matches("[\\w.+!-]{1,100}")

@@ -1,5 +1,7 @@
 package org.asaman.proof.tree;
 
+import java.util.HashSet;
+import java.util.Set;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.util.ArrayDeque;
@@ -34,7 +36,7 @@ public final class CommitFiles implements FileTree {
   private final ReleaseFiles release;
   private final NavigableMap<String, Entry> files = new TreeMap<>();
   private final Map<String, String> submodules = new TreeMap<>();
-  private int visited;
+  private final Set<String> outside = new HashSet<>(); private int visited;
 
   /// The folder of the repository at which the release starts.
   private String top;
@@ -99,20 +101,13 @@ public final class CommitFiles implements FileTree {
     top = outer;
     list(outer, "", true);
     enter(path -> release.files().hasFolder(path + "/"));
-    own.keySet().stream()
-        .filter(path -> path.endsWith("/__init__.py"))
-        .map(FilePaths::folder)
-        .forEach(inner ->
-            below(inner)
-                .removeIf(path ->
-                    !path.matches(".*(\\.rs|/Cargo\\.toml)")
-                        && !(outer + path).startsWith(folder)));
-    own.forEach((path, entry) -> {
-      if (moved.test(path) && !(FilePaths.isDocument(path) && isInRelease(path))) {
-        files.put(path, entry);
-      }
-    });
-  }
+    
+    outside.addAll(files.keySet());
+own.forEach((path, entry) -> {
+      if (moved.test(path) && !(FilePaths.isDocument(path) && isInRelease(path))) { files.put(path, entry); outside.remove(path); } }); }
+
+/// Whether only [#moveTo] brought a file to its path.
+public boolean isOutside(String path) { return outside.contains(path); }
 
   /// Where the tree has a path of the project's settings. That differs only after [#moveTo].
   public String packed(String path) {

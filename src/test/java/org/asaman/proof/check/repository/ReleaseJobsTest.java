@@ -78,7 +78,7 @@ class ReleaseJobsTest {
     commit.put(
         "demo/.gitattributes",
         "id.py ident\nplain.txt -export-subst\n\"wide one.rc\" working-tree-encoding=UTF-16LE-BOM\n");
-    commit.put("demo/drafts/a.py", "");
+    commit.put("demo/drafts/a.py", ""); commit.put("demo/a.bin", "a\\\n"); commit.merge(".gitattributes", "*.bin eol=crlf binary\n", String::concat);
     commit.put("demo/id.py", "id = '$Id$'\n");
     commit.put("demo/run.sh", "echo \\\none\n");
     commit.put("demo/plain.txt", "$Format:%H$\n");
@@ -105,7 +105,7 @@ class ReleaseJobsTest {
             made.replace("name: v1.0", "name: marker"))) {
       finds("demo/made.txt", changed);
     }
-    finds("demo/plain.txt", made.substring(0, 40) + "\n");
+    finds("demo/a.bin", "a\\\r\n"); finds("demo/made.txt", made.replace("tag: v1.0", "tag: v99.0, tag: v1.0")); finds("demo/plain.txt", made.substring(0, 40) + "\n");
     finds("demo/id.py", "id = '$Id: '; print('marker'); ' $'\n");
     finds("demo/run.sh", "echo \\\r\none\n");
     finds("demo/wide one.rc", "\377\376b\0\n\0");
@@ -153,7 +153,7 @@ class ReleaseJobsTest {
             "1.0\n",
             "Cargo.lock",
             lock.formatted("1.0")));
-    tag("other-1.0");
+    both("demo/vendored/__init__.py", "__version__ = '2.31.0'\n"); both("demo/schema/VERSION", "7\n"); tag("other-1.0");
     assertThat(check().status()).isEqualTo(Status.DIFFERS);
     Repositories.git(repository, "tag", "v1.0");
     verified();
@@ -167,7 +167,7 @@ class ReleaseJobsTest {
     }
     finds(INIT, init.formatted("1.0+marker", "1, 0"));
     finds("demo/VERSION", "1.0\n" + MARKER);
-    finds("Cargo.lock", lock.formatted("1.0").replace("0.0.0", "1.0"));
+    finds("demo/vendored/__init__.py", "__version__ = '1.0'\n"); finds("demo/schema/VERSION", "1.0\n"); finds("Cargo.lock", lock.formatted("1.0").replace("0.0.0", "1.0"));
     finds(PYPROJECT, PROJECT + "description = 'marker'\n");
     finds("pyproject.toml.orig", PROJECT + "# marker\n");
   }
@@ -191,13 +191,16 @@ class ReleaseJobsTest {
   @Test
   void aTagOfTheWholeRepositoryDoesNotRenumberAFolder() throws Exception {
     commit.put(PYPROJECT, PROJECT.replace("1.0", "0.7"));
-    moveCommitTo("lib/");
-    tag("v1.0");
-    assertThat(check().status()).isEqualTo(Status.DIFFERS);
+    moveCommitTo("lib/"); tag("v1.0"); assertThat(check().status()).isEqualTo(Status.DIFFERS); Repositories.git(repository, "tag", "demo-v1.0"); verified();
   }
 
-  @Test
-  void findsTheFolderByItsName() throws Exception {
+  @Test void takesAVersionFileThatIsNamedFromTheRoot() throws Exception {
+ both(PYPROJECT, PROJECT + "[tool.setuptools_scm]\nroot = '..'\nwrite_to = 'py/demo/_version.py'\n");
+ moveCommitTo("py/"); sdist.put("demo/_version.py", "version = '1.0'\n"); tag("v1.0"); verified();
+ finds("demo/_version.py", "version = '1.0'\n" + MARKER);
+}
+
+@Test void findsTheFolderByItsName() throws Exception {
     commit.put(PYPROJECT, PROJECT + "# changed by the job\n");
     moveCommitTo("python/");
     for (String name : List.of("README.md", "LICENSE", "NOTICE", "AUTHORS", "CHANGELOG.md")) {
@@ -299,7 +302,7 @@ class ReleaseJobsTest {
             "hatch.toml")) {
       finds(path, "# marker\n");
     }
-    finds("._a.pth", "\0\5\26\7\nimport marker\n");
+    finds("demo/._b.py", "\0\5\26\7 PK\5\6"); finds("demo/fast/._a", "\0\5\26\7"); finds("._a.pth", "\0\5\26\7\nimport marker\n");
   }
 
   @Test
