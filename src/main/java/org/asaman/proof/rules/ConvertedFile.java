@@ -59,7 +59,7 @@ final class ConvertedFile implements FileRule {
                   .anyMatch(one ->
                       one.equals(found)
                           || (filled
-                              && new ArchiveFormat(commit.commit(), sides.release().version())
+                              && new ExportSubst(commit.commit(), sides.release().version())
                                   .fills(one, found)));
             });
   }

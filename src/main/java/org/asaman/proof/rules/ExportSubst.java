@@ -13,7 +13,7 @@ import org.asaman.formats.requirements.Version;
 
 /// Checks what `git archive` writes for `$Format:...$`. Most values follow from the commit. The
 /// others depend on the publisher's tags and branches, and may hold nothing but their names.
-record ArchiveFormat(CommitTree commit, Version version) {
+record ExportSubst(CommitTree commit, Version version) {
   private static final int MOST_PLACEHOLDERS = 50;
   private static final Pattern FORMAT = Pattern.compile("\\$Format:([^$]{0,500}+)\\$");
   private static final Pattern PLACEHOLDER =
@@ -66,7 +66,7 @@ record ArchiveFormat(CommitTree commit, Version version) {
       case "%D" -> "(?:" + REFS + ")?+";
       case "%h", "%t", "%p" ->
           Stream.of(commit.formatted(part.toUpperCase(Locale.ROOT)).orElseThrow().split(" "))
-              .map(ArchiveFormat::shortened)
+              .map(ExportSubst::shortened)
               .collect(Collectors.joining(" "));
       // Git 2.45 changed how it writes UTC.
       case "%cI", "%aI" ->
