@@ -15,7 +15,8 @@ import org.asaman.proof.verify.Verification;
 /// A verification for a job summary or a comment. Untrusted text appears only in code spans and
 /// code blocks, where it makes no link, mention or HTML.
 public final class VerifyMarkdown {
-  /// GitHub drops a job summary of more than 1 MiB.
+  /// GitHub drops a job summary of more than 1 MiB. No wheel starts after this many characters, and
+  /// no block takes much more than half of them.
   private static final int BUDGET = 100_000;
 
   private static final int MOST_WHEELS = 40;
@@ -113,10 +114,17 @@ public final class VerifyMarkdown {
   }
 
   private void block(String language, List<String> lines) {
-    if (!lines.isEmpty()) {
-      String body = lines.stream().map(VerifyMarkdown::visible).collect(Collectors.joining("\n"));
-      String fence = fence(body, 3);
-      paragraph(fence + language + "\n" + body + "\n" + fence);
+    StringBuilder body = new StringBuilder();
+    int shown = 0;
+    while (shown < lines.size() && body.length() < BUDGET / 2) {
+      body.append(visible(lines.get(shown++))).append('\n');
+    }
+    if (shown > 0) {
+      String fence = fence(body.toString(), 3);
+      paragraph(fence + language + "\n" + body + fence);
+    }
+    if (shown < lines.size()) {
+      paragraph("And " + (lines.size() - shown) + " more lines; the text report has them.");
     }
   }
 

@@ -2,20 +2,22 @@ package org.asaman.apps.report;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import java.net.URI;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
-import java.util.Objects;
-import java.util.Set;
-import java.util.TreeSet;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.Printable;
+import org.asaman.formats.problem.Wording;
 import org.asaman.formats.requirements.Origin;
 import org.asaman.proof.model.Artifact;
+import org.asaman.proof.model.FileRole;
 import org.asaman.proof.model.Finding;
 import org.asaman.proof.model.RepositoryOutcome;
 import org.asaman.proof.model.SettingChange;
@@ -31,28 +33,34 @@ import tools.jackson.databind.node.ObjectNode;
 public final class VerifySarif {
   private static final int MOST_FILES = 100;
   private static final int MOST_LINES = 3;
-  private static final String LOOSENED = "loosened-setting";
+  private static final int WIDTH = 500;
+
+  /// GitHub shows this many, and refuses a file with five times as many.
+  private static final int MOST_RESULTS = 5_000;
+
   private static final JsonMapper JSON =
       JsonMapper.builder().enable(SerializationFeature.INDENT_OUTPUT).build();
-  private final ArrayNode results = JSON.createArrayNode();
-  private final Set<String> rules = new TreeSet<>();
-  private final Path root;
+  private final List<Alert> alerts = new ArrayList<>();
+  private final Map<String, Integer> fingerprints = new HashMap<>();
+  private final SarifPlaces places;
 
-  private VerifySarif(Path root) {
-    this.root = root;
+  /// A result, with what its file can do. A setting has no such file.
+  private record Alert(SarifRule rule, Optional<FileRole> role, ObjectNode result) {
+    /// Settings come first: they are few, and nothing else tells of them.
+    static final Comparator<Alert> WORST_FIRST =
+        Comparator.comparing((Alert alert) -> alert.role.isPresent())
+            .thenComparing(alert -> alert.role.orElse(FileRole.DATA));
+  }
+
+  private VerifySarif(SarifPlaces places) {
+    this.places = places;
   }
 
   /// Writes the log.
   ///
   /// @param folder where the command runs; paths are relative to its repository, or else to it
   public static String of(String program, Verification verification, Path folder) {
-    Path here = folder.toAbsolutePath().normalize();
-    VerifySarif sarif =
-        new VerifySarif(
-            Stream.iterate(here, Objects::nonNull, Path::getParent)
-                .filter(path -> Files.exists(path.resolve(".git")))
-                .findFirst()
-                .orElse(here));
+    VerifySarif sarif = new VerifySarif(SarifPlaces.around(folder));
     WheelGroup.failures(verification).forEach(sarif::add);
     verification.coverage().since().ifPresent(since -> since.settings().forEach(sarif::review));
     ObjectNode log =
@@ -66,16 +74,11 @@ public final class VerifySarif {
             .put("name", "asaman")
             .put("version", program.replaceFirst("^asaman ", ""))
             .putArray("rules");
-    sarif.rules.forEach(id ->
-        rules
-            .addObject()
-            .put("id", id)
-            .putObject("shortDescription")
-            .put(
-                "text",
-                id.equals(LOOSENED)
-                    ? "The change adds or loosens a setting"
-                    : "A wheel needs a look: " + id.replace('-', ' ')));
+    List<Alert> shown =
+        sarif.alerts.stream().sorted(Alert.WORST_FIRST).limit(MOST_RESULTS).toList();
+    Map<String, Alert> worstOfRule = new TreeMap<>();
+    shown.forEach(alert -> worstOfRule.putIfAbsent(alert.rule().id(), alert));
+    worstOfRule.values().forEach(alert -> describe(rules.addObject(), alert));
     ArrayNode notes =
         run.putArray("invocations")
             .addObject()
@@ -87,16 +90,48 @@ public final class VerifySarif {
         .forEach(line -> message(notes.addObject(), "note", List.of(line)));
     AdviceText.warnings(verification)
         .forEach(line -> message(notes.addObject(), "warning", List.of(line)));
-    run.set("results", sarif.results);
+    int omitted = sarif.alerts.size() - shown.size();
+    if (omitted > 0) {
+      message(
+          notes.addObject(),
+          "warning",
+          List.of("left out: " + Wording.count(omitted, "result") + "; --json FILE has all"));
+    }
+    run.putArray("results").addAll(shown.stream().map(Alert::result).toList());
     return JSON.writeValueAsString(log) + "\n";
   }
 
+  /// GitHub reads a severity only from the rule, so that has the one of its worst result.
+  private static void describe(ObjectNode node, Alert worst) {
+    SarifRule rule = worst.rule();
+    node.put("id", rule.id());
+    node.putObject("shortDescription").put("text", rule.title());
+    node.putObject("fullDescription").put("text", rule.description());
+    node.putObject("help").put("text", rule.help());
+    worst.role().ifPresent(role -> rate(node, role));
+  }
+
+  /// GitHub calls these scores critical, high and low.
+  private static void rate(ObjectNode owner, FileRole role) {
+    owner
+        .putObject("properties")
+        .put(
+            "security-severity",
+            switch (role) {
+              case STARTUP -> "9.5";
+              case CODE -> "8.0";
+              case DATA -> "3.0";
+            })
+        .putArray("tags")
+        .add("security");
+  }
+
   private void review(SettingChange change) {
-    rules.add(LOOSENED);
-    ObjectNode result = results.addObject().put("ruleId", LOOSENED);
+    ObjectNode result = JSON.createObjectNode().put("ruleId", SarifRule.LOOSENED.id());
     message(result, "warning", List.of(change.sentence()));
-    Path file = Path.of(change.file()).toAbsolutePath().normalize();
-    place(result.putArray("locations").addObject(), file, 1);
+    place(result.putArray("locations").addObject(), places.of(new Origin(change.file(), 1)));
+    identify(result, hash(change.kind().toString(), change.subject(), change.after()), "");
+    alerts.add(new Alert(SarifRule.LOOSENED, Optional.empty(), result));
   }
 
   private void add(WheelGroup group) {
@@ -104,80 +139,101 @@ public final class VerifySarif {
     List<RepositoryOutcome.Obstacle> obstacles =
         group.open().map(RepositoryOutcome::obstacles).orElse(List.of());
     obstacles.forEach(
-        one -> result(group, one.reason().toString(), one.detail(), one.sentence(), List.of()));
+        one -> result(group, SarifRule.of(one.reason()), Item.of(one.detail(), one.sentence())));
     boolean unconfirmed = group.decision() instanceof Decision.Unconfirmed;
     if ((files.isEmpty() && obstacles.isEmpty()) || unconfirmed) {
-      result(group, unconfirmed ? "unconfirmed" : group.word(), "", group.summary(), List.of());
+      result(
+          group,
+          unconfirmed ? SarifRule.UNCONFIRMED : SarifRule.ofResult(group.word()),
+          Item.of("", group.summary()));
       return;
     }
     files.stream()
         .limit(MOST_FILES)
-        .forEach(file ->
-            result(
-                group,
-                file.rule().toString(),
-                file.member(),
-                CodeText.headline(file),
-                CodeText.preview(file, MOST_LINES)));
+        .forEach(file -> result(group, SarifRule.of(file.rule()), Item.of(file)));
     if (files.size() > MOST_FILES) {
       result(
           group,
-          group.word(),
-          "",
-          CodeText.more(files.subList(MOST_FILES, files.size())),
-          List.of());
+          SarifRule.ofResult(group.word()),
+          Item.of(files.subList(MOST_FILES, files.size())));
     }
   }
 
-  private void result(
-      WheelGroup group, String rule, String member, String what, List<String> code) {
+  /// What one result tells of.
+  ///
+  /// @param fact tells apart the findings that one rule has for one member
+  private record Item(String member, String fact, FileRole role, String what, List<String> code) {
+    static Item of(Finding file) {
+      return new Item(
+          file.member(),
+          file.fact().orElse(""),
+          file.role(),
+          CodeText.headline(file),
+          CodeText.preview(file, MOST_LINES));
+    }
+
+    static Item of(List<Finding> rest) {
+      FileRole worst = Collections.min(rest.stream().map(Finding::role).toList());
+      return new Item("", "", worst, CodeText.more(rest), List.of());
+    }
+
+    /// What fails without a finding may hold any code.
+    static Item of(String detail, String what) {
+      return new Item(detail, "", FileRole.CODE, what, List.of());
+    }
+  }
+
+  private void result(WheelGroup group, SarifRule rule, Item item) {
     Artifact artifact = group.wheel().artifact();
-    rules.add(rule);
-    ObjectNode result = results.addObject().put("ruleId", rule);
+    Optional<Origin> listedAt = group.wheel().listedAt();
+    Optional<SarifPlaces.Place> place = listedAt.flatMap(places::of);
+    ObjectNode result = JSON.createObjectNode().put("ruleId", rule.id());
     List<String> lines = new ArrayList<>();
-    lines.add(artifact.subject() + " (" + group.word() + "): " + what);
+    lines.add(artifact.subject() + " (" + group.word() + "): " + item.what());
     if (!group.names().isEmpty()) {
       lines.add("in " + group.names());
     }
     group.source().ifPresent(lines::add);
-    lines.addAll(code);
+    listedAt.filter(_ -> place.isEmpty()).ifPresent(origin -> lines.add("listed at " + origin));
+    lines.addAll(item.code());
     if (AdviceText.rebuildMayHelp(group)) {
       lines.add(AdviceText.REBUILD);
     }
-    message(result, "error", lines);
+    message(result, "error", lines.stream().map(line -> Printable.cut(line, WIDTH)).toList());
     ObjectNode location = result.putArray("locations").addObject();
     location
         .putArray("logicalLocations")
         .addObject()
         .put("name", Printable.of(artifact.subject()))
         .put("kind", "package");
-    group.wheel().listedAt().ifPresent(origin -> place(location, origin));
+    place(location, place);
+    identify(
+        result,
+        hash(artifact.subject(), group.hashes().getFirst(), rule.id(), item.member()),
+        item.fact());
+    rate(result, item.role());
+    alerts.add(new Alert(rule, Optional.of(item.role()), result));
+  }
+
+  /// GitHub reads only `primaryLocationLineHash`. Left to itself it hashes the line of the lock,
+  /// which all findings of a package share. Equal ones are numbered, as it does.
+  private void identify(ObjectNode result, String finding, String fact) {
+    String hash = hash(finding, fact);
     result
         .putObject("partialFingerprints")
-        .put(
-            "finding/v1",
-            Digest.of(
-                    String.join("\n", artifact.subject(), group.hashes().getFirst(), rule, member)
-                        .getBytes(UTF_8))
-                .hash());
+        .put("finding/v1", finding)
+        .put("primaryLocationLineHash", hash + ":" + fingerprints.merge(hash, 1, Integer::sum));
   }
 
-  private void place(ObjectNode location, Origin origin) {
-    Path file = Path.of(origin.file()).toAbsolutePath().normalize();
-    if (Files.isRegularFile(file)) {
-      place(location, file, origin.line());
-    }
+  private static String hash(String... parts) {
+    return Digest.of(String.join("\n", parts).getBytes(UTF_8)).hash();
   }
 
-  private void place(ObjectNode location, Path file, int line) {
-    URI uri = root.toUri().relativize(file.toUri());
+  private void place(ObjectNode location, Optional<SarifPlaces.Place> own) {
+    SarifPlaces.Place place = own.orElse(places.project());
     ObjectNode physical = location.putObject("physicalLocation");
-    physical
-        .putObject("artifactLocation")
-        .put(
-            "uri",
-            uri.isAbsolute() ? uri.toASCIIString() : uri.toASCIIString().replace(":", "%3A"));
-    physical.putObject("region").put("startLine", Math.max(1, line));
+    physical.putObject("artifactLocation").put("uri", place.uri());
+    physical.putObject("region").put("startLine", place.line());
   }
 
   /// In a SARIF message, brackets make links and braces make placeholders.

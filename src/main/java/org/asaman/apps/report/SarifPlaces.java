@@ -1,0 +1,70 @@
+package org.asaman.apps.report;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.asaman.formats.requirements.Origin;
+
+/// The lines that results point at. GitHub refuses a log with a result that has no file, and shows
+/// only files of the repository, named without links.
+///
+/// @param root the repository, or else the folder where the command runs
+/// @param project stands in for what no file of the repository lists
+record SarifPlaces(Path root, Place project) {
+  private static final List<String> PROJECT_FILES =
+      List.of("pyproject.toml", "asaman.toml", "requirements.txt", "setup.py", "README.md");
+
+  /// A line of a file, relative to the root.
+  record Place(String uri, int line) {}
+
+  static SarifPlaces around(Path folder) {
+    Path here = real(folder);
+    List<Path> upwards = Stream.iterate(here, Objects::nonNull, Path::getParent).toList();
+    Path root =
+        upwards.stream()
+            .filter(path -> Files.exists(path.resolve(".git")))
+            .findFirst()
+            .orElse(here);
+    Stream<Path> usual =
+        upwards.stream().flatMap(path -> PROJECT_FILES.stream().map(path::resolve));
+    return new SarifPlaces(
+        root,
+        Stream.concat(usual, filesOf(root).stream())
+            .flatMap(file -> within(root, file, 1).stream())
+            .findFirst()
+            .orElse(new Place(PROJECT_FILES.getFirst(), 1)));
+  }
+
+  /// Empty if the repository has no such file.
+  Optional<Place> of(Origin origin) {
+    return within(root, Path.of(origin.file()), Math.max(1, origin.line()));
+  }
+
+  private static Optional<Place> within(Path root, Path file, int line) {
+    return Optional.of(real(file))
+        .filter(path -> path.startsWith(root) && Files.isRegularFile(path))
+        .map(path -> root.toUri().relativize(path.toUri()).toASCIIString().replace(":", "%3A"))
+        .map(uri -> new Place(uri, line));
+  }
+
+  /// Leaves out the log that is being written, and the `.git` file of a work tree.
+  private static List<Path> filesOf(Path folder) {
+    try (Stream<Path> files = Files.list(folder)) {
+      return files.filter(file -> !file.toString().matches(".*\\.(sarif|git)")).sorted().toList();
+    } catch (IOException _) {
+      return List.of();
+    }
+  }
+
+  private static Path real(Path path) {
+    try {
+      return path.toRealPath();
+    } catch (IOException _) {
+      return path.toAbsolutePath().normalize();
+    }
+  }
+}

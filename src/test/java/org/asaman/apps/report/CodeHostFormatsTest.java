@@ -1,0 +1,152 @@
+package org.asaman.apps.report;
+
+import org.asaman.formats.requirements.ProjectName;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.asaman.formats.config.VerifyConfig;
+import org.asaman.formats.requirements.Origin;
+import org.asaman.proof.model.Artifact;
+import org.asaman.proof.model.Coverage;
+import org.asaman.proof.model.Finding;
+import org.asaman.proof.model.RebuildOutcome;
+import org.asaman.proof.model.Rule;
+import org.asaman.proof.model.VerificationResult;
+import org.asaman.proof.verify.Decision;
+import org.asaman.proof.verify.Verification;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
+
+/// SARIF and Markdown keep to what GitHub accepts.
+class CodeHostFormatsTest {
+  private static final String FINGERPRINT = "primaryLocationLineHash";
+  private static final String URI = "/locations/0/physicalLocation/artifactLocation/uri";
+  @TempDir Path folder;
+
+  private static Finding added(String path) {
+    return Finding.of(Rule.ADDED_FILE, path, Optional.empty());
+  }
+
+  private static VerificationResult wheel(String name, List<Finding> findings) {
+    return VerificationResult.of(
+        new Artifact(name, "1", "", ""), RebuildOutcome.unknown("").overruledBy(findings));
+  }
+
+  private static VerificationResult listed(Path lock, int line, Finding... findings) {
+    return wheel("a", List.of(findings)).at(Optional.of(new Origin(lock.toString(), line)));
+  }
+
+  private static Verification failing(List<VerificationResult> wheels) {
+    return new Verification(
+        wheels.stream().map(one -> new Verification.Entry(one, new Decision.Fails(true))).toList(),
+        Coverage.NONE);
+  }
+
+  private static JsonNode run(Path from, List<VerificationResult> wheels) {
+    return JsonMapper.shared()
+        .readTree(VerifySarif.of("asaman 1", failing(wheels), from))
+        .at("/runs/0");
+  }
+
+  private static String fileOf(Path from, Path lock) {
+    return run(from, List.of(listed(lock, 3, added("a.py")))).at("/results/0" + URI).asString();
+  }
+
+  @Test
+  void everyResultPointsAtAFileOfTheRepository() throws IOException {
+    Path repository = folder.resolve("repository");
+    Files.createDirectories(repository.resolve(".git"));
+    Path app = Files.createDirectory(repository.resolve("my app"));
+    Path outside = Files.createFile(folder.resolve("requirements.txt"));
+    assertThat(fileOf(app, outside)).isEqualTo("pyproject.toml");
+    Files.createFile(repository.resolve("asaman.sarif"));
+    Files.createFile(repository.resolve("main.py"));
+    assertThat(fileOf(app, outside)).isEqualTo("main.py");
+    Files.createFile(app.resolve("pyproject.toml"));
+    assertThat(fileOf(app, Path.of("-"))).isEqualTo("my%20app/pyproject.toml");
+    Path lock = Files.createFile(repository.resolve("uv.lock"));
+    assertThat(fileOf(app, Files.createSymbolicLink(app.resolve("uv.lock"), lock)))
+        .isEqualTo("uv.lock");
+  }
+
+  @Test
+  void eachFindingKeepsItsOwnFingerprintWhenTheLockAndOtherFindingsChange() throws IOException {
+    Path lock = Files.createFile(folder.resolve("uv.lock"));
+    Finding first = Finding.of(Rule.NOT_CHECKED, "a.py", Optional.of("too large"));
+    Finding second = Finding.of(Rule.NOT_CHECKED, "a.py", Optional.of("unreadable"));
+    List<String> before =
+        run(folder, List.of(listed(lock, 3, first, second), listed(lock, 4, first)))
+            .findValuesAsString(FINGERPRINT);
+    assertThat(before).hasSize(3).doesNotHaveDuplicates();
+    assertThat(run(folder, List.of(listed(lock, 9, second))).findValuesAsString(FINGERPRINT))
+        .containsExactly(before.get(1));
+  }
+
+  @Test
+  void aRuleIsAsSevereAsItsWorstFile() {
+    List<Finding> findings =
+        List.of(added("a.txt"), added("a.pth"), Finding.of(Rule.LINK, "a.py", Optional.empty()));
+    JsonNode run = run(folder, List.of(wheel("a", findings)));
+    assertThat(run.get("results").findValuesAsString("security-severity"))
+        .containsExactly("9.5", "8.0", "3.0");
+    assertThat(run.get("tool").findValuesAsString("security-severity"))
+        .containsExactly("9.5", "8.0");
+    assertThat(run.at("/tool/driver/rules/1/fullDescription/text").asString())
+        .isEqualTo("A file is a link.");
+    assertThat(run.at("/tool/driver/rules/1/help/text").asString()).contains("--accept");
+  }
+
+  @Test
+  void everyRuleHasAWholeSentence() {
+    assertThat(Rule.values())
+        .allSatisfy(rule ->
+            assertThat(SarifRule.of(rule).description()).matches("[A-Z]\\w*( [\\w,':-]+){3,}\\."));
+  }
+
+  @Test
+  void tooManyResultsLoseTheLeastSevere() {
+    List<Finding> findings =
+        Stream.concat(
+                IntStream.range(0, 99).mapToObj(i -> added(i + ".txt")), Stream.of(added("a.py")))
+            .toList();
+    JsonNode run =
+        run(folder, IntStream.range(0, 51).mapToObj(i -> wheel("w" + i, findings)).toList());
+    assertThat(run.get("results").findValuesAsString("security-severity"))
+        .hasSize(5_000)
+        .filteredOn("8.0"::equals)
+        .hasSize(51);
+    assertThat(run.get("invocations").toString()).contains("left out: 100 results");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"\u202e", "語"})
+  void markdownFitsAJobSummaryAndStillShowsAFinding(String letter) {
+    String wide = letter.repeat(2_000);
+    List<Finding> findings =
+        IntStream.range(0, 11)
+            .mapToObj(i -> Finding.of(Rule.ADDED_FILE, i + wide + ".pth", Optional.of(wide)))
+            .toList();
+    List<Verification.Entry> entries = new ArrayList<>();
+    VerifyConfig.Allowed exception = new VerifyConfig.Allowed(ProjectName.of("a"), Optional.empty(), "differs", Optional.empty(), "read");
+    for (int i = 0; i < 300; i++) {
+      entries.add(new Verification.Entry(wheel(i + wide, findings), new Decision.Fails(true)));
+      entries.add(
+          new Verification.Entry(wheel(i + wide, findings), new Decision.Allowed(exception)));
+    }
+    String markdown = VerifyMarkdown.of(new Verification(entries, Coverage.NONE));
+    assertThat(markdown.getBytes(UTF_8).length).isLessThan(1 << 20);
+    assertThat(markdown).contains("more lines; the text report has them", "### ");
+  }
+}
