@@ -9,7 +9,7 @@ wheels:
       - .cache
   before_script:
     - python3 -m venv ~/asaman
-    - ~/asaman/bin/python -m pip install "asaman>=1"
+    - ~/asaman/bin/python -m pip install "asaman @ WHEEL_URL#sha256=HASH"
     - export PATH="$PATH:$HOME/asaman/bin"
   script:
     - asaman build requirements.txt -o wheels --check --json asaman.json

@@ -6,7 +6,7 @@ verify:
     - if: $CI_COMMIT_BRANCH == $CI_DEFAULT_BRANCH
   before_script:
     - python3 -m venv ~/asaman
-    - ~/asaman/bin/python -m pip install "asaman>=1"
+    - ~/asaman/bin/python -m pip install "asaman @ WHEEL_URL#sha256=HASH"
     - export PATH="$PATH:$HOME/asaman/bin"
   script:
     - base=${CI_MERGE_REQUEST_DIFF_BASE_SHA-}

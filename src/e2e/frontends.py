@@ -2,7 +2,7 @@
 """One project for each of several backends, built with asaman.backend by real front ends: each in another folder, with another
 umask, time zone and age of the files. All wheels have one hash, which is that of `asaman -s` too.
 
-Usage: frontends.py DIST: a folder with the wheel of asaman; the programs pip, build and uv are on PATH, and asaman.
+Usage: frontends.py REQUIREMENT: the wheel of asaman, by address and hash; the programs pip, build and uv are on PATH, and asaman.
 """
 
 import hashlib
@@ -51,7 +51,7 @@ ONLY = {"pip": ("hatchling", "extension"), "build -w": ("extension",)}
 
 def make(folder, backend, age):
     requires, name, settings, files = BACKENDS[backend]
-    system = '[build-system]\nrequires = ["asaman>=1", "%s"]\nbuild-backend = "asaman.backend"\n' % requires
+    system = '[build-system]\nrequires = ["%s", "%s"]\nbuild-backend = "asaman.backend"\n' % (sys.argv[1], requires)
     files = dict(CODE, **files, **{"pyproject.toml": settings + system + '[tool.asaman]\nbackend = "%s"\n' % name})
     for path, content in files.items():
         path = folder / path
@@ -67,7 +67,7 @@ def run(command, folder, **environment):
     return ended.returncode, ended.stdout
 
 
-def build(scratch, dist, backend, front_end):
+def build(scratch, backend, front_end):
     umask, zone, command = FRONT_ENDS[front_end]
     folder = scratch / front_end / ("deeper/folder" if front_end == "build" else "a folder") / backend
     folder.mkdir(parents=True)
@@ -75,7 +75,7 @@ def build(scratch, dist, backend, front_end):
     make(folder, backend, len(str(folder)))
     out = scratch / "out" / front_end / backend
     line = ["sh", "-c", 'umask %s; exec "$@"' % umask, "sh", *(str(out) if word == "OUT" else word for word in command)]
-    code, output = run(line, folder, TZ=zone, PIP_FIND_LINKS=dist, UV_FIND_LINKS=dist)
+    code, output = run(line, folder, TZ=zone)
     return (sorted(out.glob("*")), output) if code == 0 else ([], output)
 
 
@@ -89,11 +89,11 @@ def report(good, name, output):
         print("".join("  | %s\n" % line for line in output.splitlines()), end="", flush=True)
 
 
-def compare(scratch, dist, backend):
+def compare(scratch, backend):
     wheels, sdists, outputs = {}, {}, []
     front_ends = [name for name in FRONT_ENDS if backend in ONLY.get(name, BACKENDS)]
     for front_end in front_ends:
-        files, output = build(scratch, dist, backend, front_end)
+        files, output = build(scratch, backend, front_end)
         outputs.append("%s: %s" % (front_end, output))
         wheels.update({front_end: digest(file) for file in files if file.suffix == ".whl"})
         sdists.update({front_end: digest(file) for file in files if file.suffix == ".gz"})
@@ -108,36 +108,35 @@ def compare(scratch, dist, backend):
     return "%s: one hash by %s and asaman -s" % (backend, ", ".join(front_ends)), good and good_sdists, "\n".join([str(wheels), str(sdists), *outputs])
 
 
-def verified(scratch, dist, backend):
+def verified(scratch, backend):
     """Verifies what uv built, as a user of a folder of releases."""
     out, answer = scratch / "out/uv" / backend, scratch / (backend + ".json")
-    links = ["--find-links", str(out), "--find-links", dist]
+    links = ["--find-links", str(out)]
     code, output = run(["asaman", "verify", "demo==1.0", *links, "--python", sys.executable, "--json", str(answer)], scratch)
     wheels = json.loads(answer.read_text())["wheels"] if code == 0 else []
     found = [(wheel["result"], wheel["tries"], wheel["times-copied"]) for wheel in wheels]
     return found == [("match", 1, False)], output + str(found)
 
 
-def editable(scratch, dist):
+def editable(scratch):
     """PEP 660: what is imported is the source itself."""
     folder = scratch / "editable"
     make(folder, "hatchling", 0)
-    code, output = run([sys.executable, "-m", "pip", "install", "-q", "-e", "."], folder, PIP_FIND_LINKS=dist)
+    code, output = run([sys.executable, "-m", "pip", "install", "-q", "-e", "."], folder)
     _, where = run([sys.executable, "-c", "import demo; print(demo.__file__)"], scratch)
     return code == 0 and where.strip() == str(folder / "demo/__init__.py"), output + where
 
 
 def main():
-    dist = os.path.abspath(sys.argv[1])
     scratch = Path(tempfile.mkdtemp(prefix="asaman-frontends-"))
     try:
         with ThreadPoolExecutor(os.cpu_count()) as pool:
-            for name, good, output in pool.map(lambda backend: compare(scratch, dist, backend), BACKENDS):
+            for name, good, output in pool.map(lambda backend: compare(scratch, backend), BACKENDS):
                 report(good, name, output)
         for backend in ("hatchling", "setuptools"):
-            good, output = verified(scratch, dist, backend)
+            good, output = verified(scratch, backend)
             report(good, backend + ": the wheel matches at the first try", output)
-        good, output = editable(scratch, dist)
+        good, output = editable(scratch)
         report(good, "an editable install is the source itself", output)
     finally:
         shutil.rmtree(scratch, ignore_errors=True)

@@ -24,6 +24,8 @@ for file in "$checkout"/dist/*.tar.gz "$checkout"/dist/*.whl; do
 done
 
 dist=$checkout/dist
+program=$(echo "$dist"/asaman-*linux*.whl)
+address=$(python3 -c 'import pathlib, sys; print(pathlib.Path(sys.argv[1]).as_uri())' "$program")#sha256=$(sha256sum < "$program" | cut -c 1-64)
 listed='import glob, json, sys, zipfile
 wheel = zipfile.ZipFile(glob.glob(sys.argv[1] + "/asaman-*linux*.whl")[0])
 parts = json.loads(wheel.read(next(name for name in wheel.namelist() if "/sboms/" in name)))["components"]
@@ -46,7 +48,7 @@ cd "$home/ö"
 
 as_user "$python" -m venv "$venv" > log 2>&1 || stop 'a virtual environment' log
 (cd "$venv" && find . | sort) > "$scratch/before"
-check 'pip installs it' as_user pip install -q --find-links "$dist" 'asaman>=1'
+check 'pip installs it' as_user pip install -q "$program"
 if as_user sh -c 'command -v java && java -version' > /dev/null 2>&1; then skip 'a machine without Java' 'needs root'; else ok 'there is no Java'; fi
 chmod -R a-w "$venv"
 check 'asaman starts' as_user asaman --version
@@ -99,7 +101,7 @@ version = "1.0"
 description = "A demonstration"
 
 [build-system]
-requires = ["asaman>=1", "flit_core"]
+requires = ["flit_core"]
 build-backend = "asaman.backend"
 
 [tool.asaman]
@@ -110,24 +112,24 @@ echo > project/demo.py
 check 'without the program the backend builds all the same' \
   as_user "$home/other/bin/pip" wheel -q --no-build-isolation --no-deps -w elsewhere ./project
 check 'and macOS gets that wheel' \
-  as_user pip download -q --no-deps --only-binary :all: --platform macosx_14_0_arm64 --find-links "$dist" -d mac 'asaman>=1'
+  as_user pip download -q --no-deps --only-binary :all: --platform macosx_14_0_arm64 --no-index --find-links "$dist" -d mac asaman
 as_user "$home/other/bin/python" -m asaman --version > log 2>&1 && not_ok 'the program that is not there says so' \
   || check 'the program that is not there says so' grep -q '^asaman: there is no program for this system' log
 
 # Front ends, and auditwheel as cibuildwheel calls it.
 cd "$scratch"
 python3 -m venv tools
-./tools/bin/pip install -q --find-links "$dist" 'asaman>=1' build auditwheel patchelf pipx > log 2>&1 || stop 'front ends' log
+./tools/bin/pip install -q "$program" build auditwheel patchelf pipx > log 2>&1 || stop 'front ends' log
 python3 "$checkout/src/e2e/installed.py" 'from the wheel' "$scratch/tools/bin/asaman" "$scratch/tools/bin/uv"
 PATH=$scratch/tools/bin:$PATH
-tools/bin/python "$checkout/src/e2e/frontends.py" "$dist"
+tools/bin/python "$checkout/src/e2e/frontends.py" "asaman @ $address"
 
 check 'the tag is what auditwheel finds' sh -c 'auditwheel show "$1" | tr -d "\n" | grep -F "$(echo "$1" | sed "s/.*-//; s/.whl//")"' sh "$dist"/asaman-*linux*.whl
 # The command that docs/reproducible.md gives to cibuildwheel, with its names put in as that does.
 recipe=$(sed -n 's/^export CIBW_REPAIR_WHEEL_COMMAND_LINUX="\(.*\)"$/\1/p' "$checkout/docs/reproducible.md")
 for mask in 022 077; do
-  line=$(echo "$recipe" | sed "s#{dest_dir}#repaired-$mask#g; s#{wheel}#$(echo wheels/MarkupSafe-*.whl)#g")
-  (umask "$mask" && HOME=$scratch PIP_FIND_LINKS=$dist UV_FIND_LINKS=$dist sh -c "$line") > log 2>&1 || stop "cibuildwheel's command for repairs" log
+  line=$(echo "$recipe" | sed "s|WHEEL_URL#sha256=HASH|$address|; s#{dest_dir}#repaired-$mask#g; s#{wheel}#$(echo wheels/MarkupSafe-*.whl)#g")
+  (umask "$mask" && HOME=$scratch sh -c "$line") > log 2>&1 || stop "cibuildwheel's command for repairs" log
   sleep 2 # zip times have two seconds
 done
 check 'repaired wheels are equal once they are canonical' sh -c 'cmp repaired-022/*.whl repaired-077/*.whl'

@@ -3,7 +3,7 @@
 pyproject.toml names the other one:
 
     [build-system]
-    requires = ["asaman>=1", "hatchling"]
+    requires = ["asaman @ WHEEL_URL#sha256=HASH", "hatchling"]
     build-backend = "asaman.backend"
 
     [tool.asaman]
