@@ -35,7 +35,16 @@ inputs:
     description: More arguments for asaman, one a line
     default: ""
   version:
-    description: A version of asaman to install with pip, instead of this action's own checkout
+    description: The version of asaman to take from PIP_FIND_LINKS, or else from this action's own checkout; never from an index
+    default: ""
+  wheel:
+    description: The address of a wheel of asaman, ending with "#sha256=HASH", instead of this action's own checkout
+    default: ""
+  cache:
+    description: Whether the runner's cache keeps the built asaman; "auto" does in verify mode, but not for forks and tags
+    default: auto
+  token:
+    description: A token for this GitHub host, with which the verification fetches the repositories of packages
     default: ""
 outputs:
   wheels:
@@ -48,33 +57,36 @@ runs:
   using: composite
   steps:
     - name: Install asaman
+      id: install
       shell: bash
       env:
         MODE: ${{ inputs.mode }}
         VERSION: ${{ inputs.version }}
+        WHEEL: ${{ inputs.wheel }}
+        CACHE: ${{ inputs.cache }}
+        FORK: ${{ github.event.pull_request.head.repo.id != github.event.pull_request.base.repo.id }}
+      run: bash "$GITHUB_ACTION_PATH/tools/action-install.sh"
+
+    - name: Restore the built asaman
+      if: steps.install.outputs.key
+      id: restore
+      uses: actions/cache/restore@27d5ce7f107fe9357f9df03efb73ab90386fccae  # v5.0.5
+      with:
+        path: ${{ steps.install.outputs.path }}
+        key: ${{ steps.install.outputs.key }}
+
+    - name: Start asaman, which builds it if needed
+      shell: bash
       run: |
-        if [ "$MODE" != verify ] && [ "$MODE" != build ]; then
-          echo 'error: the input "mode" must be verify or build' >&2
-          exit 2
-        fi
-        rm -rf "$RUNNER_TEMP/asaman"
-        . "$GITHUB_ACTION_PATH/tools/java.sh"
-        # A build job may offer asaman's wheel to pip, and then needs no JDK.
-        wheel_is_offered() {
-          [ -n "${PIP_FIND_LINKS-}" ] \
-            && python3 -I -m pip download --no-index --no-deps -d "$RUNNER_TEMP/asaman" "asaman>=1" > /dev/null 2>&1
-        }
-        if [ "$MODE" = build ] && { wheel_is_offered || ! find_build_tools; }; then
-          VERSION=${VERSION:->=1}
-        fi
-        if [ -n "$VERSION" ]; then
-          python3 -I -m venv "$RUNNER_TEMP/asaman"
-          "$RUNNER_TEMP/asaman/bin/python" -I -m pip install --quiet --disable-pip-version-check "asaman$VERSION"
-        else
-          mkdir -p "$RUNNER_TEMP/asaman/bin"
-          ln -s "$GITHUB_ACTION_PATH/asaman" "$GITHUB_ACTION_PATH/asaman-generate" "$RUNNER_TEMP/asaman/bin"
-          "$RUNNER_TEMP/asaman/bin/asaman" --version  # the first start builds the program
-        fi
+        "$RUNNER_TEMP/asaman/bin/asaman" --version
+
+    # Saved now and not at the end of the job, when the code of packages may have run.
+    - name: Save the built asaman
+      if: steps.install.outputs.key && steps.restore.outputs.cache-hit != 'true'
+      uses: actions/cache/save@27d5ce7f107fe9357f9df03efb73ab90386fccae  # v5.0.5
+      with:
+        path: ${{ steps.install.outputs.path }}
+        key: ${{ steps.install.outputs.key }}
 
     - name: Build wheels
       if: inputs.mode == 'build'
@@ -107,10 +119,12 @@ runs:
 
         status=0
         "$bin/asaman" "${arguments[@]}" | tee "$RUNNER_TEMP/asaman.txt" || status=$?
-        # The table is also shown in the job's page; indented, it is text and nothing else.
+        # The table is also shown in the job's page; indented, it is text and nothing else. GitHub drops more than 1 MiB.
         {
           printf '### asaman\n\n'
-          sed 's/^/    /' "$RUNNER_TEMP/asaman.txt"
+          LC_ALL=C awk '
+            (size += length($0) + 5) > 1000000 { print "\nThe log of this job has the rest."; exit }
+            { print "    " $0 }' "$RUNNER_TEMP/asaman.txt"
         } >> "$GITHUB_STEP_SUMMARY"
         if [ "$status" = 0 ] && [ "$CHECK" = true ]; then
           "$bin/asaman-generate" --check -w "$OUTPUT" "$REQUIREMENTS"
@@ -127,7 +141,24 @@ runs:
         REPOSITORY: ${{ inputs.repository }}
         SINCE: ${{ inputs.since }}
         ARGUMENTS: ${{ inputs.arguments }}
+        TOKEN: ${{ inputs.token }}
+        PULL_BASE: ${{ github.event.pull_request.base.sha }}
+        PULL_HEAD: ${{ github.event.pull_request.head.sha }}
       run: |
+        if [ -n "$TOKEN" ]; then
+          export ASAMAN_GIT_TOKENS="${GITHUB_SERVER_URL#*://}=$TOKEN"
+        fi
+        unset TOKEN
+        refuse() {
+          echo "error: $1" >&2
+          exit 2
+        }
+        # On this event actions/checkout takes the base. A shallow clone shows parents only in the commit's own text.
+        if [ "${GITHUB_EVENT_NAME-}" = pull_request_target ] && [ "$SINCE" != HEAD ] \
+          && [ "$(git rev-parse HEAD)" != "$PULL_HEAD" ] && ! grep -qxF "parent $PULL_HEAD" <(git cat-file commit HEAD); then
+          refuse 'on pull_request_target the checkout lacks the pull request; use the event pull_request'
+        fi
+
         results=$(mktemp -d "$RUNNER_TEMP/asaman-verify.XXXXXX")
         echo "json=$results/asaman.json" >> "$GITHUB_OUTPUT"
 
@@ -144,13 +175,16 @@ runs:
             depth=(--depth=1)
           fi
           if git rev-parse --verify --quiet --end-of-options "$SINCE^{commit}" > /dev/null; then
-            arguments+=("--since=$SINCE")
+            base=$SINCE
           elif GIT_TERMINAL_PROMPT=0 git fetch --quiet --no-tags "${depth[@]}" -- origin "${SINCE#origin/}"; then
-            arguments+=("--since=$(git rev-parse FETCH_HEAD)")
+            base=$(git rev-parse FETCH_HEAD)
           else
-            echo 'error: the revision in "since" cannot be fetched; check out with fetch-depth: 0' >&2
-            exit 2
+            refuse 'the revision in "since" cannot be fetched; check out with fetch-depth: 0'
           fi
+          if [ "$SINCE" = "$PULL_BASE" ] && git merge-base --is-ancestor HEAD "$base"; then
+            refuse 'the checkout is the base of the pull request, so nothing would be verified; check out the pull request'
+          fi
+          arguments+=("--since=$base")
         fi
         while IFS= read -r argument; do
           if [ -n "$argument" ]; then

@@ -2,24 +2,34 @@
 """The files for continuous integration, run as the services run them: the steps of action.yml, the job for GitLab, and the
 hook by the real pre-commit. What they install is the wheel in dist/; without one the commands are those of the checkout."""
 
+import hashlib
 import json
 import os
 import pathlib
 import re
+import shutil
 import subprocess
 import sys
 import tempfile
+import zipfile
 
 CHECKOUT = pathlib.Path(__file__).resolve().parents[2]
 EXAMPLES = CHECKOUT / "examples/ci"
 HOOKS = CHECKOUT / ".pre-commit-hooks.yaml"
-WHEEL = next(CHECKOUT.glob("dist/asaman-*.whl"), None)
+WHEEL = next(CHECKOUT.glob("dist/asaman-*linux*.whl"), None)
 TOOLS = ("PyYAML==6.0.5", "yamllint==1.38.0", "pre-commit==4.7.0")
 LINT = "{extends: default, rules: {line-length: {max: 130}, document-start: disable, truthy: {check-keys: false}}}"
 
 SIX = "six==1.16.0 --hash=sha256:1e61c37477a1626458e36f7b1d82aa5c9b094fa4802892072e49de9c60c4c926\n"
 IDNA = "idna==3.10 --hash=sha256:12f65c9b470abda6dc35cf8e63cc574b1c52b11df2c86030af0ac09b01b13ea9\n"
 NO_SOURCE = "private @ git+https://example.invalid/private\n"
+BY_HASH = "WHEEL_URL#sha256=HASH"
+FORK = "github.event.pull_request.head.repo.id != github.event.pull_request.base.repo.id"
+BASE, HEAD = (f"github.event.pull_request.{side}.sha" for side in ("base", "head"))
+
+
+def address(wheel):
+    return f"{wheel.as_uri()}#sha256={hashlib.sha256(wheel.read_bytes()).hexdigest()}"
 
 
 def report(good, name, told=""):
@@ -57,55 +67,185 @@ class World:
         return ended.returncode, ended.stdout
 
     def yaml(self, file):
-        return json.loads(self.run(
+        text = self.run(
             self.tool("python"), "-c", "import json, sys, yaml; print(json.dumps(yaml.safe_load(open(sys.argv[1]))))", file,
-            check=True)[1])
+            check=True)[1]
+        return json.loads(text.replace(BY_HASH, address(WHEEL)) if WHEEL else text)
 
 
 class Action:
-    """Runs the steps of action.yml as GitHub does."""
+    """Runs the steps of action.yml as GitHub does. `restore` stands in for the runner's cache, and gives its cache-hit."""
 
-    def __init__(self, world):
+    def __init__(self, world, home=CHECKOUT):
         self.world = world
         self.action = world.yaml(CHECKOUT / "action.yml")
         self.temporary = world.folder / "runner"
         self.temporary.mkdir(exist_ok=True)
+        self.environment = {
+            "RUNNER_TEMP": str(self.temporary), "GITHUB_ACTION_PATH": str(home), "GITHUB_SERVER_URL": "https://code.example.org",
+            "GITHUB_OUTPUT": str(self.temporary / "output"), "GITHUB_STEP_SUMMARY": str(self.temporary / "summary")}
+        self.context = {FORK: "false"}
+        self.restore = lambda path: ""
+        self.saved = []
 
-    def install(self):
-        install = self.action["runs"]["steps"][0]
-        status, told = self.step(install, self.inputs())
-        report(status == 0, "the action installs asaman", told)
+    def value(self, expression):
+        if expression.startswith("'"):
+            return expression.strip("'")
+        if expression in self.context or " " not in expression:
+            return self.context.get(expression, "")
+        if " && " in expression:
+            return all(map(self.value, expression.split(" && ")))
+        left, operator, right = expression.split(" ")
+        return (self.value(left) == self.value(right)) == {"==": True, "!=": False}[operator]
 
-    def inputs(self, **given):
-        return {name: given.get(name, known["default"]) for name, known in self.action["inputs"].items()}
+    def fill(self, text):
+        return re.sub(r"\$\{\{ (.*?) \}\}", lambda found: self.value(found[1]), text)
 
-    def step(self, step, inputs):
-        environment = {name: re.sub(r"\$\{\{ inputs\.([a-z]+) \}\}", lambda m: inputs[m[1]], value)
-                       for name, value in step["env"].items()}
-        script = self.temporary / "step.sh"
+    def step(self, step):
+        """The exit code, what was said, and the outputs."""
+        given = {name: self.fill(value) for name, value in step.get("env", step.get("with", {})).items()}
+        if "cache/restore@" in step.get("uses", ""):
+            return 0, "", {"cache-hit": self.restore(pathlib.Path(given["path"]))}
+        if "uses" in step:
+            self.saved.append(given["key"])
+            return 0, "", {}
+        script, output = self.temporary / "step.sh", self.temporary / "output"
         script.write_text(step["run"])
-        return self.world.run(
-            "bash", "--noprofile", "--norc", "-eo", "pipefail", script, RUNNER_TEMP=str(self.temporary),
-            GITHUB_ACTION_PATH=str(CHECKOUT),
-            GITHUB_OUTPUT=str(self.temporary / "output"), GITHUB_STEP_SUMMARY=str(self.temporary / "summary"), **environment)
+        output.write_text("")
+        status, told = self.world.run("bash", "--noprofile", "--norc", "-eo", "pipefail", script, **self.environment, **given)
+        return status, told, dict(line.split("=", 1) for line in output.read_text().splitlines())
+
+    def run(self, steps, given):
+        """The exit code, what was said, the outputs and the summary."""
+        (self.temporary / "summary").write_text("")
+        self.context = {name: value for name, value in self.context.items() if name.startswith("github.")}
+        for name, known in self.action["inputs"].items():
+            self.context[f"inputs.{name}"] = given.get(name, self.fill(known["default"]))
+        status, said, outputs = 0, "", {}
+        for step in self.action["runs"]["steps"][steps]:
+            if status == 0 and ("if" not in step or self.value(step["if"])):
+                status, told, own = self.step(step)
+                said += told
+                outputs.update(own)
+                self.context.update({f"steps.{step.get('id')}.outputs.{name}": value for name, value in own.items()})
+        return status, said, outputs, (self.temporary / "summary").read_text()
+
+    def choose(self, **given):
+        return self.run(slice(1), given)[:3]
+
+    def install(self, **given):
+        return self.run(slice(-2), given)[:2]
 
     def build(self, **given):
-        """The exit code, what was said, the outputs and the summary."""
-        for name in ("output", "summary"):
-            (self.temporary / name).write_text("")
-        inputs = self.inputs(**given)
-        [step] = [step for step in self.action["runs"]["steps"] if step.get("if") == f"inputs.mode == '{inputs['mode']}'"]
-        status, told = self.step(step, inputs)
-        outputs = dict(line.split("=", 1) for line in (self.temporary / "output").read_text().splitlines())
-        return status, told, outputs, (self.temporary / "summary").read_text()
+        return self.run(slice(-2, None), given)
+
+    def replace_program(self, script):
+        program = self.temporary / "asaman/bin/asaman"
+        program.unlink()
+        program.write_text(f"#!/bin/sh\n{script}\n")
+        program.chmod(0o755)
+
+
+def small_wheel(folder, name, version, requires=""):
+    """Its command, and its build backend, say which version they are."""
+    info = f"{name}-{version}.dist-info"
+    files = {
+        f"{name}.py": f"def main(): print('stand-in {version}')\ndef build_wheel(*_, **__): raise SystemExit('stand-in {version}')\n",
+        f"{info}/METADATA": f"Metadata-Version: 2.1\nName: {name}\nVersion: {version}\n{requires}",
+        f"{info}/WHEEL": "Wheel-Version: 1.0\nRoot-Is-Purelib: true\nTag: py3-none-any\n",
+        f"{info}/entry_points.txt": f"[console_scripts]\n{name} = {name}:main\n", f"{info}/RECORD": ""}
+    folder.mkdir(parents=True)
+    file = folder / f"{name}-{version}-py3-none-any.whl"
+    with zipfile.ZipFile(file, "w") as wheel:
+        for path, text in files.items():
+            wheel.writestr(path, text)
+    (folder / "index.html").write_text(f'<a href="{file.name}">{file.name}</a>')
+    return file
+
+
+def check_origin(world):
+    """The index has a higher version of the name, and the dependency of ours."""
+    ours = small_wheel(world.folder / "links", "asaman", "1.0.0", "Requires-Dist: needed\n")
+    index = world.folder / "index"
+    small_wheel(index / "asaman", "asaman", "9.0")
+    small_wheel(index / "needed", "needed", "1")
+    wrong = f"{ours.as_uri()}#sha256={'0' * 64}"
+    action = Action(world)
+    action.environment.update(PIP_INDEX_URL=index.as_uri(), PIP_FIND_LINKS=str(ours.parent))
+    for given in ({}, {"version": "1.0.0"}, {"version": "==1.0.0"}, {"version": ">=1", "mode": "verify"}):
+        status, told = action.install(**given)
+        good = status == 0 and "stand-in 1.0.0" in told and (action.temporary / "asaman/bin/needed").exists()
+        report(good, f"with {given or 'links'} the action takes the offered wheel, and only its dependency from the index", told)
+    action.environment["PIP_FIND_LINKS"] = ""
+    status, told = action.install(version=">=1")
+    own = (action.temporary / "asaman/bin/asaman").samefile(CHECKOUT / "asaman")
+    report(status == 0 and own, "without links, a version that fits gives the checkout", told)
+    status, told = action.install(version="9.0")
+    report(status == 2 and "never taken from an index" in told, "a version that only the index has is refused", told)
+    status, told = action.install(wheel=address(ours))
+    report(status == 0 and "stand-in 1.0.0" in told, "the action takes a wheel by its hash", told)
+    for wheel, word in ((wrong, "Expected sha256"), (ours.as_uri(), "must be an address")):
+        status, told = action.install(wheel=wheel)
+        report(status != 0 and word in told, f"the action refuses a wheel: {word}", told)
+
+    project = world.folder / "adopter"
+    project.mkdir()
+    uv = next(CHECKOUT.glob(".tools/uv-*/uv"))
+    pip = (world.tool("python"), "-m", "pip")
+    commands = {
+        "pip": (*pip, "wheel", "-w", project / "out", project),
+        "uv": (uv, "build", "--wheel", "--no-cache", "--python", world.tool("python"), project)}
+    for name, command in commands.items():
+        for wheel, word in ((address(ours), "stand-in 1.0.0"), (wrong, "0" * 64)):
+            requirement = f"asaman @ {wheel} ; sys_platform == 'linux'"
+            (project / "pyproject.toml").write_text(f'[build-system]\nrequires = ["{requirement}"]\nbuild-backend = "asaman"\n')
+            _, told = world.run(*command, PIP_INDEX_URL=index.as_uri(), UV_DEFAULT_INDEX=index.as_uri())
+            good = word in told and ("stand-in" in told) == (wheel != wrong)
+            report(good, f"{name} {'refuses the wrong' if wheel == wrong else 'takes the right'} hash of a build requirement", told)
+
+
+def check_cache(world):
+    """A fresh copy of the action, on a runner whose Maven fails."""
+    home, failing = world.folder / "action", world.folder / "failing"
+    for name in ("src/main", "tools", ".mvn"):
+        shutil.copytree(CHECKOUT / name, home / name)
+    for name in ("asaman", "asaman-generate", "pom.xml"):
+        shutil.copy2(CHECKOUT / name, home)
+    failing.mkdir()
+    (failing / "mvn").symlink_to(shutil.which("false"))
+    action = Action(world, home)
+    action.environment.update(PATH=f"{failing}:{os.environ['PATH']}", PIP_FIND_LINKS="")
+
+    def key(fork="false", ref="branch", **given):
+        action.context[FORK], action.environment["GITHUB_REF_TYPE"] = fork, ref
+        return action.choose(**{"mode": "verify", **given})[2].get("key")
+
+    uncached = [key(fork="true"), key(ref="tag"), key(mode="build"), key(cache="false")]
+    report(uncached == [None] * 4 and key(mode="build", cache="true"), "forks, tags and builds use no cache unless asked", uncached)
+    before = key()
+    (home / "tools/new").write_text("")
+    report(before and key() != before, "the key of the cache follows the source")
+
+    for hit, saved in (("true", []), ("false", [key()])):
+        def restore(path, hit=hit):
+            for name in (CHECKOUT / ".tools/current").read_text().splitlines()[:2]:
+                shutil.copytree(CHECKOUT / ".tools" / name, path / name)
+            shutil.copy2(CHECKOUT / ".tools/current", path)
+            return hit
+
+        action.restore = restore
+        status, told = action.install(mode="verify")
+        report(status == 0 and action.saved == saved, f"a restored asaman starts without Maven, and is {'' if saved else 'not '}saved", told)
+        shutil.rmtree(home / ".tools")
 
 
 def check_action(world):
     action = Action(world)
     steps = action.action["runs"]["steps"]
-    report(all("${{" not in step["run"] for step in steps), "no input is pasted into a script of the action")
-    report(all("uses" not in step for step in steps), "the action uses no other one")
-    action.install()
+    report(all("${{" not in step.get("run", "") for step in steps), "no input is pasted into a script of the action")
+    report([step["id"] for step in steps if "inputs.token" in str(step)] == ["verify"], "only the verify step gets the token")
+    status, told = action.install()
+    report(status == 0, "the action installs asaman", told)
 
     status, told, outputs, summary = action.build()
     report(status == 0, "the action builds wheels", told)
@@ -135,6 +275,9 @@ def check_action(world):
     (world.project / "wrong.txt").write_text(SIX.replace("1e61", "0000"))
     status, told, _, summary = action.build(requirements="wrong.txt")
     report(status == 1 and "failed" in summary, "a build that fails fails the action, and the page says which", told)
+    action.replace_program("seq 300000")
+    status, _, _, summary = action.build()
+    report(status == 0 and len(summary.encode()) < 1 << 20 and "has the rest" in summary, "a long table is cut to fit the job's page")
 
 
 def check_gitlab(world):
@@ -208,14 +351,15 @@ def verified_names(file):
 def check_verify_action(world):
     base = pull_request(world, "github")
     action = Action(world)
-    install = action.action["runs"]["steps"][0]
-    status, told = action.step(install, action.inputs(mode="verfy"))
+    head = world.run("git", "rev-parse", "HEAD", check=True)[1].strip()
+    action.context.update({BASE: base, HEAD: head})
+    status, told = action.install(mode="verfy")
     report(status == 2, "an unknown mode fails the action", told)
-    status, told = action.step(install, action.inputs(mode="verify"))
+    status, told = action.install(mode="verify")
     own = (action.temporary / "asaman/bin/asaman").samefile(CHECKOUT / "asaman")
     report(status == 0 and own, "the action installs its own checkout", told)
 
-    status, told, outputs, summary = action.build(mode="verify", since=base)
+    status, told, outputs, summary = action.build(mode="verify")
     report(status == 0 and verified_names(outputs["json"]) == ["idna"], "the action verifies what a shallow clone adds", told)
     report("weaker require" in summary, "the summary shows the loosened setting", summary)
     (world.project / "other file.txt").write_text(NO_SOURCE)
@@ -223,6 +367,20 @@ def check_verify_action(world):
     report(status == 1 and "private" in summary, "a failure fails the action, and the summary names it", told)
     status, told, _, _ = action.build(mode="verify", since="no-such-branch")
     report(status == 2 and "fetch-depth" in told, "a base that cannot be fetched fails the action", told)
+
+    action.replace_program('echo "tokens: ${ASAMAN_GIT_TOKENS-none} ${TOKEN-none} $*"')
+    for token, shown in (("", "none"), ("secret", "code.example.org=secret")):
+        told = action.build(mode="verify", token=token)[1]
+        report(f"tokens: {shown} none" in told and told.count("secret") <= 1, f"the action passes on {'a' if token else 'no'} token", told)
+    merge = world.run("git", "commit-tree", "-m", "x", "-p", base, "-p", head, "HEAD^{tree}", check=True)[1].strip()
+    names = {base: "the base", head: "the pull request", merge: "the merge"}
+    for event, commit, given, code in (
+            ("pull_request_target", base, {}, 2), ("pull_request_target", base, {"since": ""}, 2), ("pull_request", base, {}, 2),
+            ("pull_request_target", head, {}, 0), ("pull_request_target", merge, {}, 0), ("pull_request_target", base, {"since": "HEAD"}, 0)):
+        world.run("git", "checkout", "-q", commit, check=True)
+        action.environment["GITHUB_EVENT_NAME"] = event
+        status, told, _, _ = action.build(mode="verify", **given)
+        report(status == code, f"on {event} the action {'refuses' if code else 'takes'} {names[commit]} {given or ''}".strip(), told)
 
 
 def check_verify_gitlab(world):
@@ -262,6 +420,8 @@ def main():
         status, told = world.run(world.tool("yamllint"), "-s", "-d", LINT, CHECKOUT / "action.yml", *EXAMPLES.glob("*.yaml"),
                                  *EXAMPLES.glob("*.yml"), HOOKS)
         report(status == 0, "yamllint has nothing to say", told)
+        check_origin(world)
+        check_cache(world)
         check_action(world)
         check_gitlab(world)
         check_hook(world)
