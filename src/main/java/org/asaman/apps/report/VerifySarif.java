@@ -128,8 +128,10 @@ public final class VerifySarif {
 
   private void review(SettingChange change) {
     ObjectNode result = JSON.createObjectNode().put("ruleId", SarifRule.LOOSENED.id());
-    message(result, "warning", List.of(change.sentence()));
-    place(result.putArray("locations").addObject(), places.of(new Origin(change.file(), 1)));
+    Optional<SarifPlaces.Place> place = places.of(new Origin(change.file(), 1));
+    String where = place.isPresent() ? "" : " in " + change.file();
+    message(result, "warning", List.of(change.sentence() + where));
+    place(result.putArray("locations").addObject(), place);
     identify(result, hash(change.kind().toString(), change.subject(), change.after()), "");
     alerts.add(new Alert(SarifRule.LOOSENED, Optional.empty(), result));
   }

@@ -1,6 +1,5 @@
 package org.asaman.apps.report;
 
-import org.asaman.formats.requirements.ProjectName;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -14,6 +13,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.asaman.formats.config.VerifyConfig;
 import org.asaman.formats.requirements.Origin;
+import org.asaman.formats.requirements.ProjectName;
 import org.asaman.proof.model.Artifact;
 import org.asaman.proof.model.Coverage;
 import org.asaman.proof.model.Finding;
@@ -139,7 +139,9 @@ class CodeHostFormatsTest {
             .mapToObj(i -> Finding.of(Rule.ADDED_FILE, i + wide + ".pth", Optional.of(wide)))
             .toList();
     List<Verification.Entry> entries = new ArrayList<>();
-    VerifyConfig.Allowed exception = new VerifyConfig.Allowed(ProjectName.of("a"), Optional.empty(), "differs", Optional.empty(), "read");
+    VerifyConfig.Allowed exception =
+        new VerifyConfig.Allowed(
+            ProjectName.of("a"), Optional.empty(), "differs", Optional.empty(), "read");
     for (int i = 0; i < 300; i++) {
       entries.add(new Verification.Entry(wheel(i + wide, findings), new Decision.Fails(true)));
       entries.add(
