@@ -204,7 +204,8 @@ public record ChildProcess(
     boolean interrupted = false;
     while (process.isAlive()) {
       List<ProcessHandle> started = process.descendants().toList();
-      started.forEach(ProcessHandle::destroyForcibly);
+      // The deepest first: in a chain, that is the one about to start another.
+      started.reversed().forEach(ProcessHandle::destroyForcibly);
       if (started.isEmpty()) {
         process.destroyForcibly();
       }
