@@ -15,16 +15,17 @@ public final class BlobId {
   private BlobId() {}
 
   public static String sha1(long size, InputStream content) throws IOException {
-    return of("sha1", size, content);
+    return of("0".repeat(40), size, content);
   }
 
   /// Whether content has this name, in a repository with SHA-1 or SHA-256.
   public static boolean names(String id, long size, InputStream content) throws IOException {
-    return id.equals(of(id.length() == 40 ? "sha1" : "sha256", size, content));
+    return id.equals(of(id, size, content));
   }
 
-  private static String of(String algorithm, long size, InputStream content) throws IOException {
-    MessageDigest hash = Digest.by(algorithm);
+  /// The name in a repository that has `likeId`, the id of any of its objects.
+  public static String of(String likeId, long size, InputStream content) throws IOException {
+    MessageDigest hash = Digest.by(ObjectFormat.of(likeId).algorithm());
     hash.update(("blob " + size + "\0").getBytes(UTF_8));
     content.transferTo(new DigestOutputStream(OutputStream.nullOutputStream(), hash));
     return HexFormat.of().formatHex(hash.digest());

@@ -1,24 +1,16 @@
 package org.asaman.engine.git;
 
-import static java.nio.charset.StandardCharsets.ISO_8859_1;
-
 import java.io.ByteArrayOutputStream;
 import java.io.OutputStream;
-import java.nio.file.Path;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.Collection;
+import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
 import java.util.function.BiConsumer;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.asaman.engine.git.CommitTree.Entry;
 import org.asaman.engine.git.Refs.Ref;
@@ -26,45 +18,44 @@ import org.asaman.formats.problem.AsamanException;
 
 /// The cached copy of one repository, open for one thread. It fetches objects when they are needed.
 public final class Clone implements AutoCloseable {
-  private static final int MOST_OBJECT_BYTES = 16 << 20;
+  static final int MOST_OBJECT_BYTES = 16 << 20;
 
   /// Folders stay in memory up to this many entries in all.
   private static final int KEPT_ENTRIES = 20_000;
 
-  private static final Pattern TREE = Pattern.compile("tree ([0-9a-f]{40})\n");
-  private static final Pattern TIME = Pattern.compile("\ncommitter [^\n]*> (\\d{1,11}) ");
-
   private final GitCache cache;
   private final Remote remote;
-  private final Git git;
-  private final Fetcher fetcher;
-  private final ObjectReader objects;
+  private final boolean isSubmodule;
+  private final Origin origin;
+
+  /// The first id tells which format the repository has.
+  private final Map<ObjectFormat, History> copies = new EnumMap<>(ObjectFormat.class);
+
   private final Map<Remote, Clone> submodules = new HashMap<>();
   private final LinkedHashMap<String, Map<String, Entry>> folders =
       new LinkedHashMap<>(64, 0.75f, true);
   private int keptEntries;
 
-  Clone(GitCache cache, Remote remote, Path folder) {
+  Clone(GitCache cache, Remote remote, boolean isSubmodule) {
     this.cache = cache;
     this.remote = remote;
-    Map<String, String> environment = new HashMap<>(cache.environment());
-    // Git must not take a repository around the cache for a damaged copy.
-    environment.put("GIT_CEILING_DIRECTORIES", cache.store().root().toAbsolutePath().toString());
-    this.git =
-        new Git(
-            folder,
-            environment,
-            cache.limit(),
-            1L << 30,
-            List.of("core.deltaBaseCacheLimit=16m", "core.bigFileThreshold=16m"),
-            () -> false);
-    this.fetcher =
-        new Fetcher(
-            new GitCache(
-                cache.store(), environment, cache.hosts(), cache.limit(), cache.mostBytes()),
+    this.isSubmodule = isSubmodule;
+    this.origin =
+        new Origin(
+            cache,
             remote,
-            folder);
-    this.objects = new ObjectReader(git);
+            remote.fromUser() && !isSubmodule,
+            cache.copy(remote, isSubmodule, ObjectFormat.SHA1));
+  }
+
+  private History copyFor(String id) {
+    return copies.computeIfAbsent(
+        ObjectFormat.of(id),
+        format -> {
+          Git git = cache.copy(remote, isSubmodule, format);
+          return new History(
+              git, new Fetcher(cache.mostBytes(), remote, origin, git), new ObjectReader(git));
+        });
   }
 
   public Remote remote() {
@@ -75,88 +66,61 @@ public final class Clone implements AutoCloseable {
     return cache;
   }
 
-  /// Always asks the remote.
+  /// As the remote listed them when this run first asked.
   public Refs refs() {
-    return fetcher.refs();
+    return cache.contacts().refs(remote, origin::refs);
   }
 
-  /// Fetches the commits of branches or tags, with their ancestors.
+  /// Always asks the remote.
+  public Refs currentRefs() {
+    return origin.refs();
+  }
+
+  /// Fetches the commits of branches or tags. Older ancestors follow when a question needs them.
   public void fetchHistory(Collection<Ref> refs) {
-    fetcher.history(missing(refs.stream().map(Ref::object).toList()));
+    List<String> ids = refs.stream().map(Ref::object).toList();
+    if (!ids.isEmpty()) {
+      copyFor(ids.getFirst()).fetcher().recent(ids);
+    }
   }
 
   /// Fetches blobs or trees in one request.
   public void fetchObjects(Collection<String> ids) {
-    fetcher.objects(missing(ids));
-  }
-
-  private Set<String> missing(Collection<String> ids) {
-    Set<String> missing = new LinkedHashSet<>();
-    if (!ids.isEmpty()) {
-      git.lines(
-          String.join("\n", ids) + "\n",
-          line -> {
-            if (line.endsWith(" missing")) {
-              missing.add(line.substring(0, line.indexOf(' ')));
-            }
-          },
-          "cat-file",
-          "--batch-check",
-          "--buffer");
-    }
-    return missing;
+    ids.stream().findFirst().ifPresent(id -> copyFor(id).fetcher().objects(ids));
   }
 
   /// Empty if it was not fetched, or is no commit.
   public Optional<Commit> commit(String id) {
-    ByteArrayOutputStream content = new ByteArrayOutputStream();
-    var _ = objects.copy(id, "commit", MOST_OBJECT_BYTES, content);
-    String text = content.toString(ISO_8859_1);
-    Matcher tree = TREE.matcher(text);
-    Matcher time = TIME.matcher(text);
-    return tree.lookingAt()
-        ? Optional.of(
-            new Commit(
-                id,
-                tree.group(1),
-                Instant.ofEpochSecond(time.find() ? Long.parseLong(time.group(1)) : 0)))
-        : Optional.empty();
+    return copyFor(id).commit(id);
   }
 
-  /// A commit is its own ancestor.
+  /// Whether that is shown. A commit is its own ancestor.
   public boolean isAncestor(String commit, String of) {
-    return commit.equals(of) || git.find("merge-base", "--is-ancestor", commit, of).isPresent();
+    return copyFor(of).isAncestor(commit, of);
+  }
+
+  /// Like [#isAncestor], but also true if the remote is a shallow clone that cannot rule it out.
+  public boolean mayBeAncestor(String commit, String of) {
+    return copyFor(of).mayBeAncestor(commit, of);
+  }
+
+  /// Whether the remote lacks older commits of these branches.
+  public boolean isShallow(List<Ref> branches) {
+    List<String> tips = branches.stream().map(Ref::commit).toList();
+    if (tips.isEmpty()) {
+      return false;
+    }
+    History history = copyFor(tips.getFirst());
+    history.complete(tips);
+    return history.isCut(tips);
   }
 
   /// Visits the commits of branches, the newest first, each with a branch that holds it.
   public void history(
       List<Ref> branches, Optional<Instant> before, int most, BiConsumer<Commit, Ref> visitor) {
-    if (branches.isEmpty()) {
-      return;
+    if (!branches.isEmpty()) {
+      copyFor(branches.getFirst().commit()).visit(branches, before, most, visitor);
     }
-    fetchHistory(branches);
-    Map<String, Ref> tips = new LinkedHashMap<>();
-    branches.forEach(branch -> tips.putIfAbsent(branch.commit(), branch));
-    List<String> command =
-        new ArrayList<>(
-            List.of(
-                "log",
-                "--stdin",
-                "--no-show-signature",
-                "--encoding=UTF-8",
-                "--format=%H %T %S %ct",
-                "--max-count=" + most));
-    before.ifPresent(time -> command.add("--min-age=" + time.getEpochSecond()));
-    git.lines(
-        String.join("\n", tips.keySet()) + "\n",
-        line -> {
-          String[] words = line.split(" ", -1);
-          long time = words[3].isEmpty() || words[3].length() > 11 ? 0 : Long.parseLong(words[3]);
-          visitor.accept(
-              new Commit(words[0], words[1], Instant.ofEpochSecond(time)),
-              Objects.requireNonNull(tips.get(words[2])));
-        },
-        command.toArray(String[]::new));
   }
 
   /// Usable until this copy is closed.
@@ -170,7 +134,7 @@ public final class Clone implements AutoCloseable {
     if (entries == null) {
       entries =
           read(tree, "tree", MOST_OBJECT_BYTES)
-              .flatMap(TreeObject::parse)
+              .flatMap(content -> TreeObject.parse(content, tree.length() / 2))
               .orElseThrow(
                   () -> remote.overLimit("has a malformed or oversized folder (" + tree + ")"));
       // The last few stay whatever their size, or each lookup in a huge folder would parse it
@@ -193,9 +157,10 @@ public final class Clone implements AutoCloseable {
 
   /// False if the object is too large.
   boolean copy(String id, String type, long mostBytes, OutputStream target) {
+    ObjectReader objects = copyFor(id).objects();
     ObjectReader.Answer answer = objects.copy(id, type, mostBytes, target);
     if (answer == ObjectReader.Answer.MISSING) {
-      fetcher.objects(List.of(id));
+      fetchObjects(List.of(id));
       answer = objects.copy(id, type, mostBytes, target);
     }
     return switch (answer) {
@@ -211,7 +176,11 @@ public final class Clone implements AutoCloseable {
       throw refusal("has a .gitmodules of more than 1 MiB");
     }
     Map<String, String> values = new LinkedHashMap<>();
-    Stream.of(git.text("config", "--no-includes", "--null", "--list", "--blob", blob).split("\0"))
+    Stream.of(
+            copyFor(blob)
+                .git()
+                .text("config", "--no-includes", "--null", "--list", "--blob", blob)
+                .split("\0"))
         .map(line -> line.split("\n", 2))
         .filter(pair -> pair.length == 2)
         .forEach(pair -> values.put(pair[0], pair[1]));
@@ -226,12 +195,12 @@ public final class Clone implements AutoCloseable {
 
   /// The copy of a submodule's repository; it is closed with this one.
   Clone submodule(Remote other) {
-    return submodules.computeIfAbsent(other, cache::openShallow);
+    return submodules.computeIfAbsent(other, _ -> new Clone(cache, other, true));
   }
 
   Commit pinned(String id) {
     if (commit(id).isEmpty()) {
-      fetcher.shallow(id);
+      copyFor(id).fetcher().shallow(id);
     }
     return commit(id).orElseThrow(() -> refusal("has no commit " + id));
   }
@@ -242,7 +211,7 @@ public final class Clone implements AutoCloseable {
 
   @Override
   public void close() {
-    objects.close();
+    copies.values().forEach(copy -> copy.objects().close());
     submodules.values().forEach(Clone::close);
   }
 }

@@ -1,85 +1,111 @@
 package org.asaman.engine.git;
 
-import static java.nio.charset.StandardCharsets.ISO_8859_1;
-
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.channels.FileLock;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.Collections;
-import java.util.HashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.ReentrantLock;
-import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.asaman.engine.store.FileLocks;
 import org.asaman.formats.problem.AsamanException;
-import org.asaman.formats.problem.Problem;
 
-/// All that a [Clone] asks of its remote.
-///
-/// The address is never written into the copy. So no other git command can fetch on its own.
+/// Brings objects into one copy, one fetch at a time.
 final class Fetcher {
-  private static final String REMOTE = "asaman";
-  private static final Duration LISTING_TIME = Duration.ofMinutes(1);
-  private static final long LISTING_BYTES = 32 << 20;
-  private static final int MOST_REDIRECTS = 3;
+  /// How many generations of commits the first fetch brings. The tag of a recent release is usually
+  /// this near to the tip of its branch.
+  private static final int RECENT = 50;
 
   /// A file lock keeps out other processes only.
   private static final Map<Path, ReentrantLock> LOCKS = new ConcurrentHashMap<>();
 
-  private final GitCache cache;
+  private final long mostBytes;
   private final Remote remote;
+  private final Origin origin;
+  private final Git git;
   private final Path folder;
-  private String address;
-  private List<String> rewriting = List.of();
 
-  Fetcher(GitCache cache, Remote remote, Path folder) {
-    this.cache = cache;
+  Fetcher(long mostBytes, Remote remote, Origin origin, Git git) {
+    this.mostBytes = mostBytes;
     this.remote = remote;
-    this.folder = folder;
-    this.address = remote.address();
+    this.origin = origin;
+    this.git = git;
+    this.folder = git.folder();
   }
 
-  Refs refs() {
-    try {
-      return following(() -> Refs.read(listing(Map.of()), REMOTE));
-    } catch (AsamanException e) {
-      throw failure(e);
-    }
+  Set<String> missing(Collection<String> ids) {
+    Set<String> missing = new LinkedHashSet<>();
+    git.lines(
+        String.join("\n", ids) + "\n",
+        line -> {
+          if (line.endsWith(" missing")) {
+            missing.add(line.substring(0, line.indexOf(' ')));
+          }
+        },
+        "cat-file",
+        "--batch-check",
+        "--buffer");
+    return missing;
   }
 
-  /// Commits with their ancestors, without folders and files. The refs tell later fetches what is
-  /// here.
+  /// Commits with some of their ancestors. Only a copy's first fetch limits the depth, so a history
+  /// that was whole once stays whole.
+  void recent(Collection<String> ids) {
+    alone(() -> {
+      if (git.text("for-each-ref", "--count=1").isEmpty()) {
+        fetch(kept(ids), "noop", "--filter=blob:none", "--depth=" + RECENT);
+      } else {
+        fetch(kept(missing(ids)), "default", "--filter=tree:0", "--update-shallow");
+      }
+    });
+  }
+
+  /// Commits with all ancestors that the remote has, without folders and files.
   void history(Collection<String> ids) {
-    fetch(
-        ids.stream().map(id -> id + ":refs/fetched/" + id).toList(), "default", "--filter=tree:0");
+    alone(() ->
+        fetch(
+            kept(ids),
+            "default",
+            "--filter=tree:0",
+            Files.exists(folder.resolve(".git/shallow")) ? "--unshallow" : "--update-shallow"));
+  }
+
+  /// The refs tell later fetches what is here.
+  private static List<String> kept(Collection<String> ids) {
+    return ids.stream().distinct().map(id -> id + ":refs/fetched/" + id).toList();
   }
 
   /// One commit with its folders.
   void shallow(String commit) {
-    fetch(List.of(commit), "noop", "--filter=blob:none", "--depth=1");
+    alone(() -> fetch(List.of(commit), "noop", "--filter=blob:none", "--depth=1"));
   }
 
   /// Blobs, or trees with the trees below them.
   void objects(Collection<String> ids) {
-    fetch(ids, "noop", "--filter=blob:none");
+    if (!missing(ids).isEmpty()) {
+      // Another thread may bring them while this one waits.
+      alone(() -> fetch(missing(ids), "noop", "--filter=blob:none"));
+    }
   }
 
   private void fetch(Collection<String> wanted, String negotiation, String... options) {
     if (wanted.isEmpty()) {
       return;
     }
-    List<String> settings = List.of("fetch.negotiationAlgorithm=" + negotiation);
+    List<String> settings =
+        List.of(
+            "fetch.negotiationAlgorithm=" + negotiation,
+            "fetch.unpackLimit=1",
+            "fetch.writeCommitGraph=false");
     List<String> command =
         new ArrayList<>(
             List.of(
@@ -91,30 +117,27 @@ final class Fetcher {
                 "--no-auto-gc",
                 "--stdin"));
     command.addAll(List.of(options));
-    if (listing(Map.of()).text("ls-remote", "--get-url", REMOTE).matches("(file://|/).*")) {
+    if (origin.isLocal()) {
       // By default, a repository on this machine would send every version of every file.
       command.add("--upload-pack=git -c uploadpack.allowFilter=true upload-pack");
     }
-    command.add(REMOTE);
-    alone(() -> {
-      try {
-        if (!tooLarge()) {
-          var _ =
-              following(() -> {
-                git(cache.limit(), settings, Map.of()).stream(
-                    String.join("\n", wanted) + "\n", _ -> {}, command.toArray(String[]::new));
-                return wanted;
-              });
-        }
-      } catch (AsamanException e) {
-        if (!tooLarge()) {
-          throw failure(e);
-        }
+    command.add(Origin.NAME);
+    try {
+      if (!tooLarge()) {
+        var _ =
+            origin.ask(
+                new Git(folder, git.environment(), git.limit(), 1 << 20, settings, this::tooLarge),
+                String.join("\n", wanted) + "\n",
+                command.toArray(String[]::new));
       }
-      if (tooLarge()) {
-        throw remote.overLimit("needs more than " + cache.mostBytes() + " bytes");
+    } catch (AsamanException e) {
+      if (!tooLarge()) {
+        throw e;
       }
-    });
+    }
+    if (tooLarge()) {
+      throw remote.overLimit("needs more than " + mostBytes + " bytes");
+    }
   }
 
   private void alone(Runnable fetch) {
@@ -155,95 +178,9 @@ final class Fetcher {
 
   private boolean tooLarge() {
     try (Stream<Path> packs = Files.list(folder.resolve(".git/objects/pack"))) {
-      return packs.mapToLong(pack -> pack.toFile().length()).sum() > cache.mostBytes();
+      return packs.mapToLong(pack -> pack.toFile().length()).sum() > mostBytes;
     } catch (IOException e) {
       throw AsamanException.badFile(folder, "cannot be read", e, "delete it");
     }
-  }
-
-  /// Repeats a request at the address that the host forwards to.
-  private <T> T following(Supplier<T> request) {
-    for (int left = MOST_REDIRECTS; ; left--) {
-      try {
-        return request.get();
-      } catch (AsamanException e) {
-        Optional<String> server = Redirect.server(e);
-        if (server.isEmpty() || left == 0) {
-          throw e;
-        }
-        String target = Redirect.target(remote, server.get(), trace(), cache.hosts());
-        // On the same server, keep the login, and keep git from rewriting the address twice.
-        String login =
-            listing(Map.of())
-                .text("ls-remote", "--get-url", REMOTE)
-                .replaceFirst("(://[^/]*/).*", "$1");
-        address =
-            target.startsWith(server.get())
-                ? login + target.substring(server.get().length())
-                : target;
-        rewriting = List.of("url.%1$s.insteadOf=%1$s".formatted(server.get()));
-      }
-    }
-  }
-
-  /// Asks again, and returns the headers. Git shows a redirect's target nowhere else.
-  private String trace() {
-    Path work = cache.store().temporaryFolder("redirect");
-    try {
-      Path file = Files.createTempFile(work, "trace", "").toAbsolutePath();
-      try {
-        var _ =
-            listing(Map.of("GIT_TRACE_CURL", file.toString(), "GIT_TRACE_CURL_NO_DATA", "1"))
-                .text("ls-remote", "--heads", REMOTE);
-      } catch (AsamanException _) {
-        // It fails at the redirect again.
-      }
-      return Files.readString(file, ISO_8859_1);
-    } catch (IOException e) {
-      throw AsamanException.badFile(work, "cannot be written", e, "");
-    } finally {
-      cache.store().discard(work);
-    }
-  }
-
-  private Git listing(Map<String, String> variables) {
-    return git(Collections.min(List.of(LISTING_TIME, cache.limit())), List.of(), variables);
-  }
-
-  private Git git(Duration limit, List<String> more, Map<String, String> variables) {
-    List<String> settings = new ArrayList<>(more);
-    settings.addAll(rewriting);
-    Stream.of("url=" + address, "promisor=true", "partialCloneFilter=blob:none")
-        .forEach(setting -> settings.add("remote." + REMOTE + "." + setting));
-    settings.addAll(
-        List.of(
-            "protocol.version=2",
-            "http.followRedirects=false",
-            "fetch.unpackLimit=1",
-            "fetch.writeCommitGraph=false",
-            "http.lowSpeedLimit=1",
-            "http.lowSpeedTime=60"));
-    if (!remote.fromUser()) {
-      settings.add("credential.helper=");
-    }
-    Map<String, String> environment = new HashMap<>(cache.environment());
-    environment.putAll(variables);
-    // A small pack can hold a huge object.
-    environment.put("GIT_ALLOC_LIMIT", "1g");
-    return new Git(folder, environment, limit, LISTING_BYTES, settings, this::tooLarge);
-  }
-
-  private AsamanException failure(AsamanException e) {
-    return e.problem() instanceof Problem.BadFile(String path, String what, String hint)
-            && path.equals(folder.toString())
-        ? new AsamanException(
-            new Problem.BadFile(
-                remote.toString(),
-                what.contains("terminal prompts disabled")
-                    ? "does not exist, or needs a login"
-                    : what,
-                hint),
-            e)
-        : e;
   }
 }

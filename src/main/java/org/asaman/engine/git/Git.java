@@ -15,16 +15,21 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.apache.commons.io.input.ProxyInputStream;
+import org.asaman.engine.process.AtExit;
 import org.asaman.engine.process.ChildProcess;
 import org.asaman.engine.process.SearchPath;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
 
-/// Runs the user's git without hooks, filters or prompts, within limits of time and size.
+/// Runs the user's git without hooks, filters or prompts, within limits of time, size and
+/// processes. It ends, with all that it started, when asaman stops.
 ///
 /// @param folder where git starts; it alone decides which repository is meant
 /// @param mostBytes the limit of one command's standard output
@@ -40,6 +45,9 @@ public record Git(
   public Git(Path folder, Map<String, String> environment, Duration limit, long mostBytes) {
     this(folder, environment, limit, mostBytes, List.of(), () -> false);
   }
+
+  /// An ordinary fetch has about five at a time.
+  private static final int MOST_PROCESSES = 24;
 
   /// These apply no filter unless an option asks for it.
   private static final Set<String> COMMANDS =
@@ -96,6 +104,17 @@ public record Git(
           "LC_ALL",
           "C");
 
+  /// The same git with more settings, and other variables.
+  Git with(List<String> more, Map<String, String> variables) {
+    return new Git(
+        folder,
+        variables,
+        limit,
+        mostBytes,
+        Stream.concat(settings.stream(), more.stream()).toList(),
+        tooLarge);
+  }
+
   /// Reads git's standard output as it comes.
   public interface Output {
     void read(InputStream output) throws IOException;
@@ -103,13 +122,20 @@ public record Git(
 
   /// The output of a command that must succeed, without its last line break.
   public String text(String... arguments) {
-    return succeeded(run("", Git::asText, arguments)).output();
+    return succeeded(attempt(folder, "", arguments)).output();
   }
 
   /// Like [#text], but empty if git exits with 1, its way to say "not found".
   public Optional<String> find(String... arguments) {
-    ChildProcess.Ended ended = run("", Git::asText, arguments);
+    ChildProcess.Ended ended = attempt(folder, "", arguments);
     return ended.exitCode() == 1 ? Optional.empty() : Optional.of(succeeded(ended).output());
+  }
+
+  /// Runs a command that may fail.
+  ///
+  /// @param subject what an error is about
+  ChildProcess.Ended attempt(Object subject, String input, String... arguments) {
+    return run(subject, input, Git::asText, arguments);
   }
 
   /// Runs a command that must succeed, without keeping its output in memory.
@@ -117,6 +143,7 @@ public record Git(
     var _ =
         succeeded(
             run(
+                folder,
                 input,
                 stream -> {
                   output.read(stream);
@@ -170,36 +197,56 @@ public record Git(
     command.addAll(List.of(arguments));
     Map<String, String> variables = new HashMap<>(environment);
     variables.keySet().removeAll(LOCATIONS);
+    variables.remove(Tokens.VARIABLE);
     variables.putAll(UNATTENDED);
     return new ChildProcess(command, variables, folder, input, limit);
   }
 
-  private ChildProcess.Ended run(String input, ChildProcess.Reader reader, String... arguments) {
-    try {
+  private ChildProcess.Ended run(
+      Object subject, String input, ChildProcess.Reader reader, String... arguments) {
+    Thread caller = Thread.currentThread();
+    CompletableFuture<Boolean> over = new CompletableFuture<>();
+    Runnable stop =
+        () -> {
+          caller.interrupt();
+          boolean _ = over.completeOnTimeout(false, 10, TimeUnit.SECONDS).join();
+        };
+    try (AtExit _ = new AtExit(stop)) {
       return child(input, arguments)
-          .run(output -> reader.read(new Limited(output, mostBytes)), _ -> tooLarge.getAsBoolean());
+          .run(output -> reader.read(new Limited(output, mostBytes)), this::usesTooMuch);
     } catch (IOException | TimeoutException e) {
-      throw new AsamanException(failure(String.valueOf(e.getMessage())), e);
+      throw new AsamanException(failure(subject, String.valueOf(e.getMessage())), e);
+    } finally {
+      boolean _ = over.complete(true);
     }
+  }
+
+  private boolean usesTooMuch(Process git) {
+    return git.descendants().count() > MOST_PROCESSES || tooLarge.getAsBoolean();
   }
 
   private ChildProcess.Ended succeeded(ChildProcess.Ended ended) {
     if (ended.exitCode() != 0) {
-      throw new AsamanException(
-          failure(
-              ended
-                  .errors()
-                  .lines()
-                  .filter(line -> line.matches("(fatal|error): .*"))
-                  .findFirst()
-                  .map(line -> line.replaceFirst("\\w+: ", "").replaceAll("//\\S*@", "//"))
-                  .orElse("exit code " + ended.exitCode())));
+      throw failure(folder, ended);
     }
     return ended;
   }
 
-  private Problem failure(String why) {
-    return new Problem.BadFile(folder.toString(), "git failed: " + why, "");
+  static AsamanException failure(Object subject, ChildProcess.Ended ended) {
+    return new AsamanException(
+        failure(
+            subject,
+            ended
+                .errors()
+                .lines()
+                .filter(line -> line.matches("(fatal|error): .*"))
+                .findFirst()
+                .map(line -> line.replaceFirst("\\w+: ", "").replaceAll("//\\S*@", "//"))
+                .orElse("exit code " + ended.exitCode())));
+  }
+
+  private static Problem failure(Object subject, String why) {
+    return new Problem.BadFile(subject.toString(), "git failed: " + why, "");
   }
 
   @Override

@@ -8,6 +8,8 @@ import java.io.InputStream;
 import java.io.OutputStream;
 import java.util.concurrent.CancellationException;
 import org.apache.commons.io.IOUtils;
+import org.asaman.engine.process.AtExit;
+import org.asaman.engine.process.ChildProcess;
 import org.asaman.formats.problem.AsamanException;
 import org.jspecify.annotations.Nullable;
 
@@ -15,6 +17,7 @@ import org.jspecify.annotations.Nullable;
 final class ObjectReader implements AutoCloseable {
   private final Git git;
   private @Nullable Process process;
+  private @Nullable AtExit atExit;
 
   enum Answer {
     COPIED,
@@ -33,7 +36,9 @@ final class ObjectReader implements AutoCloseable {
     }
     try {
       if (process == null) {
-        process = git.start("cat-file", "--batch");
+        Process started = git.start("cat-file", "--batch");
+        process = started;
+        atExit = new AtExit(() -> ChildProcess.end(started));
       }
       process.getOutputStream().write((id + "\n").getBytes(UTF_8));
       process.getOutputStream().flush();
@@ -71,8 +76,13 @@ final class ObjectReader implements AutoCloseable {
   @Override
   public synchronized void close() {
     if (process != null) {
-      process.destroyForcibly();
+      ChildProcess.end(process);
+      process.destroy(); // closes the pipes
       process = null;
+    }
+    if (atExit != null) {
+      atExit.close();
+      atExit = null;
     }
   }
 }

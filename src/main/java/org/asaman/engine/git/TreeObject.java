@@ -13,19 +13,18 @@ import org.asaman.engine.git.CommitTree.Mode;
 
 /// Parses git's listing of one folder.
 final class TreeObject {
-  private static final int ID_BYTES = 20;
 
   private TreeObject() {}
 
   /// The entries by name. Empty if git would refuse to check the folder out.
-  static Optional<Map<String, Entry>> parse(byte[] tree) {
+  static Optional<Map<String, Entry>> parse(byte[] tree, int idBytes) {
     Map<String, Entry> entries = new LinkedHashMap<>();
     String text = new String(tree, ISO_8859_1);
     int start = 0;
     while (start < tree.length) {
       int space = text.indexOf(' ', start);
       int end = text.indexOf(0, start);
-      if (space < 0 || end <= space + 1 || end + ID_BYTES >= tree.length) {
+      if (space < 0 || end <= space + 1 || end + idBytes >= tree.length) {
         return Optional.empty();
       }
       String name = new String(tree, space + 1, end - space - 1, UTF_8);
@@ -37,7 +36,7 @@ final class TreeObject {
             case "100755" -> Mode.EXECUTABLE;
             default -> Mode.FILE;
           };
-      start = end + 1 + ID_BYTES;
+      start = end + 1 + idBytes;
       Entry entry = new Entry(name, mode, HexFormat.of().formatHex(tree, end + 1, start));
       if (name.contains("/")
           || name.equals(".")

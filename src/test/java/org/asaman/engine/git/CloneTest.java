@@ -79,10 +79,10 @@ class CloneTest {
   @ValueSource(booleans = {true, false})
   void sharesACopyAndFollowsNewCommits(boolean filters) throws Exception {
     host.filters = filters;
-    GitCache cache = cache("");
+    Map<String, String> environment = host.environment("");
     Callable<String> read =
         () -> {
-          try (Clone copy = cache.open(REMOTE)) {
+          try (Clone copy = new GitCache(store, environment, HOSTS).open(REMOTE)) {
             return text(tip(copy), "a/b");
           }
         };
@@ -170,8 +170,9 @@ url = %s
   @ValueSource(strings = {"..", ".", "", "a/b", ".Git", "fine"})
   void refusesUnsafeAndRepeatedNames(String name) {
     String entry = "100644 fine\0" + "x".repeat(20);
-    assertThat(TreeObject.parse(entry.getBytes(UTF_8))).isPresent();
-    assertThat(TreeObject.parse((entry + entry.replace("fine", name)).getBytes(UTF_8))).isEmpty();
+    assertThat(TreeObject.parse(entry.getBytes(UTF_8), 20)).isPresent();
+    assertThat(TreeObject.parse((entry + entry.replace("fine", name)).getBytes(UTF_8), 20))
+        .isEmpty();
   }
 
   @ParameterizedTest

@@ -4,6 +4,8 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
+import com.sun.net.httpserver.HttpsConfigurator;
+import com.sun.net.httpserver.HttpsServer;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.net.InetSocketAddress;
@@ -14,8 +16,11 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicInteger;
+import javax.net.ssl.SSLContext;
 
 /// Serves a folder of repositories through `git http-backend` on loopback.
 public final class GitHost implements AutoCloseable {
@@ -29,15 +34,44 @@ public final class GitHost implements AutoCloseable {
 
   public volatile boolean filters = true;
 
+  /// The `Authorization` of each request that had one, by its path.
+  public final Map<String, String> logins = new ConcurrentHashMap<>();
+
+  /// Repositories that answer 401 without a login, and have no page.
+  public final Set<String> hidden = ConcurrentHashMap.newKeySet();
+
+  /// How many more git requests without a login are turned down.
+  public final AtomicInteger throttled = new AtomicInteger();
+
+  /// 401, 429, or 200 for an error packet.
+  public volatile int throttleStatus = 429;
+
+  public volatile String retryAfter = "0";
+
   public GitHost(Path root) throws IOException {
+    this(root, HttpServer.create());
+  }
+
+  private GitHost(Path root, HttpServer server) throws IOException {
     this.root = root;
-    server = HttpServer.create(new InetSocketAddress("127.0.0.1", 0), 0);
+    this.server = server;
+    server.bind(new InetSocketAddress("127.0.0.1", 0), 0);
     server.createContext("/", this::answer);
     server.start();
   }
 
+  static GitHost secure(Path root, SSLContext identity) throws IOException {
+    HttpsServer server = HttpsServer.create();
+    server.setHttpsConfigurator(new HttpsConfigurator(identity));
+    return new GitHost(root, server);
+  }
+
+  String name() {
+    return "127.0.0.1:" + server.getAddress().getPort();
+  }
+
   String address() {
-    return "http://127.0.0.1:" + server.getAddress().getPort() + "/";
+    return (server instanceof HttpsServer ? "https://" : "http://") + name() + "/";
   }
 
   /// With this, git takes the server for github.com, and reaches no other host.
@@ -46,7 +80,7 @@ public final class GitHost implements AutoCloseable {
         Files.writeString(
             root.resolve("gitconfig"),
 """
-[url "http://127.0.0.1:%d/"]
+[url "%s"]
 insteadOf = https://github.com/
 [url "%s/"]
 insteadOf = https://
@@ -54,7 +88,7 @@ insteadOf = http://
 insteadOf = git
 insteadOf = ssh://
 """
-                    .formatted(server.getAddress().getPort(), root.resolve("nowhere"))
+                    .formatted(address(), root.resolve("nowhere"))
                 + more);
     return Map.of(
         "PATH",
@@ -72,16 +106,49 @@ insteadOf = ssh://
       return;
     }
     try (exchange) {
-      String moved = renamed.get(url.getPath().replace("/info/refs", ""));
-      if (moved != null) {
-        exchange.getResponseHeaders().add("Location", moved + "/info/refs?" + url.getQuery());
+      String repository = url.getPath().replaceFirst("/(info/refs|git-upload-pack|tags)$", "");
+      String login = exchange.getRequestHeaders().getFirst("Authorization");
+      boolean isPublic =
+          !hidden.contains(repository) && Files.exists(root.resolve("." + repository));
+      boolean page = url.getPath().endsWith("/tags");
+      String moved = renamed.get(repository);
+      if (login != null) {
+        logins.put(url.getPath(), login);
+      }
+      if (!page && login == null && throttled.getAndDecrement() > 0) {
+        throttle(exchange);
+      } else if (moved != null) {
+        exchange
+            .getResponseHeaders()
+            .add("Location", moved + url.toString().substring(repository.length()));
         exchange.sendResponseHeaders(301, -1);
       } else if (status != 200) {
         exchange.sendResponseHeaders(status, -1);
+      } else if (page) {
+        send(exchange, isPublic ? 200 : 404, "text/html", "<html>\n\t<p>tags</p>\n</html>\n");
+      } else if (login == null && hidden.contains(repository)) {
+        exchange.sendResponseHeaders(401, -1);
       } else {
         backend(exchange, url);
       }
     }
+  }
+
+  private void throttle(HttpExchange exchange) throws IOException {
+    String packet = "ERR GitHub is temporarily limiting some unauthenticated downloads\n";
+    exchange.getResponseHeaders().add("Retry-After", retryAfter);
+    send(
+        exchange,
+        throttleStatus,
+        "application/x-git-upload-pack-advertisement",
+        "%04x%s".formatted(packet.length() + 4, packet));
+  }
+
+  private static void send(HttpExchange exchange, int status, String type, String text)
+      throws IOException {
+    exchange.getResponseHeaders().add("Content-Type", type);
+    exchange.sendResponseHeaders(status, text.length());
+    exchange.getResponseBody().write(text.getBytes(ISO_8859_1));
   }
 
   private void backend(HttpExchange exchange, URI url) throws IOException {

@@ -15,6 +15,7 @@ import org.asaman.engine.git.Commit;
 import org.asaman.engine.git.CommitTree;
 import org.asaman.engine.git.Refs;
 import org.asaman.engine.git.Refs.Ref;
+import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.requirements.Release;
 import org.asaman.proof.check.repository.Overlap.Score;
 import org.asaman.proof.check.repository.ReleaseTags.Prefix;
@@ -63,6 +64,9 @@ final class CommitSearch {
   /// Of the tags with the release's version, the one that has most of its files.
   Optional<Candidate> tagged() {
     List<Ref> named = tags.among(refs.tags());
+    if (named.isEmpty()) {
+      return Optional.empty();
+    }
     copy.fetchHistory(Stream.concat(named.stream(), refs.mainBranches().stream()).toList());
     List<Candidate> candidates = new ArrayList<>();
     for (Ref tag : named) {
@@ -86,7 +90,19 @@ final class CommitSearch {
         .max(Comparator.comparingInt(candidate -> candidate.score().points()))
         .map(best ->
             new Candidate(
-                best.commit(), best.tag(), branch(best.commit()), best.place(), best.score()));
+                best.commit(), best.tag(), branchOfTag(best), best.place(), best.score()));
+  }
+
+  /// That the user's shallow clone shows no branch says nothing against the release.
+  private Optional<Ref> branchOfTag(Candidate tagged) {
+    Optional<Ref> branch = branch(tagged.commit());
+    if (branch.isEmpty() && copy.remote().fromUser() && copy.isShallow(refs.branches())) {
+      throw AsamanException.badFile(
+          copy.remote(),
+          "is a shallow clone, in which no branch reaches the tag " + tagged.tag().orElseThrow(),
+          "run git fetch --unshallow there");
+    }
+    return branch;
   }
 
   /// Whether the tag cannot be that of another project in the repository.
@@ -146,7 +162,7 @@ final class CommitSearch {
     return near()
         .filter(other -> other.score().points() >= least)
         .filter(other ->
-            !hasOwnTag(tagged) || !copy.isAncestor(other.commit().id(), tagged.commit().id()));
+            !hasOwnTag(tagged) || !copy.mayBeAncestor(other.commit().id(), tagged.commit().id()));
   }
 
   private Optional<Candidate> closest(List<Ref> branches, int most) {
@@ -196,7 +212,7 @@ final class CommitSearch {
     copy.fetchHistory(previous.stream().toList());
     return previous
         .flatMap(tag -> copy.commit(tag.commit()))
-        .filter(commit -> copy.isAncestor(found.commit().id(), commit.id()))
+        .filter(commit -> copy.mayBeAncestor(found.commit().id(), commit.id()))
         .map(commit ->
             new Candidate(
                 commit,

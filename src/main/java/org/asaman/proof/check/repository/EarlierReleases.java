@@ -86,8 +86,8 @@ record EarlierReleases(PackageIndex index, GitCache git) {
       Remote old = earlier.getLast();
       String fact = version + " names " + old;
       // A host forwards the old name of a repository. A fork cannot change the original's branches.
-      try (Clone copy = git.open(old)) {
-        if (branch.filter(copy.refs().branches()::contains).isEmpty()) {
+      try {
+        if (branch.filter(one -> share(old, claimed, one)).isEmpty()) {
           return Optional.of(new Obstacle(Reason.OTHER_REPOSITORY, fact));
         }
       } catch (AsamanException e) {
@@ -106,6 +106,23 @@ record EarlierReleases(PackageIndex index, GitCache git) {
       notes.accept("no earlier release confirms the repository");
     }
     return unconfirmed;
+  }
+
+  /// Whether two addresses have the same branch. It may have advanced since this run listed them.
+  private boolean share(Remote old, Remote claimed, Ref branch) {
+    try (Clone before = git.open(old);
+        Clone copy = git.open(claimed)) {
+      if (before.refs().branches().contains(branch)) {
+        return true;
+      }
+      List<Ref> now =
+          copy.currentRefs().branches().stream()
+              .filter(one -> one.name().equals(branch.name()))
+              .filter(before.currentRefs().branches()::contains)
+              .toList();
+      copy.fetchHistory(now);
+      return now.stream().anyMatch(tip -> copy.isAncestor(branch.commit(), tip.commit()));
+    }
   }
 
   /// For a release that names no repository: the last one that an earlier release names. That
