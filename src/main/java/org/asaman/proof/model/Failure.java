@@ -1,6 +1,7 @@
 package org.asaman.proof.model;
 
 import java.util.List;
+import java.util.concurrent.CancellationException;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Printable;
 import org.asaman.formats.problem.Problem;
@@ -39,6 +40,7 @@ public record Failure(Cause cause, boolean contradicts) {
   public static Problem problemOf(Release release, Throwable fault) {
     return switch (fault) {
       case SetupException ofRun -> throw ofRun;
+      case CancellationException stopped -> throw stopped;
       case AsamanException known -> known.problem();
       case OutOfMemoryError _ -> Problem.tooLarge(release.subject());
       default ->
