@@ -20,6 +20,7 @@ final class Origin {
   static final String NAME = "asaman";
   private static final Duration LISTING_TIME = Duration.ofMinutes(1);
   private static final int MOST_REDIRECTS = 3;
+  private static final String GITHUB = "https://github.com/";
 
   /// GitHub shows this page of a repository only to those who may read its code.
   private static final String PAGE = "/tags";
@@ -32,6 +33,7 @@ final class Origin {
   private String address;
   private List<String> rewriting = List.of();
   private @Nullable String url;
+  private boolean onGitHub;
   private int redirects;
 
   /// Contacts nobody yet.
@@ -50,6 +52,7 @@ final class Origin {
             Collections.min(List.of(LISTING_TIME, cache.limit())),
             32 << 20);
     this.address = remote.address();
+    this.onGitHub = remote.identity().startsWith(GITHUB);
   }
 
   Refs refs() {
@@ -152,7 +155,7 @@ final class Origin {
   /// Notes the repository as public if its page is there without a login, while that of a made-up
   /// one is not. Only on GitHub: elsewhere, a public project can have private code.
   private Kind lookAtPage() {
-    while (!isPublic() && remote.identity().startsWith("https://github.com/")) {
+    while (!isPublic() && onGitHub) {
       String plain = address.replaceFirst("(\\.git)?/?$", "");
       Reply page = page(plain);
       if (page.kind() == Kind.MOVED && isRenamed(page)) {
@@ -207,6 +210,7 @@ final class Origin {
         .filter(known -> target.equals(known) || target.equals(known + ".git"))
         .isPresent()) {
       address = target;
+      onGitHub = target.startsWith(GITHUB);
     } else {
       throw AsamanException.badFile(
           remote,

@@ -87,7 +87,7 @@ record EarlierReleases(PackageIndex index, GitCache git) {
       String fact = version + " names " + old;
       // A host forwards the old name of a repository. A fork cannot change the original's branches.
       try {
-        if (branch.filter(one -> share(old, claimed, one)).isEmpty()) {
+        if (branch.filter(one -> share(git, old, claimed, one)).isEmpty()) {
           return Optional.of(new Obstacle(Reason.OTHER_REPOSITORY, fact));
         }
       } catch (AsamanException e) {
@@ -109,7 +109,7 @@ record EarlierReleases(PackageIndex index, GitCache git) {
   }
 
   /// Whether two addresses have the same branch. It may have advanced since this run listed them.
-  private boolean share(Remote old, Remote claimed, Ref branch) {
+  static boolean share(GitCache git, Remote old, Remote claimed, Ref branch) {
     try (Clone before = git.open(old);
         Clone copy = git.open(claimed)) {
       if (before.refs().branches().contains(branch)) {

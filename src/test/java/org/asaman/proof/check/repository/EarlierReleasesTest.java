@@ -1,0 +1,41 @@
+package org.asaman.proof.check.repository;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import org.asaman.engine.git.Clone;
+import org.asaman.engine.git.CodeHosts;
+import org.asaman.engine.git.GitCache;
+import org.asaman.engine.git.GitHost;
+import org.asaman.engine.git.Refs.Ref;
+import org.asaman.engine.git.Remote;
+import org.asaman.engine.store.Store;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class EarlierReleasesTest {
+  private static final Remote OLD = new Remote("https://github.com/o/old", false);
+  private static final Remote CLAIMED = new Remote("https://github.com/o/new", false);
+
+  @Test
+  void aBranchMayAdvanceDuringARunButNotDropTheRelease(@TempDir Path folder) throws Exception {
+    try (GitHost host = new GitHost(folder);
+        Store store = Store.open(folder.resolve("cache"))) {
+      GitCache git = new GitCache(store, host.environment(""), new CodeHosts(List.of()));
+      host.renamed.put("/o/old", "/o/new");
+      host.commit("o/new", Map.of("a", "first"));
+      host.commit("o/new", Map.of("a", "released"));
+      Ref listed;
+      try (Clone copy = git.open(CLAIMED)) {
+        listed = copy.refs().branches().getFirst();
+        copy.fetchHistory(List.of(listed));
+      }
+      host.commit("o/new", Map.of("a", "later"));
+      assertThat(EarlierReleases.share(git, OLD, CLAIMED, listed)).isTrue();
+      host.git("o/new", "reset", "--hard", "HEAD~2");
+      assertThat(EarlierReleases.share(git, OLD, CLAIMED, listed)).isFalse();
+    }
+  }
+}
