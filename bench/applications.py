@@ -51,7 +51,8 @@ def race(asaman: Path, python: str, pins: Path, runs: int, work: Path) -> None:
             shutil.rmtree(cache)
         shutil.rmtree(environment)
     for name, rows in figures.items():
-        print(f"{name}: wall {spread([row.wall for row in rows])} s, CPU {spread([row.cpu for row in rows])} s, {max(row.memory for row in rows):.0f} MB")
+        print(f"{name}: wall {spread([row.wall for row in rows])} s,",
+              f"CPU {spread([row.cpu for row in rows])} s, {max(row.memory for row in rows):.0f} MB")
     print(f"asaman takes {statistics.median(one.wall / other.wall for one, other in zip(*figures.values(), strict=True)):.1f} times as long")
 
 

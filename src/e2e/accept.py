@@ -88,7 +88,8 @@ def dialog():
     first, second = text.split("[q]uit?")[:2]
     say("| import starter" in first and "[p]attern" not in first, "what starts with Python comes first, and gets no pattern")
     say("[p]attern" in second and "1 | one()" in text and "ANY content" in text, "it shows all, and warns of a pattern")
-    say(code == 1 and 'paths = "bundle/static/*.js"' in DECISIONS.read_text() and "starter" not in DECISIONS.read_text(), "a skipped package still fails")
+    say(code == 1 and 'paths = "bundle/static/*.js"' in DECISIONS.read_text() and "starter" not in DECISIONS.read_text(),
+        "a skipped package still fails")
     say(verify("--accept", typed="a\nonly an import\n")[0] == 0, "an answer with a reason accepts")
     requirements.write_text(publish("bundle", "1.1", {"bundle/static/b2.js": "two()\n"}) + starter)
     code, text = verify()

@@ -19,9 +19,9 @@ public final class BlobId {
     return id.equals(of(id, size, content));
   }
 
-  /// The name in a repository whose ids are as long as `like`.
-  public static String of(String like, long size, InputStream content) throws IOException {
-    MessageDigest hash = Digest.by(like.length() == 40 ? "sha1" : "sha256");
+  /// The name in a repository that has `likeId`, the id of any of its objects.
+  public static String of(String likeId, long size, InputStream content) throws IOException {
+    MessageDigest hash = Digest.by(ObjectFormat.of(likeId).algorithm());
     hash.update(("blob " + size + "\0").getBytes(UTF_8));
     content.transferTo(new DigestOutputStream(OutputStream.nullOutputStream(), hash));
     return HexFormat.of().formatHex(hash.digest());

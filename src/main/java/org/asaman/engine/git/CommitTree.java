@@ -41,6 +41,9 @@ public interface CommitTree {
 
   Optional<String> tag();
 
+  /// All tags that point at the commit now.
+  List<String> tags();
+
   /// What `git log` writes for one placeholder, such as `%an`, with one character for each byte.
   /// Empty for those that do not follow from the commit alone.
   Optional<String> formatted(String placeholder);

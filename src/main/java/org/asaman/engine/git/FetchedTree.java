@@ -55,6 +55,14 @@ final class FetchedTree implements CommitTree {
   }
 
   @Override
+  public List<String> tags() {
+    return root.copy().refs().tags().stream()
+        .filter(one -> one.commit().equals(commit.id()))
+        .map(Refs.Ref::name)
+        .toList();
+  }
+
+  @Override
   public Optional<String> formatted(String placeholder) {
     return Optional.of(placeholder)
         .filter(text -> text.matches("%([ac][nNeElLdDtiIs]|[HTPsfbBn%]|x\\p{XDigit}{2})"))

@@ -24,7 +24,8 @@ public final class GitAttributes {
 
   private final ProjectFolder folder;
   private final Map<String, List<Line>> files = new HashMap<>();
-  private final Map<String, List<String>> macros = new HashMap<>(Map.of("binary", List.of("-text")));
+  private final Map<String, List<String>> macros =
+      new HashMap<>(Map.of("binary", List.of("-text")));
 
   GitAttributes(ProjectFolder folder) {
     this.folder = folder;
@@ -62,7 +63,8 @@ public final class GitAttributes {
                 .filter(word ->
                     word.startsWith(name + "=")
                         || word.equals(name)
-                        || word.equals("-" + name) || word.equals("!" + name))
+                        || word.equals("-" + name)
+                        || word.equals("!" + name))
                 .toList();
         folder.spend(100);
         if (!words.isEmpty()
@@ -70,7 +72,11 @@ public final class GitAttributes {
             && line.glob().matches(path.substring(outer.length()))) {
           value =
               Optional.of(words.getLast())
-                  .filter(word -> !word.startsWith("!")).map(word -> word.equals(name) ? SET : word.startsWith("-") ? "false" : word.substring(name.length() + 1));
+                  .filter(word -> !word.startsWith("!"))
+                  .map(word ->
+                      word.equals(name)
+                          ? SET
+                          : word.startsWith("-") ? "false" : word.substring(name.length() + 1));
         }
       }
     }

@@ -1,11 +1,11 @@
 package org.asaman.proof.project;
 
-import java.util.function.Predicate;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.asaman.formats.toml.Table;
@@ -48,8 +48,12 @@ final class Maturin implements Backend {
       packed = commit::packed;
     }
     Table cargo = folder.toml(manifest);
-    Predicate<String> own = path -> !(folder.tree instanceof CommitFiles commit) || !commit.isOutside(path) || settings.textIfAny("python-source").orElse("").startsWith("..");
-Table old = cargo.at("package.metadata.maturin");
+    Predicate<String> own =
+        path ->
+            !(folder.tree instanceof CommitFiles commit)
+                || !commit.isOutside(path)
+                || settings.textIfAny("python-source").orElse("").startsWith("..");
+    Table old = cargo.at("package.metadata.maturin");
     String root =
         settings
             .textIfAny("python-source")
@@ -65,7 +69,10 @@ Table old = cargo.at("package.metadata.maturin");
             .replace('-', '_');
     String top = FilePaths.topName(module);
     String source = FilePaths.join(root, top);
-    boolean mixed = folder.hasFolder(source) && folder.files(source).stream().anyMatch(own) && (folder.has(source + "/__init__.py") || !folder.has(source + "/Cargo.toml"));
+    boolean mixed =
+        folder.hasFolder(source)
+            && folder.files(source).stream().anyMatch(own)
+            && (folder.has(source + "/__init__.py") || !folder.has(source + "/Cargo.toml"));
     if (mixed) {
       packages.add(top);
     }
@@ -118,7 +125,10 @@ Table old = cargo.at("package.metadata.maturin");
           _ -> true);
     }
     IgnoreRules excluded = IgnoreRules.of(patterns(settings, "exclude", "wheel"), folder);
-    plan.remove((installed, from) -> excluded.matches(installed) || excluded.matches(from) || !(own.test(from) || from.endsWith(".pyi")));
+    plan.remove((installed, from) ->
+        excluded.matches(installed)
+            || excluded.matches(from)
+            || !(own.test(from) || from.endsWith(".pyi")));
     plan.unpacked = IgnoreRules.of(patterns(settings, "exclude", "sdist"), folder)::matches;
     String crate = FilePaths.folder(manifest);
     cargo

@@ -29,6 +29,14 @@ public record Project(
     BuildCode code,
     Set<String> read,
     GitAttributes attributes) {
+  /// A folder with one of these is a project.
+  public static final List<String> SETTINGS = List.of("pyproject.toml", "setup.py", "setup.cfg");
+
+  /// What reading a project usually needs, so that one request can fetch it.
+  public static final List<String> USUAL_FILES =
+      Stream.concat(SETTINGS.stream(), Stream.of("MANIFEST.in", ".gitignore", ".gitattributes"))
+          .toList();
+
   private static final List<Backend> BACKENDS =
       List.of(
           new Hatchling(),
@@ -114,10 +122,13 @@ public record Project(
           }
         });
     // This path starts at the root of the repository.
-Table scm = pyproject.at("tool.setuptools_scm");
-int depth = scm.isText("root") ? FilePaths.normal(scm.text("root")).split("\\.\\.", -1).length - 1 : 0;
-scm.textIfAny("write_to").map(path -> path.replaceFirst("^([^/]+/){" + Math.min(depth, 20) + "}", "")).ifPresent(build.plan().versionFiles::add);
-build.plan().widen(folder, build.plan()::isVersionFile);
+    Table scm = pyproject.at("tool.setuptools_scm");
+    int depth =
+        scm.isText("root") ? FilePaths.normal(scm.text("root")).split("\\.\\.", -1).length - 1 : 0;
+    scm.textIfAny("write_to")
+        .map(path -> path.replaceFirst("^([^/]+/){" + Math.min(depth, 20) + "}", ""))
+        .ifPresent(build.plan().versionFiles::add);
+    build.plan().widen(folder, build.plan()::isVersionFile);
     build.plan().dropShadows();
     GitAttributes attributes = new GitAttributes(folder);
     build.plan().unpacked = build.plan().unpacked.or(attributes::isUnexported);

@@ -33,9 +33,9 @@ public final class RequirementSet {
   private static final Set<String> PYTHON = Set.of("python_version", "python_full_version");
 
   private static final Marker ALWAYS = Marker.parse("python_version >= '0'");
-private static final Marker NEVER = Marker.parse("python_version < '0'");
+  private static final Marker NEVER = Marker.parse("python_version < '0'");
 
-private final String project;
+  private final String project;
   private final Optional<SpecifierSet> pythons;
   private final List<Requires> lines;
   private final Map<Requires.Target, List<Requires>> byTarget;
@@ -94,7 +94,7 @@ private final String project;
           for (String extra : outer.target().extras()) {
             if (line.extras().anyMatch(extra::equals)) {
               work += 100;
-List<Marker> markers = new ArrayList<>(outer.markers());
+              List<Marker> markers = new ArrayList<>(outer.markers());
               line.markers().forEach(marker -> markers.add(withExtra(marker, extra)));
               (isOwn(line) ? next : all)
                   .add(new Requires(line.text(), line.target(), line.versions(), markers));
@@ -112,7 +112,6 @@ List<Marker> markers = new ArrayList<>(outer.markers());
     return work > 200L * MOST_CASES;
   }
 
-  
   private static Marker withExtra(Marker marker, String extra) {
     return switch (marker) {
       case Marker.Sequence(List<Marker> parts, List<String> words) ->

@@ -1,5 +1,6 @@
 package org.asaman.proof.rules;
 
+import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.regex.MatchResult;
@@ -9,18 +10,15 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.asaman.engine.git.CommitTree;
-import org.asaman.formats.requirements.Version;
 
 /// Checks what `git archive` writes for `$Format:...$`. Most values follow from the commit. The
 /// others depend on the publisher's tags and branches, and may hold nothing but their names.
-record ExportSubst(CommitTree commit, Version version) {
+record ExportSubst(CommitTree commit) {
   private static final int MOST_PLACEHOLDERS = 50;
   private static final Pattern FORMAT = Pattern.compile("\\$Format:([^$]{0,500}+)\\$");
   private static final Pattern PLACEHOLDER =
       Pattern.compile("%(\\([^)]*+\\)|x\\p{XDigit}{2}|[ac].|.)|[^%]++");
-  private static final String NAME = "\\w[\\w./+-]{0,100}+";
-  private static final String REF = "(?:HEAD -> |tag: )?+" + NAME;
-  private static final String REFS = REF + "(?:, " + REF + "){0,50}+";
+  private static final String NAME = "\\w[\\w./+#@-]{0,100}";
 
   /// Whether `found` is the template with all of its places filled in.
   boolean fills(String template, String found) {
@@ -55,15 +53,11 @@ record ExportSubst(CommitTree commit, Version version) {
     if (part.startsWith("%(describe")) {
       // Git fills in only one of these in an archive, and none before 2.32.
       return "(?>%s|%s-\\d{1,6}-g%s|%s|)"
-          .formatted(
-              Pattern.quote(part),
-              NAME.replace("}+", "}"),
-              shortened(commit.commit()),
-              commit.tag().map(Pattern::quote).orElse("v?" + Pattern.quote(version.toString())));
+          .formatted(Pattern.quote(part), NAME, shortened(commit.commit()), tags());
     }
     return switch (part) {
-      case "%d" -> "(?: \\(" + REFS + "\\))?+";
-      case "%D" -> "(?:" + REFS + ")?+";
+      case "%d" -> "(?: \\(" + refs() + "\\))?+";
+      case "%D" -> "(?:" + refs() + ")?+";
       case "%h", "%t", "%p" ->
           Stream.of(commit.formatted(part.toUpperCase(Locale.ROOT)).orElseThrow().split(" "))
               .map(ExportSubst::shortened)
@@ -77,6 +71,20 @@ record ExportSubst(CommitTree commit, Version version) {
               .replace("+", "\\+");
       default -> Pattern.quote(part.startsWith("%") ? commit.formatted(part).orElse(part) : part);
     };
+  }
+
+  private String tags() {
+    return commit.tags().stream()
+        .sorted(Comparator.comparing(String::length).reversed())
+        .limit(200)
+        .map(tag -> "|" + Pattern.quote(tag))
+        .collect(Collectors.joining("", "(?:(?!)", ")"));
+  }
+
+  /// Tools take the version from the tags. The branches of that day are gone.
+  private String refs() {
+    String ref = "(?>tag: " + tags() + "|(?!tag: )(?:HEAD -> )?+" + NAME + ")";
+    return ref + "(?:, " + ref + "){0,50}+";
   }
 
   /// The start of an id, with at least four digits.

@@ -17,7 +17,9 @@ public final class InertFile {
   private static final Pattern BELOW_PREFIX =
       Pattern.compile("(?s)\\.data/data/(include|share|lib(64)?/(cmake|pkgconfig))/.*");
 
-  private static final Map<String, String> LITTER = Map.of("\\.DS_Store", "\0\0\0\1Bud1", "\\._.*", "\0\5\26\7", "Thumbs\\.db", "\320\317\21\340");
+  private static final Map<String, String> LITTER =
+      Map.of(
+          "\\.DS_Store", "\0\0\0\1Bud1", "\\._.*", "\0\5\26\7", "Thumbs\\.db", "\320\317\21\340");
 
   private InertFile() {}
 
@@ -29,9 +31,14 @@ public final class InertFile {
       return true;
     }
     if (sides.link == Link.SOURCE && !sides.isAdded(path)) {
-// A release job may adapt the description's links for the index.
-return path.matches("README\\.(md|rst)") && isText(sides, path) && !sides.isInstalled(path) && !sides.project().code().mayUse(path) && sides.project().pyproject().at("project").isText("readme"); }
-String info = InfoFiles.name(sides, path);
+      // A release job may adapt the description's links for the index.
+      return path.matches("README\\.(md|rst)")
+          && isText(sides, path)
+          && !sides.isInstalled(path)
+          && !sides.project().code().mayUse(path)
+          && sides.project().pyproject().at("project").isText("readme");
+    }
+    String info = InfoFiles.name(sides, path);
     if (sides.link != Link.SOURCE && !info.isEmpty()) {
       // pkg_resources runs what is in `scripts`.
       return !InfoFiles.isReadByInstallers(info)
@@ -44,13 +51,22 @@ String info = InfoFiles.name(sides, path);
             || marksHeaders(sides, path));
   }
 
-  /// What a file manager leaves beside other files. No parser takes such a start for its own format,
-/// but Python finds a zip file by its end, and imports any folder.
-private static boolean isLitter(Sides sides, String path) {
- String name = FilePaths.name(path);
- return !FileRole.runsAtStart(name) && !path.startsWith(WheelTree.DATA) && sides.expected.hasFolder(FilePaths.folder(path))
-  && LITTER.entrySet().stream().anyMatch(kind -> name.matches(kind.getKey()) && sides.foundIs(path, content -> Content.text(content).startsWith(kind.getValue()) && !Content.text(content).contains("PK\5\6")));
-}
+  /// What a file manager leaves beside other files. No parser takes such a start for its own
+  /// format, but Python finds a zip file by its end, and imports any folder.
+  private static boolean isLitter(Sides sides, String path) {
+    String name = FilePaths.name(path);
+    return !FileRole.runsAtStart(name)
+        && !path.startsWith(WheelTree.DATA)
+        && sides.expected.hasFolder(FilePaths.folder(path))
+        && LITTER.entrySet().stream()
+            .anyMatch(kind ->
+                name.matches(kind.getKey())
+                    && sides.foundIs(
+                        path,
+                        content ->
+                            Content.text(content).startsWith(kind.getValue())
+                                && !Content.text(content).contains("PK\5\6")));
+  }
 
   /// A header in the folder of another project could replace one of that project's.
   private static boolean isInPlace(Sides sides, String path) {

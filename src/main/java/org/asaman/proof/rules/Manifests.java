@@ -86,8 +86,11 @@ final class Manifests implements FileRule {
             case "project.readme", "project.readme.file", "project.license.file" ->
                 isMoved(text, before);
             // A table that is empty on one side.
-case "tool.maturin", "tool.poetry" -> Stream.of(now, before).filter(Objects::nonNull).allMatch(one -> one.toString().matches("\\W*"));
-case "tool.maturin.python-source" -> isMoved(text, before);
+            case "tool.maturin", "tool.poetry" ->
+                Stream.of(now, before)
+                    .filter(Objects::nonNull)
+                    .allMatch(one -> one.toString().matches("\\W*"));
+            case "tool.maturin.python-source" -> isMoved(text, before);
             case "tool.maturin.manifest-path" ->
                 FilePaths.name(text).equals("Cargo.toml")
                     && sides.project().read().contains(FilePaths.normal(text));

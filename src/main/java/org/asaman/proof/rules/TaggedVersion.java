@@ -1,11 +1,11 @@
 package org.asaman.proof.rules;
 
-import org.asaman.formats.requirements.ProjectName;
 import java.util.List;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
+import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Version;
 import org.asaman.proof.project.Project;
 import org.asaman.proof.tree.CommitFiles;
@@ -19,10 +19,13 @@ public final class TaggedVersion implements FileRule {
       Pattern.compile(
           "(?i)v?0(\\.0){1,3}([.+-]?[a-z][\\w.+-]{0,30})?|[\\W_]*+(\\w+_)?(version|dev|placeholder|tag|unknown)\\w*+\\W*+|");
   private static final Pattern FIRST = Pattern.compile("0\\.(1|1\\.0|0\\.1)(\\.dev0)?");
-  /// The files in which a project states its own version, and not that of something it bundles.
-private static final Pattern OWN_FILE = Pattern.compile("(?i)(src/|lib/|python/)?([^/]+/)?(_*+(init|version|about|meta(data)?|constants?|setup|conf)_*+(\\.(py|txt))?|package\\.json)|(src/)?[^/]+");
 
-private static final Pattern STATED =
+  /// The files in which a project states its own version, and not that of something it bundles.
+  private static final Pattern OWN_FILE =
+      Pattern.compile(
+          "(?i)(src/|lib/|python/)?([^/]+/)?(_*+(init|version|about|meta(data)?|constants?|setup|conf)_*+(\\.(py|txt))?|package\\.json)|(src/)?[^/]+");
+
+  private static final Pattern STATED =
       Pattern.compile(
           "(?<head>(?<indent>\\s*+)(?<call>.*[(,] ?(?=version))?(?:_*+version_*+ = (?=_*+version))?\"?(?<name>__version__|__VERSION__|_?version|_?VERSION)\"?(?:: str)? *+[=:] *+['\"]?+)"
               + "(?<value>\\{\\{ \\w++ }}|[^'\"\\\\\\s]*+)(?<tail>.*+)");
@@ -32,18 +35,22 @@ private static final Pattern STATED =
 
   /// Whether the commit's own tag names the release, and so outweighs the version in its files. In
   /// a subfolder the tag may be another project's, so it must have the name, or the files a
-/// placeholder.
+  /// placeholder.
   public static boolean outweighs(Project project, String stated) {
     return project.files() instanceof CommitFiles commit
         && commit.commit().tag().isPresent()
-        && (commit.folder().isEmpty() || ProjectName.normalise(commit.commit().tag().orElseThrow()).matches(Pattern.quote(project.release().name().value()) + "\\W+v?\\d.*") || NOTHING.matcher(stated).matches()
+        && (commit.folder().isEmpty()
+            || ProjectName.normalise(commit.commit().tag().orElseThrow())
+                .matches(Pattern.quote(project.release().name().value()) + "\\W+v?\\d.*")
+            || NOTHING.matcher(stated).matches()
             || FIRST.matcher(stated).matches());
   }
 
   @Override
   public boolean explains(Sides sides, String path) {
     if (!path.matches("(?is)(.*/)?(_*+version(\\.txt)?|package\\.json|(Cargo|uv)\\.lock|.*\\.py)")
-        || !sides.expected.has(path) || sides.project().metadata().version().filter(stated -> isNew(sides, stated)).isPresent()
+        || !sides.expected.has(path)
+        || sides.project().metadata().version().filter(stated -> isNew(sides, stated)).isPresent()
         || !outweighs(sides.project(), sides.project().metadata().version().orElse(""))) {
       return false;
     }
@@ -97,13 +104,18 @@ private static final Pattern STATED =
             now.substring(old.group("head").length(), now.length() - old.group("tail").length()))
         && (!path.endsWith(".py") || old.group("head").matches(".*['\"]"))
         && (!inCode || (old.group("call") == null && (own || old.group("indent").isEmpty())))
-        && isOld(sides, path, value, own); }
+        && isOld(sides, path, value, own);
+  }
 
-/// @param named whether the place can mean nothing but a project's version
-private static boolean isOld(Sides sides, String path, String value, boolean named) {
- Optional<String> stated = sides.project().metadata().version();
- return outweighs(sides.project(), value) && (stated.equals(Optional.of(value)) || (OWN_FILE.matcher(path).matches() && (NOTHING.matcher(value).matches() || (named && stated.isEmpty() && value.contains(".")))));
-}
+  /// @param named whether the place can mean nothing but a project's version
+  private static boolean isOld(Sides sides, String path, String value, boolean named) {
+    Optional<String> stated = sides.project().metadata().version();
+    return outweighs(sides.project(), value)
+        && (stated.equals(Optional.of(value))
+            || (OWN_FILE.matcher(path).matches()
+                && (NOTHING.matcher(value).matches()
+                    || (named && stated.isEmpty() && value.contains(".")))));
+  }
 
   private static boolean isTuple(Sides sides, String path, String before, String now) {
     Matcher old = TUPLE.matcher(before);
@@ -112,9 +124,12 @@ private static boolean isOld(Sides sides, String path, String value, boolean nam
         && found.matches()
         && isOld(sides, path, dotted(old.group(2)), old.group(1).startsWith("__"))
         && (old.group(1) + old.group(3)).equals(found.group(1) + found.group(3))
-        && isNew(sides, dotted(found.group(2))); }
+        && isNew(sides, dotted(found.group(2)));
+  }
 
-private static String dotted(String tuple) { return tuple.replace("\"", "").replaceAll(", ?", ".").replaceFirst("\\.$", ""); }
+  private static String dotted(String tuple) {
+    return tuple.replace("\"", "").replaceAll(", ?", ".").replaceFirst("\\.$", "");
+  }
 
   static boolean isNew(Sides sides, String text) {
     return text.matches("[\\w.+!-]{1,100}")

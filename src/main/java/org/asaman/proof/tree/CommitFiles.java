@@ -1,19 +1,19 @@
 package org.asaman.proof.tree;
 
-import java.util.HashSet;
-import java.util.Set;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Deque;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.NavigableSet;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
@@ -36,7 +36,8 @@ public final class CommitFiles implements FileTree {
   private final ReleaseFiles release;
   private final NavigableMap<String, Entry> files = new TreeMap<>();
   private final Map<String, String> submodules = new TreeMap<>();
-  private final Set<String> outside = new HashSet<>(); private int visited;
+  private final Set<String> outside = new HashSet<>();
+  private int visited;
 
   /// The folder of the repository at which the release starts.
   private String top;
@@ -93,7 +94,7 @@ public final class CommitFiles implements FileTree {
   }
 
   /// Starts the tree at a folder above the project's, and puts some of the project's files there
-  /// too. Its packages hide folders of the same name.
+  /// too.
   public void moveTo(String outer, Predicate<String> moved) {
     Map<String, Entry> own = new TreeMap<>(files);
     files.clear();
@@ -101,13 +102,20 @@ public final class CommitFiles implements FileTree {
     top = outer;
     list(outer, "", true);
     enter(path -> release.files().hasFolder(path + "/"));
-    
-    outside.addAll(files.keySet());
-own.forEach((path, entry) -> {
-      if (moved.test(path) && !(FilePaths.isDocument(path) && isInRelease(path))) { files.put(path, entry); outside.remove(path); } }); }
 
-/// Whether only [#moveTo] brought a file to its path.
-public boolean isOutside(String path) { return outside.contains(path); }
+    outside.addAll(files.keySet());
+    own.forEach((path, entry) -> {
+      if (moved.test(path) && !(FilePaths.isDocument(path) && isInRelease(path))) {
+        files.put(path, entry);
+        outside.remove(path);
+      }
+    });
+  }
+
+  /// Whether only [#moveTo] brought a file to its path.
+  public boolean isOutside(String path) {
+    return outside.contains(path);
+  }
 
   /// Where the tree has a path of the project's settings. That differs only after [#moveTo].
   public String packed(String path) {

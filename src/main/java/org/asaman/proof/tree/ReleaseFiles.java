@@ -114,12 +114,17 @@ public final class ReleaseFiles implements AutoCloseable {
   }
 
   /// The fields of PKG-INFO or METADATA.
-  public MetadataHeaders metadata() { return MetadataHeaders.parse(metadataFile()); }
+  public MetadataHeaders metadata() {
+    return MetadataHeaders.parse(metadataFile());
+  }
 
-public byte[] metadataFile() { String name = isWheel() ? "[^/]+\\.dist-info/METADATA" : "PKG-INFO";
+  public byte[] metadataFile() {
+    String name = isWheel() ? "[^/]+\\.dist-info/METADATA" : "PKG-INFO";
     return files.paths().stream()
-            .filter(Pattern.compile(name).asMatchPredicate())
-            .findFirst().flatMap(files::content).orElse(new byte[0]);
+        .filter(Pattern.compile(name).asMatchPredicate())
+        .findFirst()
+        .flatMap(files::content)
+        .orElse(new byte[0]);
   }
 
   /// A path with this content.

@@ -1,7 +1,5 @@
 package org.asaman.proof.check.repository;
 
-import org.asaman.proof.tree.FilePaths;
-import org.asaman.formats.requirements.ProjectName;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -13,7 +11,9 @@ import org.asaman.engine.git.CodeHosts;
 import org.asaman.engine.git.Remote;
 import org.asaman.engine.index.Attestation;
 import org.asaman.formats.requirements.MetadataHeaders;
+import org.asaman.formats.requirements.ProjectName;
 import org.asaman.proof.model.RepositoryOutcome.ClaimedBy;
+import org.asaman.proof.tree.FilePaths;
 
 /// A repository, and who says that a release comes from it.
 ///
@@ -25,7 +25,7 @@ record Claim(Remote remote, ClaimedBy by, Optional<String> commit) {
 
   private static final Pattern LINK = Pattern.compile("https?://[\\w./~-]{1,200}(?<!\\.)");
 
-/// Labels of links, the most telling first. Funding links often lead to another project.
+  /// Labels of links, the most telling first. Funding links often lead to another project.
   private static final List<Pattern> LABELS =
       Stream.of(
               "(github|gitlab|git)?(sources?(code)?|repo(sitory)?|code)?",
@@ -56,19 +56,28 @@ record Claim(Remote remote, ClaimedBy by, Optional<String> commit) {
   }
 
   /// The URL fields, the likeliest repository first. A release's own description is no source: it
-/// links to anything.
+  /// links to anything.
   static List<String> links(MetadataHeaders metadata) {
     return LABELS.stream().flatMap(label -> links(metadata, label)).distinct().toList();
   }
 
   /// The repository that a description links to, if it is the only one with the project's name.
-static Optional<String> inDescription(String text, ProjectName project, CodeHosts hosts) {
- List<String> named = LINK.matcher(text).results().flatMap(link -> hosts.repository(link.group()).stream())
-   .filter(address -> ProjectName.normalise(FilePaths.name(address)).replaceAll("^python-|-(python|py)$", "").equals(project.value().replaceAll("^python-|-(python|py)$", "")))
-   .toList(); return named.stream().findFirst().filter(first -> named.stream().allMatch(first::equalsIgnoreCase));
-}
+  static Optional<String> inDescription(String text, ProjectName project, CodeHosts hosts) {
+    List<String> named =
+        LINK.matcher(text)
+            .results()
+            .flatMap(link -> hosts.repository(link.group()).stream())
+            .filter(address ->
+                ProjectName.normalise(FilePaths.name(address))
+                    .replaceAll("^python-|-(python|py)$", "")
+                    .equals(project.value().replaceAll("^python-|-(python|py)$", "")))
+            .toList();
+    return named.stream()
+        .findFirst()
+        .filter(first -> named.stream().allMatch(first::equalsIgnoreCase));
+  }
 
-/// The link that is labelled as the source, whatever its host.
+  /// The link that is labelled as the source, whatever its host.
   static Optional<String> sourceLink(MetadataHeaders metadata) {
     return links(metadata, LABELS.getFirst()).findFirst();
   }

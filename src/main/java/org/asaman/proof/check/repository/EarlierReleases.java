@@ -86,8 +86,8 @@ record EarlierReleases(PackageIndex index, GitCache git) {
       Remote old = earlier.getLast();
       String fact = version + " names " + old;
       // A host forwards the old name of a repository. A fork cannot change the original's branches.
-      try (Clone copy = git.open(old)) {
-        if (branch.filter(copy.refs().branches()::contains).isEmpty()) {
+      try {
+        if (branch.filter(one -> share(git, old, claimed, one)).isEmpty()) {
           return Optional.of(new Obstacle(Reason.OTHER_REPOSITORY, fact));
         }
       } catch (AsamanException e) {
@@ -108,12 +108,32 @@ record EarlierReleases(PackageIndex index, GitCache git) {
     return unconfirmed;
   }
 
+  /// Whether two addresses have the same branch. It may have advanced since this run listed them.
+  static boolean share(GitCache git, Remote old, Remote claimed, Ref branch) {
+    try (Clone before = git.open(old);
+        Clone copy = git.open(claimed)) {
+      if (before.refs().branches().contains(branch)) {
+        return true;
+      }
+      List<Ref> now =
+          copy.currentRefs().branches().stream()
+              .filter(one -> one.name().equals(branch.name()))
+              .filter(before.currentRefs().branches()::contains)
+              .toList();
+      copy.fetchHistory(now);
+      return now.stream().anyMatch(tip -> copy.isAncestor(branch.commit(), tip.commit()));
+    }
+  }
+
   /// For a release that names no repository: the last one that an earlier release names. That
   /// release must be 30 days older, so that one takeover cannot bring both.
   Optional<Claim> lastNamed(Release release, Optional<Instant> uploaded) {
     Instant settled = uploaded.map(time -> time.minus(SETTLED)).orElse(Instant.MIN);
     for (DistributionFile file :
-        newestFirst(release, uploaded).stream().filter(one -> one.uploadTime().filter(settled::isAfter).isPresent()).limit(MOST_SEARCHED).toList()) {
+        newestFirst(release, uploaded).stream()
+            .filter(one -> one.uploadTime().filter(settled::isAfter).isPresent())
+            .limit(MOST_SEARCHED)
+            .toList()) {
       MetadataHeaders links = links(release.name(), file);
       List<Claim> claims = Claim.of(Optional.empty(), Claim.links(links), git.hosts());
       if (!claims.isEmpty() || Claim.sourceLink(links).isPresent()) {
@@ -171,12 +191,20 @@ record EarlierReleases(PackageIndex index, GitCache git) {
 
   /// The URL fields alone. If they name no repository, that of the description counts as one.
   private MetadataHeaders links(ProjectName project, DistributionFile file) {
-    Optional<Digest> key = file.sha256().map(hash -> Digest.ofUtf8("links of a release 3  " + hash));
+    Optional<Digest> key =
+        file.sha256().map(hash -> Digest.ofUtf8("links of a release 3  " + hash));
     return MetadataHeaders.parse(
         key.flatMap(git.store()::cached)
             .orElseGet(() -> {
-              byte[] content = metadata(project, file); MetadataHeaders all = MetadataHeaders.parse(content);
-String described = Claim.inDescription(new String(content, UTF_8), project, git.hosts()).filter(_ -> Claim.of(Optional.empty(), Claim.links(all), git.hosts()).isEmpty() && Claim.sourceLink(all).isEmpty()).map(address -> "Home-page: " + address + "\n").orElse("");
+              byte[] content = metadata(project, file);
+              MetadataHeaders all = MetadataHeaders.parse(content);
+              String described =
+                  Claim.inDescription(new String(content, UTF_8), project, git.hosts())
+                      .filter(_ ->
+                          Claim.of(Optional.empty(), Claim.links(all), git.hosts()).isEmpty()
+                              && Claim.sourceLink(all).isEmpty())
+                      .map(address -> "Home-page: " + address + "\n")
+                      .orElse("");
               byte[] fields =
                   Stream.of("Project-URL", "Home-page", "Download-URL")
                       .flatMap(field ->

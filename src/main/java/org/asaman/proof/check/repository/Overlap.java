@@ -14,6 +14,7 @@ import org.asaman.engine.git.Commit;
 import org.asaman.engine.git.CommitTree.Entry;
 import org.asaman.engine.git.CommitTree.Mode;
 import org.asaman.formats.requirements.Release;
+import org.asaman.proof.project.Project;
 import org.asaman.proof.tree.FilePaths;
 import org.asaman.proof.tree.FileTree;
 import org.asaman.proof.tree.ReleaseFiles;
@@ -131,7 +132,7 @@ final class Overlap {
         folder = folder.substring(0, Math.max(0, folder.lastIndexOf('/')))) {
       if (tree(commit, folder)
           .map(copy::folder)
-          .filter(entries -> ProjectFolders.SETTINGS.stream().anyMatch(entries::containsKey))
+          .filter(entries -> Project.SETTINGS.stream().anyMatch(entries::containsKey))
           .isPresent()) {
         return folder;
       }

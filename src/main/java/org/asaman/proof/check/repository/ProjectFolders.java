@@ -18,7 +18,7 @@ import org.asaman.proof.tree.ReleaseFiles;
 
 /// Finds the folders of a commit whose settings declare a release's name.
 final class ProjectFolders {
-  static final List<String> SETTINGS = List.of("pyproject.toml", "setup.py", "setup.cfg");
+
   private static final int MOST_FOLDERS = 500;
 
   private final Release release;
@@ -36,7 +36,8 @@ final class ProjectFolders {
   }
 
   private List<String> search(CommitTree tree) {
-    CommitFiles top = CommitFiles.some(tree, "", SETTINGS, files);
+    CommitFiles.some(tree, "", Project.USUAL_FILES, files).prefetch(Project.USUAL_FILES);
+    CommitFiles top = CommitFiles.some(tree, "", Project.SETTINGS, files);
     if (top.paths().stream().anyMatch(top::isInRelease) && declares(top)) {
       return List.of("");
     }
@@ -44,7 +45,7 @@ final class ProjectFolders {
     tree.walk(
         "",
         entry -> {
-          if (SETTINGS.contains(FilePaths.name(entry.path()))) {
+          if (Project.SETTINGS.contains(FilePaths.name(entry.path()))) {
             settings
                 .computeIfAbsent(FilePaths.folder(entry.path()), _ -> new ArrayList<>())
                 .add(entry);
@@ -57,7 +58,7 @@ final class ProjectFolders {
                     .thenComparing(
                         folder -> !ProjectName.normalise(folder).contains(release.name().value())))
             .limit(MOST_FOLDERS)
-            .map(folder -> CommitFiles.some(tree, folder, SETTINGS, files))
+            .map(folder -> CommitFiles.some(tree, folder, Project.SETTINGS, files))
             .toList();
     // What the release has byte for byte costs no request.
     List<String> named =
@@ -84,7 +85,7 @@ final class ProjectFolders {
   }
 
   private boolean declares(CommitFiles settings) {
-    settings.prefetch(SETTINGS);
+    settings.prefetch(Project.SETTINGS);
     try {
       return Project.read(settings, release)
           .metadata()

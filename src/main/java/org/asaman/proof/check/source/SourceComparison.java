@@ -30,7 +30,6 @@ import org.asaman.proof.tree.WheelTree;
 
 /// Explains every file of a release by one commit.
 public final class SourceComparison {
-  private static final List<String> SETTINGS = List.of("pyproject.toml", "setup.py", "setup.cfg");
 
   private SourceComparison() {}
 
@@ -91,7 +90,7 @@ public final class SourceComparison {
         .ifPresent(fact ->
             left.ledger.add(
                 Rule.NOT_DECLARED_IN_COMMIT,
-                SETTINGS.stream().filter(commit::has).findFirst().orElse("PKG-INFO"),
+                Project.SETTINGS.stream().filter(commit::has).findFirst().orElse("PKG-INFO"),
                 Optional.of(fact)));
     if (!files.isWheel()
         && !left.ledger.all().stream().allMatch(Finding::isNote)
@@ -103,14 +102,7 @@ public final class SourceComparison {
 
   /// A submodule inside a package counts even if the release leaves it out.
   private static Project read(CommitFiles commit, FileTree published, Release release) {
-    commit.prefetch(
-        List.of(
-            "pyproject.toml",
-            "setup.py",
-            "setup.cfg",
-            "MANIFEST.in",
-            ".gitignore",
-            ".gitattributes"));
+    commit.prefetch(Project.USUAL_FILES);
     if (published instanceof SdistTree sdist) {
       PackedLayout.apply(commit, sdist);
     }
@@ -121,7 +113,7 @@ public final class SourceComparison {
   /// Whether the release's settings are not the commit's, and the commit has none with its name.
   private static boolean isGenerated(FileTree sdist, Project project) {
     FileTree commit = project.files();
-    return SETTINGS.stream()
+    return Project.SETTINGS.stream()
             .noneMatch(path ->
                 sdist.has(path)
                     && commit.has(path)
@@ -142,7 +134,7 @@ public final class SourceComparison {
     boolean sample =
         (name.isEmpty() && amongTests)
             || ((name.isEmpty() || amongTests)
-                && commit.outer(SETTINGS).stream()
+                && commit.outer(Project.SETTINGS).stream()
                     .anyMatch(outer ->
                         (name.isEmpty() && !commit.has("setup.py"))
                             || Project.read(outer, release)

@@ -29,6 +29,8 @@ import org.asaman.proof.tree.WheelTree;
 public record UpdateCheck(HostedWheels hosted) {
   private static final int MOST_EARLIER = 3;
 
+  /// What a wheel has that the earlier release lacks.
+  ///
   /// @param before the release that the project had
   /// @param earlier gives its wheels
   public List<Finding> compare(
