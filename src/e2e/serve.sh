@@ -119,6 +119,15 @@ check 'strict: uv says why it gets no wheel' \
   said 'asaman: differs: ' "$uv" pip install --python venv --reinstall --no-cache --no-deps --default-index "$url/simple/" requests-toolbelt==1.0.0
 end
 
+mkdir decided
+(cd decided && echo requests-toolbelt==1.0.0 > pins.txt && touch asaman.toml \
+  && "$checkout/asaman" verify --quick --accept --reason read pins.txt) > log 2>&1 || stop 'a decision' log
+mv decided/asaman-accepted.toml .
+serve --policy strict
+check 'strict: pip gets a wheel whose findings are accepted' pip download -q -d x --no-deps -i "$url/simple/" requests-toolbelt==1.0.0
+end
+rm asaman-accepted.toml
+
 serve --policy avoid
 check 'avoid: pip takes no older release that is not proven either' \
   said 'No matching' pip download -d x --no-deps -i "$url/simple/" certifi

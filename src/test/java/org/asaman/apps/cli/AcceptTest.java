@@ -16,6 +16,7 @@ import java.util.stream.Stream;
 import org.asaman.engine.git.Repositories;
 import org.asaman.formats.config.Accepted;
 import org.asaman.formats.config.AcceptedFile;
+import org.asaman.formats.evidence.SigningKey;
 import org.asaman.testing.Commands;
 import org.asaman.testing.SdistBuilder;
 import org.junit.jupiter.api.AfterEach;
@@ -105,6 +106,27 @@ final class AcceptTest {
     release("1.3", Map.of("extra.py", EXTRA));
     accept();
     assertThat(decisions()).containsExactly("extra.py");
+  }
+
+  @Test
+  void evidenceReadsTheDecisions() throws IOException {
+    release("1.0", Map.of("extra.py", EXTRA));
+    Path key = Files.writeString(folder.resolve("key.pem"), SigningKey.generate().pem(new char[0]));
+    String[] command = {
+      "evidence",
+      pins.toString(),
+      "--python",
+      world.python,
+      "--sign",
+      key.toString(),
+      "-o",
+      folder.resolve("evidence.zip").toString()
+    };
+    assertThat(world.commands.run(command).exitCode()).isEqualTo(1);
+    accept();
+    Files.delete(folder.resolve("evidence.zip"));
+    Commands.Result run = world.commands.run(command);
+    assertThat(run.exitCode()).as(run.out() + run.err()).isZero();
   }
 
   @Test
