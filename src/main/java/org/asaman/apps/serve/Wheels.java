@@ -238,14 +238,24 @@ where state = 'done' and report not like '%"not-proven"%'
 
   /// Puts a wheel back into the queue.
   public void later(Wheel wheel, String worker, Duration pause, String why) {
+    requeue(wheel, worker, pause, why, 0);
+  }
+
+  /// The same where the fault is not the wheel's, so that the attempt does not count.
+  void postpone(Wheel wheel, String worker, Duration pause, String why) {
+    requeue(wheel, worker, pause, why, 1);
+  }
+
+  private void requeue(Wheel wheel, String worker, Duration pause, String why, int uncounted) {
     writing.useHandle(handle ->
         handle
             .createUpdate(
                 """
                 update wheel set state = 'queued', due = :due, summary = :why, changed = :now,
-                  worker = ''
+                  worker = '', attempts = attempts - :uncounted
                 where sha256 = :sha256 and worker = :worker
                 """)
+            .bind("uncounted", uncounted)
             .bind("due", now() + pause.toSeconds())
             .bind("why", cut(why))
             .bind("now", now())

@@ -127,7 +127,7 @@ final class Workers implements AutoCloseable {
     } catch (SetupException e) {
       // It says nothing about the wheel, which waits until the machine is repaired.
       String reason = Wording.oneLine(e.fault().problem());
-      write(() -> wheels.later(wheel, name, Duration.ofMinutes(10), reason));
+      write(() -> wheels.postpone(wheel, name, Duration.ofMinutes(10), reason));
       return;
     } catch (CancellationException e) {
       throw e;

@@ -17,6 +17,7 @@ import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.project.InlineScript;
 import org.asaman.formats.requirements.Marker;
+import org.asaman.formats.requirements.OwnSecrets;
 import org.asaman.formats.toml.Table;
 
 /// The files and variables in which a project's installer finds its settings.
@@ -144,8 +145,9 @@ public record ToolSettings(
         .matcher(url)
         .replaceAll(found -> {
           String value =
-              environment.getOrDefault(
-                  Objects.requireNonNullElse(found.group(1), found.group(2)), found.group());
+              OwnSecrets.other(
+                      environment, Objects.requireNonNullElse(found.group(1), found.group(2)))
+                  .orElse(found.group());
           return Matcher.quoteReplacement(
               found.start() < url.lastIndexOf('@')
                   ? Urls.encode(value).replace("%3A", ":").replaceAll("%25(\\p{XDigit}{2})", "%$1")

@@ -51,7 +51,7 @@ record LogicalLine(int number, String written, String text) {
 
   /// The variable's value; one that is not set, or empty, stays as written.
   private static String value(MatchResult variable, Map<String, String> environment) {
-    String value = environment.getOrDefault(variable.group(1), "");
+    String value = OwnSecrets.other(environment, variable.group(1)).orElse("");
     return Matcher.quoteReplacement(value.isEmpty() ? variable.group() : value);
   }
 }

@@ -101,7 +101,10 @@ abstract class WheelsTest {
   @Test
   void whatFailedIsTriedAgainLater() {
     ask(1, 0);
-    wheels.later(wheels.take("a").orElseThrow(), "a", Duration.ofMinutes(1), "no answer");
+    wheels.postpone(wheels.take("a").orElseThrow(), "a", Duration.ZERO, "throttled");
+    Wheel first = wheels.take("a").orElseThrow();
+    assertThat(first.attempts()).isEqualTo(1);
+    wheels.later(first, "a", Duration.ofMinutes(1), "no answer");
     assertThat(wheels.take("a")).isEmpty();
     assertThat(wheels.waiting()).isOne();
     ask(2, 0);

@@ -115,6 +115,18 @@ class RequirementsReaderTest {
   }
 
   @Test
+  void cannotReadTheSecretsOfAsaman() throws IOException {
+    write("r.txt", "--index-url https://h.example/${ASAMAN_GIT_TOKENS}\n");
+    assertThat(
+            Requirements.read(
+                    folder.resolve("r.txt"), Map.of("ASAMAN_GIT_TOKENS", "marker"), folder)
+                .options()
+                .indexUrl()
+                .orElseThrow())
+        .doesNotContain("marker");
+  }
+
+  @Test
   void neverShowsOrKeepsWhatEnvironmentVariablesHold() throws IOException {
     write(
         "r.txt",

@@ -271,7 +271,9 @@ public final class RepositoryCheck {
 
   private static Optional<Obstacle> obstacle(Optional<Compared> found) {
     if (found.isEmpty()) {
-      return Optional.of(new Obstacle(Reason.NO_COMMIT, "the repository has none of its files"));
+      return Optional.of(
+          new Obstacle(
+              Reason.NO_COMMIT, "the repository has none of its files, so it may be generated"));
     }
     Candidate chosen = found.get().candidate();
     if (chosen.branch().isEmpty()) {
