@@ -22,6 +22,16 @@ final class Manifests implements FileRule {
 
   @Override
   public boolean explains(Sides sides, String path) {
+    // maturin copies a crate's readme and licence to its manifest.
+    if (sides.isAdded(path)
+        && FilePaths.isDocument(FilePaths.name(path))
+        && !sides.isInstalled(path)
+        && sides.expected.has(FilePaths.folder(path) + "Cargo.toml")) {
+      return sides
+          .sourcesLike(FilePaths.name(path), sides.found.fingerprint(path))
+          .findAny()
+          .isPresent();
+    }
     // uv_build keeps the original beside the file that it rewrites.
     String source = path.equals("pyproject.toml.orig") ? "pyproject.toml" : path;
     Optional<byte[]> found = sides.found.content(path);

@@ -256,6 +256,7 @@ class ReleaseJobsTest {
     commit.put(
         "Cargo.toml", "[package]\nname = 'all'\n" + workspace.replace("'py'", "'py', 'other'"));
     sdist.put("Cargo.toml", workspace);
+    sdist.put("other/README.md", "text\n");
     sdist.put(PYPROJECT, settings.formatted("README.md", "manifest-path = 'py/Cargo.toml'\n"));
     tag("v1.0");
     assertThat(verified().source().orElseThrow().folder()).isEqualTo("py");
@@ -263,6 +264,7 @@ class ReleaseJobsTest {
     finds("demo/old.py", MARKER);
     finds("py/src/lib.rs", "// marker\n");
     finds("py/Cargo.toml", "");
+    finds("other/README.md", MARKER);
     finds("Cargo.toml", workspace + "[patch.crates-io]\nmarker = { path = 'other' }\n");
     finds(PYPROJECT, settings.formatted("README.md", "manifest-path = 'other/Cargo.toml'\n"));
   }
