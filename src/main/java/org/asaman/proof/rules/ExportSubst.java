@@ -75,7 +75,7 @@ record ExportSubst(CommitTree commit) {
 
   private String tags() {
     return commit.tags().stream()
-        .sorted(Comparator.comparing(String::length).reversed())
+        .sorted(Comparator.comparingInt(String::length).reversed())
         .limit(200)
         .map(tag -> "|" + Pattern.quote(tag))
         .collect(Collectors.joining("", "(?:(?!)", ")"));
