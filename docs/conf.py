@@ -11,7 +11,8 @@ sys.path.insert(0, str(Path(__file__).parent))
 
 NAVIGATION = {
     "Start": ["quick-start"],
-    "Guides": ["verify", "machine-code", "repository", "reproducible", "offline", "native", "ci", "evidence", "serve", "clusters"],
+    "Guides": ["verify", "accept", "machine-code", "repository", "hosts", "reproducible", "offline", "native", "ci",
+               "evidence", "serve", "clusters"],
     "Background": ["how-it-works", "threat-model", "promises", "comparison", "survey"],
     "Reference": ["commands", "configuration", "input-files", "origins", "output", "platforms"],
 }

@@ -349,7 +349,7 @@ def check_quick(filled, data):
     filled.says("a quick run opens with what fails, and says what it did not check", "#overview",
                 f"1 of 4 wheels needs a look … For Python {data['python']} … 4 wheels compared without a rebuild … "
                 "Machine code in 1 wheel is not checked … 1 package excluded by markers … wcwidth 0.2.14 ! unexplained … "
-                "requirements.txt:4 … table_vs15.py … Exports VS15_WIDE_TO_NARROW … Traced2 … "
+                "requirements.txt:4 … table_vs15.py … VS15_WIDE_TO_NARROW = { … Traced2 … "
                 "Exceptions used … click-plugins … We read it. … Left out … Packages")
     check_fit(filled.page, None, "a quick run")
     filled.package("a traced wheel has its origins", "six-1.16.0", "→ traced … Nothing was rebuilt … copied from the source")
@@ -361,7 +361,7 @@ def check_quick(filled, data):
     excerpt["truncated"] = True
     filled.open(data)
     filled.package("an unexplained wheel has its file, the limit and a way forward", "wcwidth-0.2.14",
-                   'A rebuild may explain it … table_vs15.py … 64 KiB … 1 file unexplained … result = "unexplained"')
+                   'A rebuild may explain it … table_vs15.py … 64 KiB … 1 file unexplained … --accept')
     shown = filled.page.ask("[...document.querySelectorAll('.package .source > div')].map(line => line.textContent)")
     report(len(shown) > 100 and shown == excerpt["lines"], "every line of the file is shown to its end")
     check_fit(filled.page, None, "a file")
@@ -396,9 +396,8 @@ def check_repository(filled, data):
     filled.says("a traced wheel needs a look if its repository differs", "#overview",
                 "1 of 1 wheel needs a look … verified for 0 of 1 wheel … traced … repository differs")
     check_fit(filled.page, None, "a run with repositories")
-    filled.package("its page has the commit, the line and the exception", "six-1.16.0",
-                   f"Repository … the settings … {repository['commit']} … main … import functools … "
-                   f'result = "repository-differs", sha256 = "{repository["compared"]["sha256"]}"')
+    filled.package("its page has the commit, the line and a way forward", "six-1.16.0",
+                   f"Repository … the settings … {repository['commit']} … main … import functools … --accept")
     check_fit(filled.page, None, "a repository")
 
 

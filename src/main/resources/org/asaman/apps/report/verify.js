@@ -39,7 +39,7 @@ function preview({ preview: lines = [] }) {
   const isDiff = lines.some((each) => !each.published);
   return lines.length > 0 && make("div.difference",
     isDiff && make("p.place", "- is the published file, + its source."),
-    isDiff ? make("div.lines", lines.map((each) => line((each.published ? "-" : "+") + each.text))) : listing(lines.map((each) => each.text)));
+    isDiff ? make("div.lines", lines.map((each) => line((each.published ? "-" : "+") + each.text))) : make("div.unnumbered", listing(lines.map((each) => each.text))));
 }
 
 const origins = (contents) => [
