@@ -61,6 +61,7 @@ final class StrayFile implements FileRule {
     }
     return (DEVELOPMENT.matcher(top).matches() && !top.equals(path))
         || (plain
+            && FilePaths.name(path).contains(".")
             && FileRole.of(path) == FileRole.DATA
             && !project.plan().compiled().anything()
             && !SETTINGS.matcher(path).matches())

@@ -410,7 +410,7 @@ class RepositoryCheckTest {
     commit(CLEAN);
     git("tag 1.1");
     git("tag 1.2");
-
+    git("tag 1.3");
     publish("1.0", "Home-page: " + URL, CLEAN, Map.of("upload-time", "2024-01-01T00:00:00Z"));
     publish("1.1", "Summary: none", CLEAN, Map.of("upload-time", "2024-01-02T00:00:00Z"));
     publish("1.2", "Summary: none", CLEAN, Map.of("upload-time", "2024-06-01T00:00:00Z"));

@@ -60,19 +60,26 @@ class SourceComparisonTest {
   @BeforeEach
   void open() throws IOException {
     repository = folder.resolve("repository");
-    Path config =
-        Files.writeString(
-            folder.resolve("gitconfig"),
-            "[url \"file://%s/\"]\ninsteadOf = https://github.com/\ninsteadOf = https://\n"
-                .formatted(repository));
+    Files.writeString(
+        folder.resolve("gitconfig"),
+        "[url \"file://%s/\"]\ninsteadOf = https://github.com/\ninsteadOf = https://\n"
+            .formatted(repository));
     service = new BuildService(folder.resolve("store"), "a test", Needed.uv(), System.getenv());
-    copy =
-        new GitCache(
-                service.store(),
-                Map.of("PATH", System.getenv("PATH"), "GIT_CONFIG_GLOBAL", config.toString()),
-                new CodeHosts(List.of()))
-            .open(new Remote(repository.toString(), true));
+    copy = newRun();
     both("src/tool/__init__.py", "# one = 1\n");
+  }
+
+  /// A run lists the branches once.
+  private Clone newRun() {
+    return new GitCache(
+            service.store(),
+            Map.of(
+                "PATH",
+                System.getenv("PATH"),
+                "GIT_CONFIG_GLOBAL",
+                folder.resolve("gitconfig").toString()),
+            new CodeHosts(List.of()))
+        .open(new Remote(repository.toString(), true));
   }
 
   @AfterEach
@@ -448,6 +455,8 @@ class SourceComparisonTest {
   private Outcome compare(Map<String, String> texts) throws Exception {
     if (tree.isEmpty()) {
       Repositories.commit(repository);
+      copy.close();
+      copy = newRun();
       List<Refs.Ref> branches = copy.refs().branches();
       copy.fetchHistory(branches);
       tree =
