@@ -12,7 +12,7 @@ import org.asaman.proof.verify.Verification;
 public final class AdviceText {
   static final String REBUILD = "A rebuild may explain it: run asaman verify without --quick.";
   static final String ACCEPT =
-      "To accept a finding after a look, run the same command with --accept.";
+      "To accept a finding after a look, run asaman verify again with --accept.";
 
   private AdviceText() {}
 

@@ -35,7 +35,7 @@ class HintsTest {
   private static final List<Map.Entry<String, String>> READERS =
       List.of(
           entry(
-              "LineOption|OwnProcessor|UnifiedDiff|BuildPin|VerifiedFile|ZstdFrames|GitFolder|Clone|Fetcher|Unshare|Unprivileged|Restrictions|Legacy\\w*|Program",
+              "LineOption|OwnProcessor|UnifiedDiff|BuildPin|VerifiedFile|ZstdFrames|GitFolder|git/History|Clone|Fetcher|Unshare|Unprivileged|Restrictions|Legacy\\w*|Program",
               ""),
           entry("apps/generate/\\w+|GenerateCommand", "generate"),
           entry("apps/serve/\\w+|Serve(Run|Command)", "serve"),
@@ -47,7 +47,7 @@ class HintsTest {
           entry("engine/remote/\\w+|ServerChoice|RunParts", "build stress lock serve"),
           entry("EvidenceOptions", "build stress verify"),
           entry("ResultFiles", "stress verify evidence diff"),
-          entry("Verifier|WheelGroup|Cause", "verify"),
+          entry("Verifier|WheelGroup|Cause|AcceptOptions", "verify"),
           entry(
               "SinceOption|Baseline|InputReader|VerifyOutput|apps/report/\\w+", "verify evidence"),
           entry("MachineCodeOption|InputCoverage", "verify evidence serve"));
