@@ -67,7 +67,7 @@ record SinceAccepted(HostedWheels hosted, Policy policy) {
     return wheel.replacing(finding -> shown.getOrDefault(finding, finding));
   }
 
-  /// Empty if either text cannot be had. The finding then stays as it is.
+  /// Empty if either text is unavailable. The finding then stays unchanged.
   private static Optional<Finding> compare(
       Finding finding,
       Accepted.File now,
