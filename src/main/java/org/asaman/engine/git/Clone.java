@@ -217,5 +217,6 @@ public final class Clone implements AutoCloseable {
   public void close() {
     copies.values().forEach(copy -> copy.objects().close());
     submodules.values().forEach(Clone::close);
+    origin.close();
   }
 }

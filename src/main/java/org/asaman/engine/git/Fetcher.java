@@ -1,21 +1,28 @@
 package org.asaman.engine.git;
 
 import java.io.IOException;
+import java.io.OutputStream;
 import java.nio.channels.FileChannel;
 import java.nio.channels.FileLock;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
+import java.util.UUID;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Function;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.asaman.engine.process.ChildProcess;
 import org.asaman.engine.store.FileLocks;
 import org.asaman.formats.problem.AsamanException;
 
@@ -24,6 +31,9 @@ final class Fetcher {
   /// How many generations of commits the first fetch brings. The tag of a recent release is usually
   /// this near to the tip of its branch.
   private static final int RECENT = 50;
+
+  /// These refs tell later fetches what is here.
+  private static final String KEPT = "refs/fetched/";
 
   /// A file lock keeps out other processes only.
   private static final Map<Path, ReentrantLock> LOCKS = new ConcurrentHashMap<>();
@@ -62,7 +72,7 @@ final class Fetcher {
   void recent(Collection<String> ids) {
     alone(() -> {
       if (git.text("for-each-ref", "--count=1").isEmpty()) {
-        fetch(kept(ids), "noop", "--filter=blob:none", "--depth=" + RECENT);
+        fetchAll(ids, RECENT);
       } else {
         fetch(kept(missing(ids)), "default", "--filter=tree:0", "--update-shallow");
       }
@@ -79,9 +89,8 @@ final class Fetcher {
             Files.exists(folder.resolve(".git/shallow")) ? "--unshallow" : "--update-shallow"));
   }
 
-  /// The refs tell later fetches what is here.
   private static List<String> kept(Collection<String> ids) {
-    return ids.stream().distinct().map(id -> id + ":refs/fetched/" + id).toList();
+    return ids.stream().distinct().map(id -> id + ":" + KEPT + id).toList();
   }
 
   /// One commit with its folders.
@@ -93,14 +102,76 @@ final class Fetcher {
   void objects(Collection<String> ids) {
     if (!missing(ids).isEmpty()) {
       // Another thread may bring them while this one waits.
-      alone(() -> fetch(missing(ids), "noop", "--filter=blob:none"));
+      alone(() -> fetchAll(missing(ids), 0));
+    }
+  }
+
+  /// Fetches without telling the server what is here. That takes one request in an open session.
+  ///
+  /// @param depth 0 for blobs and trees; otherwise the copy has no commits yet
+  private void fetchAll(Collection<String> ids, int depth) {
+    if (!ids.isEmpty()) {
+      ask(ready ->
+          origin
+              .session(ready)
+              .flatMap(session -> receive(session, ready, ids, depth))
+              .orElseGet(() ->
+                  depth == 0
+                      ? command(ready, ids, "noop", "--filter=blob:none")
+                      : command(
+                          ready, kept(ids), "noop", "--filter=blob:none", "--depth=" + depth)));
+    }
+  }
+
+  private Optional<ChildProcess.Ended> receive(
+      Session session, Git ready, Collection<String> ids, int depth) {
+    String name = ".git/objects/pack/pack-" + UUID.randomUUID();
+    Path pack = folder.resolve(name + ".pack");
+    try {
+      Optional<ChildProcess.Ended> answer;
+      try (OutputStream content = Files.newOutputStream(pack)) {
+        answer = session.fetch(ids, depth, content, mostBytes, git.limit());
+      }
+      if (answer.isEmpty() || answer.get().exitCode() != 0) {
+        return answer;
+      }
+      // The mark of a pack whose commits and folders may lack what they name.
+      Files.createFile(folder.resolve(name + ".promisor"));
+      ChildProcess.Ended indexed = ready.attempt(remote, "", "index-pack", name + ".pack");
+      if (depth == 0 || indexed.exitCode() != 0) {
+        return Optional.of(indexed);
+      }
+      List<String> cut =
+          answer
+              .get()
+              .output()
+              .lines()
+              .filter(line -> line.matches("shallow " + ObjectFormat.ID))
+              .map(line -> line.substring("shallow ".length()) + "\n")
+              .toList();
+      if (!cut.isEmpty()) {
+        Path list = Files.writeString(folder.resolve(".git/shallow.lock"), String.join("", cut));
+        Files.move(list, list.resolveSibling("shallow"), StandardCopyOption.ATOMIC_MOVE);
+      }
+      String refs =
+          ids.stream()
+              .distinct()
+              .map(id -> "update " + KEPT + id + " " + id + "\n")
+              .collect(Collectors.joining());
+      return Optional.of(ready.attempt(remote, refs, "update-ref", "--stdin"));
+    } catch (IOException e) {
+      throw AsamanException.badFile(folder, "cannot be written", e, "");
     }
   }
 
   private void fetch(Collection<String> wanted, String negotiation, String... options) {
-    if (wanted.isEmpty()) {
-      return;
+    if (!wanted.isEmpty()) {
+      ask(ready -> command(ready, wanted, negotiation, options));
     }
+  }
+
+  private ChildProcess.Ended command(
+      Git ready, Collection<String> wanted, String negotiation, String... options) {
     List<String> settings =
         List.of(
             "fetch.negotiationAlgorithm=" + negotiation,
@@ -122,13 +193,18 @@ final class Fetcher {
       command.add("--upload-pack=git -c uploadpack.allowFilter=true upload-pack");
     }
     command.add(Origin.NAME);
+    return ready
+        .with(settings, ready.environment())
+        .attempt(remote, String.join("\n", wanted) + "\n", command.toArray(String[]::new));
+  }
+
+  private void ask(Function<Git, ChildProcess.Ended> request) {
     try {
       if (!tooLarge()) {
         var _ =
             origin.ask(
-                new Git(folder, git.environment(), git.limit(), 1 << 20, settings, this::tooLarge),
-                String.join("\n", wanted) + "\n",
-                command.toArray(String[]::new));
+                new Git(folder, git.environment(), git.limit(), 1 << 20, List.of(), this::tooLarge),
+                request);
       }
     } catch (AsamanException e) {
       if (!tooLarge()) {
@@ -166,14 +242,17 @@ final class Fetcher {
   /// A git that was killed leaves its locks and half a pack.
   private void removeLeftovers() throws IOException {
     try (Stream<Path> files = Files.walk(folder)) {
-      for (Path file :
-          files
-              .filter(path ->
-                  String.valueOf(path.getFileName()).matches("tmp_(pack|idx|rev)_.*|.*\\.lock"))
-              .toList()) {
+      for (Path file : files.filter(Fetcher::isLeftover).toList()) {
         Files.deleteIfExists(file);
       }
     }
+  }
+
+  private static boolean isLeftover(Path file) {
+    String name = String.valueOf(file.getFileName());
+    return name.matches("tmp_(pack|idx|rev)_.*|.*\\.lock")
+        || (name.matches("pack-.*\\.(pack|promisor)")
+            && !Files.exists(file.resolveSibling(name.replaceFirst("\\w+$", "idx"))));
   }
 
   private boolean tooLarge() {

@@ -58,14 +58,17 @@ public record Git(
           "diff-index",
           "fetch",
           "for-each-ref",
+          "index-pack",
           "init",
           "log",
           "ls-files",
           "ls-remote",
           "ls-tree",
           "merge-base",
+          "remote-https",
           "rev-parse",
-          "symbolic-ref");
+          "symbolic-ref",
+          "update-ref");
 
   private static final List<String> SETTINGS =
       List.of(
@@ -170,13 +173,9 @@ public record Git(
         arguments);
   }
 
-  /// Starts a command that answers questions until the caller ends it.
-  Process start(String... arguments) throws IOException {
-    ChildProcess child = child("", arguments);
-    ProcessBuilder builder = new ProcessBuilder(child.command()).directory(folder.toFile());
-    builder.environment().clear();
-    builder.environment().putAll(child.environment());
-    return builder.redirectError(ProcessBuilder.Redirect.DISCARD).start();
+  /// For a command that answers questions until the caller ends it.
+  ProcessBuilder builder(String... arguments) {
+    return child("", arguments).builder();
   }
 
   private ChildProcess child(String input, String... arguments) {

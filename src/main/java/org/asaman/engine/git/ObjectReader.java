@@ -36,7 +36,10 @@ final class ObjectReader implements AutoCloseable {
     }
     try {
       if (process == null) {
-        Process started = git.start("cat-file", "--batch");
+        Process started =
+            git.builder("cat-file", "--batch")
+                .redirectError(ProcessBuilder.Redirect.DISCARD)
+                .start();
         process = started;
         atExit = new AtExit(() -> ChildProcess.end(started));
       }

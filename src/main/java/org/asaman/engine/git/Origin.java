@@ -1,5 +1,6 @@
 package org.asaman.engine.git;
 
+import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -7,8 +8,11 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.UUID;
+import java.util.function.Function;
 import org.asaman.engine.git.Reply.Kind;
+import org.asaman.engine.process.ChildProcess;
 import org.asaman.formats.problem.AsamanException;
 import org.jspecify.annotations.Nullable;
 
@@ -16,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 /// and decides when the token may be used.
 ///
 /// The address is never written into a copy. So no other git command can fetch on its own.
-final class Origin {
+final class Origin implements AutoCloseable {
   static final String NAME = "asaman";
   private static final Duration LISTING_TIME = Duration.ofMinutes(1);
   private static final int MOST_REDIRECTS = 3;
@@ -35,6 +39,11 @@ final class Origin {
   private @Nullable String url;
   private boolean onGitHub;
   private int redirects;
+  private boolean tokenBarred;
+  private @Nullable Session session;
+
+  /// The address and the variables with which the session began.
+  private List<Object> sessionKey = List.of();
 
   /// Contacts nobody yet.
   ///
@@ -57,11 +66,49 @@ final class Origin {
 
   Refs refs() {
     boolean ownClone = remote.fromUser() && isLocal();
-    return Refs.parse(
+    String[] command =
         ownClone
-            ? ask(lister, "", "ls-remote", "--symref", NAME)
-            : ask(lister, "", "ls-remote", "--heads", "--tags", NAME),
+            ? new String[] {"ls-remote", "--symref", NAME}
+            : new String[] {"ls-remote", "--heads", "--tags", NAME};
+    return Refs.parse(
+        ask(
+            lister,
+            git ->
+                session(git)
+                    .flatMap(open -> open.list(git.limit()))
+                    .orElseGet(() -> git.attempt(remote, "", command))),
         ownClone);
+  }
+
+  /// The open connection to an HTTP server, or a new one.
+  ///
+  /// @param git as [#ask] has prepared it
+  Optional<Session> session(Git git) {
+    if (!isHttp()) {
+      return Optional.empty();
+    }
+    List<Object> key = List.of(url(), git.environment());
+    if (session == null || !session.isUsable() || !key.equals(sessionKey)) {
+      close();
+      try {
+        session = new Session(git);
+      } catch (IOException e) {
+        throw AsamanException.badFile("git", "cannot be started", e, "");
+      }
+      sessionKey = key;
+    }
+    return Optional.of(session);
+  }
+
+  @Override
+  public void close() {
+    if (session != null) {
+      session.close();
+    }
+  }
+
+  private boolean isHttp() {
+    return url().matches("https?://.*");
   }
 
   boolean isLocal() {
@@ -82,10 +129,10 @@ final class Origin {
     return url().replaceFirst("(://)(?:[^/]*@)?([^/]*/).*", "$1$2").toLowerCase(Locale.ROOT);
   }
 
-  /// The output of a git command that names the remote [#NAME].
+  /// The output of a request, made with a git that knows the remote [#NAME].
   ///
   /// @throws SetupException if the server keeps throttling, or refuses the token
-  String ask(Git git, String input, String... arguments) {
+  String ask(Git git, Function<Git, ChildProcess.Ended> request) {
     int pauses = 0;
     redirects = 0;
     while (true) {
@@ -93,7 +140,7 @@ final class Origin {
         var _ = lookAtPage();
       }
       boolean withToken = hasToken() && (mayBePrivate || isPublic());
-      Reply reply = send(git, address, withToken, remote.fromUser(), input, arguments);
+      Reply reply = new Reply(request.apply(prepare(git, address, withToken, remote.fromUser())));
       switch (reply.kind()) {
         case DONE -> {
           if (!remote.fromUser()) {
@@ -106,6 +153,13 @@ final class Origin {
           if (withToken || !mayUseTokenAfter(reply)) {
             pause(pauses++, reply, withToken);
           }
+        }
+        case FORBIDDEN -> {
+          if (!withToken) {
+            throw failure(reply);
+          }
+          // An organisation may refuse other people's tokens, and still serve its public code.
+          tokenBarred = true;
         }
         case PAGE, NOT_FOUND, FAILED -> throw failure(reply);
       }
@@ -145,7 +199,7 @@ final class Origin {
   }
 
   private boolean hasToken() {
-    return contacts.tokens.has(server());
+    return !tokenBarred && contacts.tokens.has(server());
   }
 
   private boolean isPublic() {
@@ -182,7 +236,9 @@ final class Origin {
   /// Git fetches the page, so that its proxy and certificates apply. What it appends to the address
   /// lands in the query.
   private Reply page(String repository) {
-    return send(lister, repository + PAGE + "?", false, false, "", "ls-remote", NAME);
+    return new Reply(
+        prepare(lister, repository + PAGE + "?", false, false)
+            .attempt(remote, "", "ls-remote", NAME));
   }
 
   /// Git itself would follow to any host. The same server is fine, since it may be the user's
@@ -221,13 +277,8 @@ final class Origin {
     url = null;
   }
 
-  private Reply send(
-      Git git,
-      String to,
-      boolean withToken,
-      boolean withHelpers,
-      String input,
-      String... arguments) {
+  /// Waits until the server may be asked.
+  private Git prepare(Git git, String to, boolean withToken, boolean withHelpers) {
     contacts.throttle(server()).await();
     List<String> settings = settings(to);
     if (!withHelpers || withToken) {
@@ -242,11 +293,11 @@ final class Origin {
     if (withToken) {
       contacts.tokens.addTo(variables, server());
     }
-    if (url().matches("https?://.*")) {
+    if (isHttp()) {
       // The user's setting for a URL would outrank a general one.
       settings.add("http." + new Remote(url(), false) + ".followRedirects=false");
     }
-    return new Reply(git.with(settings, variables).attempt(remote, input, arguments));
+    return git.with(settings, variables);
   }
 
   private List<String> settings(String to) {

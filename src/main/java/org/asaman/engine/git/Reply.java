@@ -17,6 +17,7 @@ record Reply(ChildProcess.Ended ended) {
     MOVED,
     NOT_FOUND,
     UNAUTHORIZED,
+    FORBIDDEN,
     THROTTLED,
     FAILED
   }
@@ -30,6 +31,9 @@ record Reply(ChildProcess.Ended ended) {
     }
     if (says("terminal prompts disabled|Authentication failed for|(returned error:|HTTP) 401\\b")) {
       return Kind.UNAUTHORIZED;
+    }
+    if (says("(returned error:|HTTP) 403\\b")) {
+      return Kind.FORBIDDEN;
     }
     if (says("returned error: 30[12378]\\b")) {
       return Kind.MOVED;

@@ -103,7 +103,7 @@ public record ChildProcess(
     };
   }
 
-  ProcessBuilder builder() {
+  public ProcessBuilder builder() {
     ProcessBuilder builder =
         new ProcessBuilder(command).directory(folder.toAbsolutePath().toFile());
     builder.environment().clear();

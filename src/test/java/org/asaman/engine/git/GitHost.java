@@ -33,6 +33,10 @@ public final class GitHost implements AutoCloseable {
   public volatile int status = 200;
 
   public volatile boolean filters = true;
+  public volatile boolean protocol2 = true;
+
+  /// Whether a request with a login gets status 403.
+  public volatile boolean barsLogins;
 
   /// The `Authorization` of each request that had one, by its path.
   public final Map<String, String> logins = new ConcurrentHashMap<>();
@@ -122,6 +126,8 @@ insteadOf = ssh://
             .getResponseHeaders()
             .add("Location", moved + url.toString().substring(repository.length()));
         exchange.sendResponseHeaders(301, -1);
+      } else if (barsLogins && login != null) {
+        exchange.sendResponseHeaders(403, -1);
       } else if (status != 200) {
         exchange.sendResponseHeaders(status, -1);
       } else if (page) {
@@ -177,6 +183,9 @@ insteadOf = ssh://
         .forEach((variable, header) ->
             variables.put(
                 variable, Objects.toString(exchange.getRequestHeaders().getFirst(header), "")));
+    if (!protocol2) {
+      variables.remove("GIT_PROTOCOL");
+    }
     Process git = builder.start();
     try (OutputStream input = git.getOutputStream()) {
       exchange.getRequestBody().transferTo(input);

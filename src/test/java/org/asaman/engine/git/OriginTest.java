@@ -191,6 +191,37 @@ class OriginTest {
   }
 
   @Test
+  void listsAndFetchesOverOneConnection() throws Exception {
+    assertThat(read(cache(host, ""), "demo", false)).isEqualTo("public");
+    assertThat(host.requests).filteredOn(path -> path.endsWith("/info/refs")).hasSize(1);
+  }
+
+  @Test
+  void readsFromAServerWithoutProtocol2OrFilters() throws Exception {
+    host.filters = false;
+    assertThat(read(cache(host, ""), "demo", false)).isEqualTo("public");
+    host.protocol2 = false;
+    host.commit("o/old", Map.of("a", "old"));
+    assertThat(read(cache(host, ""), "old", false)).isEqualTo("old");
+  }
+
+  @Test
+  void triesAgainWhenThrottlingStartsInTheMiddleOfAConnection() throws Exception {
+    try (Clone copy = cache(host, "").open(remote("demo", false))) {
+      CommitTree tree = tip(copy);
+      throttle(429, 2);
+      assertThat(tree.content(tree.entry("a").orElseThrow(), 100)).isPresent();
+    }
+  }
+
+  @Test
+  void readsAPublicRepositoryWhoseOwnerBarsTheToken() throws Exception {
+    host.barsLogins = true;
+    assertThat(read(withToken(), "demo", false)).isEqualTo("public");
+    assertThat(host.logins).isNotEmpty();
+  }
+
+  @Test
   void namesABadTokenWithoutShowingIt() {
     host.status = 401;
     assertThatThrownBy(() -> read(withToken(), "demo", true))
