@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Stream;
+import org.asaman.formats.project.RealPath;
 import org.asaman.formats.requirements.Origin;
 
 /// The lines that results point at. GitHub refuses a log with a result that has no file, and shows
@@ -22,7 +23,7 @@ record SarifPlaces(Path root, Place project) {
   record Place(String uri, int line) {}
 
   static SarifPlaces around(Path folder) {
-    Path here = real(folder);
+    Path here = RealPath.of(folder);
     List<Path> upwards = Stream.iterate(here, Objects::nonNull, Path::getParent).toList();
     Path root =
         upwards.stream()
@@ -45,7 +46,7 @@ record SarifPlaces(Path root, Place project) {
   }
 
   private static Optional<Place> within(Path root, Path file, int line) {
-    return Optional.of(real(file))
+    return Optional.of(RealPath.of(file))
         .filter(path -> path.startsWith(root) && Files.isRegularFile(path))
         .map(path -> root.toUri().relativize(path.toUri()).toASCIIString().replace(":", "%3A"))
         .map(uri -> new Place(uri, line));
@@ -57,14 +58,6 @@ record SarifPlaces(Path root, Place project) {
       return files.filter(file -> !file.toString().matches(".*\\.(sarif|git)")).sorted().toList();
     } catch (IOException _) {
       return List.of();
-    }
-  }
-
-  private static Path real(Path path) {
-    try {
-      return path.toRealPath();
-    } catch (IOException _) {
-      return path.toAbsolutePath().normalize();
     }
   }
 }

@@ -15,6 +15,7 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.UnaryOperator;
 import org.asaman.engine.process.ChildProcess;
 import org.asaman.engine.store.Permissions;
+import org.asaman.formats.project.RealPath;
 
 /// Has an ordinary user make sandboxes, whoever starts them.
 ///
@@ -126,7 +127,7 @@ record Unprivileged(HostSystem host, Sandbox sandbox, BoxLimits limits, boolean 
 
   /// Where everyone reaches a file: at its own path, or below a folder that is bound to the stage.
   private static Path reachable(Path source, Map<Path, Path> staged, Map<Path, Boolean> open) {
-    Path real = real(source);
+    Path real = RealPath.of(source);
     for (Path folder = real.getParent(); folder != null; folder = folder.getParent()) {
       if (folder.equals(STAGE) || !open.computeIfAbsent(folder, Unprivileged::isOpen)) {
         Path top = folder.resolve(folder.relativize(real).getName(0));
@@ -135,14 +136,6 @@ record Unprivileged(HostSystem host, Sandbox sandbox, BoxLimits limits, boolean 
       }
     }
     return real;
-  }
-
-  private static Path real(Path path) {
-    try {
-      return path.toRealPath();
-    } catch (IOException _) {
-      return path; // binding it tells what is wrong
-    }
   }
 
   private static boolean isOpen(Path folder) {

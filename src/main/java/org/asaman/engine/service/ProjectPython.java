@@ -1,7 +1,6 @@
 package org.asaman.engine.service;
 
 import java.io.File;
-import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -19,6 +18,7 @@ import org.asaman.engine.python.Interpreter;
 import org.asaman.engine.python.PythonRequest;
 import org.asaman.formats.otherlocks.InputReader;
 import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.project.RealPath;
 
 /// Finds the Python that a project installs for, and runs no program of the project or of a virtual
 /// environment.
@@ -41,7 +41,7 @@ record ProjectPython(List<Path> inputs, Map<String, String> environment) {
   /// The default interpreter: for an activated environment, the installation that it links to.
   String defaultProgram() {
     return activated()
-        .map(ProjectPython::real)
+        .map(RealPath::of)
         .filter(program ->
             isTrusted(program.resolveSibling(""))
                 && String.valueOf(program.getFileName()).matches("(python|pypy)[0-9.]*t?"))
@@ -143,31 +143,23 @@ record ProjectPython(List<Path> inputs, Map<String, String> environment) {
   private boolean isTrusted(Path folder) {
     return folder.isAbsolute()
         && !isInEnvironment(folder)
-        && !isInEnvironment(real(folder))
-        && checkouts().noneMatch(real(folder)::startsWith);
+        && !isInEnvironment(RealPath.of(folder))
+        && checkouts().noneMatch(RealPath.of(folder)::startsWith);
   }
 
   /// The home folder and those above it hold the user's own Pythons, and are no checkout.
   private Stream<Path> checkouts() {
-    Path home = real(Path.of(environment.getOrDefault("HOME", "/")));
+    Path home = RealPath.of(Path.of(environment.getOrDefault("HOME", "/")));
     return Stream.concat(inputs.stream(), Stream.of(Path.of("pyproject.toml")))
         .flatMap(file -> projectFolders(file).stream())
         .filter(folder ->
             Stream.of(".git", "pyproject.toml").map(folder::resolve).anyMatch(Files::exists))
-        .map(ProjectPython::real)
+        .map(RealPath::of)
         .filter(folder -> !home.startsWith(folder));
   }
 
   private static boolean isInEnvironment(Path folder) {
     return Files.exists(folder.resolve("pyvenv.cfg"))
         || Files.exists(folder.resolveSibling("pyvenv.cfg"));
-  }
-
-  private static Path real(Path path) {
-    try {
-      return path.toRealPath();
-    } catch (IOException _) {
-      return path;
-    }
   }
 }

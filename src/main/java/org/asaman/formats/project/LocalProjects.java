@@ -1,6 +1,5 @@
 package org.asaman.formats.project;
 
-import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -27,14 +26,14 @@ public final class LocalProjects {
     this.workingFolder = workingFolder;
     this.roots =
         Stream.of(workingFolder, ProjectFiles.folderOf(input))
-            .map(LocalProjects::real)
+            .map(RealPath::of)
             .distinct()
             .toList();
   }
 
   /// An own project, or another folder whose `pyproject.toml` names it. Empty for all else.
   public Optional<Target> identify(DirectReference reference) {
-    Optional<Path> folder = reference.folder(workingFolder).map(LocalProjects::real);
+    Optional<Path> folder = reference.folder(workingFolder).map(RealPath::of);
     if (folder.isEmpty()) {
       return isThisCheckout(reference)
           ? Optional.of(new Target.OwnProject(reference.name(), reference.marker()))
@@ -121,14 +120,6 @@ public final class LocalProjects {
           : Optional.empty();
     } catch (AsamanException | IllegalArgumentException _) {
       return Optional.empty();
-    }
-  }
-
-  private static Path real(Path path) {
-    try {
-      return path.toRealPath();
-    } catch (IOException _) {
-      return path.toAbsolutePath().normalize();
     }
   }
 }

@@ -16,6 +16,11 @@ public record Release(ProjectName name, Version version) implements Comparable<R
     return new Release(ProjectName.of(parts[0]), Version.parse(parts[1]));
   }
 
+  /// Whether a name, however it is spelled, is that of this release's project.
+  public boolean hasName(String spelling) {
+    return ProjectName.normalise(spelling).equals(name.value());
+  }
+
   /// As messages and rows name it: `NAME VERSION`.
   public String subject() {
     return name + " " + version;

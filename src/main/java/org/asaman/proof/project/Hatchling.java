@@ -31,8 +31,7 @@ final class Hatchling implements Backend {
   @Override
   public Metadata read(Build build) {
     Table file = build.folder().toml("hatch.toml");
-    Table tool = build.pyproject().at("tool.hatch");
-    Table settings = (file.has("build") ? file : tool).at("build");
+    Table settings = section(file, build.pyproject(), "build");
     HatchSelection wheel = new HatchSelection(build, settings, "wheel", false);
     Plan plan = build.plan();
     wheel.selected().forEach(plan::install);
@@ -69,7 +68,7 @@ final class Hatchling implements Backend {
       }
       plan.widen(build.folder(), path -> !wheel.isExcludedByName(path));
     }
-    Table hooks = (file.has("metadata") ? file : tool).at("metadata.hooks");
+    Table hooks = section(file, build.pyproject(), "metadata").at("hooks");
     if (hooks.has("custom")) {
       build.code().add(hooks.at("custom").textIfAny("path").orElse("hatch_build.py"));
     }
@@ -81,6 +80,11 @@ final class Hatchling implements Backend {
     return build.code().hasLiteral("dependencies")
         ? metadata.plus(Declared.unknown(), Declared.of(List.of()))
         : metadata;
+  }
+
+  /// A section of `hatch.toml` replaces that of `[tool.hatch]`.
+  static Table section(Table file, Table pyproject, String name) {
+    return (file.has(name) ? file : pyproject.at("tool.hatch")).at(name);
   }
 
   private static void hook(Build build, String name, Table hook) {

@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
@@ -36,8 +37,7 @@ final class Maturin implements Backend {
             && Stream.concat(packages.stream(), Stream.of(build.name().replace('-', '_')))
                 .anyMatch(name -> folder.has("src/" + name + "/__init__.py"));
     String manifest =
-        settings
-            .textIfAny("manifest-path")
+        manifest(build.pyproject())
             .orElse(
                 folder.has("rust/Cargo.toml") && (inSrc || settings.has("python-source"))
                     ? "rust/Cargo.toml"
@@ -175,5 +175,10 @@ final class Maturin implements Backend {
                     : entry.text("path"))
         .stream()
         .filter(path -> !path.isEmpty());
+  }
+
+  /// The crate's manifest, if the settings name it.
+  static Optional<String> manifest(Table pyproject) {
+    return pyproject.at("tool.maturin").textIfAny("manifest-path");
   }
 }

@@ -149,6 +149,11 @@ public record Project(
     return new Project(other, release, pyproject, backend, plan, metadata, code, read, attributes);
   }
 
+  /// Whether the settings state the release's name. False if code computes it.
+  public boolean declaresRelease() {
+    return metadata.name().filter(release::hasName).isPresent();
+  }
+
   public boolean uses(String... backends) {
     return List.of(backends).contains(backend);
   }

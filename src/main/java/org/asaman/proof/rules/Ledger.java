@@ -82,6 +82,15 @@ public final class Ledger {
             source.map(Fingerprint::sha256).orElse("")));
   }
 
+  /// The same for a file that has one path on both sides.
+  public static Finding identify(Finding finding, FileTree release, FileTree source) {
+    return identify(
+        finding,
+        release,
+        finding.member(),
+        Optional.of(finding.member()).filter(source::has).map(source::fingerprint));
+  }
+
   /// Findings and notes, the worst first.
   public List<Finding> all() {
     return findings.values().stream().sorted(Finding.WORST_FIRST).toList();

@@ -13,7 +13,6 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.asaman.engine.index.Lazy;
-import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.wheel.WheelName;
 import org.asaman.proof.model.Finding;
@@ -141,7 +140,7 @@ public final class Sides {
   }
 
   boolean isProjectName(String name) {
-    return ProjectName.normalise(name).equals(release().name().value());
+    return release().hasName(name);
   }
 
   /// The files of the trusted source that have this name and, but for line ends, this content.

@@ -18,7 +18,6 @@ import org.asaman.formats.archive.Limits;
 import org.asaman.formats.archive.ZipArchive;
 import org.asaman.formats.archive.ZipMember;
 import org.asaman.formats.problem.AsamanException;
-import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.Version;
 
@@ -76,7 +75,7 @@ public final class WheelTree implements FileTree, AutoCloseable {
   private static boolean names(String stem, Release release) {
     int dash = stem.lastIndexOf('-');
     return dash > 0
-        && ProjectName.normalise(stem.substring(0, dash)).equals(release.name().value())
+        && release.hasName(stem.substring(0, dash))
         && Version.tryParse(stem.substring(dash + 1)).equals(Optional.of(release.version()));
   }
 

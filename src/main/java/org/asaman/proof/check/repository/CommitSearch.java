@@ -4,13 +4,11 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.HashMap;
 import java.util.LinkedHashMap;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.asaman.engine.git.Clone;
 import org.asaman.engine.git.Commit;
@@ -56,7 +54,13 @@ final class CommitSearch {
   }
 
   CommitTree files(Candidate candidate) {
-    return copy.files(candidate.commit(), candidate.tag());
+    // Another project's tag says nothing of this one's version.
+    return copy.files(
+        candidate.commit(),
+        candidate
+            .tag()
+            .filter(
+                name -> tags.prefix(name).filter(prefix -> prefix != Prefix.OTHER).isPresent()));
   }
 
   String folder(Candidate candidate) {
@@ -110,30 +114,16 @@ final class CommitSearch {
   /// The commit that an attestation names. A host also serves the commits of forks, so only a
   /// branch's history is searched.
   Optional<Candidate> attested(String id) {
-    for (List<Ref> branches : List.of(refs.mainBranches(), refs.branches())) {
-      Map<Commit, Ref> found = new HashMap<>();
-      copy.history(
-          branches,
-          Optional.empty(),
-          Integer.MAX_VALUE,
-          (commit, branch) -> {
-            if (commit.id().equals(id)) {
-              found.put(commit, branch);
-            }
-          });
-      if (!found.isEmpty()) {
-        Commit commit = found.keySet().iterator().next();
-        String place = overlap.place(commit);
-        return Optional.of(
-            new Candidate(
-                commit,
-                Optional.empty(),
-                Optional.ofNullable(found.get(commit)),
-                place,
-                overlap.score(commit, place)));
-      }
-    }
-    return Optional.empty();
+    return search(commit -> commit.id().equals(id))
+        .map(found -> {
+          String place = overlap.place(found.getKey());
+          return new Candidate(
+              found.getKey(),
+              Optional.empty(),
+              Optional.of(found.getValue()),
+              place,
+              overlap.score(found.getKey(), place));
+        });
   }
 
   /// Whether the tag cannot be that of another project in the repository.
@@ -156,22 +146,26 @@ final class CommitSearch {
 
   private Optional<Ref> branch(Commit wanted) {
     return mainBranch(wanted)
-        .or(() -> withTree(wanted, refs.mainBranches()))
-        .or(() -> withTree(wanted, refs.branches()));
+        .or(() -> search(commit -> commit.tree().equals(wanted.tree())).map(Map.Entry::getValue));
   }
 
-  private Optional<Ref> withTree(Commit wanted, List<Ref> branches) {
-    Set<Ref> found = new LinkedHashSet<>();
-    copy.history(
-        branches,
-        Optional.empty(),
-        Integer.MAX_VALUE,
-        (commit, branch) -> {
-          if (commit.tree().equals(wanted.tree())) {
-            found.add(branch);
-          }
-        });
-    return found.stream().findFirst();
+  /// The newest such commit of the main branches, or else of any, with its branch.
+  private Optional<Map.Entry<Commit, Ref>> search(Predicate<Commit> wanted) {
+    LinkedHashMap<Commit, Ref> found = new LinkedHashMap<>();
+    for (List<Ref> branches : List.of(refs.mainBranches(), refs.branches())) {
+      if (found.isEmpty()) {
+        copy.history(
+            branches,
+            Optional.empty(),
+            Integer.MAX_VALUE,
+            (commit, branch) -> {
+              if (found.isEmpty() && wanted.test(commit)) {
+                found.put(commit, branch);
+              }
+            });
+      }
+    }
+    return Optional.ofNullable(found.firstEntry());
   }
 
   /// The closest of the main branch's last commits before the upload.

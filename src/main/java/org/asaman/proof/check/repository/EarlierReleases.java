@@ -191,8 +191,7 @@ record EarlierReleases(PackageIndex index, GitCache git) {
 
   /// The URL fields alone. If they name no repository, that of the description counts as one.
   private MetadataHeaders links(ProjectName project, DistributionFile file) {
-    Optional<Digest> key =
-        file.sha256().map(hash -> Digest.ofUtf8("links of a release 3  " + hash));
+    Optional<Digest> key = file.sha256().map(hash -> Digest.ofUtf8("links of a release 3 " + hash));
     return MetadataHeaders.parse(
         key.flatMap(git.store()::cached)
             .orElseGet(() -> {

@@ -5,7 +5,6 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.TreeMap;
 import org.asaman.engine.git.CommitTree;
 import org.asaman.formats.problem.AsamanException;
@@ -87,11 +86,7 @@ final class ProjectFolders {
   private boolean declares(CommitFiles settings) {
     settings.prefetch(Project.SETTINGS);
     try {
-      return Project.read(settings, release)
-          .metadata()
-          .name()
-          .map(ProjectName::normalise)
-          .equals(Optional.of(release.name().value()));
+      return Project.read(settings, release).declaresRelease();
     } catch (AsamanException e) {
       if (e.problem().mayPass()) {
         throw e;

@@ -248,25 +248,17 @@ public final class RepositoryCheck {
       return Optional.empty();
     }
     Candidate candidate = found.get();
-    // Another project's tag says nothing of this one's version.
-    Optional<String> tag =
-        candidate
-            .tag()
-            .filter(name ->
-                new ReleaseTags(subject.release())
-                    .prefix(name)
-                    .filter(prefix -> prefix != ReleaseTags.Prefix.OTHER)
-                    .isPresent());
-    CommitTree tree =
-        search.files(
-            new Candidate(
-                candidate.commit(), tag, candidate.branch(), candidate.place(), candidate.score()));
+
     return Optional.of(
         new Compared(
             candidate,
             subject
                 .comparison()
-                .compare(subject.release(), subject.files(), tree, search.folder(candidate))));
+                .compare(
+                    subject.release(),
+                    subject.files(),
+                    search.files(candidate),
+                    search.folder(candidate))));
   }
 
   private static Optional<Obstacle> obstacle(Optional<Compared> found) {

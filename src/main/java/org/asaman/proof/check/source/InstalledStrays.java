@@ -26,10 +26,7 @@ public record InstalledStrays(Map<String, Finding> byContent) {
             strays.stream()
                 .map(path ->
                     Ledger.identify(
-                        Finding.of(Rule.NOT_IN_COMMIT, path, Optional.empty()),
-                        release,
-                        path,
-                        Optional.of(path).filter(commit::has).map(commit::fingerprint)))
+                        Finding.of(Rule.NOT_IN_COMMIT, path, Optional.empty()), release, commit))
                 .toList(),
             release)
         .stream()

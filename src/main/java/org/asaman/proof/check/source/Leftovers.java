@@ -45,12 +45,7 @@ final class Leftovers {
   }
 
   SourceComparison.Outcome outcome(FileTree release, FileTree commit) {
-    ledger.identify(finding ->
-        Ledger.identify(
-            finding,
-            release,
-            finding.member(),
-            Optional.of(finding.member()).filter(commit::has).map(commit::fingerprint)));
+    ledger.identify(finding -> Ledger.identify(finding, release, commit));
     List<Finding> all = Excerpts.attach(ledger.all(), release);
     List<String> notes = new ArrayList<>(failure.filter(_ -> !all.isEmpty()).stream().toList());
     if (!strays.isEmpty()) {

@@ -7,7 +7,6 @@ import java.util.stream.Stream;
 import org.asaman.engine.build.RecipeBuilds;
 import org.asaman.engine.git.CommitTree;
 import org.asaman.formats.config.Config;
-import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.Version;
 import org.asaman.formats.wheel.WheelName;
@@ -18,6 +17,7 @@ import org.asaman.proof.model.FileOrigin;
 import org.asaman.proof.model.Finding;
 import org.asaman.proof.model.RepositoryOutcome;
 import org.asaman.proof.model.Rule;
+import org.asaman.proof.project.PackedLayout;
 import org.asaman.proof.project.Project;
 import org.asaman.proof.rules.Ledger;
 import org.asaman.proof.rules.TaggedVersion;
@@ -121,14 +121,14 @@ public final class SourceComparison {
         && project
             .metadata()
             .name()
-            .map(name -> !ProjectName.normalise(name).equals(project.release().name().value()))
+            .map(name -> !project.release().hasName(name))
             .orElse(!commit.has("setup.py"));
   }
 
   /// A repository may hold other projects, such as samples. No build makes one of them the release.
   private static Optional<String> otherProject(CommitFiles commit, Project project) {
     Release release = project.release();
-    Predicate<String> isOwn = name -> ProjectName.normalise(name).equals(release.name().value());
+
     Optional<String> name = project.metadata().name();
     boolean amongTests = FilePaths.isTestOrSample(commit.folder());
     boolean sample =
@@ -137,12 +137,8 @@ public final class SourceComparison {
                 && commit.outer(Project.SETTINGS).stream()
                     .anyMatch(outer ->
                         (name.isEmpty() && !commit.has("setup.py"))
-                            || Project.read(outer, release)
-                                .metadata()
-                                .name()
-                                .filter(isOwn)
-                                .isPresent()));
-    return name.filter(isOwn.negate())
+                            || Project.read(outer, release).declaresRelease()));
+    return name.filter(Predicate.not(release::hasName))
         .map("it is the project "::concat)
         .or(() ->
             project

@@ -284,6 +284,17 @@ class ReleaseJobsTest {
   }
 
   @Test
+  void takesWhatHatchTomlIncludesFromElsewhere() throws Exception {
+    both("hatch.toml", "[build.targets.sdist.force-include]\n'../shared' = 'demo/shared'\n");
+    moveCommitTo("python/");
+    commit.put("shared/a.py", "a = 2\n");
+    sdist.put("demo/shared/a.py", "a = 2\n");
+    tag("v1.0");
+    verified();
+    finds("demo/shared/a.py", MARKER);
+  }
+
+  @Test
   void findsTheCommitOfACheckoutOnWindows() throws Exception {
     both("tools/run.sh", "echo \\\none\n");
     both("demo/run.sh", "");

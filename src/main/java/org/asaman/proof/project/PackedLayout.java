@@ -1,4 +1,4 @@
-package org.asaman.proof.check.source;
+package org.asaman.proof.project;
 
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.toml.Table;
@@ -9,24 +9,25 @@ import org.asaman.proof.tree.SdistTree;
 
 /// Puts a commit's files where its backend packs them, if that is not where the project's folder
 /// has them.
-final class PackedLayout {
+public final class PackedLayout {
   private static final int MOST_INCLUDED = 200;
 
   private PackedLayout() {}
 
-  static void apply(CommitFiles commit, SdistTree sdist) {
-    Table settings = settings(commit);
+  public static void apply(CommitFiles commit, SdistTree sdist) {
+    Table settings = settings(commit, "pyproject.toml");
     String backend = settings.at("build-system").textIfAny("build-backend").orElse("");
     if (backend.startsWith("hatchling")) {
-      Table build = settings.at("tool.hatch.build");
+      Table build = Hatchling.section(settings(commit, "hatch.toml"), settings, "build");
       (build.at("targets.sdist").has("force-include") ? build.at("targets.sdist") : build)
           .at("force-include").pairs().entrySet().stream()
               .limit(MOST_INCLUDED)
               .forEach(entry -> commit.include(entry.getKey(), entry.getValue()));
     } else if (backend.startsWith("maturin")) {
       // The sdist starts at the folder that holds all crates. Its manifest tells which that is.
-      String manifest = FilePaths.join(commit.folder(), manifest(settings));
-      String packed = manifest(settings(sdist));
+      String manifest =
+          FilePaths.join(commit.folder(), Maturin.manifest(settings).orElse("Cargo.toml"));
+      String packed = Maturin.manifest(settings(sdist, "pyproject.toml")).orElse("Cargo.toml");
       FilePaths.above(commit.folder()).stream()
           .filter(top -> manifest.equals(top + FilePaths.normal(packed)))
           .findFirst()
@@ -35,17 +36,13 @@ final class PackedLayout {
     }
   }
 
-  private static String manifest(Table settings) {
-    return settings.at("tool.maturin").textIfAny("manifest-path").orElse("Cargo.toml");
-  }
-
   /// Whoever reads the project reports malformed settings.
-  private static Table settings(FileTree files) {
-    String text = files.text("pyproject.toml");
+  private static Table settings(FileTree files, String path) {
+    String text = files.text(path);
     try {
-      return Table.parse("pyproject.toml", text, "");
+      return Table.parse(path, text, "");
     } catch (AsamanException _) {
-      return Table.parse("pyproject.toml", "", "");
+      return Table.parse(path, "", "");
     }
   }
 }
