@@ -137,31 +137,48 @@ final class Fetcher {
       }
       // The mark of a pack whose commits and folders may lack what they name.
       Files.createFile(folder.resolve(name + ".promisor"));
-      ChildProcess.Ended indexed = ready.attempt(remote, "", "index-pack", name + ".pack");
-      if (depth == 0 || indexed.exitCode() != 0) {
+      String index = ".git/objects/pack/tmp_idx_new";
+      ChildProcess.Ended indexed =
+          ready
+              .with(List.of("pack.writeReverseIndex=false"), ready.environment())
+              .attempt(remote, "", "index-pack", "-o", index, name + ".pack");
+      if (indexed.exitCode() != 0) {
         return Optional.of(indexed);
       }
-      List<String> cut =
-          answer
-              .get()
-              .output()
-              .lines()
-              .filter(line -> line.matches("shallow " + ObjectFormat.ID))
-              .map(line -> line.substring("shallow ".length()) + "\n")
-              .toList();
-      if (!cut.isEmpty()) {
-        Path list = Files.writeString(folder.resolve(".git/shallow.lock"), String.join("", cut));
-        Files.move(list, list.resolveSibling("shallow"), StandardCopyOption.ATOMIC_MOVE);
-      }
-      String refs =
-          ids.stream()
-              .distinct()
-              .map(id -> "update " + KEPT + id + " " + id + "\n")
-              .collect(Collectors.joining());
-      return Optional.of(ready.attempt(remote, refs, "update-ref", "--stdin"));
+      Files.move(folder.resolve(index), folder.resolve(name + ".idx"));
+      return Optional.of(depth == 0 ? indexed : keep(ready, ids, answer.get().output()));
     } catch (IOException e) {
       throw AsamanException.badFile(folder, "cannot be written", e, "");
     }
+  }
+
+  /// Notes where the history is cut, and keeps the commits if they are whole up to there.
+  private ChildProcess.Ended keep(Git ready, Collection<String> ids, String answer)
+      throws IOException {
+    List<String> cut =
+        answer
+            .lines()
+            .filter(line -> line.matches("shallow " + ObjectFormat.ID))
+            .map(line -> line.substring("shallow ".length()) + "\n")
+            .toList();
+    if (!cut.isEmpty()) {
+      Path list = Files.writeString(folder.resolve(".git/shallow.lock"), String.join("", cut));
+      Files.move(list, list.resolveSibling("shallow"), StandardCopyOption.ATOMIC_MOVE);
+    }
+    String refs =
+        ids.stream()
+            .distinct()
+            .map(id -> "update " + KEPT + id + " " + id + "\n")
+            .collect(Collectors.joining());
+    ChildProcess.Ended walked =
+        ready.attempt(
+            remote,
+            String.join("\n", ids) + "\n",
+            "log",
+            "--stdin",
+            "--no-show-signature",
+            "--format=");
+    return walked.exitCode() == 0 ? ready.attempt(remote, refs, "update-ref", "--stdin") : walked;
   }
 
   private void fetch(Collection<String> wanted, String negotiation, String... options) {

@@ -174,7 +174,10 @@ final class Origin implements AutoCloseable {
     }
     Kind page = lookAtPage();
     if (page == Kind.NOT_FOUND || (unauthorized && !isPublic() && page != Kind.THROTTLED)) {
-      throw AsamanException.badFile(remote, "does not exist, or needs a login", "");
+      throw AsamanException.badFile(
+          remote,
+          tokenBarred ? "refuses the token (status 403)" : "does not exist, or needs a login",
+          tokenBarred ? "check what the token may read" : "");
     }
     contacts.limiting.add(server());
     return hasToken() && isPublic();
@@ -192,7 +195,7 @@ final class Origin implements AutoCloseable {
           AsamanException.badFile(
               host,
               "is limiting git requests from this machine",
-              hasToken()
+              contacts.tokens.has(server())
                   ? "try again later; what was fetched is kept"
                   : "set %s to %s=TOKEN, or try again later".formatted(Tokens.VARIABLE, host)));
     }

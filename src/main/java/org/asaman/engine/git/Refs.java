@@ -42,7 +42,10 @@ public record Refs(List<Ref> branches, List<Ref> mainBranches, List<Ref> tags) {
             all.merge(
                 ref.group(2),
                 new Ref(ref.group(2), ref.group(1), ref.group(1)),
-                (tag, peeled) -> new Ref(tag.name(), tag.object(), peeled.commit()));
+                (tag, peeled) ->
+                    ref.group(3) == null
+                        ? tag
+                        : new Ref(tag.name(), tag.object(), peeled.commit()));
           } else if (line.startsWith("ref: ")) {
             symbolic.add(line.substring(line.indexOf('\t') + 1));
           }

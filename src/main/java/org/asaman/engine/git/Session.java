@@ -63,7 +63,7 @@ final class Session implements AutoCloseable {
                             List.of("peel", "ref-prefix refs/heads/", "ref-prefix refs/tags/"),
                             OutputStream.nullOutputStream(),
                             0)
-                        .replaceAll("(?m)^(\\w+) (\\S+) peeled:(\\w+)$", "$1 $2\n$3 $2^{}")
+                        .replaceAll("(?md)^(\\w+) (\\S+) peeled:(\\w+)$", "$1 $2\n$3 $2^{}")
                         .replace(' ', '\t'))
                 : Optional.empty());
   }
@@ -107,19 +107,21 @@ final class Session implements AutoCloseable {
 
   /// The helper's own errors come first: they have the server's status.
   private Optional<ChildProcess.Ended> failed(@Nullable String why) {
-    ChildProcess.end(helper);
-    String said;
+    String said = "";
     try {
-      said = errors.get(5, TimeUnit.SECONDS);
+      helper.getOutputStream().close(); // it ends with its input
+    } catch (IOException _) {
+      // It has ended.
+    }
+    try {
+      said = errors.get(2, TimeUnit.SECONDS);
     } catch (InterruptedException _) {
       Thread.currentThread().interrupt();
-      said = "";
     } catch (ExecutionException | TimeoutException _) {
-      said = "";
+      // It still waits for the server.
     }
-    return Optional.of(
-        new ChildProcess.Ended(
-            1, "", said.replaceAll(".* died of signal .*", "") + "\nfatal: " + why));
+    ChildProcess.end(helper);
+    return Optional.of(new ChildProcess.Ended(1, "", said + "\nfatal: " + why));
   }
 
   /// The lines of the answer, up to a pack.
@@ -148,7 +150,7 @@ final class Session implements AutoCloseable {
         pack.write(content, 1, content.length - 1);
         written += content.length - 1;
       } else {
-        String line = new String(content, UTF_8).strip();
+        String line = line(content);
         if (line.startsWith("ERR ") || (inPack && content[0] == 3)) {
           throw new IOException("remote error: " + line.substring(inPack ? 1 : 4));
         }
@@ -174,13 +176,18 @@ final class Session implements AutoCloseable {
       // An empty line, or the word "fallback".
       if (read(1)[0] == '\n') {
         for (int length = length(); length != 0 && capabilities.size() < 1000; length = length()) {
-          capabilities.add(new String(content(length), UTF_8).strip());
+          capabilities.add(line(content(length)));
         }
       }
     }
     return capabilities.stream()
         .map(line -> List.of(line.split("[= ]")))
         .anyMatch(words -> words.indexOf(command) == 0 && words.containsAll(List.of(features)));
+  }
+
+  /// Other white space stays: it may be part of a ref's name.
+  private static String line(byte[] content) {
+    return new String(content, UTF_8).replaceFirst("\n\\z", "");
   }
 
   private static String packet(String line) {

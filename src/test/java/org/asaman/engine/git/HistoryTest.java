@@ -81,7 +81,7 @@ class HistoryTest {
         assertThat(copy.commit(first)).isEmpty();
       }
     }
-    assertThat(connections()).as("one listing and one fetch").isEqualTo(2);
+    assertThat(connections()).as("one for the listing and the fetch").isEqualTo(1);
     try (Clone copy = cache.open(HOSTED)) {
       List<String> all = new ArrayList<>();
       copy.history(
@@ -103,7 +103,7 @@ class HistoryTest {
       fetchAll(copy);
       assertThat(copy.isAncestor(old, tip)).isTrue();
       assertThat(copy.mayBeAncestor(stray, tip)).isFalse();
-      assertThat(connections()).isEqualTo(3);
+      assertThat(connections()).isEqualTo(2);
     }
   }
 

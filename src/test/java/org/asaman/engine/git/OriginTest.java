@@ -222,6 +222,19 @@ class OriginTest {
   }
 
   @Test
+  void keepsARefApartFromOneThatOnlyLooksLikeIt() throws Exception {
+    host.git("o/demo", "tag", "1.0");
+    String other = host.commit("o/demo", Map.of("a", "marker"));
+    Files.writeString(folder.resolve("o/demo/.git/packed-refs"), other + " refs/tags/1.0\u2003\n");
+    try (Clone copy = cache(host, "").open(remote("demo", false))) {
+      assertThat(copy.refs().tags())
+          .extracting(Refs.Ref::commit)
+          .hasSize(2)
+          .doesNotHaveDuplicates();
+    }
+  }
+
+  @Test
   void namesABadTokenWithoutShowingIt() {
     host.status = 401;
     assertThatThrownBy(() -> read(withToken(), "demo", true))

@@ -46,7 +46,7 @@ record ReleaseTags(Release release) {
     NavigableMap<Version, Ref> own = new TreeMap<>();
     String name = plain(release.name().value());
     for (Ref tag : tags) {
-      Matcher number = NUMBER.matcher(tag.name().length() > 200 ? "" : tag.name());
+      Matcher number = NUMBER.matcher(readable(tag.name()));
       while (number.find()) {
         String prefix = plain(tag.name().substring(0, number.start()));
         if (prefix.isEmpty() ? alone : prefix.equals(name)) {
@@ -58,9 +58,14 @@ record ReleaseTags(Release release) {
     return Optional.ofNullable(own.lowerEntry(release.version())).map(Map.Entry::getValue);
   }
 
+  /// Empty for a name that can look like another one, such as with an invisible character.
+  private static String readable(String tag) {
+    return tag.matches("[!-~]{1,200}") ? tag : "";
+  }
+
   /// Empty if the tag does not have the release's version.
   Optional<Prefix> prefix(String tag) {
-    Matcher number = NUMBER.matcher(tag.length() > 200 ? "" : tag);
+    Matcher number = NUMBER.matcher(readable(tag));
     boolean first = true;
     while (number.find()) {
       String spelled = tag.substring(number.start()).replace('_', '.');

@@ -341,6 +341,13 @@ class RepositoryCheckTest {
         .isEqualTo(Optional.ofNullable(prefix));
   }
 
+  @Test
+  void ignoresATagWithAnInvisibleCharacter() {
+    ReleaseTags tags = new ReleaseTags(Release.parse("demo==1.0"));
+    assertThat(List.of("1.0\u2003", "\u200b1.0", "v\u00a01.0"))
+        .allMatch(tag -> tags.prefix(tag).isEmpty());
+  }
+
   @ParameterizedTest
   @CsvSource({
     "'Project-URL: Source, https://git.example/o/demo', DIFFERS",
