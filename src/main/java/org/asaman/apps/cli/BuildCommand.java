@@ -11,6 +11,7 @@ import java.util.stream.Stream;
 import org.asaman.apps.generate.OutputFormat;
 import org.asaman.engine.build.Outcome;
 import org.asaman.engine.build.OutputLayout;
+import org.asaman.engine.process.OperatingSystem;
 import org.asaman.engine.service.BuildRequest;
 import org.asaman.engine.service.BuildResult;
 import org.asaman.formats.buildrecord.BuildRecord;
@@ -187,7 +188,10 @@ final class BuildCommand extends ProgramCommand {
   /// In an active environment without pip, `pip` would install somewhere else.
   private String pip() {
     String active = console.environment().getOrDefault("VIRTUAL_ENV", "");
-    return active.isEmpty() || Files.exists(Path.of(active, "bin", "pip")) ? "pip" : "uv pip";
+    return active.isEmpty()
+            || Files.exists(Path.of(active, OperatingSystem.current().script("pip")))
+        ? "pip"
+        : "uv pip";
   }
 
   private Path output() {

@@ -77,8 +77,7 @@ final class CacheCommand extends ProgramCommand {
       names = {"--cache-dir", "--store"},
       paramLabel = "DIR",
       description =
-          "Use this cache (default: $XDG_CACHE_HOME/asaman or ~/.cache/asaman; on macOS"
-              + " ~/Library/Caches/asaman).")
+          "Use this cache (default: asaman in your system's folder for caches, such as ~/.cache).")
   Optional<Path> folder = Optional.empty();
 
   @Override

@@ -11,7 +11,6 @@ import java.util.OptionalInt;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.asaman.engine.build.OutputLayout;
 import org.asaman.engine.build.Repair;
 import org.asaman.engine.build.Settings;
@@ -151,7 +150,7 @@ final class CommonOptions {
       paramLabel = "DIR",
       order = Help.GENERAL,
       description =
-          "Keep downloads and results here (default: $XDG_CACHE_HOME/asaman or ~/.cache/asaman).")
+          "Keep downloads and results here (default: asaman in your system's folder for caches, such as ~/.cache).")
   Optional<Path> store = Optional.empty();
 
   @Option(
@@ -171,10 +170,7 @@ final class CommonOptions {
 
   void checkUsage() {
     OperatingSystem system = OperatingSystem.current();
-    refuseIf(
-        system == OperatingSystem.WINDOWS,
-        "wheels are not built on Windows",
-        "build them on Linux, such as in the Windows Subsystem for Linux");
+
     refuseIf(
         root.isPresent() && system != OperatingSystem.LINUX,
         "builds run in a root on Linux only",
@@ -216,30 +212,17 @@ final class CommonOptions {
   }
 
   static Path usualStore(Map<String, String> environment, OperatingSystem system) {
-    if (system == OperatingSystem.WINDOWS
-        && !environment.containsKey("XDG_CACHE_HOME")
-        && !environment.containsKey("HOME")) {
-      return usual(environment, "LOCALAPPDATA", "", "--cache-dir");
-    }
-    String caches = system == OperatingSystem.MACOS ? "Library/Caches" : ".cache";
-    return usual(environment, "XDG_CACHE_HOME", caches, "--cache-dir");
+    return usual(system.caches(environment), "XDG_CACHE_HOME", "--cache-dir");
   }
 
   /// Where a server keeps its results and its key.
   static Path usualData(Map<String, String> environment) {
-    boolean mac = OperatingSystem.current() == OperatingSystem.MACOS;
-    String data = mac ? "Library/Application Support" : ".local/share";
-    return usual(environment, "XDG_DATA_HOME", data, "--data");
+    return usual(OperatingSystem.current().data(environment), "XDG_DATA_HOME", "--data");
   }
 
-  /// As the XDG base directory specification has it, a relative path counts as none.
-  private static Path usual(
-      Map<String, String> environment, String variable, String atHome, String option) {
-    return Stream.of(
-            Path.of(environment.getOrDefault(variable, ""), "asaman"),
-            Path.of(environment.getOrDefault("HOME", ""), atHome, "asaman"))
-        .filter(Path::isAbsolute)
-        .findFirst()
+  private static Path usual(Optional<Path> folder, String variable, String option) {
+    return folder
+        .map(found -> found.resolve("asaman"))
         .orElseThrow(() ->
             usage(
                 "neither " + variable + " nor HOME says where to remember things",

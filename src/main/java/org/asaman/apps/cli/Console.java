@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import org.asaman.engine.process.OperatingSystem;
 import org.asaman.formats.problem.Printable;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.problem.Wording;
@@ -45,7 +46,9 @@ final class Console {
   }
 
   boolean isDumb() {
-    return environment.getOrDefault("TERM", "dumb").equals("dumb");
+    return environment
+        .getOrDefault("TERM", OperatingSystem.isWindows() ? "" : "dumb")
+        .equals("dumb");
   }
 
   /// Whether a terminal may show colours (no-color.org).

@@ -7,10 +7,10 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Arrays;
 import java.util.Locale;
 import java.util.Optional;
+import org.asaman.engine.store.Permissions;
 import org.asaman.formats.evidence.SigningKey;
 import org.asaman.formats.evidence.VerifyingKey;
 import org.asaman.formats.problem.AsamanException;
@@ -76,8 +76,7 @@ final class KeyCommand extends ProgramCommand {
   static void write(Path file, SigningKey key, char[] passphrase) {
     byte[] text = key.pem(passphrase).getBytes(StandardCharsets.US_ASCII);
     try {
-      Files.createFile(
-          file, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
+      Permissions.privateFile(file);
     } catch (FileAlreadyExistsException _) {
       throw CommonOptions.usage(file + " is there already", "name a new file");
     } catch (IOException e) {

@@ -1,8 +1,10 @@
 package org.asaman.apps.cli;
 
-import java.util.Locale;
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.net.URLDecoder;
 import java.util.Map;
-import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.asaman.engine.index.HttpClients;
 import org.asaman.engine.process.OperatingSystem;
 
@@ -12,10 +14,13 @@ public final class Main {
   private Main() {}
 
   public static void main(String[] args) {
+    // Or Java drops the quotes in the arguments of other programs on Windows.
+    System.setProperty("jdk.lang.Process.allowAmbiguousCommands", "false");
     String name = System.getProperty("asaman.program", "asaman");
     try {
-      Map<String, String> environment = environment(System.getenv(), OperatingSystem.current());
-      int exitCode = new Program(name, new Console(environment, System.out, System.err)).run(args);
+      Map<String, String> environment = OperatingSystem.current().variables(System.getenv());
+      int exitCode =
+          new Program(name, new Console(environment, System.out, System.err)).run(arguments(args));
       HttpClients.closeAll();
       System.exit(exitCode);
     } catch (LinkageError e) {
@@ -27,13 +32,10 @@ public final class Main {
     }
   }
 
-  /// Windows does not tell `Path` from `PATH`; here all names are capitals then.
-  static Map<String, String> environment(Map<String, String> variables, OperatingSystem system) {
-    return system == OperatingSystem.WINDOWS
-        ? variables.entrySet().stream()
-            .collect(
-                Collectors.toMap(
-                    variable -> variable.getKey().toUpperCase(Locale.ROOT), Map.Entry::getValue))
-        : variables;
+  /// On Windows, Java loses what the system's code page lacks. So the launcher escapes it.
+  private static String[] arguments(String[] given) {
+    return Boolean.getBoolean("asaman.escaped")
+        ? Stream.of(given).map(word -> URLDecoder.decode(word, UTF_8)).toArray(String[]::new)
+        : given;
   }
 }

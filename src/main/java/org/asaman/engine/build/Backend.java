@@ -23,6 +23,9 @@ sealed interface Backend {
   /// Shells add this to the number of the signal that ended a command.
   int SIGNALS = 128;
 
+  /// The exit code with which `windows.py` refuses to compile.
+  int NATIVE_CODE = 99;
+
   String REQUIRES = "requires.json";
   long ANSWER_LIMIT = 1L << 20;
   JsonMapper JSON = JsonMapper.shared();

@@ -19,6 +19,7 @@ import org.asaman.engine.exec.SandboxChoice;
 import org.asaman.engine.exec.Toolchains;
 import org.asaman.engine.exec.Tree;
 import org.asaman.engine.fetch.SourcePackage;
+import org.asaman.engine.process.OperatingSystem;
 import org.asaman.engine.python.Interpreter;
 import org.asaman.engine.store.Resource;
 import org.asaman.engine.store.Store;
@@ -60,7 +61,10 @@ final class BuildActions {
         new BuildVariables(
             setup.settings().epoch(),
             String.valueOf(python.getParent()),
-            setup.root().map(system -> system.root().variables()).orElseGet(TreeMap::new),
+            setup
+                .root()
+                .map(system -> system.root().variables())
+                .orElseGet(() -> BuildVariables.ofHost(setup.host().environment())),
             setup.settings().toolchain().spec().isPresent());
     this.timeout = setup.settings().timeout();
     this.root = setup.root().map(system -> system.root().digest());
@@ -110,13 +114,20 @@ final class BuildActions {
     }
     root.file(work + "/request.json", store.put(request(source, known, onlyAsk, variant)), false);
     environment.ifPresent(tree -> root.directory(work + "/" + ENVIRONMENT, tree));
+    String script = OperatingSystem.isWindows() ? "windows.py" : "runner.py";
+    if (OperatingSystem.isWindows()) {
+      root.file(
+          work + "/" + script,
+          store.put(Resource.text(BuildActions.class, script).getBytes(UTF_8)),
+          false);
+    }
     String python =
         environment.isPresent()
-            ? "/" + work + "/" + ENVIRONMENT + "/bin/python"
+            ? "/" + work + "/" + ENVIRONMENT + "/" + OperatingSystem.current().script("python")
             : interpreter.executable().toString();
     Command command =
         new Command(
-            List.of(python, "runner.py"),
+            List.of(python, script),
             interpreter.libraryPath().addTo(fixed.environment(source, variant)),
             work,
             List.of(OUTPUT));
@@ -195,6 +206,8 @@ final class BuildActions {
   /// loaded; where there is no /proc, none are known.
   static String runner(String platform) {
     String runner = Resource.text(BuildActions.class, "runner.py");
-    return platform.startsWith("linux") ? runner : runner.replace("/proc/self/maps", "/dev/null");
+    return platform.startsWith("linux")
+        ? runner
+        : runner.replace("/proc/self/maps", platform.startsWith("win") ? "nul" : "/dev/null");
   }
 }

@@ -5,9 +5,11 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.function.Supplier;
 import org.asaman.engine.exec.ActionResult;
 import org.asaman.engine.fetch.SourcePackage;
+import org.asaman.engine.process.OperatingSystem;
 import org.asaman.engine.store.Store;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
@@ -43,6 +45,9 @@ record BuildLogs(Store store, Supplier<SystemPackages> system, boolean isolation
 
   /// A failed build, with the lines of its log that say why.
   AsamanException failed(SourcePackage source, ActionResult result, String what) {
+    if (OperatingSystem.isWindows() && result.exitCode() == Backend.NATIVE_CODE) {
+      return nativeCode(source);
+    }
     LogExplanation explanation = explain(source, result);
     return new AsamanException(
         new Problem.BuildFailed(
@@ -54,6 +59,16 @@ record BuildLogs(Store store, Supplier<SystemPackages> system, boolean isolation
                 .hint()
                 .replace("PACKAGE", source.isFolder() ? "YOUR-PROJECT" : source.name().value())
                 .replace("X.Y", "" + source.version())));
+  }
+
+  static AsamanException nativeCode(SourcePackage source) {
+    return new AsamanException(
+        new Problem.BuildFailed(
+            source.subject(),
+            "has machine code, and on Windows asaman builds only pure wheels",
+            List.of(),
+            "",
+            "build it on Linux, such as in the Windows Subsystem for Linux"));
   }
 
   /// Where the whole log of a build can be read; builds with other logs have other files.

@@ -1,12 +1,18 @@
 package org.asaman.engine.build;
 
+import java.io.File;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.asaman.engine.exec.Toolchains;
 import org.asaman.engine.fetch.SourcePackage;
+import org.asaman.engine.process.OperatingSystem;
+import org.asaman.engine.process.SearchPath;
 import org.asaman.engine.toolchain.InstalledToolchain;
 
 /// What is the same in every build: its path, and its environment variables.
@@ -19,6 +25,22 @@ record BuildVariables(
 
   /// Where a package's own settings add to ours: the prefix maps must stay.
   private static final Set<String> ADDED = Set.of("CPPFLAGS", "RUSTFLAGS");
+
+  /// What this machine adds where there is no root. Windows has no usual folder for git.
+  static SortedMap<String, String> ofHost(Map<String, String> caller) {
+    if (!OperatingSystem.isWindows()) {
+      return new TreeMap<>();
+    }
+    String path =
+        Stream.concat(
+                OperatingSystem.folder(caller, "SYSTEMROOT")
+                    .map(windows -> windows.resolve("System32"))
+                    .stream(),
+                SearchPath.of(caller).find("git").map(Path::getParent).stream())
+            .map(Path::toString)
+            .collect(Collectors.joining(File.pathSeparator));
+    return new TreeMap<>(Map.of("PATH", path));
+  }
 
   /// The working directory of a build, relative to the input root.
   static String workingDirectory(SourcePackage source) {
@@ -80,19 +102,41 @@ record BuildVariables(
             Map.entry("TZ", "UTC"),
             Map.entry(
                 "PATH",
-                "/%s/env/bin:%s".formatted(workingDirectory(source, variant), compilers + path())),
+                "/"
+                    + workingDirectory(source, variant)
+                    + "/env/"
+                    + OperatingSystem.current().scripts()
+                    + File.pathSeparator
+                    + compilers
+                    + path()),
             Map.entry("PYTHONHASHSEED", "0"),
             Map.entry("PYTHONDONTWRITEBYTECODE", "1"),
             Map.entry("PYTHONNOUSERSITE", "1"),
             Map.entry("PYTHONUNBUFFERED", "1")));
+    if (OperatingSystem.isWindows()) {
+      variables.putAll(
+          Map.of(
+              "USERPROFILE",
+              work + "/home",
+              "TEMP",
+              work + "/tmp",
+              "TMP",
+              work + "/tmp",
+              "USERNAME",
+              "build",
+              "PYTHONUTF8",
+              "1"));
+    }
     return variables;
   }
 
   /// The interpreter's own programs come first, unless the root has chosen their place.
   private String path() {
     String chosen = root.getOrDefault("PATH", "");
-    return List.of(chosen.split(":")).contains(interpreterFolder)
+    return List.of(chosen.split(File.pathSeparator)).contains(interpreterFolder)
         ? chosen
-        : interpreterFolder + ":" + (chosen.isEmpty() ? Toolchains.SYSTEM_PATH : chosen);
+        : interpreterFolder
+            + File.pathSeparator
+            + (chosen.isEmpty() ? Toolchains.SYSTEM_PATH : chosen);
   }
 }

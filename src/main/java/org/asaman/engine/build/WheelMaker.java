@@ -9,6 +9,7 @@ import org.asaman.engine.environment.ToolWheels;
 import org.asaman.engine.event.Event;
 import org.asaman.engine.exec.Action;
 import org.asaman.engine.fetch.SourcePackage;
+import org.asaman.engine.process.OperatingSystem;
 
 /// Makes the wheel of one package: evaluates its action, checks what came out and writes it
 /// canonically.
@@ -45,6 +46,9 @@ record WheelMaker(RunParts parts) {
     } finally {
       Path _ = parts.logs.keep(source, attempt.result());
     }
+    if (OperatingSystem.isWindows() && !form.pure()) {
+      throw BuildLogs.nativeCode(source);
+    }
     Action action = parts.attempts.remember(attempt, form.pure());
     Backend.Built plain =
         new Backend.Built(built.fileName(), parts.settings.raw() ? built.wheel() : form.digest());
@@ -78,6 +82,8 @@ record WheelMaker(RunParts parts) {
     String log = parts.logs.text(attempt.result());
     return Stream.of(
             form.remarks().stream(),
+            Stream.of("has machine code, which asaman makes reproducible only on Linux")
+                .filter(_ -> OperatingSystem.current() == OperatingSystem.MACOS),
             NativeSwitch.remark(log, source.config().environment()).stream(),
             attempt.crates().flatMap(NativeSwitch::remark).stream())
         .flatMap(Function.identity())

@@ -14,6 +14,7 @@ import java.util.Set;
 import java.util.stream.Stream;
 import org.asaman.engine.event.Event;
 import org.asaman.engine.event.Listener;
+import org.asaman.engine.process.OperatingSystem;
 import org.asaman.engine.source.SdistListing;
 import org.asaman.engine.source.SourceTree;
 import org.asaman.engine.store.Store;
@@ -55,11 +56,22 @@ public final class Checkout {
       Store store,
       Map<String, String> environment,
       Listener listener) {
+    return read(folder, output, detached, store, environment, listener, OperatingSystem.current());
+  }
+
+  static Checkout read(
+      Path folder,
+      Path output,
+      boolean detached,
+      Store store,
+      Map<String, String> environment,
+      Listener listener,
+      OperatingSystem system) {
     try {
       Path project = folder.toRealPath();
       Optional<Path> top = WorkTree.topOf(project);
       Optional<WorkTree> tree =
-          top.flatMap(found -> repository(found, project, environment, listener));
+          top.flatMap(found -> repository(found, project, environment, listener, system));
       boolean inGit =
           tree.isPresent() || (top.isPresent() && !Files.exists(project.resolve("PKG-INFO")));
       for (Extent extent :
@@ -104,9 +116,13 @@ public final class Checkout {
   }
 
   private static Optional<WorkTree> repository(
-      Path top, Path project, Map<String, String> environment, Listener listener) {
+      Path top,
+      Path project,
+      Map<String, String> environment,
+      Listener listener,
+      OperatingSystem system) {
     try {
-      return Optional.of(WorkTree.at(top, environment)).filter(tree -> tree.owns(project));
+      return Optional.of(WorkTree.at(top, environment, system)).filter(tree -> tree.owns(project));
     } catch (AsamanException e) {
       listener.on(
           new Event.Warning(

@@ -6,6 +6,7 @@ import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -25,19 +26,24 @@ record CheckoutFiles(
   /// these trees.
   List<WorkTree> addTracked(WorkTree tree, boolean detached) throws IOException {
     List<WorkTree> trees = new ArrayList<>(List.of(tree));
-    new GitFolder(tree, into, detached).add();
+    Optional<WindowsCheckout> windows = tree.onWindows();
+    new GitFolder(tree, into, detached).add(windows);
     for (var item : tree.tracked().entrySet()) {
       Path path = tree.top().resolve(item.getKey());
       if (into.isTooLarge() || !isPlainlyInside(path)) {
         continue;
       }
-      if (!item.getValue().isSubmodule() || Files.isSymbolicLink(path)) {
+      if (windows.isPresent()
+          && Files.isRegularFile(path, LinkOption.NOFOLLOW_LINKS)
+          && isReadable(path)) {
+        windows.get().add(item.getKey(), item.getValue(), into);
+      } else if (!item.getValue().isSubmodule() || Files.isSymbolicLink(path)) {
         add(path);
         if (!into.has(path) && Files.isSymbolicLink(path)) {
           into.link(path, Files.readSymbolicLink(path)); // or git would see a change
         }
       } else if (Files.exists(path.resolve(".git"))) {
-        trees.addAll(addTracked(WorkTree.at(path, tree.git().environment()), detached));
+        trees.addAll(addTracked(tree.inner(path), detached));
       } else {
         into.folder(path);
       }

@@ -7,7 +7,6 @@ import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
@@ -26,7 +25,7 @@ record GitFolder(WorkTree tree, Snapshot into, boolean detached) {
   /// As many shared clones in a row as git follows.
   private static final int MOST_ALTERNATES = 5;
 
-  void add() throws IOException {
+  void add(Optional<WindowsCheckout> windows) throws IOException {
     Git git = tree.git();
     into.folder(inside("refs"));
     into.folder(inside("objects"));
@@ -51,9 +50,12 @@ record GitFolder(WorkTree tree, Snapshot into, boolean detached) {
         text(Files.exists(ignores) ? ignores.toRealPath() : ignores)
             + "\n"
             + text(real("info/exclude")));
-    for (String name : List.of("index", "shallow")) {
-      into.file(inside(name), real(name));
+    if (windows.isPresent()) {
+      into.content(inside("index"), windows.get().index(into.store()), false);
+    } else {
+      into.file(inside("index"), real("index"));
     }
+    into.file(inside("shallow"), real("shallow"));
     String shared = git.text("rev-parse", "--shared-index-path");
     if (!shared.isEmpty()) {
       into.file(inside(String.valueOf(Path.of(shared).getFileName())), tree.top().resolve(shared));
@@ -82,8 +84,9 @@ record GitFolder(WorkTree tree, Snapshot into, boolean detached) {
   /// The user's own list. The repository must not name a file of this machine.
   private Path userIgnores() {
     Map<String, String> variables = tree.git().environment();
+    Optional<Path> home = tree.system().home(variables);
     Optional<String> named =
-        variables.containsKey("HOME")
+        home.isPresent()
             ? tree.git().find("config", "--global", "--path", "--get", "core.excludesFile")
             : Optional.empty();
     return named
@@ -91,7 +94,7 @@ record GitFolder(WorkTree tree, Snapshot into, boolean detached) {
         .orElse(
             Path.of(
                 variables.getOrDefault(
-                    "XDG_CONFIG_HOME", variables.getOrDefault("HOME", "") + "/.config"),
+                    "XDG_CONFIG_HOME", home.map(Path::toString).orElse("") + "/.config"),
                 "git/ignore"));
   }
 

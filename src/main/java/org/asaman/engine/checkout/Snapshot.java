@@ -2,10 +2,13 @@ package org.asaman.engine.checkout;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
+import java.util.HashSet;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.asaman.engine.source.SourceTree;
@@ -22,6 +25,7 @@ final class Snapshot {
   private final Store store;
   private final SortedMap<String, SourceTree.Entry> entries = new TreeMap<>();
   private final SortedMap<String, Path> files = new TreeMap<>();
+  private final Set<String> executables = new HashSet<>();
   private long bytes;
 
   Snapshot(Path top, Store store) {
@@ -49,8 +53,25 @@ final class Snapshot {
     }
   }
 
+  /// The same where the file system does not know what is executable.
+  void file(Path place, Path content, boolean executable) throws IOException {
+    file(place, content);
+    if (executable) {
+      executables.add(name(place));
+    }
+  }
+
   void text(Path place, String text) {
     entries.put(name(place), new SourceTree.Entry.File(store.put(text.getBytes(UTF_8)), false));
+  }
+
+  void content(Path place, byte[] content, boolean executable) {
+    bytes += content.length;
+    entries.put(name(place), new SourceTree.Entry.File(store.put(content), executable));
+  }
+
+  Store store() {
+    return store;
   }
 
   void folder(Path place) {
@@ -58,7 +79,16 @@ final class Snapshot {
   }
 
   void link(Path place, Path target) {
-    entries.put(name(place), new SourceTree.Entry.Link(target.toString()));
+    link(place, text(target));
+  }
+
+  void link(Path place, String target) {
+    entries.put(name(place), new SourceTree.Entry.Link(target));
+  }
+
+  /// The target of a link, as git stores it.
+  static String text(Path target) {
+    return target.toString().replace(File.separatorChar, '/');
   }
 
   boolean isTooLarge() {
@@ -71,7 +101,8 @@ final class Snapshot {
       entries.put(
           file.getKey(),
           new SourceTree.Entry.File(
-              store.putFile(file.getValue()), Permissions.isExecutable(file.getValue())));
+              store.putFile(file.getValue()),
+              executables.contains(file.getKey()) || Permissions.isExecutable(file.getValue())));
     }
     return new SourceTree(entries);
   }

@@ -1,6 +1,5 @@
 package org.asaman.engine.checkout;
 
-import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.io.ByteArrayInputStream;
@@ -21,6 +20,7 @@ import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.asaman.engine.git.BlobId;
 import org.asaman.engine.git.Git;
+import org.asaman.engine.process.OperatingSystem;
 import org.asaman.engine.store.Permissions;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.requirements.PortablePath;
@@ -30,7 +30,11 @@ import org.asaman.formats.requirements.PortablePath;
 /// @param tracked what git's index lists
 /// @param committed what the checked-out commit holds
 record WorkTree(
-    Git git, Optional<String> head, Map<String, Item> tracked, Map<String, Item> committed) {
+    Git git,
+    Optional<String> head,
+    Map<String, Item> tracked,
+    Map<String, Item> committed,
+    OperatingSystem system) {
   /// A file, link or submodule, with git's mode and object name.
   record Item(String mode, String id) {
     boolean isSubmodule() {
@@ -45,7 +49,7 @@ record WorkTree(
         .findFirst();
   }
 
-  static WorkTree at(Path top, Map<String, String> environment) {
+  static WorkTree at(Path top, Map<String, String> environment, OperatingSystem system) {
     Git git = new Git(top, environment, Duration.ofMinutes(2), 256L << 20);
     if (!git.text("rev-parse", "--show-cdup").isEmpty()) {
       throw AsamanException.badFile(top.resolve(".git"), "is not a repository", "");
@@ -55,7 +59,8 @@ record WorkTree(
         git,
         head,
         items(git.text("ls-files", "--stage", "-z"), 1),
-        items(head.map(commit -> git.text("ls-tree", "-r", "-z", commit)).orElse(""), 2));
+        items(head.map(commit -> git.text("ls-tree", "-r", "-z", commit)).orElse(""), 2),
+        system);
   }
 
   private static Map<String, Item> items(String listing, int idColumn) {
@@ -70,6 +75,17 @@ record WorkTree(
     return items;
   }
 
+  /// The work tree of a submodule.
+  WorkTree inner(Path folder) {
+    return at(folder, git.environment(), system);
+  }
+
+  Optional<WindowsCheckout> onWindows() {
+    return system == OperatingSystem.WINDOWS
+        ? Optional.of(WindowsCheckout.of(this))
+        : Optional.empty();
+  }
+
   Path top() {
     return git.folder();
   }
@@ -82,7 +98,7 @@ record WorkTree(
     }
     String prefix = PortablePath.between(top(), folder) + "/";
     return tracked.keySet().stream().anyMatch(path -> path.startsWith(prefix))
-        || (!top().equals(Path.of(git.environment().getOrDefault("HOME", "")))
+        || (!system.home(git.environment()).equals(Optional.of(top()))
             && !git.text("ls-files", "--others", "--exclude-standard", "--", ":(literal)" + prefix)
                 .isEmpty());
   }
@@ -101,40 +117,46 @@ record WorkTree(
     SortedSet<String> paths = new TreeSet<>(tracked.keySet());
     paths.addAll(committed.keySet());
     List<String> changed = new ArrayList<>();
+    Optional<WindowsCheckout> windows = onWindows();
     for (String path : paths) {
       Item item = committed.get(path);
-      if (item == null || !tracked.containsKey(path) || !isAsCommitted(path, item)) {
+      if (item == null || !tracked.containsKey(path) || !isAsCommitted(path, item, windows)) {
         changed.add(path);
       }
     }
     return changed;
   }
 
-  private boolean isAsCommitted(String path, Item item) throws IOException {
+  private boolean isAsCommitted(String path, Item item, Optional<WindowsCheckout> windows)
+      throws IOException {
     Path file = top().resolve(path);
     if (item.isSubmodule()) {
       return Files.exists(file.resolve(".git"))
-          && at(file, git.environment()).head().equals(Optional.of(item.id()));
+          && inner(file).head().equals(Optional.of(item.id()));
     }
     if (Files.isSymbolicLink(file)) {
-      return holds(item, Files.readSymbolicLink(file).toString().getBytes(UTF_8));
+      return holds(item, Snapshot.text(Files.readSymbolicLink(file)).getBytes(UTF_8));
     }
-    if (!Files.isRegularFile(file)
-        || !item.mode().equals(Permissions.isExecutable(file) ? "100755" : "100644")) {
+    String mode =
+        windows.isPresent()
+            ? Objects.requireNonNull(tracked.get(path)).mode()
+            : Files.isRegularFile(file) && Permissions.isExecutable(file) ? "100755" : "100644";
+    if (!Files.isRegularFile(file) || !item.mode().equals(mode)) {
       return false;
+    }
+    if (windows.isPresent() && windows.get().holds(path, item)) {
+      return true;
     }
     long size = Files.size(file);
     try (InputStream content = Files.newInputStream(file)) {
       return BlobId.names(item.id(), size, content)
           || (size < 16 << 20
               && git.text("check-attr", "eol", "--", path).endsWith(": crlf")
-              && holds(
-                  item,
-                  Files.readString(file, ISO_8859_1).replace("\r\n", "\n").getBytes(ISO_8859_1)));
+              && holds(item, WindowsCheckout.withLineFeeds(file)));
     }
   }
 
-  private static boolean holds(Item item, byte[] content) throws IOException {
+  static boolean holds(Item item, byte[] content) throws IOException {
     return BlobId.names(item.id(), content.length, new ByteArrayInputStream(content));
   }
 }

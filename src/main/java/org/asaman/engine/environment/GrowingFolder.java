@@ -28,6 +28,7 @@ final class GrowingFolder {
 
   /// Makes the folders above a file, and returns its path.
   Path place(String file) throws IOException {
+    NewFolder.requireName(file);
     folder(file.substring(0, Math.max(0, file.lastIndexOf('/'))));
     return path().resolve(file);
   }

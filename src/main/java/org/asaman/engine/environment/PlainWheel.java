@@ -13,6 +13,7 @@ import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.asaman.engine.index.SdistFinder;
+import org.asaman.engine.process.OperatingSystem;
 import org.asaman.engine.python.Interpreter;
 import org.asaman.engine.store.Store;
 import org.asaman.formats.archive.ZipMember;
@@ -82,7 +83,10 @@ record PlainWheel(Store store, Interpreter interpreter) {
         inScripts = line.matches("\\[\\s*(console|gui)_scripts\\s*].*");
       } else if (inScripts && !line.isEmpty()) {
         Matcher command = COMMAND.matcher(line);
-        if (!command.matches() || commands.containsKey("bin/" + command.group(1))) {
+        // On Windows a command is a program that only uv can make.
+        if (OperatingSystem.isWindows()
+            || !command.matches()
+            || commands.containsKey("bin/" + command.group(1))) {
           return Optional.empty();
         }
         commands.put("bin/" + command.group(1), store.put(script(command)));

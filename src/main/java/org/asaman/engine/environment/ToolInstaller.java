@@ -11,8 +11,10 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.asaman.engine.index.Once;
 import org.asaman.engine.process.ChildProcess;
+import org.asaman.engine.process.OperatingSystem;
 import org.asaman.engine.process.Site;
 import org.asaman.engine.python.Interpreter;
 import org.asaman.engine.store.NewFolder;
@@ -21,6 +23,7 @@ import org.asaman.engine.store.Store;
 import org.asaman.formats.archive.Limits;
 import org.asaman.formats.archive.ZipArchive;
 import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.Problem;
 
 /// Finds out which files an environment has. Each wheel is read once, and uv installs only the
 /// unusual ones.
@@ -106,12 +109,10 @@ final class ToolInstaller {
   /// anything that names the folder it lies in or the time.
   private void writeEmpty(NewFolder made) throws IOException {
     made.folder(interpreter.sitePackages());
-    Files.createSymbolicLink(made.place("bin/python"), interpreter.binary());
-    for (String name : List.of("bin/python3", "bin/python" + interpreter.minorVersion())) {
-      Files.createSymbolicLink(made.place(name), Path.of("python"));
-    }
-    if (interpreter.markers().getOrDefault("platform_machine", "").endsWith("64")) {
-      Files.createSymbolicLink(made.place("lib64"), Path.of("lib"));
+    if (OperatingSystem.isWindows()) {
+      Files.copy(launcher(), made.place(OperatingSystem.WINDOWS.script("python")));
+    } else {
+      link(made);
     }
     String configuration =
         """
@@ -126,6 +127,31 @@ final class ToolInstaller {
                 interpreter.markers().get("platform_python_implementation"),
                 interpreter.version());
     Permissions.readable(Files.writeString(made.place("pyvenv.cfg"), configuration));
+  }
+
+  private void link(NewFolder made) throws IOException {
+    Files.createSymbolicLink(made.place("bin/python"), interpreter.binary());
+    for (String name : List.of("bin/python3", "bin/python" + interpreter.minorVersion())) {
+      Files.createSymbolicLink(made.place(name), Path.of("python"));
+    }
+    if (interpreter.markers().getOrDefault("platform_machine", "").endsWith("64")) {
+      Files.createSymbolicLink(made.place("lib64"), Path.of("lib"));
+    }
+  }
+
+  /// The program that stands for the interpreter in a virtual environment on Windows.
+  private Path launcher() {
+    boolean freeThreaded = "1".equals(interpreter.variables().get("Py_GIL_DISABLED"));
+    return Stream.of(freeThreaded ? "venvlaunchert.exe" : "venvlauncher.exe", "python.exe")
+        .map(interpreter.basePrefix().resolve("Lib/venv/scripts/nt")::resolve)
+        .filter(Files::isRegularFile)
+        .findFirst()
+        .orElseThrow(() ->
+            new AsamanException(
+                new Problem.BadInterpreter(
+                    interpreter.executable().toString(),
+                    "cannot make a virtual environment",
+                    "pass a complete CPython with --python")));
   }
 
   private void installWheels(String subject, List<ToolWheel> wheels, Path folder)

@@ -5,6 +5,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
@@ -42,7 +43,7 @@ record UvEnvironment(IndexConfiguration configuration, Map<String, String> calle
     variables.put(
         "UV_HTTP_RETRIES", Integer.toString(Math.min(MOST_RETRIES, configuration.retries())));
     indexes(variables);
-    certificates(variables);
+    certificates(variables, configuration.trust().file(caller, home));
     proxies(variables);
     return variables;
   }
@@ -75,13 +76,9 @@ record UvEnvironment(IndexConfiguration configuration, Map<String, String> calle
     }
   }
 
-  private void certificates(SortedMap<String, String> variables) {
-    configuration
-        .trust()
-        .file(caller)
-        .ifPresent(path ->
-            variables.put(
-                Files.isDirectory(path) ? "SSL_CERT_DIR" : "SSL_CERT_FILE", path.toString()));
+  private void certificates(SortedMap<String, String> variables, Optional<Path> authorities) {
+    authorities.ifPresent(path ->
+        variables.put(Files.isDirectory(path) ? "SSL_CERT_DIR" : "SSL_CERT_FILE", path.toString()));
     configuration.clientCert().ifPresent(path -> variables.put("SSL_CLIENT_CERT", path.toString()));
   }
 
@@ -103,7 +100,7 @@ record UvEnvironment(IndexConfiguration configuration, Map<String, String> calle
 
   SortedMap<String, String> network() {
     SortedMap<String, String> variables = new TreeMap<>();
-    certificates(variables);
+    certificates(variables, configuration.trust().file(caller));
     proxies(variables);
     return variables;
   }

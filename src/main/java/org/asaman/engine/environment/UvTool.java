@@ -18,6 +18,7 @@ import org.asaman.engine.index.IndexConfiguration;
 import org.asaman.engine.index.IndexRelay;
 import org.asaman.engine.index.PackageIndex;
 import org.asaman.engine.process.ChildProcess;
+import org.asaman.engine.process.OperatingSystem;
 import org.asaman.engine.process.Site;
 import org.asaman.engine.process.Site.Shown;
 import org.asaman.engine.python.LibraryPath;
@@ -146,7 +147,8 @@ public record UvTool(
     Path home = store.temporaryFolder("uv");
     List<String> arguments =
         new ArrayList<>(List.of(site.inside(binary).toString(), "pip", "install"));
-    String python = site.inside(environment).resolve("bin/python").toString();
+    String python =
+        site.inside(environment).resolve(OperatingSystem.current().script("python")).toString();
     arguments.addAll(List.of("--python", python, "--no-deps", "--no-cache"));
     arguments.addAll(List.of("--no-index", "--offline", "--no-progress", "--color", "never"));
     names.forEach(name -> arguments.add(site.inside(wheels).resolve(name).toString()));

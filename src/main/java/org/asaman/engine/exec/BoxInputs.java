@@ -19,24 +19,19 @@ final class BoxInputs {
 
   private final Store store;
   private final Map<Digest, InputFolder> offered;
-  private final boolean unpacks;
+
   private final Path scratch;
 
-  /// @param unpacks whether there is a sandbox to unpack archives in
-  BoxInputs(Store store, Map<Digest, InputFolder> offered, boolean unpacks, Path scratch) {
+  BoxInputs(Store store, Map<Digest, InputFolder> offered, Path scratch) {
     this.store = store;
     this.offered = offered;
-    this.unpacks = unpacks;
+
     this.scratch = scratch;
   }
 
   /// Adds what the working directory at `path` holds.
-  void add(Digest inputRoot, String path) throws IOException {
-    Folders folders = new Folders(store);
-    if (!(folders.at(inputRoot, path).orElse(null) instanceof Node.Folder(Digest inputs))) {
-      throw new IOException("no folder " + path + " in the input root");
-    }
-    for (var input : folders.read(inputs).entrySet()) {
+  void add(Digest inputs, String path) throws IOException {
+    for (var input : new Folders(store).read(inputs).entrySet()) {
       String target = "/" + path + "/" + input.getKey();
       switch (input.getValue()) {
         case Node.File(Digest content, boolean _) ->
@@ -54,9 +49,9 @@ final class BoxInputs {
         binds.add(new Bind(folder, target));
         mounts.forEach((below, source) -> binds.add(new Bind(source, target + "/" + below)));
       }
-      case InputFolder.Packed(Digest tar) when unpacks ->
+      case InputFolder.Packed(Digest tar) ->
           archives.add(new Bind(store.path(tar), Box.ARCHIVES + name));
-      case null, default -> {
+      case null -> {
         input.ifPresent(InputFolder::storeFiles);
         new Folders(store).write(directory, scratch.resolve(name));
         binds.add(new Bind(scratch.resolve(name), target));

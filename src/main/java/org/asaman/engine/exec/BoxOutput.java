@@ -43,9 +43,19 @@ final class BoxOutput {
   ///
   /// @param folder the box's output folder, to name its files by
   BoxOutput(Process process, String folder, BoxLimits limits, Store store) {
+    this(process, process.getErrorStream(), process.getInputStream(), folder, limits, store);
+  }
+
+  BoxOutput(
+      Process process,
+      InputStream printed,
+      InputStream archive,
+      String folder,
+      BoxLimits limits,
+      Store store) {
     this.store = store;
-    this.logged = new Metered(process.getErrorStream(), limits.log());
-    this.archived = new Metered(process.getInputStream(), limits.output());
+    this.logged = new Metered(printed, limits.log());
+    this.archived = new Metered(archive, limits.output());
     this.log = ChildProcess.beside(() -> readLog(process));
     this.outputs =
         ChildProcess.beside(() -> {

@@ -1,5 +1,6 @@
 package org.asaman.engine.exec;
 
+import java.io.File;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -12,32 +13,51 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.nio.file.attribute.PosixFileAttributes;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.ThreadLocalRandom;
-import org.asaman.engine.exec.Box.Bind;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.asaman.engine.exec.ActionResult.OutputFile;
+import org.asaman.engine.process.OperatingSystem;
+import org.asaman.engine.process.SearchPath;
 import org.asaman.engine.store.Deletion;
 import org.asaman.engine.store.FileLocks;
 import org.asaman.engine.store.Permissions;
+import org.asaman.engine.store.Store;
 import org.asaman.formats.problem.AsamanException;
 
 /// The fixed build path on the host itself, for a build without a sandbox: private, under a lock,
 /// gone afterwards.
 ///
-/// What a sandbox would bind is copied.
-record HostBox(Box box, Path folder, Semaphore turn, FileChannel lock) implements AutoCloseable {
+/// On Windows it lies in the user's own temporary folder: anyone may write to `C:\tmp`.
+record HostBox(String place, Path folder, Semaphore turn, FileChannel lock)
+    implements AutoCloseable {
   /// File locks hold between processes; builds of this one wait for each other here.
   private static final ConcurrentHashMap<Path, Semaphore> TURNS = new ConcurrentHashMap<>();
 
-  /// Waits for the lock of the box's working directory, then makes it.
-  static HostBox enter(Box box) throws IOException, InterruptedException {
-    Path folder = Path.of(box.workingDirectory());
+  /// Waits for the lock of a working directory, then makes it.
+  ///
+  /// @param place its absolute path, as the action names it
+  static HostBox enter(String place) throws IOException, InterruptedException {
+    Path folder =
+        OperatingSystem.isWindows()
+            ? Path.of(System.getProperty("java.io.tmpdir"))
+                .toRealPath()
+                .resolve(place.replaceFirst("^/(tmp/)?", ""))
+            : Path.of(place);
     Semaphore turn = TURNS.computeIfAbsent(folder, _ -> new Semaphore(1));
     turn.acquire();
     HostBox entered;
     try {
-      entered = new HostBox(box, folder, turn, lock(folder));
+      entered = new HostBox(place, folder, turn, lock(folder));
     } catch (IOException | InterruptedException | RuntimeException e) {
       turn.release();
       throw e;
@@ -45,12 +65,8 @@ record HostBox(Box box, Path folder, Semaphore turn, FileChannel lock) implement
     try {
       Deletion.of(folder); // what a killed run left
       Files.createDirectory(folder);
-      for (Bind bind : box.binds()) {
-        Files.deleteIfExists(Path.of(bind.target())); // the empty folder under a mount
-        copy(bind.source(), Path.of(bind.target()));
-      }
       return entered;
-    } catch (IOException | InterruptedException e) {
+    } catch (IOException e) {
       entered.close();
       throw e;
     }
@@ -106,10 +122,52 @@ record HostBox(Box box, Path folder, Semaphore turn, FileChannel lock) implement
     return parent(folder).resolve(folder.getFileName() + ".lock");
   }
 
-  ProcessBuilder processBuilder() {
-    ProcessBuilder builder = LocalExecutor.processBuilder(box.words());
-    builder.environment().put("COPYFILE_DISABLE", "1"); // macOS's tar would add files of its own
-    return builder.directory(folder.toFile());
+  /// The process of a command, whose output and errors are one stream.
+  ProcessBuilder processBuilder(List<String> arguments, Map<String, String> environment) {
+    Map<String, String> variables = new HashMap<>();
+    environment.forEach((name, value) -> variables.put(name, moved(value)));
+    List<String> command = new ArrayList<>(arguments.stream().map(this::moved).toList());
+    if (!command.getFirst().matches("(?s).*[/\\\\].*")) {
+      SearchPath.of(variables)
+          .find(command.getFirst())
+          .ifPresent(program -> command.set(0, program.toString()));
+    }
+    return OperatingSystem.current()
+        .process(command, variables)
+        .directory(folder.toFile())
+        .redirectErrorStream(true);
+  }
+
+  /// The text with the real folder in place of the action's.
+  private String moved(String text) {
+    return Pattern.compile(Pattern.quote(place) + "([\\w./-]*)")
+        .matcher(text)
+        .replaceAll(path ->
+            Matcher.quoteReplacement(folder + path.group(1).replace('/', File.separatorChar)));
+  }
+
+  /// Stores the regular files that lie directly in the output folder, unless they are too large.
+  Optional<List<OutputFile>> outputs(String output, long mostBytes, Store store)
+      throws IOException {
+    List<Path> files;
+    try (Stream<Path> all = Files.list(folder.resolve(output))) {
+      files =
+          all.filter(file -> Files.isRegularFile(file, LinkOption.NOFOLLOW_LINKS))
+              .sorted()
+              .toList();
+    }
+    if (files.stream().mapToLong(file -> file.toFile().length()).sum() > mostBytes) {
+      return Optional.empty();
+    }
+    List<OutputFile> outputs = new ArrayList<>();
+    for (Path file : files) {
+      outputs.add(
+          new OutputFile(
+              output + "/" + file.getFileName(),
+              store.putFile(file),
+              Permissions.isExecutable(file)));
+    }
+    return Optional.of(outputs);
   }
 
   @Override
@@ -135,6 +193,9 @@ record HostBox(Box box, Path folder, Semaphore turn, FileChannel lock) implement
   }
 
   private static void requirePrivate(Path parent) throws IOException {
+    if (OperatingSystem.isWindows()) {
+      return;
+    }
     PosixFileAttributes there =
         Files.readAttributes(parent, PosixFileAttributes.class, LinkOption.NOFOLLOW_LINKS);
     if (!Permissions.isPrivate(there)) {
@@ -142,17 +203,6 @@ record HostBox(Box box, Path folder, Semaphore turn, FileChannel lock) implement
           parent,
           "is another user's or open to others (owner " + there.owner().getName() + ")",
           "build in a sandbox: leave out --sandbox none");
-    }
-  }
-
-  private static void copy(Path source, Path target) throws IOException, InterruptedException {
-    Process process =
-        new ProcessBuilder("cp", "-R", "-P", "--", source.toString(), target.toString())
-            .redirectErrorStream(true)
-            .redirectOutput(ProcessBuilder.Redirect.DISCARD)
-            .start();
-    if (process.waitFor() != 0) {
-      throw new IOException(source + " cannot be copied: exit code " + process.exitValue());
     }
   }
 }

@@ -2,6 +2,8 @@ package org.asaman.engine.exec;
 
 import build.bazel.remote.execution.v2.Reapi;
 import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -14,7 +16,9 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.asaman.engine.exec.ActionResult.OutputFile;
+import org.asaman.engine.exec.Directory.Node;
 import org.asaman.engine.process.ChildProcess;
+import org.asaman.engine.process.OperatingSystem;
 import org.asaman.engine.store.Permissions;
 import org.asaman.engine.store.Store;
 import org.asaman.formats.digest.Digest;
@@ -118,10 +122,31 @@ public final class LocalExecutor implements Executor {
       rust.ifPresent(
           root -> environment.merge("PATH", root + "/bin", (own, bin) -> own + ":" + bin));
       String place = command.getWorkingDirectory();
+      String output = command.getOutputPaths(0);
+      if (!(new Folders(store).at(action.inputRoot(), place).orElse(null)
+          instanceof Node.Folder(Digest files))) {
+        throw new IOException("no folder " + place + " in the input root");
+      }
+      if (sandbox.isEmpty()) {
+        try (HostBox host = HostBox.enter("/" + place)) {
+          new HostInputs(store, host.folder(), OperatingSystem.current()).write(files, offered);
+          Files.createDirectories(host.folder().resolve(output));
+          Process process = host.processBuilder(command.getArgumentsList(), environment).start();
+          BoxOutput sent =
+              new BoxOutput(
+                  process,
+                  process.getInputStream(),
+                  InputStream.nullInputStream(),
+                  output,
+                  limits,
+                  store);
+          return run(
+              process, sent, input, action, () -> host.outputs(output, limits.output(), store));
+        }
+      }
       BoxInputs inputs =
-          new BoxInputs(
-              store, offered, sandbox.isPresent(), Permissions.folder(folder.resolve("inputs")));
-      inputs.add(action.inputRoot(), place);
+          new BoxInputs(store, offered, Permissions.folder(folder.resolve("inputs")));
+      inputs.add(files, place);
       Box box =
           new Box(
               "/" + place,
@@ -129,16 +154,13 @@ public final class LocalExecutor implements Executor {
               inputs.binds,
               environment,
               command.getArgumentsList(),
-              command.getOutputPaths(0),
+              output,
               action.conditions());
-      if (sandbox.isEmpty()) {
-        try (HostBox hostBox = HostBox.enter(box)) {
-          return run(hostBox.processBuilder(), box, input, action);
-        }
-      }
       List<String> line = sandbox.get().commandLine(box, folder);
       boolean other = action.conditions().properties().containsKey(Conditions.CALLER);
-      return run(other ? otherCaller(line) : processBuilder(line), box, input, action);
+      Process process = (other ? otherCaller(line) : processBuilder(line)).start();
+      BoxOutput sent = new BoxOutput(process, output, limits, store);
+      return run(process, sent, input, action, () -> Optional.of(sent.outputs()));
     } catch (IOException e) {
       throw AsamanException.badFile(folder, "the build cannot be run", e, "");
     } finally {
@@ -166,17 +188,26 @@ public final class LocalExecutor implements Executor {
     return builder.directory(Path.of("/usr").toFile());
   }
 
-  private ActionResult run(ProcessBuilder builder, Box box, String input, Action action)
+  /// Empty if they are too large.
+  private interface Outputs {
+    Optional<List<OutputFile>> read() throws IOException, InterruptedException;
+  }
+
+  private ActionResult run(
+      Process process, BoxOutput sent, String input, Action action, Outputs made)
       throws IOException, InterruptedException {
     long began = System.nanoTime();
-    Process process = builder.start();
     ChildProcess.feed(process, input);
-    BoxOutput sent = new BoxOutput(process, box.output(), limits, store);
     int exitCode = await(process, sent, action.timeout());
     long seconds = TimeUnit.NANOSECONDS.toSeconds(System.nanoTime() - began);
-    List<OutputFile> outputs = exitCode == 0 ? sent.outputs() : List.of();
+    Optional<List<OutputFile>> outputs = exitCode == 0 ? made.read() : Optional.of(List.of());
     String form = sandbox.map(one -> one.sandbox().form()).orElse("none");
-    return new ActionResult(outputs, exitCode, sent.log(), form, seconds);
+    return new ActionResult(
+        outputs.orElse(List.of()),
+        outputs.isPresent() ? exitCode : TOO_MUCH_OUTPUT,
+        sent.log(),
+        form,
+        seconds);
   }
 
   private int await(Process process, BoxOutput sent, Duration timeout) throws InterruptedException {

@@ -12,6 +12,7 @@ import java.util.Optional;
 import java.util.concurrent.TimeoutException;
 import java.util.stream.Stream;
 import org.asaman.engine.process.ChildProcess;
+import org.asaman.engine.process.OperatingSystem;
 import org.asaman.engine.process.SearchPath;
 import org.asaman.engine.store.HostFiles;
 
@@ -92,6 +93,9 @@ public record Toolchains(Optional<Path> rust, String fingerprint) {
   ///
   /// @param files may know what the tools answered before
   public static Toolchains find(Map<String, String> environment, HostFiles files) {
+    if (OperatingSystem.isWindows()) {
+      return NONE; // nothing is compiled there
+    }
     Optional<Path> rustc = SearchPath.of(environment).find("rustc");
     String home = environment.getOrDefault("HOME", "/");
     Path rustup = Path.of(environment.getOrDefault("RUSTUP_HOME", home + "/.rustup"));

@@ -68,11 +68,13 @@ public record Git(
           "remote-https",
           "rev-parse",
           "symbolic-ref",
+          "update-index",
           "update-ref");
 
   private static final List<String> SETTINGS =
       List.of(
           "core.fsmonitor=false",
+          "core.longpaths=true",
           "gc.auto=0",
           "maintenance.auto=false",
           "protocol.ext.allow=never",

@@ -9,12 +9,14 @@ import java.nio.file.InvalidPathException;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
 import org.asaman.engine.git.CommitTree.Entry;
 import org.asaman.engine.git.CommitTree.Mode;
+import org.asaman.engine.process.OperatingSystem;
+import org.asaman.engine.store.NewFolder;
+import org.asaman.engine.store.Permissions;
 import org.asaman.formats.problem.AsamanException;
 
 /// Writes a commit's files exactly as they are stored: no attribute or filter applies.
@@ -66,6 +68,7 @@ final class TreeExport {
   }
 
   private void write(Entry entry) throws IOException {
+    NewFolder.requireName(entry.path());
     Path file = target;
     for (Path name : target.getFileSystem().getPath(entry.path())) {
       // Where case is ignored, a link could already have the name of this folder.
@@ -75,7 +78,8 @@ final class TreeExport {
       file = file.resolve(name);
     }
     written += BLOCK;
-    if (entry.mode() == Mode.LINK) {
+    // On Windows a link becomes a file with its target, as in git's own checkouts.
+    if (entry.mode() == Mode.LINK && !OperatingSystem.isWindows()) {
       byte[] link =
           tree.content(entry, Math.clamp(mostBytes - written, 0, BLOCK))
               .orElseThrow(() -> tooLarge(entry));
@@ -88,10 +92,7 @@ final class TreeExport {
       }
     }
     written += Files.size(file);
-    Files.setPosixFilePermissions(
-        file,
-        PosixFilePermissions.fromString(
-            entry.mode() == Mode.EXECUTABLE ? "rwxr-xr-x" : "rw-r--r--"));
+    Permissions.set(file, entry.mode() == Mode.EXECUTABLE ? "rwxr-xr-x" : "rw-r--r--");
   }
 
   private AsamanException tooLarge(Entry entry) {

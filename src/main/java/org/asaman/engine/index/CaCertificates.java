@@ -1,20 +1,22 @@
 package org.asaman.engine.index;
 
-import java.io.IOException;
 import java.nio.file.FileSystem;
 import java.nio.file.FileSystems;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.security.GeneralSecurityException;
-import java.security.KeyStore;
+import java.security.cert.Certificate;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Supplier;
 import javax.net.ssl.X509ExtendedTrustManager;
+import org.asaman.engine.process.OperatingSystem;
 import org.asaman.formats.problem.AsamanException;
 
 /// The authorities that servers are checked against: those that pip is configured to use, else
-/// those that the environment names, else the system's, else those that pip brings along.
+/// those that the environment names, else the system's, else those that pip brings along. Windows
+/// gets most of its authorities only when it first needs them, so there pip's always count too.
 ///
 /// The Java platform's own are never used: a run-time image has none.
 public record CaCertificates(Optional<Path> cert, Optional<Path> bundled) {
@@ -33,21 +35,36 @@ public record CaCertificates(Optional<Path> cert, Optional<Path> bundled) {
           "/etc/pki/ca-trust/extracted/pem/tls-ca-bundle.pem",
           "/etc/ssl/cert.pem");
 
-  /// Where Windows and macOS keep them, by the names that the Java platform has for that.
-  private static final List<String> STORES = List.of("Windows-ROOT", "KeychainStore-ROOT");
-
   /// The file (or folder) that holds them, for programs that want one; empty if there is none.
   public Optional<Path> file(Map<String, String> environment) {
-    return named(environment, FileSystems.getDefault()).or(this::ofPip);
+    return named(environment, FileSystems.getDefault()).or(() -> usual(FileSystems.getDefault()));
+  }
+
+  /// The same with those that the system keeps outside of files.
+  ///
+  /// @param scratch a folder for a file with all of them
+  public Optional<Path> file(Map<String, String> environment, Path scratch) {
+    if (OperatingSystem.current() == OperatingSystem.LINUX
+        || named(environment, FileSystems.getDefault()).isPresent()) {
+      return file(environment);
+    }
+    Certificate[] all = checker(environment, FileSystems.getDefault()).getAcceptedIssuers();
+    return all.length == 0
+        ? Optional.empty()
+        : Optional.of(Certificates.write(List.of(all), scratch.resolve("authorities.pem")));
   }
 
   /// What checks servers; without any authority it refuses them all.
   X509ExtendedTrustManager checker(Map<String, String> environment, FileSystem files) {
-    return Certificates.checker(
-        named(environment, files)
-            .map(Certificates::store)
-            .or(CaCertificates::ofSystem)
-            .or(() -> ofPip().map(Certificates::store)));
+    return checker(environment, files, SystemCertificates::all);
+  }
+
+  X509ExtendedTrustManager checker(
+      Map<String, String> environment, FileSystem files, Supplier<List<Certificate>> ofSystem) {
+    Optional<Path> named = named(environment, files);
+    List<Certificate> all = new ArrayList<>(named.isPresent() ? List.of() : ofSystem.get());
+    named.or(() -> usual(files)).map(Certificates::of).ifPresent(all::addAll);
+    return Certificates.checker(all);
   }
 
   private Optional<Path> named(Map<String, String> environment, FileSystem files) {
@@ -65,26 +82,16 @@ public record CaCertificates(Optional<Path> cert, Optional<Path> bundled) {
         return Optional.of(path);
       }
     }
-    // On Windows anyone may make such folders.
-    return files.getSeparator().equals("/")
-        ? SYSTEM.stream().map(files::getPath).filter(Files::isReadable).findFirst()
-        : Optional.empty();
-  }
-
-  private Optional<Path> ofPip() {
-    return bundled.filter(Files::isReadable);
-  }
-
-  private static Optional<KeyStore> ofSystem() {
-    for (String type : STORES) {
-      try {
-        KeyStore store = KeyStore.getInstance(type);
-        store.load(null, null);
-        return Optional.of(store);
-      } catch (GeneralSecurityException | IOException _) {
-        // Not that system, or none that tells.
-      }
-    }
     return Optional.empty();
+  }
+
+  private Optional<Path> usual(FileSystem files) {
+    // On Windows anyone may make such folders.
+    return SYSTEM.stream()
+        .filter(_ -> files.getSeparator().equals("/"))
+        .map(files::getPath)
+        .filter(Files::isReadable)
+        .findFirst()
+        .or(() -> bundled.filter(Files::isReadable));
   }
 }

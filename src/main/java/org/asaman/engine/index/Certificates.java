@@ -14,11 +14,11 @@ import java.security.cert.Certificate;
 import java.security.cert.CertificateFactory;
 import java.security.spec.InvalidKeySpecException;
 import java.security.spec.PKCS8EncodedKeySpec;
+import java.util.ArrayList;
 import java.util.Base64;
 import java.util.Collection;
 import java.util.HexFormat;
 import java.util.List;
-import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -38,28 +38,41 @@ final class Certificates {
 
   private Certificates() {}
 
-  /// Checks servers against the certificates of a store, if there is one.
-  static X509ExtendedTrustManager checker(Optional<KeyStore> authorities) {
+  /// Checks servers against these authorities.
+  static X509ExtendedTrustManager checker(List<Certificate> authorities) {
     try {
+      KeyStore store = emptyStore();
+      for (Certificate certificate : authorities) {
+        store.setCertificateEntry("authority-" + store.size(), certificate);
+      }
       TrustManagerFactory factory =
           TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
-      factory.init(authorities.isPresent() ? authorities.get() : emptyStore());
+      factory.init(store);
       return (X509ExtendedTrustManager) factory.getTrustManagers()[0];
     } catch (GeneralSecurityException | IOException e) {
       throw new IllegalStateException("every Java platform takes a store of certificates", e);
     }
   }
 
-  static KeyStore store(Path fileOrFolder) {
-    return read(
-        fileOrFolder,
-        () -> {
-          KeyStore store = emptyStore();
-          for (Certificate certificate : certificates(fileOrFolder)) {
-            store.setCertificateEntry("authority-" + store.size(), certificate);
-          }
-          return store;
-        });
+  static List<Certificate> of(Path fileOrFolder) {
+    return read(fileOrFolder, () -> List.copyOf(certificates(fileOrFolder)));
+  }
+
+  static Path write(List<Certificate> certificates, Path file) {
+    try {
+      List<String> lines = new ArrayList<>();
+      for (Certificate certificate : certificates) {
+        lines.add("-----BEGIN CERTIFICATE-----");
+        lines.add(
+            Base64.getMimeEncoder(64, new byte[] {'\n'}).encodeToString(certificate.getEncoded()));
+        lines.add("-----END CERTIFICATE-----");
+      }
+      return Files.write(file, lines);
+    } catch (IOException e) {
+      throw AsamanException.badFile(file, "cannot be written", e, "");
+    } catch (GeneralSecurityException e) {
+      throw new IllegalStateException("a certificate that was read can be written", e);
+    }
   }
 
   /// The client's certificate chain and its unencrypted private key, from one file.

@@ -15,6 +15,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.asaman.engine.process.OperatingSystem;
 
 /// The user's netrc file: a login per machine. A file that cannot be read counts as none, as with
 /// pip.
@@ -34,7 +35,7 @@ final class Netrc {
   /// The file that NETRC names, else `.netrc` or `_netrc` in HOME.
   static Netrc of(Map<String, String> environment) {
     String named = environment.getOrDefault("NETRC", "");
-    String home = environment.getOrDefault("HOME", "");
+    String home = OperatingSystem.current().home(environment).map(Path::toString).orElse("");
     Stream<Path> paths =
         !named.isEmpty()
             ? Stream.of(Path.of(named))

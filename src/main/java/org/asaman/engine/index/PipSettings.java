@@ -136,7 +136,7 @@ final class PipSettings {
               .toList();
       case MACOS -> List.of(Path.of("/Library/Application Support/pip"));
       case WINDOWS ->
-          variable("ProgramData").map(folder -> Path.of(folder, "pip")).stream().toList();
+          variable("PROGRAMDATA").map(folder -> Path.of(folder, "pip")).stream().toList();
     };
   }
 
@@ -160,8 +160,9 @@ final class PipSettings {
   }
 
   private Path home() {
-    String name = OperatingSystem.current() == OperatingSystem.WINDOWS ? "USERPROFILE" : "HOME";
-    return Path.of(variable(name).orElseGet(() -> System.getProperty("user.home")));
+    return OperatingSystem.current()
+        .home(environment)
+        .orElseGet(() -> Path.of(System.getProperty("user.home")));
   }
 
   private Optional<String> variable(String name) {

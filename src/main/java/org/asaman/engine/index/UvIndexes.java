@@ -11,6 +11,7 @@ import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.asaman.engine.index.IndexSource.Role;
+import org.asaman.engine.process.OperatingSystem;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.toml.Table;
 
@@ -125,7 +126,10 @@ record UvIndexes(ToolSettings settings, boolean pip, Optional<Table> script) {
         .configHome()
         .flatMap(home -> ToolSettings.file(home.resolve("uv/uv.toml")))
         .ifPresent(files::add);
-    Stream.of((settings.variable("XDG_CONFIG_DIRS").orElse("/etc/xdg") + ":/etc").split(":"))
+    (OperatingSystem.isWindows()
+            ? settings.variable("SYSTEMDRIVE").map(drive -> drive + "\\ProgramData").stream()
+            : Stream.of(
+                (settings.variable("XDG_CONFIG_DIRS").orElse("/etc/xdg") + ":/etc").split(":")))
         .flatMap(folder -> ToolSettings.file(Path.of(folder, "uv/uv.toml")).stream())
         .findFirst()
         .ifPresent(files::add);

@@ -1,5 +1,6 @@
 package org.asaman.engine.process;
 
+import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -104,11 +105,9 @@ public record ChildProcess(
   }
 
   public ProcessBuilder builder() {
-    ProcessBuilder builder =
-        new ProcessBuilder(command).directory(folder.toAbsolutePath().toFile());
-    builder.environment().clear();
-    builder.environment().putAll(environment);
-    return builder;
+    return OperatingSystem.current()
+        .process(command, environment)
+        .directory(folder.toAbsolutePath().toFile());
   }
 
   private Ended runHere(Reader reader, Predicate<Process> usesTooMuch)
@@ -175,8 +174,10 @@ public record ChildProcess(
 
   /// The start of a stream as text; all of it is read.
   public static String text(InputStream stream) throws IOException {
-    byte[] kept = stream.readNBytes(KEPT_BYTES);
-    stream.transferTo(OutputStream.nullOutputStream());
+    // Unwrapped, a pipe would be asked for its length, which fails under Wine.
+    InputStream pipe = new BufferedInputStream(stream);
+    byte[] kept = pipe.readNBytes(KEPT_BYTES);
+    pipe.transferTo(OutputStream.nullOutputStream());
     return new String(kept, StandardCharsets.UTF_8);
   }
 

@@ -191,11 +191,13 @@ record Probe(String asked, Map<String, String> environment, Site site, LibraryPa
   private ChildProcess.Ended start(Path program, String script) {
     // -S keeps the .pth files of installed packages from running.
     String flags = script.equals("describe.py") ? "-IS" : "-I";
-    List<String> command =
-        List.of(program.toString(), flags, "-c", Resource.text(Probe.class, script));
+    // A shim on Windows is a batch file, whose arguments cannot hold a script.
+    List<String> command = List.of(program.toString(), flags, "-");
     try {
       return site.run(
-          new ChildProcess(command, cleanEnvironment(), Path.of(""), "", LIMIT), List.of());
+          new ChildProcess(
+              command, cleanEnvironment(), Path.of(""), Resource.text(Probe.class, script), LIMIT),
+          List.of());
     } catch (IOException e) {
       throw bad("cannot be started (" + e.getMessage() + ")");
     } catch (TimeoutException e) {
@@ -207,7 +209,8 @@ record Probe(String asked, Map<String, String> environment, Site site, LibraryPa
   private Map<String, String> cleanEnvironment() {
     Map<String, String> clean = new TreeMap<>();
     environment.forEach((name, value) -> {
-      if (name.matches("PATH|HOME|XDG_(CONFIG|DATA)_HOME|(PYENV|ASDF|MISE)_.*")) {
+      if (name.matches(
+          "PATH|HOME|USERPROFILE|(LOCAL)?APPDATA|XDG_(CONFIG|DATA)_HOME|(PYENV|ASDF|MISE)_.*")) {
         clean.put(name, value);
       }
     });

@@ -70,7 +70,7 @@ public record PythonRequest(
         + (freeThreaded ? "t" : "");
   }
 
-  private String minor() {
+  public String minor() {
     return version.replaceFirst("^(\\d+\\.\\d+)\\..*", "$1");
   }
 

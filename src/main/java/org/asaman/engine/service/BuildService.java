@@ -42,7 +42,6 @@ import org.asaman.engine.index.IndexOptions;
 import org.asaman.engine.index.PackageIndex;
 import org.asaman.engine.lockfile.BuildLock;
 import org.asaman.engine.lockfile.LockFile;
-import org.asaman.engine.process.Site;
 import org.asaman.engine.python.Interpreter;
 import org.asaman.engine.remote.Cluster;
 import org.asaman.engine.root.Roots;
@@ -346,22 +345,22 @@ public final class BuildService implements AutoCloseable {
 
   /// All that are named, each once.
   private List<Interpreter> interpreters(BuildRequest request, Optional<RootSystem> root) {
-    Site site = root.<Site>map(system -> system).orElse(Site.HOST);
     Map<Path, Interpreter> byPath = new LinkedHashMap<>();
     for (String python : request.pythonsOrDefault()) {
-      Interpreter interpreter = interpreter(python, site, root);
+      Interpreter interpreter = interpreter(python, root);
       byPath.putIfAbsent(interpreter.executable(), interpreter);
     }
     return List.copyOf(byPath.values());
   }
 
   /// Images for building wheels have no `python3` on their PATH, but one of each version elsewhere.
-  private Interpreter interpreter(String python, Site site, Optional<RootSystem> root) {
+  private Interpreter interpreter(String python, Optional<RootSystem> root) {
+    OtherPythons pythons = new OtherPythons(host.environment(), files(), root);
     try {
-      return Interpreter.probe(python, host.environment(), site, files());
+      return pythons.named(python);
     } catch (AsamanException e) {
       return root.filter(_ -> python.equals(BuildRequest.DEFAULT_PYTHON)).stream()
-          .flatMap(_ -> new OtherPythons(host.environment(), files(), root).find().stream())
+          .flatMap(_ -> pythons.find().stream())
           .filter(Interpreter::isStable)
           .max(Comparator.comparing(found -> Version.parse(found.minorVersion())))
           .orElseThrow(() -> e);

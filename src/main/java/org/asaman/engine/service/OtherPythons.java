@@ -13,11 +13,14 @@ import java.util.Set;
 import java.util.stream.Stream;
 import org.asaman.engine.exec.RootFolder;
 import org.asaman.engine.exec.RootSystem;
+import org.asaman.engine.process.OperatingSystem;
 import org.asaman.engine.process.SearchPath;
 import org.asaman.engine.process.Site;
 import org.asaman.engine.python.Interpreter;
+import org.asaman.engine.python.PythonRequest;
 import org.asaman.engine.store.HostFiles;
 import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.requirements.Version;
 
 /// The interpreters of a system beside the one that was named: of this machine those on PATH, and
 /// those of pyenv, uv and GitHub; of a root those that images for building wheels have.
@@ -28,6 +31,24 @@ record OtherPythons(Map<String, String> environment, HostFiles files, Optional<R
   /// One for each minor version; what cannot be used as an interpreter is left out.
   List<Interpreter> find() {
     return onePerMinor(all());
+  }
+
+  /// The interpreter that a path, a name or a version means. On Windows no program is named after
+  /// its version, and often none is on PATH.
+  Interpreter named(String python) {
+    try {
+      return Interpreter.probe(
+          python, environment, root.<Site>map(system -> system).orElse(Site.HOST), files);
+    } catch (AsamanException e) {
+      return Optional.of(python.replaceFirst("^python", ""))
+          .filter(version -> OperatingSystem.isWindows() && version.matches("3(\\.\\d+t?)?"))
+          .flatMap(version -> PythonRequest.parse(Path.of(""), version))
+          .flatMap(request ->
+              all().stream()
+                  .filter(request::accepts)
+                  .max(Comparator.comparing(found -> Version.parse(found.minorVersion()))))
+          .orElseThrow(() -> e);
+    }
   }
 
   static List<Interpreter> onePerMinor(List<Interpreter> all) {
@@ -62,7 +83,39 @@ record OtherPythons(Map<String, String> environment, HostFiles files, Optional<R
         .filter(program -> Files.isRegularFile(root.at(program.toString())));
   }
 
+  /// Where the installers of python.org, uv, pyenv-win and GitHub put them.
+  private Stream<Path> programsOnWindows() {
+    return Stream.of(
+            SearchPath.of(environment).folders().stream()
+                .map(folder -> folder.resolve("python.exe"))
+                .filter(SearchPath::isProgram),
+            installed(folder("LOCALAPPDATA"), "Programs/Python", "Python3*"),
+            installed(folder("LOCALAPPDATA"), "Python", "pythoncore-3*"),
+            installed(folder("PROGRAMFILES"), "", "Python3*"),
+            installed(folder("UV_PYTHON_INSTALL_DIR"), "", "cpython-3.*"),
+            installed(folder("APPDATA"), "uv/python", "cpython-3.*"),
+            installed(folder("USERPROFILE"), ".pyenv/pyenv-win/versions", "3.*"),
+            toolCache("python.exe"))
+        .flatMap(found -> found);
+  }
+
+  private static Stream<Path> installed(Optional<Path> folder, String below, String pattern) {
+    return folder.stream().flatMap(found -> in(found.resolve(below), pattern, "python.exe"));
+  }
+
+  private Stream<Path> toolCache(String program) {
+    return Stream.of("RUNNER_TOOL_CACHE", "AGENT_TOOLSDIRECTORY")
+        .flatMap(variable -> folder(variable).stream())
+        .flatMap(cache -> in(cache.resolve("Python"), "3.*", ""))
+        .flatMap(version -> in(version, "{x64,arm64}", program));
+  }
+
   private Stream<Path> programs() {
+    return (OperatingSystem.isWindows() ? programsOnWindows() : programsOnUnix())
+        .filter(program -> Files.notExists(program.resolveSibling("../pyvenv.cfg")));
+  }
+
+  private Stream<Path> programsOnUnix() {
     Path home = Path.of(environment.getOrDefault("HOME", ""));
     Path data = folder("XDG_DATA_HOME").orElse(home.resolve(".local/share"));
     Path pyenv = Path.of(environment.getOrDefault("PYENV_ROOT", home + "/.pyenv"));
@@ -75,12 +128,8 @@ record OtherPythons(Map<String, String> environment, HostFiles files, Optional<R
                 folder("UV_PYTHON_INSTALL_DIR").orElse(data.resolve("uv/python")),
                 "cpython-3.*",
                 "bin/python3"),
-            Stream.of("RUNNER_TOOL_CACHE", "AGENT_TOOLSDIRECTORY")
-                .flatMap(variable -> folder(variable).stream())
-                .flatMap(cache -> in(cache.resolve("Python"), "3.*", ""))
-                .flatMap(version -> in(version, "{x64,arm64}", "bin/python3")))
-        .flatMap(found -> found)
-        .filter(program -> Files.notExists(program.resolveSibling("../pyvenv.cfg")));
+            toolCache("bin/python3"))
+        .flatMap(found -> found);
   }
 
   private Optional<Path> folder(String variable) {

@@ -13,6 +13,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.asaman.engine.event.Event;
 import org.asaman.engine.event.Listener;
+import org.asaman.engine.process.OperatingSystem;
 import org.asaman.engine.process.SearchPath;
 import org.asaman.engine.python.Interpreter;
 import org.asaman.engine.python.PythonRequest;
@@ -149,7 +150,7 @@ record ProjectPython(List<Path> inputs, Map<String, String> environment) {
 
   /// The home folder and those above it hold the user's own Pythons, and are no checkout.
   private Stream<Path> checkouts() {
-    Path home = RealPath.of(Path.of(environment.getOrDefault("HOME", "/")));
+    Path home = RealPath.of(OperatingSystem.current().home(environment).orElse(Path.of("/")));
     return Stream.concat(inputs.stream(), Stream.of(Path.of("pyproject.toml")))
         .flatMap(file -> projectFolders(file).stream())
         .filter(folder ->

@@ -10,7 +10,6 @@ import java.util.stream.Stream;
 import org.asaman.engine.event.Event;
 import org.asaman.engine.event.Listener;
 import org.asaman.engine.exec.RootSystem;
-import org.asaman.engine.process.Site;
 import org.asaman.engine.python.Interpreter;
 import org.asaman.engine.store.HostFiles;
 import org.asaman.formats.otherlocks.InputReader;
@@ -99,8 +98,7 @@ record VerifyPythons(
   }
 
   private Interpreter probe(String program, Map<String, String> trusted) {
-    return Interpreter.probe(
-        program, trusted, root.<Site>map(system -> system).orElse(Site.HOST), files);
+    return new OtherPythons(trusted, files, root).named(program);
   }
 
   /// The first interpreter that all lock files are for.

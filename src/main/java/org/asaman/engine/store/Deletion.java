@@ -11,12 +11,10 @@ import java.nio.file.attribute.PosixFileAttributeView;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.Deque;
 import java.util.List;
 import java.util.Objects;
 import java.util.UUID;
-import java.util.stream.Stream;
 
 /// Deletes folders with all that is in them, whoever may write there meanwhile.
 ///
@@ -57,12 +55,18 @@ public final class Deletion {
     }
   }
 
+  /// A link or a junction goes at the first try, so none is followed.
   private static void deleteByPath(Path path) throws IOException {
-    try (Stream<Path> all = Files.walk(path)) {
-      for (Path each : all.sorted(Comparator.reverseOrder()).toList()) {
-        Files.delete(each);
+    if (isDeleted(path)) {
+      return;
+    }
+    boolean _ = path.toFile().setWritable(true);
+    if (Files.isDirectory(path, LinkOption.NOFOLLOW_LINKS)) {
+      for (Path entry : Workspace.entries(path, "*")) {
+        deleteByPath(entry);
       }
     }
+    BusyFiles.delete(path);
   }
 
   /// Folders are moved up before they are emptied, so that trees of any depth end.

@@ -64,18 +64,23 @@ public final class Permissions {
 
   /// Makes a folder that is its owner's alone from the first moment on.
   public static Path privateFolder(Path folder) throws IOException {
-    return Files.createDirectory(folder, privacy(folder));
+    return Files.createDirectory(folder, privacy(folder, PRIVATE));
   }
 
   /// The same, with those above it, where they are not there yet.
   static Path privateFolders(Path folder) throws IOException {
-    return Files.createDirectories(folder, privacy(folder));
+    return Files.createDirectories(folder, privacy(folder, PRIVATE));
   }
 
-  private static FileAttribute<?>[] privacy(Path folder) {
-    return folder.getFileSystem().supportedFileAttributeViews().contains("posix")
+  /// Makes an empty file for its owner alone. On Windows it has the permissions of its folder.
+  public static void privateFile(Path file) throws IOException {
+    Files.createFile(file, privacy(file, "rw-------"));
+  }
+
+  private static FileAttribute<?>[] privacy(Path path, String mode) {
+    return path.getFileSystem().supportedFileAttributeViews().contains("posix")
         ? new FileAttribute<?>[] {
-          PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString(PRIVATE))
+          PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString(mode))
         }
         : new FileAttribute<?>[0];
   }

@@ -13,7 +13,6 @@ import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.security.DigestOutputStream;
 import java.security.MessageDigest;
 import java.util.Arrays;
@@ -147,7 +146,14 @@ public final class Store implements AutoCloseable {
 
   private void keep(Path temporary, Digest digest) throws IOException {
     Permissions.set(temporary, "r--r--r--");
-    move(temporary, file("cas", digest));
+    try {
+      move(temporary, file("cas", digest));
+    } catch (FileSystemException e) {
+      // On Windows, another thread or run was faster and now reads it.
+      if (!has(digest)) {
+        throw e;
+      }
+    }
   }
 
   /// Stores a copy of a regular file; anything else is refused, also a symbolic link.
@@ -242,7 +248,7 @@ public final class Store implements AutoCloseable {
   public Path keepFolder(Path made, String part, String name) throws IOException {
     Path place = root.resolve(part).resolve(name);
     try {
-      Files.move(made, place, StandardCopyOption.ATOMIC_MOVE);
+      BusyFiles.move(made, place);
     } catch (FileSystemException e) {
       if (!Files.isDirectory(place)) {
         throw e;
@@ -358,14 +364,14 @@ public final class Store implements AutoCloseable {
 
   private static void move(Path from, Path to) throws IOException {
     try {
-      Files.move(from, to, StandardCopyOption.ATOMIC_MOVE);
+      BusyFiles.move(from, to);
     } catch (NoSuchFileException _) {
       Path folder = to.getParent();
       if (folder != null) {
         Files.createDirectories(
             folder); // it may be there by now, made by another thread or process
       }
-      Files.move(from, to, StandardCopyOption.ATOMIC_MOVE);
+      BusyFiles.move(from, to);
     }
   }
 

@@ -11,15 +11,17 @@ import java.nio.file.attribute.BasicFileAttributes;
 import java.nio.file.attribute.FileTime;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Collections;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CancellationException;
 
 /// When the files and folders of a store were used last.
 ///
-/// That is the time (Unix systems alone have it) at which the system says that an entry itself was
-/// changed. Setting the permissions that it has sets this time, and nothing that a build could
-/// read.
+/// On Unix, that is the time at which the system says that an entry itself was changed. Setting the
+/// permissions that it has sets this time, and nothing that a build could read. On Windows builds
+/// get copies, so the time of modification serves.
 final class Usage {
   /// Uses are noted so often at most: what was used later than that may look as old as this.
   static final Duration NOTED = Duration.ofHours(1);
@@ -35,9 +37,13 @@ final class Usage {
   /// What is known of an entry.
   record Facts(long size, Instant used, int mode, int links) {
     static Facts of(Path path) throws IOException {
-      if (!path.getFileSystem().supportedFileAttributeViews().contains("unix")) {
+      if (!isUnix(path)) {
         BasicFileAttributes facts = Files.readAttributes(path, BasicFileAttributes.class);
-        return new Facts(facts.size(), Instant.now(), 0, 1);
+        return new Facts(
+            facts.size(),
+            Collections.max(List.of(facts.creationTime(), facts.lastModifiedTime())).toInstant(),
+            0,
+            1);
       }
       Map<String, Object> facts = Files.readAttributes(path, FACTS, LinkOption.NOFOLLOW_LINKS);
       return new Facts(
@@ -58,9 +64,19 @@ final class Usage {
   long note(Path path) throws IOException {
     Facts facts = Facts.of(path);
     if (facts.used().isBefore(Instant.now().minus(NOTED))) {
-      alone(() -> Files.setAttribute(path, "unix:mode", facts.mode(), LinkOption.NOFOLLOW_LINKS));
+      alone(() -> {
+        if (isUnix(path)) {
+          Files.setAttribute(path, "unix:mode", facts.mode(), LinkOption.NOFOLLOW_LINKS);
+        } else {
+          Files.setLastModifiedTime(path, FileTime.from(Instant.now()));
+        }
+      });
     }
     return facts.size();
+  }
+
+  private static boolean isUnix(Path path) {
+    return path.getFileSystem().supportedFileAttributeViews().contains("unix");
   }
 
   interface Step {

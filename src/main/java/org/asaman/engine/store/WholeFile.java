@@ -4,6 +4,7 @@ import static java.nio.file.LinkOption.NOFOLLOW_LINKS;
 import static java.nio.file.StandardOpenOption.CREATE_NEW;
 import static java.nio.file.StandardOpenOption.WRITE;
 
+import java.io.BufferedOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.channels.Channels;
@@ -12,7 +13,6 @@ import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.SecureDirectoryStream;
-import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.PosixFileAttributeView;
 import java.nio.file.attribute.PosixFileAttributes;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -74,10 +74,12 @@ public final class WholeFile {
 
   private static void write(Path made, Path target, Content content) throws IOException {
     try {
-      try (OutputStream out = Files.newOutputStream(made, CREATE_NEW, WRITE)) {
+      // Unwrapped, Java would copy files with a call that Wine lacks.
+      try (OutputStream out =
+          new BufferedOutputStream(Files.newOutputStream(made, CREATE_NEW, WRITE))) {
         content.writeTo(out);
       }
-      Files.move(made, target, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
+      BusyFiles.move(made, target);
     } finally {
       Files.deleteIfExists(made);
     }

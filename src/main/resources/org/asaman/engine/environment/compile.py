@@ -34,5 +34,5 @@ with open(0, "rb", 0) as requests:
         if batch.endswith(b"\0\0"):
             compile_batch(*batch[:-2].split(b"\0"))
             batch = b""
-            sys.stdout.write("\n")
+            sys.stdout.buffer.write(b"\n")
             sys.stdout.flush()

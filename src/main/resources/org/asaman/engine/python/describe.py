@@ -19,9 +19,9 @@ def full_version(info):
 
 
 def site_packages():
-    scheme = "venv" if "venv" in sysconfig.get_scheme_names() else "posix_prefix"
+    scheme = "venv" if "venv" in sysconfig.get_scheme_names() else "nt" if os.name == "nt" else "posix_prefix"
     base = dict.fromkeys(("base", "platbase", "installed_base", "installed_platbase"), "")
-    return sysconfig.get_path("purelib", scheme, vars=base).lstrip("/")
+    return sysconfig.get_path("purelib", scheme, vars=base).replace(os.sep, "/").lstrip("/")
 
 
 # The shared library that holds the interpreter, if it is not in the binary. What the configuration says

@@ -8,9 +8,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
-import org.asaman.engine.process.OperatingSystem;
-import org.asaman.engine.process.SearchPath;
 import org.asaman.engine.python.Interpreter;
 import org.asaman.testing.Needed;
 import org.asaman.testing.SdistBuilder;
@@ -31,10 +28,7 @@ class OtherSystemsTest {
     programs = Files.createDirectory(folder.resolve("programs"));
     Path python = Interpreter.probe("python3", System.getenv()).binary();
     Files.createSymbolicLink(programs.resolve("python3"), python);
-    for (String name : List.of("cp", "rm", "sh")) {
-      Path program = SearchPath.of(System.getenv()).find(name).orElseThrow();
-      Files.createSymbolicLink(programs.resolve(name), program);
-    }
+
     sdist = new SdistBuilder("demo", "1.0").write(folder);
   }
 
@@ -75,25 +69,6 @@ class OtherSystemsTest {
         .content()
         .containsPattern("\"sandbox\" ?: ?\"none\"");
     assertThat(folder.resolve("Library/Caches/asaman/cas")).isDirectory();
-  }
-
-  @Test
-  void onWindowsOneLineSaysThatNothingIsBuiltThere() throws Exception {
-    Ended refused = run("Windows 11", "-s", sdist.toString());
-
-    assertThat(refused.exitCode()).isEqualTo(2);
-    assertThat(refused.said())
-        .startsWith("error: wheels are not built on Windows; ")
-        .hasLineCount(1);
-  }
-
-  @Test
-  void variablesOfWindowsAreFoundHoweverTheyAreWritten() {
-    Map<String, String> told = Map.of("Path", "C:\\Windows");
-
-    assertThat(Main.environment(told, OperatingSystem.WINDOWS))
-        .containsEntry("PATH", "C:\\Windows");
-    assertThat(Main.environment(told, OperatingSystem.LINUX)).isEqualTo(told);
   }
 
   @Test

@@ -16,6 +16,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import org.asaman.engine.process.ChildProcess;
+import org.asaman.engine.process.OperatingSystem;
 import org.asaman.engine.source.SdistListing;
 import org.asaman.engine.source.SourceTree;
 import org.asaman.engine.store.Store;
@@ -48,23 +49,85 @@ final class CheckoutTest {
 
   /// Writes out what a build sees, and checks that no file has the login.
   private Path seen(Path project, Map<String, String> environment) throws IOException {
-    Path copy = folder.resolve("copy");
     try (Store store = Store.open(folder.resolve("store"))) {
-      SourceTree files =
-          Checkout.read(project, folder.resolve("out"), false, store, environment, _ -> {}).files();
-      for (var entry : files.entries().entrySet()) {
-        Path path = copy.resolve(entry.getKey());
-        if (entry.getValue() instanceof SourceTree.Entry.File file) {
-          byte[] content = store.read(file.content());
-          assertThat(new String(content, UTF_8)).as(entry.getKey()).doesNotContain(SECRET);
-          Files.createDirectories(path.resolveSibling(""));
-          Files.write(path, content);
-        } else {
-          Files.createDirectories(path);
-        }
+      return written(
+          Checkout.read(project, folder.resolve("out"), false, store, environment, _ -> {}).files(),
+          store);
+    }
+  }
+
+  private Path written(SourceTree files, Store store) throws IOException {
+    Path copy = folder.resolve("copy");
+    for (var entry : files.entries().entrySet()) {
+      Path path = copy.resolve(entry.getKey());
+      if (entry.getValue() instanceof SourceTree.Entry.File file) {
+        byte[] content = store.read(file.content());
+        assertThat(new String(content, UTF_8)).as(entry.getKey()).doesNotContain(SECRET);
+        Files.createDirectories(path.resolveSibling(""));
+        Files.write(path, content);
+      } else {
+        Files.createDirectories(path);
       }
     }
     return copy;
+  }
+
+  @Test
+  void undoesWhatGitDoesToAWorkTreeOnWindows() throws Exception {
+    Path origin = Files.createDirectories(folder.resolve("origin"));
+    Map<String, String> texts =
+        Map.of(
+            "module.py",
+            "a = 1\n",
+            "run",
+            "one\n",
+            "run.bat",
+            "two\n",
+            "kept.txt",
+            "three\r\n",
+            ".gitattributes",
+            "*.bat eol=crlf\n");
+    for (var text : texts.entrySet()) {
+      Files.writeString(origin.resolve(text.getKey()), text.getValue());
+    }
+    assertThat(origin.resolve("run").toFile().setExecutable(true)).isTrue();
+    Files.createSymbolicLink(origin.resolve("link"), Path.of("module.py"));
+    commit(origin);
+    git(origin, "tag", "v1.3");
+    git(folder, "clone", "-q", "origin", "linux");
+    git(
+        folder,
+        "clone",
+        "-q",
+        "-c",
+        "core.autocrlf=true",
+        "-c",
+        "core.symlinks=false",
+        "origin",
+        "windows");
+    Path windows = folder.resolve("windows");
+    git(windows, "config", "core.filemode", "false");
+    assertThat(windows.resolve("run").toFile().setExecutable(false)).isTrue();
+    assertThat(windows.resolve("module.py")).content().isEqualTo("a = 1\r\n");
+
+    try (Store store = Store.open(folder.resolve("store"))) {
+      Path out = folder.resolve("out");
+      SourceTree expected =
+          Checkout.read(folder.resolve("linux"), out, false, store, WITH_GIT, _ -> {}).files();
+      Checkout read =
+          Checkout.read(windows, out, false, store, WITH_GIT, _ -> {}, OperatingSystem.WINDOWS);
+      assertThat(read.uncommitted()).isEmpty();
+      expected
+          .entries()
+          .forEach((path, entry) ->
+              assertThat(path.startsWith(".git/") || entry.equals(read.files().entries().get(path)))
+                  .as(path)
+                  .isTrue());
+      assertThat(version(written(read.files(), store))).startsWith("v1.3").doesNotContain("dirty");
+
+      Files.writeString(windows.resolve("module.py"), "a = 2\r\n");
+      assertThat(read.uncommitted()).containsExactly("module.py");
+    }
   }
 
   /// As setuptools-scm asks for it.

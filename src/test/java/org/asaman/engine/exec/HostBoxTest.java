@@ -8,10 +8,7 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
-import java.util.List;
-import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
-import org.asaman.engine.exec.Box.Bind;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.testing.Needed;
 import org.junit.jupiter.api.Test;
@@ -25,16 +22,8 @@ final class HostBoxTest {
     return folder.resolve("builds");
   }
 
-  private HostBox enter(String name, Bind... binds) throws Exception {
-    return HostBox.enter(
-        new Box(
-            builds().resolve(name).toString(),
-            List.of(),
-            List.of(binds),
-            new TreeMap<>(),
-            List.of("true"),
-            "",
-            Conditions.USUAL));
+  private HostBox enter(String name) throws Exception {
+    return HostBox.enter(builds().resolve(name).toString());
   }
 
   /// The JVM calls a user `?` who has no entry in /etc/passwd.
@@ -49,14 +38,6 @@ final class HostBoxTest {
     } finally {
       System.setProperty("user.name", name);
     }
-    assertThat(builds()).doesNotExist();
-  }
-
-  @Test
-  void isGoneWhenItCouldNotBeMade() {
-    Path missing = folder.resolve("missing");
-    assertThatThrownBy(() -> enter("demo-1.0", new Bind(missing, builds() + "/demo-1.0/input")))
-        .isInstanceOf(IOException.class);
     assertThat(builds()).doesNotExist();
   }
 

@@ -4,13 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.ByteArrayInputStream;
-import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.security.KeyStoreSpi;
-import java.security.NoSuchAlgorithmException;
-import java.security.Provider;
-import java.security.Security;
+import java.security.cert.Certificate;
 import java.security.cert.CertificateFactory;
 import java.security.cert.X509Certificate;
 import java.util.List;
@@ -67,19 +63,23 @@ class CaCertificatesTest {
   }
 
   @Test
-  void theStoreOfWindowsComesBeforeWhatPipBringsAlong() throws Exception {
+  void theStoreOfTheSystemCountsBesideWhatPipBringsAlong() throws Exception {
     Path folder = PathStyle.WINDOWS.newFolder();
     Path bundled = Files.writeString(folder.resolve("cacert.pem"), two);
     CaCertificates trust = new CaCertificates(Optional.empty(), Optional.of(bundled));
 
     assertThat(authorities(trust, Map.of(), folder)).containsExactly(certificate(two));
-    Provider windows = new WindowsStore(certificate(one));
-    Security.addProvider(windows);
-    try {
-      assertThat(authorities(trust, Map.of(), folder)).containsExactly(certificate(one));
-    } finally {
-      Security.removeProvider(windows.getName());
-    }
+    List<Certificate> store = List.of(certificate(one));
+    assertThat(trust.checker(Map.of(), folder.getFileSystem(), () -> store).getAcceptedIssuers())
+        .containsExactlyInAnyOrder(certificate(one), certificate(two));
+    assertThat(
+            trust
+                .checker(
+                    Map.of("SSL_CERT_FILE", bundled.toString()),
+                    folder.getFileSystem(),
+                    () -> store)
+                .getAcceptedIssuers())
+        .containsExactly(certificate(two));
   }
 
   @Test
@@ -95,32 +95,5 @@ class CaCertificatesTest {
                 "RSA",
                 javax.net.ssl.SSLContext.getDefault().createSSLEngine("127.0.0.1", 443)))
         .hasMessage("there are no certificates to check servers against");
-  }
-
-  /// What the Java platform has on Windows: a key store of that name, here with one certificate.
-  private static final class WindowsStore extends Provider {
-    private static final long serialVersionUID = 1L;
-
-    WindowsStore(X509Certificate certificate) {
-      super("SomeWindows", "1", "");
-      putService(
-          new Service(this, "KeyStore", "Windows-ROOT", "", null, null) {
-            @Override
-            public Object newInstance(Object parameter) throws NoSuchAlgorithmException {
-              KeyStoreSpi store =
-                  (KeyStoreSpi)
-                      Security.getProvider("SUN")
-                          .getService("KeyStore", "CaseExactJKS")
-                          .newInstance(null);
-              try {
-                store.engineLoad(null, null);
-                store.engineSetCertificateEntry("one", certificate);
-              } catch (IOException | java.security.GeneralSecurityException e) {
-                throw new NoSuchAlgorithmException(e);
-              }
-              return store;
-            }
-          });
-    }
   }
 }

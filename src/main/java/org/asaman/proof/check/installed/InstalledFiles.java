@@ -23,7 +23,9 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.asaman.engine.process.ChildProcess;
+import org.asaman.engine.process.OperatingSystem;
 import org.asaman.engine.python.Interpreter;
+import org.asaman.engine.python.PythonRequest;
 import org.asaman.engine.store.Resource;
 import org.asaman.formats.archive.Limits;
 import org.asaman.formats.archive.ZipArchive;
@@ -93,6 +95,19 @@ public record InstalledFiles(Path root, Path packages, String python) {
   }
 
   public static InstalledFiles of(Path root) {
+    Path onWindows = root.resolve("Lib/site-packages");
+    if (OperatingSystem.isWindows() && Files.isDirectory(onWindows)) {
+      return new InstalledFiles(
+          root,
+          onWindows,
+          PythonRequest.ofEnvironment(root)
+              .map(PythonRequest::minor)
+              .orElseThrow(() ->
+                  AsamanException.badFile(
+                      root.resolve("pyvenv.cfg"),
+                      "names no version of Python",
+                      "make the environment again")));
+    }
     try (DirectoryStream<Path> all = Files.newDirectoryStream(root.resolve("lib"), "python*")) {
       List<Path> versions = new ArrayList<>();
       all.forEach(versions::add);
