@@ -5,8 +5,6 @@ set -euo pipefail
 home=$(realpath -- "$GITHUB_ACTION_PATH")
 target=$RUNNER_TEMP/asaman
 offered=$RUNNER_TEMP/asaman-offered
-# shellcheck source=tools/java.sh
-. "$home/tools/java.sh"
 
 refuse() {
   echo "error: $1" >&2
@@ -46,15 +44,19 @@ use_cache() {
   esac
 }
 
+has_build_tools() {
+  command -v mvn > /dev/null \
+    && python3 -I -c 'import sys; sys.path.insert(0, sys.argv[1]); from asaman import java; sys.exit(not java.find("javac"))' "$home/src/python"
+}
+
 # The program is built at its first start.
 link_checkout() {
   rm -rf "$target"
   mkdir -p "$target/bin"
   ln -s "$home/asaman" "$home/asaman-generate" "$target/bin"
   [ ! -e "$home/.tools/current" ] || return 0
-  find_build_tools "" || refuse "$missing_tools; or name a wheel of asaman in the input \"wheel\""
   if use_cache; then
-    content=$(cd "$home" && find pom.xml .mvn src/main tools -type f -exec sha256sum {} + | LC_ALL=C sort | sha256sum)
+    content=$(cd "$home" && find pom.xml .mvn src/main src/python tools -type f ! -name '*.pyc' -exec sha256sum {} + | LC_ALL=C sort | sha256sum)
     printf '%s\n' "key=program-asaman-$(uname -m)-${content%% *}" "path=$home/.tools" >> "$GITHUB_OUTPUT"
   fi
 }
@@ -69,7 +71,7 @@ if [ -n "${WHEEL-}" ]; then
   [[ $WHEEL =~ ^[a-z]+://[^\ #]+\.whl#sha256=[0-9a-f]{64}$ ]] \
     || refuse 'the input "wheel" must be an address that ends with .whl#sha256=HASH'
   venv_python -m pip install --quiet "asaman @ $WHEEL"
-elif { [ -n "$VERSION" ] || { [ "$MODE" = build ] && { [ -n "${PIP_FIND_LINKS-}" ] || ! find_build_tools ""; }; }; } \
+elif { [ -n "$VERSION" ] || { [ "$MODE" = build ] && { [ -n "${PIP_FIND_LINKS-}" ] || ! has_build_tools; }; }; } \
   && take_offered "${VERSION:->=1}"; then
   venv_python -m pip install --quiet "$offered"/*.whl
 elif [ -z "$VERSION" ] || checkout_fits "$VERSION"; then

@@ -207,7 +207,7 @@ def check_origin(world):
 def check_cache(world):
     """A fresh copy of the action, on a runner whose Maven fails."""
     home, failing = world.folder / "action", world.folder / "failing"
-    for name in ("src/main", "tools", ".mvn"):
+    for name in ("src/main", "src/python", "tools", ".mvn"):
         shutil.copytree(CHECKOUT / name, home / name)
     for name in ("asaman", "asaman-generate", "pom.xml"):
         shutil.copy2(CHECKOUT / name, home)

@@ -8,9 +8,8 @@
 #   tar czf src/test/fuzz/corpus.tar.gz -C target/fuzz/corpus .
 set -eu
 cd "$(dirname -- "$0")/../.."
-program=fuzz
-. tools/java.sh
-find_java javac || { echo "fuzz: $no_java" >&2; exit 1; }
+./asaman --version > /dev/null
+java_home=$(sed -n 3p .tools/current)
 jazzer=0.30.0
 made=$PWD/target/fuzz
 
@@ -49,7 +48,7 @@ if [ ! -d "$made/corpus" ]; then
   tar xzf src/test/fuzz/corpus.tar.gz -C "$made/corpus"
 fi
 maven() {
-  JAVA_HOME=$java_home mvn -q -B -ntp -Dstyle.color=never "$@" > "$made/build.log" 2>&1 || { cat "$made/build.log"; exit 1; }
+  tools/mvn -q -B -ntp -Dstyle.color=never "$@" > "$made/build.log" 2>&1 || { cat "$made/build.log"; exit 1; }
 }
 maven test-compile dependency:build-classpath "-Dmdep.outputFile=$made/libraries"
 for jar in jazzer jazzer-api; do

@@ -71,7 +71,7 @@ as_user() {
 # copy_checkout FOLDER [.tools]: what the program is made of, and if asked for what a first start made of it.
 copy_checkout() {
   mkdir -p "$1/src"
-  (cd "$checkout" && cp -Rp asaman asaman-generate pom.xml .mvn tools "$1" && cp -Rp src/main "$1/src")
+  (cd "$checkout" && cp -Rp asaman asaman-generate pom.xml .mvn tools "$1" && cp -Rp src/main src/python "$1/src")
   if [ $# = 2 ]; then
     mkdir "$1/.tools"
     cp -Rp "$checkout"/.tools/current "$checkout"/.tools/app-* "$checkout"/.tools/uv-* "$1/.tools"
@@ -81,7 +81,7 @@ copy_checkout() {
 # copy_project FOLDER [.tools]: the same, and what the Python package is made of. FOLDER is an absolute path.
 copy_project() {
   copy_checkout "$@"
-  (cd "$checkout" && cp -Rp .gitignore package pyproject.toml README.md CHANGELOG.md LICENSE "$1" && cp -Rp src/python "$1/src")
+  (cd "$checkout" && cp -Rp .gitignore package pyproject.toml README.md CHANGELOG.md LICENSE "$1")
 }
 
 # fetch_program NAME VERSION GO_PACKAGE: puts it on PATH, from conda-forge; where there is no micromamba, Go builds it.

@@ -2,6 +2,7 @@
 
 An sdist needs only a JDK 25 or later: its folder `java` holds the libraries and the generated sources.
 The bytes of the image depend on these, on the program and on the JDK. A checkout also needs Maven, to make that folder.
+With a JDK that cannot link an image, the wheel holds the program's jars, and is for all systems.
 """
 
 import atexit
@@ -10,45 +11,33 @@ import os
 import re
 import shutil
 import subprocess
+import sys
 import sysconfig
 import tempfile
 import zipfile
 from pathlib import Path
+from platform import machine
 
 from hatchling.builders.hooks.plugin.interface import BuildHookInterface
 
-OLDEST_JDK = 25
-MODULE = "org.asaman"
-MAIN = "org.asaman.apps.cli.Main"
+sys.dont_write_bytecode = True
+sys.path.insert(0, os.path.dirname(__file__))
 
-CLASS_LIST = "org.asaman.apps.cli.ArchivedClasses"
+import wheel_parts
+from asaman.java import OLDEST as OLDEST_JDK
+from asaman.java import tool
+from asaman.launcher import MODULE, CannotStart, jvm
+from build_tools import CLASS_LIST
+
+OPENJDK_LICENCE = "GPL-2.0-only WITH Classpath-exception-2.0"
 
 # What libraries look up by reflection or load only where it is there is not required.
 REQUIRES = ["java.logging", "java.naming", "java.net.http", "java.sql", "java.xml", "jdk.httpserver", "jdk.management", "jdk.unsupported"]
 REQUIRES_IF_THERE = ["java.desktop", "jdk.jfr"]
-ADDED = ["jdk.crypto.ec", "jdk.net"]
+ADDED = ["jdk.crypto.ec", "jdk.net"] + (["jdk.crypto.mscapi"] if os.name == "nt" else [])
 
 # Trust is what the machine has at run time.
 CERTIFICATES = "/java.base/lib/security/cacerts"
-
-# A fixed bound for the heap: with one derived from a very large memory the class archive would not be used. Most runs end
-# before the optimising compiler has earned its own time, so that it waits for what is ten times as hot as usual.
-OPTIONS = [
-    "-XX:+UseSerialGC",
-    "-Xms48m",
-    "-Xmx2g",
-    "-XX:Tier4InvocationThreshold=50000",
-    "-XX:Tier4MinInvocationThreshold=6000",
-    "-XX:Tier4CompileThreshold=150000",
-    "-XX:Tier4BackEdgeThreshold=400000",
-    "-XX:-UsePerfData",
-    "-Xlog:disable",
-    "-Djava.util.logging.config.file=/dev/null",
-    "--enable-native-access=" + MODULE,
-    "--sun-misc-unsafe-memory-access=allow",
-    "-Dstdout.encoding=UTF-8",
-    "-Dstderr.encoding=UTF-8",
-]
 
 # What every Linux with glibc has, by PEP 600.
 GLIBC = re.compile(r"(ld-linux.*|lib(c|dl|m|pthread|rt))\.so\.\d+$")
@@ -56,38 +45,13 @@ GLIBC_VERSION = re.compile(r"GLIBC_2\.(\d+)")
 
 # Machine code for other systems, and for what the program does in Java; descriptions that are of single jars.
 # SQLite has no Java of its own, and Helidon and JLine read their descriptions when they start.
-LEFT_OUT = re.compile(
-    r"META-INF/(?!services/|helidon/|jline/providers/)|module-info\.class$|(?!org/sqlite/native/Linux/%s/).*\.(so|dll|dylib|jnilib|proto)$" % os.uname().machine
-)
+PROCESSOR = {"amd64": "x86_64", "arm64": "aarch64"}.get(machine().lower(), machine())
+SQLITE = "org/sqlite/native/%s/%s/" % ({"win32": "Windows", "darwin": "Mac"}.get(sys.platform, "Linux"), PROCESSOR)
+LEFT_OUT = re.compile(r"META-INF/(?!services/|helidon/|jline/providers/)|module-info\.class$|(?!%s).*\.(so|dll|dylib|jnilib|proto)$" % SQLITE)
 JOINED = "META-INF/helidon/manifest"
 VERSIONED = re.compile(r"META-INF/versions/(\d+)/(.+)")
 LICENCE = re.compile(r"(META-INF/)?(LICENSE|NOTICE|COPYING)[^/]*$", re.IGNORECASE)
 SERVICE = "META-INF/services/"
-
-
-def jdk():
-    """The home of the first JDK that is new enough: JAVA_HOME, PATH, the usual folders."""
-    on_path = shutil.which("javac")
-    candidates = [os.environ.get("JAVA_HOME"), on_path and Path(on_path).resolve().parent.parent]
-    for parent in ("/usr/lib/jvm", "/usr/lib64/jvm", "/Library/Java/JavaVirtualMachines"):
-        if os.path.isdir(parent):
-            candidates += [Path(parent, name) for name in sorted(os.listdir(parent))]
-    for home in candidates:
-        for home in filter(None, (home, home and Path(home, "Contents/Home"))):
-            release = Path(home, "release")
-            if release.is_file() and shutil.which("javac", path=str(Path(home, "bin"))):
-                version = re.search(r'^JAVA_VERSION="(\d+)', release.read_text(encoding="utf-8"), re.MULTILINE)
-                if version and int(version.group(1)) >= OLDEST_JDK:
-                    return Path(home)
-    raise SystemExit("asaman is built with a JDK %d or later; install one or set JAVA_HOME" % OLDEST_JDK)
-
-
-def collect_parts(root: Path, folder: Path) -> Path:
-    """Makes `folder/java` from a checkout, and returns the home of the JDK."""
-    ended = subprocess.run(["sh", str(root / "tools/java-parts.sh"), str(folder)], stdout=subprocess.PIPE)
-    if ended.returncode != 0:
-        raise SystemExit(ended.returncode)  # the script has printed why
-    return Path(os.fsdecode(ended.stdout.rstrip(b"\n")))
 
 
 def write(path, content):
@@ -141,6 +105,8 @@ def module(classes, services, wanted):
 
 def platform(image):
     """The platform's tag: a manylinux one (PEP 600) if nothing but glibc is needed from the system."""
+    if sys.platform == "darwin":  # Python's own tag may say universal2
+        return "macosx_11_0_" + machine()
     from elftools.elf.elffile import ELFFile
 
     tag = re.sub(r"[^a-z0-9]", "_", sysconfig.get_platform().lower())
@@ -166,15 +132,25 @@ class RunTime(BuildHookInterface):
     def initialize(self, version, build_data):
         if version == "editable":
             raise SystemExit("asaman's own wheel has no editable form; use ./asaman of the checkout")
-        if os.environ.get("ASAMAN_WITHOUT_PROGRAM"):
-            return  # the wheel for all other systems, where asaman.backend must not be in the way
-        root = Path(self.root)
-        folder, home = root, None
+        try:
+            if os.environ.get("ASAMAN_BUILT_PROGRAM"):  # ./package has the jars already
+                self.add_jars(Path(os.environ["ASAMAN_BUILT_PROGRAM"]), build_data)
+            else:
+                self.build(build_data)
+        except CannotStart as error:
+            raise SystemExit("asaman: %s" % error)
+
+    def add_jars(self, app, build_data):
+        for jar in sorted(app.rglob("*.jar")):
+            build_data["force_include"][str(jar)] = "asaman/program/" + jar.relative_to(app).as_posix()
+
+    def build(self, build_data):
+        root = folder = Path(self.root)
         if not (root / "java/asaman.cdx.json").is_file():
             # Nothing is written into a checkout. The folder is removed when the build ends, even if it fails.
             folder = Path(tempfile.mkdtemp(prefix="asaman-build-")).resolve()
             atexit.register(shutil.rmtree, folder, ignore_errors=True)
-            home = collect_parts(root, folder)
+            wheel_parts.collect(root, folder)
         java = folder / "java"
         if self.target_name == "sdist":
             build_data["force_include"][str(java)] = "java"
@@ -182,14 +158,18 @@ class RunTime(BuildHookInterface):
         work = folder / "build/run-time"
         shutil.rmtree(work, ignore_errors=True)
         work.mkdir(parents=True)
-        image = self.link(home or jdk(), root, java, work)
+        home = wheel_parts.TOOLS.jdk()
+        if not wheel_parts.can_link(home):
+            self.add_jars(wheel_parts.portable_program(home, root, java, work, self.metadata.version), build_data)
+            build_data["sbom_files"].append(str(java / "asaman.cdx.json"))
+            return
+        image = self.link(home, root, java, work)
+        # Hatchling has no public way to set a field for one wheel; pyproject.toml pins its version.
+        self.metadata.core._license_expression = "%s AND %s" % (self.metadata.core.license_expression, OPENJDK_LICENCE)
         build_data["pure_python"] = False
         build_data["tag"] = "py3-none-" + platform(image)
         build_data["shared_data"][str(image)] = "lib/asaman"
         build_data["sbom_files"].append(str(self.list_parts(java, work, image)))
-        for name in ("asaman", "asaman-generate"):
-            script = shutil.copy(root / "src/python/asaman.sh", work / name)
-            build_data["shared_scripts"][str(script)] = name
 
     def list_parts(self, java, work, image):
         """What the wheel is made of: the libraries as Maven lists them, and the Java."""
@@ -202,38 +182,25 @@ class RunTime(BuildHookInterface):
         listed.write_text(json.dumps(parts, indent=1), encoding="utf-8")
         return listed
 
-    def run(self, *command):
-        environment = dict(os.environ, LC_ALL="C.UTF-8")
-        for name in ("JAVA_TOOL_OPTIONS", "JDK_JAVA_OPTIONS", "_JAVA_OPTIONS"):
-            environment.pop(name, None)
-        subprocess.run([str(word) for word in command], check=True, env=environment, stdout=subprocess.DEVNULL)
-
     def link(self, home, root, java, work):
         """An image of program, libraries and the parts of the JDK that they need."""
         classes, image = work / "classes", work / "image"
-        shutil.copytree(root / "src/main/resources", classes)
-        properties = classes / "org/asaman/apps/cli/version.properties"
-        properties.write_text("version=%s\n" % self.metadata.version)
+        wheel_parts.copy_resources(root, classes, self.metadata.version)
         services = {}
         jars = sorted((java / "lib").glob("*.jar"))
         for jar in jars:
             unpack(jar, classes, services, work / "legal")
-        wanted = wanted_services([jar for jar in jars if jar.name.startswith("helidon")], home / "bin/javap", work)
+        wanted = wanted_services([jar for jar in jars if jar.name.startswith("helidon")], tool(home, "javap"), work)
         (work / "module-info.java").write_text(module(classes, services, wanted))
-        sources = [*(java / "sources").rglob("*.java"), *(root / "src/main/java").rglob("*.java")]
-        (work / "sources").write_text("\n".join('"%s"' % path for path in sorted(sources)))
-        javac = [home / "bin/javac", "-J-XX:TieredStopAtLevel=1", "-nowarn", "-Xlint:none", "-XDstringConcat=inline", "-proc:none", "--release", OLDEST_JDK, "-d", classes]
-        self.run(*javac, "-cp", classes, "@%s" % (work / "sources"))
-        self.run(*javac, "--patch-module", "%s=%s" % (MODULE, classes), work / "module-info.java")
-        self.run(
-            *(home / "bin/jlink", "-J-XX:TieredStopAtLevel=1"),
+        wheel_parts.compile_program(home, root, java, classes, [classes])
+        wheel_parts.javac(home, classes, "--patch-module", "%s=%s" % (MODULE, classes), work / "module-info.java")
+        wheel_parts.run(
+            *(tool(home, "jlink"), "-J-XX:TieredStopAtLevel=1"),
             *("--module-path", classes, "--add-modules", ",".join([MODULE, *ADDED])),
-            *("--add-options", " ".join(OPTIONS), "--exclude-files", CERTIFICATES),
+            *("--exclude-files", CERTIFICATES),
             *("--no-header-files", "--no-man-pages", "--compress", "zip-0", "--output", image),
         )
         shutil.copytree(work / "legal", image / "legal" / MODULE)
-        for name in ("short-runs.options", "short-runs.directives"):
-            shutil.copy(classes / name, image)
         self.archive_classes(classes, image, work)
         return image
 
@@ -243,11 +210,10 @@ class RunTime(BuildHookInterface):
         Equal lists give equal archives. So this one holds what a plain start loads, which is always
         the same, and what ArchivedClasses lists. What was resolved of each class (`@cp`) changes from run to run, and is left out.
         """
-        java = [image / "bin/java", "-Xshare:off", "-XX:DumpLoadedClassList=%s" % (work / "loaded"), "-m", MODULE + "/" + MAIN]
-        self.run(*java, "--help")
+        wheel_parts.run(*jvm(image, None, "-Xshare:off", "-XX:DumpLoadedClassList=%s" % (work / "loaded")), "--help")
         loaded = (work / "loaded").read_text().splitlines()
         listed = {line.partition(" id: ")[0] for line in loaded if not line.startswith(("#", "@cp"))}
-        self.run(image / "bin/java", "-m", MODULE + "/" + CLASS_LIST, work / "more", classes)
+        wheel_parts.run(*jvm(image, None, main=CLASS_LIST), work / "more", classes)
         listed.update((work / "more").read_text().splitlines())
         (work / "archived").write_text("\n".join(sorted(listed)) + "\n")
-        self.run(image / "bin/java", "-Xshare:dump", "-XX:SharedClassListFile=%s" % (work / "archived"), "-m", MODULE + "/" + MAIN)
+        wheel_parts.run(*jvm(image, None, "-Xshare:dump", "-XX:SharedClassListFile=%s" % (work / "archived")))

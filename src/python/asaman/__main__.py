@@ -1,15 +1,12 @@
 """`python -m asaman` is `asaman`."""
 
 import os
-import subprocess
 import sys
 
-from asaman import NoProgram, command
+# Python has put the current folder first, where others may have put modules.
+if sys.path[0] == os.getcwd() != os.path.dirname(os.path.dirname(__file__)):
+    del sys.path[0]
 
-try:
-    line, environment = command(*sys.argv[1:])
-except NoProgram as missing:
-    sys.exit(str(missing))
-if os.name == "posix":
-    os.execve(line[0], line, environment)
-sys.exit(subprocess.run(line, env=environment).returncode)
+from asaman.launcher import main
+
+main()

@@ -26,7 +26,7 @@ import sys
 import tempfile
 import time
 
-from asaman import NoProgram, command
+from asaman.launcher import CannotStart, NoJava, command
 
 try:
     import tomllib
@@ -97,9 +97,11 @@ def build_sdist(sdist_directory, config_settings=None):
 def _canonical(folder, name):
     try:
         line, environment = command("canonicalise", "--quiet", os.path.join(os.path.abspath(folder), name))
-    except NoProgram:
-        print("asaman: %s is as its backend wrote it: this system has no asaman to write it canonically" % name, file=sys.stderr)
+    except NoJava as missing:
+        print("asaman: %s is as its backend wrote it: %s" % (name, missing), file=sys.stderr)
         return name
+    except (CannotStart, OSError) as error:
+        raise SystemExit("asaman: %s" % error)
     if subprocess.run(line, env=environment).returncode != 0:
         raise SystemExit("asaman: %s could not be written canonically" % name)
     return name

@@ -1,0 +1,142 @@
+"""Finds or downloads what builds the program: a JDK and Maven. The build hook, ./asaman and tools/mvn share it."""
+
+from __future__ import annotations
+
+import contextlib
+import hashlib
+import importlib
+import os
+import platform
+import shutil
+import subprocess
+import sys
+import sysconfig
+import tempfile
+from pathlib import Path
+from typing import IO, Callable, Iterator, cast
+
+import downloads
+from asaman import java, launcher
+from asaman.launcher import CannotStart
+
+ROOT = Path(__file__).resolve().parents[2]
+CLASS_LIST = "org.asaman.apps.cli.ArchivedClasses"
+QUIETLY = ["-q", "-B", "-Dstyle.color=never", "-Dquick"]
+SERVER_LIBRARIES = ("HikariCP", "checker-qual", "flyway", "geantyref", "helidon", "jdbi3", "jte", "postgresql", "slf4j", "sqlite")
+
+
+def copy_source(root: Path, folder: Path) -> None:
+    """Maven works in a copy, so that it writes nothing into a checkout."""
+    for name in ("src/main", ".mvn"):
+        shutil.copytree(root / name, folder / name, ignore=shutil.ignore_patterns("__pycache__"))
+    shutil.copy(root / "pom.xml", folder)
+
+
+def check_libraries(root: Path, folder: Path) -> None:
+    """The folder must hold exactly what tools/libraries.sha256 lists."""
+    wanted = {tuple(line.split()) for line in (root / "tools/libraries.sha256").read_text().splitlines()}
+    got = {(hashlib.sha256(path.read_bytes()).hexdigest(), path.name) for path in folder.iterdir()}
+    if got != wanted:
+        names = ", ".join(sorted({name for _, name in got ^ wanted}))
+        raise CannotStart(f"Maven's libraries differ from tools/libraries.sha256: {names}; remove them from ~/.m2 and try again")
+
+
+def arrange(jar: Path, libraries: Path, app: Path) -> None:
+    """Copies the program and its libraries to where the launcher expects them."""
+    for name in ("lib", "server"):
+        (app / name).mkdir(parents=True)
+    shutil.copy(jar, app / "asaman.jar")
+    for library in libraries.iterdir():
+        shutil.copy(library, app / ("server" if library.name.startswith(SERVER_LIBRARIES) else "lib"))
+
+
+def install_pinned(requirements: str, folder: Path) -> subprocess.CompletedProcess[bytes]:
+    """Installs a list in tools/. It runs beside the new folder, as Python imports from the current one."""
+    line = ["sh", str(ROOT / "tools/install-pinned.sh"), str(ROOT / "tools" / requirements), str(folder)]
+    return subprocess.run(line, cwd=folder.parent, stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, stderr=subprocess.STDOUT)
+
+
+def zstd_reader(work: Path) -> Callable[[IO[bytes]], IO[bytes]]:
+    """Python has one from 3.14. Before that, pyproject.toml gives one to the build hook, and a checkout fetches it."""
+    for name in ("compression.zstd", "zstandard"):
+        with contextlib.suppress(ImportError):
+            return cast("Callable[[IO[bytes]], IO[bytes]]", importlib.import_module(name).open)
+    ended = install_pinned("zstd.txt", work / "zstd")
+    if ended.returncode != 0:
+        cause = ended.stdout.decode(errors="replace").strip().rpartition("\n")[2]
+        raise CannotStart(f"cannot install zstandard, which unpacks the JDK: {cause}")
+    sys.path.append(str(work / "zstd"))
+    return cast("Callable[[IO[bytes]], IO[bytes]]", importlib.import_module("zstandard").open)
+
+
+@contextlib.contextmanager
+def staging(name: str) -> Iterator[Path]:
+    """Gives a folder to work in. Its subfolder `name` then enters the cache as a whole, unless another process was faster."""
+    cache = Path(java.download_folders()[0])
+    try:
+        cache.mkdir(parents=True, exist_ok=True)
+        work = tempfile.TemporaryDirectory(prefix=".new-", dir=cache)
+    except OSError as error:
+        raise CannotStart(f"cannot download {name} into {cache} ({error.strerror}); set XDG_CACHE_HOME to a folder of yours") from None
+    with work:
+        yield Path(work.name)
+        try:
+            Path(work.name, name).rename(cache / name)
+        except OSError:
+            if not (cache / name).is_dir():
+                raise
+
+
+class BuildTools:
+    def __init__(self, say: Callable[[str], None]) -> None:
+        self.say = say
+
+    def jdk(self) -> str:
+        """The home of a JDK."""
+        home = java.find("javac")
+        if home:
+            return home
+        pins = downloads.JDKS.get(sysconfig.get_platform())
+        if not pins or platform.libc_ver()[0] != "glibc":
+            raise CannotStart(f"building from source needs a JDK {java.OLDEST}, and asaman has no download for this system; install one or set JAVA_HOME")
+        name = Path(pins[0].path).stem
+        self.say(f"found no JDK {java.OLDEST} or later; putting one into {java.download_folders()[0]} (130 MB to download)")
+        with staging(name) as work:
+            files = [downloads.download(pin, work, self.say) for pin in pins]
+            unzstd = zstd_reader(work)
+            for file in files:
+                downloads.unpack_conda(file, work / name, unzstd)
+        home = java.find("javac")
+        if not home:
+            raise CannotStart(f"{Path(java.download_folders()[0], name)} is damaged; remove it and try again")
+        return home
+
+    def maven(self) -> str:
+        """Maven's script."""
+        found = shutil.which("mvn")
+        if found and os.path.isabs(found):
+            return found
+        name = Path(downloads.MAVEN.path).name.partition("-bin")[0]
+        scripts = [Path(folder, name, "bin", "mvn.cmd" if os.name == "nt" else "mvn") for folder in java.download_folders()]
+        if not any(map(os.path.isfile, scripts)):
+            self.say(f"found no Maven; putting one into {java.download_folders()[0]} (9 MB to download)")
+            with staging(name) as work, downloads.download(downloads.MAVEN, work, self.say).open("rb") as packed:
+                downloads.unpack_tar(packed, work)
+        return str(next(filter(os.path.isfile, scripts), scripts[0]))
+
+    def run_maven(self, home: str, folder: Path, arguments: list[str], output: IO[bytes] | int | None = None) -> int:
+        line = [self.maven()]
+        with tempfile.TemporaryDirectory(prefix="asaman-maven-") as work:
+            # A JDK of the machine keeps its own certificates, unless the user names others.
+            downloaded = home.startswith(tuple(java.download_folders()))
+            if (downloaded or downloads.named_certificates()) and "trustStore" not in os.environ.get("MAVEN_OPTS", ""):
+                store = Path(work, "trust.jks")
+                store.write_bytes(downloads.trust_store())
+                line += [f"-Djavax.net.ssl.trustStore={store}", f"-Djavax.net.ssl.trustStorePassword={downloads.TRUST_STORE_PASSWORD}"]
+            settings = downloads.maven_settings()
+            if settings:
+                Path(work, "settings.xml").write_text(settings, encoding="utf-8")
+                # The user's own settings come first.
+                line += ["-gs" if os.path.exists(os.path.expanduser("~/.m2/settings.xml")) else "-s", str(Path(work, "settings.xml"))]
+            environment = dict(launcher.environment(), JAVA_HOME=home)
+            return subprocess.call(line + arguments, cwd=folder, env=environment, stdin=subprocess.DEVNULL, stdout=output, stderr=output)
