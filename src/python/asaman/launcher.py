@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import os
-import signal
 import subprocess
 import sys
 
@@ -66,7 +65,11 @@ def prepare(program: str, arguments: list[str], home: str, app: str | None, uv: 
 
     A JVM that cannot start exits with 1, which would mean a finding. So a dry run comes first.
     """
-    properties = [f"-Dasaman.program={program}", f"-Dasaman.uv={uv}", f"-Dasaman.python={sys.executable}"]
+    properties = [f"-Dasaman.program={program}", f"-Dasaman.uv={uv}"]
+    if os.name == "nt":
+        from asaman import windows
+
+        properties, arguments = properties + windows.OPTIONS, windows.escape(arguments)
     line = jvm(home, app, *properties, *options, server=arguments[:1] == ["serve"])
     trial = [line[0], "--dry-run", *("-Xlog:all=warning::none" if word == "-Xlog:disable" else word for word in line[1:])]
     ended = subprocess.run(trial, env=environment(), stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, stderr=subprocess.STDOUT)
@@ -115,11 +118,12 @@ def command(*arguments: str, program: str = "asaman") -> tuple[list[str], dict[s
 
 
 def become(line: list[str]) -> None:
-    """Replaces this process, so that signals reach the JVM. Windows cannot, and sends Ctrl-C to both."""
+    """Replaces this process, so that signals reach the JVM."""
     if os.name != "nt":
         os.execve(line[0], line, environment())
-    signal.signal(signal.SIGINT, lambda *_: None)
-    sys.exit(subprocess.call(line, env=environment()))
+    from asaman import windows
+
+    sys.exit(windows.run(line, environment()))
 
 
 class Start:

@@ -1,5 +1,6 @@
 package org.asaman.engine.exec;
 
+import java.io.BufferedOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -25,7 +26,8 @@ public record FolderWriter(NewFolder folder) implements MemberSink {
 
   @Override
   public void file(String path, boolean executable, InputStream content) throws IOException {
-    try (OutputStream out = newFile(path, executable)) {
+    // Unwrapped, Java would copy files with a call that Wine lacks.
+    try (OutputStream out = new BufferedOutputStream(newFile(path, executable))) {
       long _ = content.transferTo(out);
     }
   }

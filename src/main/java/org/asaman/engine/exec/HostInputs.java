@@ -25,14 +25,14 @@ import org.asaman.engine.store.NewFolder;
 import org.asaman.engine.store.Permissions;
 import org.asaman.engine.store.Store;
 import org.asaman.formats.archive.Limits;
-/// Lays out what a sandbox would mount, as copies in the folder of a [HostBox].
-///
-/// Windows has neither executable files nor, for most users, links. There the file `executables`
-/// lists the former, and a link becomes a copy of what it leads to.
 import org.asaman.formats.archive.MemberSink;
 import org.asaman.formats.archive.RootArchive;
 import org.asaman.formats.digest.Digest;
 
+/// Lays out what a sandbox would mount, as copies in the folder of a [HostBox].
+///
+/// Windows has neither executable files nor, for most users, links. There the file `executables`
+/// lists the former, and a link becomes a copy of what it leads to.
 final class HostInputs {
   private static final Limits LIMITS =
       new Limits(Long.MAX_VALUE, Integer.MAX_VALUE, 1000, Duration.ofDays(1));
@@ -99,8 +99,7 @@ final class HostInputs {
       String path = above + node.getKey();
       switch (node.getValue()) {
         case Node.File(Digest content, boolean executable) -> {
-          try (InputStream in =
-              new BufferedInputStream(Files.newInputStream(store.path(content)))) {
+          try (InputStream in = Files.newInputStream(store.path(content))) {
             sink.file(path, executable, in);
           }
         }
