@@ -166,8 +166,9 @@ def use_the_other_commands():
     wine("wine64", SCRATCH / "uv.exe", "venv", "--python", PYTHON / "python.exe")
     wine("wine64", SCRATCH / "uv.exe", "pip", "install", "--link-mode=copy", "--compile-bytecode", "--no-index", "--find-links=wheels", "idna")
     (WORK / ".venv/Lib/site-packages/idna/core.py").write_text("MARKER = 1\n")
+    (WORK / ".venv/marker.pth").write_text("\n")
     code, shown = asaman("verify", "--quick", ".venv")
-    say(code == 1 and "MARKER = 1" in shown, "verify finds a changed file in an environment", shown)
+    say(code == 1 and "MARKER = 1" in shown and "marker.pth" in shown, "verify finds changed and added files in an environment", shown)
 
     blobs = "prefix/drive_c/users/*/AppData/Local/asaman/cas/*/*"
     before = len(list(SCRATCH.glob(blobs)))

@@ -31,6 +31,7 @@ def run(line: list[str], environment: dict[str, str]) -> int:
         handle, mode = ctypes.c_void_p(console.GetStdHandle(number)), ctypes.c_uint32()
         if console.GetConsoleMode(handle, ctypes.byref(mode)) and not console.SetConsoleMode(handle, mode.value | ESCAPE_SEQUENCES):
             environment["TERM"] = "dumb"
+    environment["NoDefaultCurrentDirectoryInExePath"] = "1"  # the current folder may be a stranger's project
     # Many users have no Python on PATH.
     environment["PATH"] = environment.get("PATH", "") + os.pathsep + sys.base_prefix
     page = console.GetConsoleOutputCP()

@@ -8,6 +8,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import org.asaman.formats.archive.FileNames;
 
 /// The kind of system that this program runs on, with its conventions; any other Unix counts as
 /// Linux.
@@ -20,11 +21,6 @@ public enum OperatingSystem {
   private static final Pattern ESSENTIAL =
       Pattern.compile(
           "(?i)SYSTEM(ROOT|DRIVE)|WINDIR|COMSPEC|PATHEXT|PROCESSOR_\\w+|NUMBER_OF_PROCESSORS|TE?MP");
-
-  /// Devices, names that Windows would shorten, and characters that mean something else there.
-  private static final Pattern RESERVED =
-      Pattern.compile(
-          "(?is)(CON|PRN|AUX|NUL|CON(IN|OUT)\\$|(COM|LPT)[1-9¹²³]) *(\\..*)?|.*[. ]|.*[\\x00-\\x1f<>:\"\\\\|?*].*");
 
   private final String name;
 
@@ -64,6 +60,10 @@ public enum OperatingSystem {
                 || !ESSENTIAL.matcher(own).matches()
                 || variables.containsKey(own.toUpperCase(Locale.ROOT)));
     builder.environment().putAll(variables);
+    if (this == WINDOWS) {
+      // Or a batch file, such as a shim of pyenv, would run the programs of the current folder.
+      builder.environment().put("NoDefaultCurrentDirectoryInExePath", "1");
+    }
     return builder;
   }
 
@@ -114,7 +114,7 @@ public enum OperatingSystem {
 
   /// Whether a plain file can have this name.
   public boolean allowsName(String file) {
-    return this != WINDOWS || !RESERVED.matcher(file).matches();
+    return this != WINDOWS || !FileNames.isReservedOnWindows(file);
   }
 
   @Override

@@ -1,7 +1,6 @@
 package org.asaman.formats.archive;
 
 import java.nio.charset.StandardCharsets;
-import java.text.Normalizer;
 import java.util.HashMap;
 import java.util.Locale;
 import java.util.Map;
@@ -141,16 +140,8 @@ final class MemberTree {
     return text.getBytes(StandardCharsets.UTF_8).length;
   }
 
-  /// The form under which file systems that ignore case or normalise would see a name.
   private String fold(String name) {
-    if (reading.kind() == TreeKind.ROOT) {
-      return name;
-    }
-    if (isPlain(name)) {
-      return name.toLowerCase(Locale.ROOT);
-    }
-    String upper = Normalizer.normalize(name, Normalizer.Form.NFD).toUpperCase(Locale.ROOT);
-    return Normalizer.normalize(upper.toLowerCase(Locale.ROOT), Normalizer.Form.NFC);
+    return reading.kind() == TreeKind.ROOT ? name : FileNames.fold(name);
   }
 
   /// Whether a name is printable ASCII without a backslash, as nearly all are. Half a surrogate

@@ -12,7 +12,7 @@ public enum FileRole {
 
   private static final Pattern RUN_AT_START =
       Pattern.compile(
-          "(?s)([^/]+\\.data/(purelib|platlib|data/.*-packages)/)?"
+          "(?s)([^/]+\\.data/(purelib|platlib|data(/.*-packages)?)/)?"
               + "([^/]*\\.pth|(__pycache__/)?(site|user)customize[./].*)");
   private static final Pattern RUNS =
       Pattern.compile(

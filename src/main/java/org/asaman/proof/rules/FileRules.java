@@ -58,6 +58,9 @@ public final class FileRules {
   public record Explanation(Rule rule, Optional<String> source) {}
 
   public static Optional<Explanation> explain(Sides sides, String path) {
+    if (sides.isDisguised(path)) {
+      return Optional.empty();
+    }
     return RULES.stream()
         .filter(
             listed -> listed.links().contains(sides.link) && listed.rule().explains(sides, path))

@@ -3,6 +3,7 @@ package org.asaman.proof.rules;
 import java.util.Map;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.asaman.formats.archive.FileNames;
 import org.asaman.proof.model.FileRole;
 import org.asaman.proof.project.Plan;
 import org.asaman.proof.tree.Content;
@@ -24,7 +25,7 @@ public final class InertFile {
   private InertFile() {}
 
   public static boolean is(Sides sides, String path) {
-    if (!sides.found.has(path)) {
+    if (!sides.found.has(path) || sides.isDisguised(path)) {
       return false;
     }
     if (sides.isAdded(path) && isLitter(sides, path)) {
@@ -42,7 +43,7 @@ public final class InertFile {
     if (sides.link != Link.SOURCE && !info.isEmpty()) {
       // pkg_resources runs what is in `scripts`.
       return !InfoFiles.isReadByInstallers(info)
-          && !info.startsWith("scripts/")
+          && !FileNames.fold(info).startsWith("scripts/")
           && isText(sides, path);
     }
     return sides.isAdded(path)

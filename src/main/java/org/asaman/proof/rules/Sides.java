@@ -13,6 +13,7 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.asaman.engine.index.Lazy;
+import org.asaman.formats.archive.FileNames;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.wheel.WheelName;
 import org.asaman.proof.model.Finding;
@@ -48,6 +49,7 @@ public final class Sides {
       new Lazy<>(
           () -> project().files().paths().stream().collect(Collectors.groupingBy(FilePaths::name)));
   private final Supplier<Set<String>> packages = new Lazy<>(this::packages);
+  private final Supplier<Set<String>> spelledTwice = new Lazy<>(this::spelledTwice);
   final Supplier<EggInfo> generated = new Lazy<>(() -> EggInfo.of(project()));
   final Supplier<Imports> imports;
   final Supplier<Imports> keptImports;
@@ -114,6 +116,29 @@ public final class Sides {
 
   boolean isAdded(String path) {
     return found.has(path) && !expected.has(path);
+  }
+
+  /// Whether the uploader added a file that Windows or macOS may put at another path. No rule can
+  /// judge that.
+  boolean isDisguised(String path) {
+    return isAdded(path)
+        && (Stream.of(path.split("/")).anyMatch(FileNames::mayMeanAnother)
+            || withFolders(path)
+                .anyMatch(place -> spelledTwice.get().contains(FileNames.fold(place))));
+  }
+
+  private Set<String> spelledTwice() {
+    Set<String> seen = new HashSet<>();
+    return found.paths().stream()
+        .flatMap(Sides::withFolders)
+        .distinct()
+        .map(FileNames::fold)
+        .filter(place -> !seen.add(place))
+        .collect(Collectors.toSet());
+  }
+
+  private static Stream<String> withFolders(String path) {
+    return Stream.concat(FilePaths.above(path).stream(), Stream.of(path + "/"));
   }
 
   boolean isDropped(String path) {

@@ -16,7 +16,7 @@ public final class FilePaths {
   private static final Pattern TESTS =
       Pattern.compile("(^|/)(_?tests?|testing|docs?|examples?|benchmarks?)/");
   private static final Pattern MODULE =
-      Pattern.compile("([^.]+)\\.(pyc?|pyw|([\\w-]+\\.)?(so|pyd))");
+      Pattern.compile("(?i)([^.]+)\\.(pyc?|pyw|([\\w-]+\\.)?(so|pyd))");
 
   private FilePaths() {}
 

@@ -227,6 +227,8 @@ public record InstalledFiles(Path root, Path packages, String python) {
             .map(path -> new Change(Optional.empty(), path, Rule.INSTALLED_LINK))
             .forEach(changes::add);
       }
+      importableAtTop()
+          .forEach(path -> changes.add(new Change(Optional.empty(), path, Rule.INSTALLED_STRAY)));
       for (String path : otherBytecode(compiled, interpreter)) {
         String source = compiled.get(path);
         Optional<Release> owner = Optional.ofNullable(owners.get(source));
@@ -237,6 +239,19 @@ public record InstalledFiles(Path root, Path packages, String python) {
       return changes;
     } catch (IOException e) {
       throw AsamanException.unreadable(packages, e);
+    }
+  }
+
+  /// On Windows, Python also imports from the top of an environment.
+  private List<String> importableAtTop() throws IOException {
+    if (!OperatingSystem.isWindows()) {
+      return List.of();
+    }
+    try (Stream<Path> all = Files.walk(root, 2)) {
+      return all.map(file -> PortablePath.between(root, file))
+          .filter(path -> path.matches("(?i)[^/]+\\.(pth|py[cwd]?)|[^/]+/__init__\\.[^/]+"))
+          .map("../../"::concat)
+          .toList();
     }
   }
 
