@@ -202,12 +202,14 @@ final class BuildActions {
         .getBytes(UTF_8);
   }
 
-  /// The program that builds. It looks into /proc for the libraries that the interpreter must have
-  /// loaded; where there is no /proc, none are known.
+  /// The program that builds. It checks that the sandbox has the right interpreter. Other systems
+  /// have neither a sandbox nor /proc, and Homebrew's Python changes its prefix as it starts.
   static String runner(String platform) {
     String runner = Resource.text(BuildActions.class, "runner.py");
     return platform.startsWith("linux")
         ? runner
-        : runner.replace("/proc/self/maps", platform.startsWith("win") ? "nul" : "/dev/null");
+        : runner
+            .replace("/proc/self/maps", platform.startsWith("win") ? "nul" : "/dev/null")
+            .replace(", \"base_prefix\": sys.base_prefix", "");
   }
 }

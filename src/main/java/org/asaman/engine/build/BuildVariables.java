@@ -113,20 +113,7 @@ record BuildVariables(
             Map.entry("PYTHONDONTWRITEBYTECODE", "1"),
             Map.entry("PYTHONNOUSERSITE", "1"),
             Map.entry("PYTHONUNBUFFERED", "1")));
-    if (OperatingSystem.isWindows()) {
-      variables.putAll(
-          Map.of(
-              "USERPROFILE",
-              work + "/home",
-              "TEMP",
-              work + "/tmp",
-              "TMP",
-              work + "/tmp",
-              "USERNAME",
-              "build",
-              "PYTHONUTF8",
-              "1"));
-    }
+
     return variables;
   }
 

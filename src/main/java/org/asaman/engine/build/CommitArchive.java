@@ -11,9 +11,11 @@ import java.nio.file.attribute.BasicFileAttributes;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.asaman.engine.checkout.MadeFolders;
+import org.asaman.engine.store.Permissions;
 import org.asaman.formats.archive.CanonicalTarGz;
 import org.asaman.formats.archive.CanonicalTarGz.Item;
 import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.requirements.PortablePath;
 
 /// Packs the exported files of a commit, so that they are read with the checks of any archive.
 record CommitArchive(RunParts parts) {
@@ -44,9 +46,9 @@ record CommitArchive(RunParts parts) {
           @Override
           public FileVisitResult visitFile(Path file, BasicFileAttributes facts)
               throws IOException {
-            String name = "project/" + project.relativize(file);
+            String name = "project/" + PortablePath.between(project, file);
             if (facts.isRegularFile()) {
-              members.put(name, new Item.File(file, Files.isExecutable(file)));
+              members.put(name, new Item.File(file, Permissions.isExecutable(file)));
             } else if (facts.isSymbolicLink() && !Files.readSymbolicLink(file).isAbsolute()) {
               members.put(name, new Item.Link(Files.readSymbolicLink(file).toString()));
             }

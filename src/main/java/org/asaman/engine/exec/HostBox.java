@@ -174,8 +174,11 @@ record HostBox(String place, Path folder, Semaphore turn, FileChannel lock)
   public void close() throws IOException {
     try (lock) {
       Deletion.of(folder);
-      Files.deleteIfExists(lockFile(folder));
-      Files.deleteIfExists(parent(folder));
+      // On Windows the parent is the user's own, and cannot be deleted while another build uses it.
+      if (!OperatingSystem.isWindows()) {
+        Files.deleteIfExists(lockFile(folder));
+        Files.deleteIfExists(parent(folder));
+      }
     } catch (DirectoryNotEmptyException _) {
       // Another build of this user's is under way.
     } finally {

@@ -1,7 +1,6 @@
 package org.asaman.engine.fetch;
 
 import java.io.IOException;
-import java.nio.file.Files;
 import java.util.Optional;
 import java.util.function.Function;
 import org.asaman.engine.exec.Directory;
@@ -133,7 +132,7 @@ record Unpacked(Store store, Function<ExtraSource, Digest> fetch) {
 
   private void apply(TreeEdit edit, Patch patch, SdistFile file, String settings) {
     try {
-      byte[] bytes = Files.readAllBytes(patch.file());
+      byte[] bytes = Patch.read(patch.file());
       if (!Digest.of(bytes).equals(patch.digest())) {
         throw new IllegalArgumentException("it was changed while this ran");
       }

@@ -23,6 +23,7 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.asaman.engine.process.ChildProcess;
+import org.asaman.engine.store.Deletion;
 import org.asaman.engine.store.FileLocks;
 import org.asaman.formats.problem.AsamanException;
 
@@ -260,7 +261,7 @@ final class Fetcher {
   private void removeLeftovers() throws IOException {
     try (Stream<Path> files = Files.walk(folder)) {
       for (Path file : files.filter(Fetcher::isLeftover).toList()) {
-        Files.deleteIfExists(file);
+        Deletion.of(file);
       }
     }
   }

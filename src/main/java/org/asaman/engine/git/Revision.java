@@ -16,6 +16,8 @@ import java.util.stream.Collectors;
 import org.apache.commons.io.IOUtils;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
+import org.asaman.formats.project.RealPath;
+import org.asaman.formats.requirements.PortablePath;
 
 /// One commit of the repository that the user works in.
 public record Revision(Git git, String commit) {
@@ -26,9 +28,12 @@ public record Revision(Git git, String commit) {
   /// The commit at which the work in a folder's repository left a revision: their merge base. If a
   /// shallow clone lacks that, it is the revision itself. `A...B` names both sides.
   public static Revision find(Path folder, String name, Map<String, String> environment) {
+    // Git would name another drive than Java does, where one stands for a folder or a share.
     Path top =
-        Path.of(
-            new Git(folder, environment, TIME, MOST_BYTES).text("rev-parse", "--show-toplevel"));
+        RealPath.of(folder)
+            .resolve(
+                new Git(folder, environment, TIME, MOST_BYTES).text("rev-parse", "--show-cdup"))
+            .normalize();
     Git git = new Git(top, environment, TIME, MOST_BYTES);
     String[] sides = name.split("\\.\\.\\.", 2);
     String base = commit(git, sides[0]).orElseThrow(() -> unknown(git, sides[0]));
@@ -106,13 +111,7 @@ public record Revision(Git git, String commit) {
     }
     String input =
         wanted.stream()
-            .map(file ->
-                commit
-                    + ":"
-                    + root.relativize(file)
-                        .toString()
-                        .replace(root.getFileSystem().getSeparator(), "/")
-                    + "\n")
+            .map(file -> commit + ":" + PortablePath.between(root, file) + "\n")
             .collect(Collectors.joining());
     git.stream(
         input,

@@ -348,7 +348,7 @@ public record ConfigReader(Path folder) {
       if (!Files.isRegularFile(file) || Files.size(file) > PATCH_LIMIT) {
         throw table.refuse("patches", "'" + name + "' is not a file that can be a patch", "");
       }
-      return new PackageConfig.Patch(name, file, Digest.of(Files.readAllBytes(file)));
+      return new PackageConfig.Patch(name, file, Digest.of(PackageConfig.Patch.read(file)));
     } catch (IOException e) {
       throw table.refuse("patches", "'" + name + "' cannot be read (" + Wording.why(e) + ")", "");
     }

@@ -1,6 +1,10 @@
 package org.asaman.formats.config;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
+import java.io.IOException;
 import java.net.URI;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -9,6 +13,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.asaman.formats.digest.Digest;
@@ -37,7 +42,16 @@ public record PackageConfig(
   ///
   /// @param name the path as the settings have it
   /// @param digest of the bytes that were there when the settings were read
-  public record Patch(String name, Path file, Digest digest) {}
+  public record Patch(String name, Path file, Digest digest) {
+    /// On Windows, git gives a patch CRLF, which then fits no source. Its headers show that.
+    public static byte[] read(Path file) throws IOException {
+      String text = Files.readString(file, ISO_8859_1);
+      boolean converted =
+          file.getFileSystem().getSeparator().equals("\\")
+              && Pattern.compile("\n\\+\\+\\+ [^\n]*\r\n").matcher(text).find();
+      return (converted ? text.replace("\r\n", "\n") : text).getBytes(ISO_8859_1);
+    }
+  }
 
   /// A file that a source lacks: fetched, checked and put into it before it is built.
   ///

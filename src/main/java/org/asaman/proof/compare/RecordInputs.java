@@ -11,6 +11,9 @@ import org.asaman.formats.buildrecord.BuildRecord;
 public final class RecordInputs {
   private static final int MOST_DIFFERENCES = 1000;
 
+  private static final String ON_WINDOWS =
+      "Windows: names ignore case, and tools that are not Python lose executable bits";
+
   private record Key(Influence input, String what) {}
 
   /// What there may be several of is in one text.
@@ -22,6 +25,10 @@ public final class RecordInputs {
     put(Influence.INTERPRETER, "implementation", all.python().implementation());
     put(Influence.INTERPRETER, "version", all.python().version());
     put(Influence.INTERPRETER, "fingerprint", record.run().interpreter());
+    put(
+        Influence.INTERPRETER,
+        "system",
+        record.run().platform().startsWith("win") ? ON_WINDOWS : "");
     all.toolchain().forEach(this::toolchain);
     all.pinnedToolchain()
         .ifPresent(pinned -> {

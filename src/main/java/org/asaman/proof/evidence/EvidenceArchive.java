@@ -21,6 +21,7 @@ import org.asaman.engine.toolchain.PinnedToolchain;
 import org.asaman.formats.archive.CanonicalZip;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.requirements.PortablePath;
 import org.asaman.proof.model.Recipe;
 
 /// One file with all that somebody else needs to check the wheels of an application: a bill of
@@ -114,7 +115,9 @@ public final class EvidenceArchive {
       statements
           .filter(Files::isRegularFile)
           .forEach(file ->
-              members.put("evidence/" + folder.relativize(file), () -> Files.newInputStream(file)));
+              members.put(
+                  "evidence/" + PortablePath.between(folder, file),
+                  () -> Files.newInputStream(file)));
       add("bom.cdx.json", bill.text());
       add(
           "README.txt",

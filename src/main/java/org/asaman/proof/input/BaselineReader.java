@@ -32,6 +32,7 @@ import org.asaman.formats.problem.Wording;
 import org.asaman.formats.project.ProjectFiles;
 import org.asaman.formats.requirements.LineOption;
 import org.asaman.formats.requirements.OptionLine;
+import org.asaman.formats.requirements.PortablePath;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.RequirementLine;
 import org.asaman.proof.model.Dependency;
@@ -176,7 +177,7 @@ public final class BaselineReader {
         new SettingsDiff(
             before,
             now,
-            Path.of("").toAbsolutePath().relativize(file.toAbsolutePath()).toString(),
+            PortablePath.between(Path.of("").toAbsolutePath(), file.toAbsolutePath()),
             earlier::relocate);
     loosened.addAll(settings.loosened());
     return settings;

@@ -7,6 +7,7 @@ the executable files of the inputs in `executables`. Other programs that a backe
 import builtins
 import io
 import os
+import shutil
 import stat
 import sys
 import zipfile
@@ -73,6 +74,13 @@ def unlink(path: Any, **options: Any) -> None:
         modes.pop((facts.st_dev, facts.st_ino), None)
 
 
+def copy_with_facts(source: Any, target: Any, **options: Any) -> Any:
+    """shutil.copy2 would let Windows copy, or ask a folder's listing for the mode."""
+    copy = shutil.copy(source, target)
+    shutil.copystat(os.fspath(source), copy)
+    return copy
+
+
 def set_umask(new: int) -> int:
     global umask
     old, umask = umask, new
@@ -91,6 +99,8 @@ class Linux:
 def imitate_linux() -> None:
     vars(builtins)["open"] = vars(io)["open"] = Replacement(open_text)
     vars(zipfile)["sys"] = Linux()
+    shutil.copytree.__defaults__ = tuple(copy_with_facts if value is shutil.copy2 else value for value in shutil.copytree.__defaults__ or ())
+    vars(shutil)["copy2"] = copy_with_facts
     functions = {
         "open": create,
         "chmod": chmod,
