@@ -65,7 +65,7 @@ def prepare(program: str, arguments: list[str], home: str, app: str | None, uv: 
 
     A JVM that cannot start exits with 1, which would mean a finding. So a dry run comes first.
     """
-    properties = [f"-Dasaman.program={program}", f"-Dasaman.uv={uv}"]
+    properties = [f"-Dasaman.program={program}", f"-Dasaman.uv={uv}", f"-Dasaman.python={sys.executable}"]
     if os.name == "nt":
         from asaman import windows
 

@@ -13,12 +13,16 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.nio.file.attribute.PosixFileAttributes;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.ThreadLocalRandom;
@@ -34,12 +38,18 @@ import org.asaman.engine.store.Permissions;
 import org.asaman.engine.store.Store;
 import org.asaman.formats.problem.AsamanException;
 
-/// The fixed build path on the host itself, for a build without a sandbox: private, under a lock,
-/// gone afterwards.
+/// The fixed build path on the host itself, for a build without mounts: private, under a lock, gone
+/// afterwards.
 ///
 /// On Windows it lies in the user's own temporary folder: anyone may write to `C:\tmp`.
 record HostBox(String place, Path folder, Semaphore turn, FileChannel lock)
     implements AutoCloseable {
+  /// Root's builds run as other users, who must get through to their own folders.
+  private static final String PASSABLE = "rwx--x--x";
+
+  /// The folder of all ordinary builds.
+  private static final String BUILDS = "/tmp/pip-wheel-build/";
+
   /// File locks hold between processes; builds of this one wait for each other here.
   private static final ConcurrentHashMap<Path, Semaphore> TURNS = new ConcurrentHashMap<>();
 
@@ -53,7 +63,36 @@ record HostBox(String place, Path folder, Semaphore turn, FileChannel lock)
                 .toRealPath()
                 .resolve(place.replaceFirst("^/(tmp/)?", ""))
             : Path.of(place);
-    Semaphore turn = TURNS.computeIfAbsent(folder, _ -> new Semaphore(1));
+    return enter(place, folder);
+  }
+
+  /// The same where another user cannot get in the way: the build then runs in a folder with a
+  /// random name.
+  static HostBox enterAnywhere(String place) throws IOException, InterruptedException {
+    try {
+      return place.startsWith(BUILDS) ? enter(place) : enterPrivate(place);
+    } catch (AsamanException | IOException _) {
+      return enterPrivate(place);
+    }
+  }
+
+  static HostBox enterPrivate(String place) throws IOException, InterruptedException {
+    String name = "asaman-" + UUID.randomUUID().toString().substring(0, 8);
+    return enter(place, Path.of("/tmp", name).resolve(Path.of(place).getFileName()));
+  }
+
+  /// The name that a build's results must not contain: that of a folder which stands in for the
+  /// usual one.
+  Optional<String> strangeName() {
+    return Optional.of(String.valueOf(parent(folder).getFileName()))
+        .filter(_ -> place.startsWith(BUILDS) && !folder.startsWith(BUILDS));
+  }
+
+  private static HostBox enter(String place, Path folder) throws IOException, InterruptedException {
+    Semaphore turn =
+        folder.toString().startsWith("/tmp/asaman-")
+            ? new Semaphore(1)
+            : TURNS.computeIfAbsent(folder, _ -> new Semaphore(1));
     turn.acquire();
     HostBox entered;
     try {
@@ -64,7 +103,7 @@ record HostBox(String place, Path folder, Semaphore turn, FileChannel lock)
     }
     try {
       Deletion.of(folder); // what a killed run left
-      Files.createDirectory(folder);
+      Path _ = Permissions.privateFolder(folder);
       return entered;
     } catch (IOException e) {
       entered.close();
@@ -82,9 +121,9 @@ record HostBox(String place, Path folder, Semaphore turn, FileChannel lock)
         FileChannel lock =
             FileChannel.open(
                 file,
-                StandardOpenOption.CREATE,
-                StandardOpenOption.WRITE,
-                LinkOption.NOFOLLOW_LINKS);
+                Set.of(
+                    StandardOpenOption.CREATE, StandardOpenOption.WRITE, LinkOption.NOFOLLOW_LINKS),
+                Permissions.privacy(file, "rw-------"));
         boolean held = false;
         try {
           held = locks(lock, file);
@@ -122,20 +161,43 @@ record HostBox(String place, Path folder, Semaphore turn, FileChannel lock)
     return parent(folder).resolve(folder.getFileName() + ".lock");
   }
 
-  /// The process of a command, whose output and errors are one stream.
-  ProcessBuilder processBuilder(List<String> arguments, Map<String, String> environment) {
-    Map<String, String> variables = new HashMap<>();
+  /// The box of a command, with the real folder in place of the action's.
+  Box box(List<String> arguments, Map<String, String> environment, Conditions conditions)
+      throws IOException {
+    SortedMap<String, String> variables = new TreeMap<>();
     environment.forEach((name, value) -> variables.put(name, moved(value)));
-    List<String> command = new ArrayList<>(arguments.stream().map(this::moved).toList());
+    // Only the folder can be written, whereas a sandbox with mounts has a whole /tmp.
+    Stream.of("HOME", "TMPDIR")
+        .forEach(name ->
+            variables.computeIfPresent(
+                name,
+                (_, value) ->
+                    value.startsWith("/tmp/") && !value.startsWith(folder.toString())
+                        ? folder + value
+                        : value));
+    Path cargo = folder.resolve(".cargo/config.toml");
+    if (Files.isRegularFile(cargo)) {
+      Files.writeString(cargo, moved(Files.readString(cargo)));
+    }
+    return new Box(
+        folder.toString(),
+        List.of(),
+        List.of(),
+        variables,
+        arguments.stream().map(this::moved).toList(),
+        "",
+        conditions);
+  }
+
+  /// The process of a box without any sandbox.
+  ProcessBuilder processBuilder(Box box) {
+    List<String> command = new ArrayList<>(box.arguments());
     if (!command.getFirst().matches("(?s).*[/\\\\].*")) {
-      SearchPath.of(variables)
+      SearchPath.of(box.environment())
           .find(command.getFirst())
           .ifPresent(program -> command.set(0, program.toString()));
     }
-    return OperatingSystem.current()
-        .process(command, variables)
-        .directory(folder.toFile())
-        .redirectErrorStream(true);
+    return OperatingSystem.current().process(command, box.environment()).directory(folder.toFile());
   }
 
   /// The text with the real folder in place of the action's.
@@ -149,6 +211,9 @@ record HostBox(String place, Path folder, Semaphore turn, FileChannel lock)
   /// Stores the regular files that lie directly in the output folder, unless they are too large.
   Optional<List<OutputFile>> outputs(String output, long mostBytes, Store store)
       throws IOException {
+    if (!Files.isDirectory(folder.resolve(output), LinkOption.NOFOLLOW_LINKS)) {
+      return Optional.of(List.of());
+    }
     List<Path> files;
     try (Stream<Path> all = Files.list(folder.resolve(output))) {
       files =
@@ -186,7 +251,7 @@ record HostBox(String place, Path folder, Semaphore turn, FileChannel lock)
   /// Takes the folder of all builds, or finds it taken by this very user before.
   private static void claim(Path parent) throws IOException {
     try {
-      Path _ = Permissions.privateFolder(parent);
+      Permissions.set(Permissions.privateFolder(parent), PASSABLE);
     } catch (FileAlreadyExistsException _) {
       requirePrivate(parent);
     }
@@ -198,7 +263,9 @@ record HostBox(String place, Path folder, Semaphore turn, FileChannel lock)
     }
     PosixFileAttributes there =
         Files.readAttributes(parent, PosixFileAttributes.class, LinkOption.NOFOLLOW_LINKS);
-    if (!Permissions.isPrivate(there)) {
+    if (!there.isDirectory()
+        || !there.owner().equals(Permissions.user())
+        || !PosixFilePermissions.fromString(PASSABLE).containsAll(there.permissions())) {
       throw AsamanException.badFile(
           parent,
           "is another user's or open to others (owner " + there.owner().getName() + ")",

@@ -141,7 +141,9 @@ final class HostInputs {
     for (Path file : all) {
       Path copy = target.resolve(source.relativize(file));
       if (Files.isDirectory(file, LinkOption.NOFOLLOW_LINKS)) {
-        Files.createDirectories(copy);
+        if (!Files.isDirectory(copy, LinkOption.NOFOLLOW_LINKS)) {
+          Path _ = Permissions.folder(copy);
+        }
       } else {
         BusyFiles.copy(file, copy);
       }

@@ -127,11 +127,17 @@ public final class LocalExecutor implements Executor {
           instanceof Node.Folder(Digest files))) {
         throw new IOException("no folder " + place + " in the input root");
       }
-      if (sandbox.isEmpty()) {
-        try (HostBox host = HostBox.enter("/" + place)) {
+      if (sandbox.filter(one -> one.sandbox().hasMounts()).isEmpty()) {
+        try (HostBox host =
+            sandbox.isEmpty() ? HostBox.enter("/" + place) : HostBox.enterAnywhere("/" + place)) {
           new HostInputs(store, host.folder(), OperatingSystem.current()).write(files, offered);
-          Files.createDirectories(host.folder().resolve(output));
-          Process process = host.processBuilder(command.getArgumentsList(), environment).start();
+          // Root's build runs as another user. Nobody else gets into the folder around it.
+          Permissions.set(Files.createDirectories(host.folder().resolve(output)), "rwxrwxrwx");
+          Box box = host.box(command.getArgumentsList(), environment, action.conditions());
+          Process process =
+              (sandbox.isEmpty() ? host.processBuilder(box) : inSandbox(box, folder))
+                  .redirectErrorStream(true)
+                  .start();
           BoxOutput sent =
               new BoxOutput(
                   process,
@@ -140,8 +146,13 @@ public final class LocalExecutor implements Executor {
                   output,
                   limits,
                   store);
-          return run(
-              process, sent, input, action, () -> host.outputs(output, limits.output(), store));
+          ActionResult result =
+              run(process, sent, input, action, () -> host.outputs(output, limits.output(), store));
+          host.strangeName()
+              .filter(_ -> sandbox.isPresent())
+              .ifPresent(name ->
+                  result.outputs().forEach(file -> FolderMention.refuse(name, file, store)));
+          return result;
         }
       }
       BoxInputs inputs =
@@ -156,9 +167,7 @@ public final class LocalExecutor implements Executor {
               command.getArgumentsList(),
               output,
               action.conditions());
-      List<String> line = sandbox.get().commandLine(box, folder);
-      boolean other = action.conditions().properties().containsKey(Conditions.CALLER);
-      Process process = (other ? otherCaller(line) : processBuilder(line)).start();
+      Process process = inSandbox(box, folder).start();
       BoxOutput sent = new BoxOutput(process, output, limits, store);
       return run(process, sent, input, action, () -> Optional.of(sent.outputs()));
     } catch (IOException e) {
@@ -166,6 +175,13 @@ public final class LocalExecutor implements Executor {
     } finally {
       store.discard(folder);
     }
+  }
+
+  private ProcessBuilder inSandbox(Box box, Path scratch) throws IOException {
+    List<String> line = sandbox.orElseThrow().commandLine(box, scratch);
+    return box.conditions().properties().containsKey(Conditions.CALLER)
+        ? otherCaller(line)
+        : processBuilder(line);
   }
 
   /// A process with next to no environment.

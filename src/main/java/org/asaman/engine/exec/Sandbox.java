@@ -15,10 +15,16 @@ interface Sandbox {
   /// How the record names this form.
   String form();
 
+  /// Whether it can show files at other paths. If not, the box's working directory must be a folder
+  /// of this machine.
+  default boolean hasMounts() {
+    return true;
+  }
+
   /// Whether the last steps that close the box are made by programs of the system in it. Then that
   /// system must be this machine's.
   default boolean trustsSystem() {
-    return false;
+    return !hasMounts();
   }
 
   /// Does what this process must do before it starts a first box.

@@ -2,6 +2,7 @@ package org.asaman.engine.exec;
 
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.stream.Stream;
 import org.asaman.engine.process.SearchPath;
 
@@ -10,24 +11,28 @@ public enum SandboxChoice {
   AUTO,
   BWRAP,
   UNSHARE,
+  LANDLOCK,
   NONE;
 
   /// The sandboxes to try, in this order; none where a program is missing.
-  List<Sandbox> sandboxes(SearchPath path, BoxLimits limits) {
+  List<Sandbox> sandboxes(Map<String, String> environment, BoxLimits limits) {
     return switch (this) {
       case AUTO ->
           Stream.of(values())
               .filter(choice -> choice != this)
-              .flatMap(choice -> choice.sandboxes(path, limits).stream())
+              .flatMap(choice -> choice.sandboxes(environment, limits).stream())
               .toList();
       case BWRAP ->
-          path.find("bwrap")
+          SearchPath.of(environment)
+              .find("bwrap")
               .map(program ->
                   List.<Sandbox>of(
                       new Bubblewrap(program, limits, false),
                       new Bubblewrap(program, limits, true)))
               .orElse(List.of());
       case UNSHARE -> List.of(new Unshare(limits, false), new Unshare(limits, true));
+      case LANDLOCK ->
+          Landlock.find(environment, limits).stream().map(Sandbox.class::cast).toList();
       case NONE -> List.of();
     };
   }

@@ -9,11 +9,11 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.CancellationException;
 import java.util.concurrent.TimeoutException;
 import java.util.regex.Pattern;
 import org.asaman.engine.process.ChildProcess;
 import org.asaman.engine.process.OperatingSystem;
-import org.asaman.engine.process.SearchPath;
 import org.asaman.engine.store.Store;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
@@ -32,6 +32,7 @@ record SandboxProbe(
   /// Bubblewrap can limit the size of a sandbox's files since 0.7.
   private static final Pattern TOO_OLD = Pattern.compile("bubblewrap 0\\.[0-6]\\.\\d+");
 
+  private static final String PLACE = "/tmp/probe";
   private static final Duration LIMIT = Duration.ofSeconds(20);
 
   Unprivileged choose(SandboxChoice choice) {
@@ -42,7 +43,7 @@ record SandboxProbe(
               "pass --sandbox none to build without protection, or build on Linux"));
     }
     List<Sandbox> forms =
-        choice.sandboxes(SearchPath.of(environment), limits).stream()
+        choice.sandboxes(environment, limits).stream()
             .filter(form -> trusted || !form.trustsSystem())
             .toList();
     if (forms.isEmpty() && !trusted) {
@@ -63,7 +64,9 @@ record SandboxProbe(
     String otherwise = trusted ? ", or pass --sandbox none to build without protection" : "";
     if (forms.isEmpty()) {
       throw new AsamanException(
-          new Problem.NoSandbox("bubblewrap (bwrap) is not on PATH", INSTALL + otherwise));
+          choice == SandboxChoice.LANDLOCK
+              ? new Problem.NoSandbox("python3 is not on PATH", "install it" + otherwise)
+              : new Problem.NoSandbox("bubblewrap (bwrap) is not on PATH", INSTALL + otherwise));
     }
     Optional<String> old =
         forms.getLast() instanceof Bubblewrap only ? oldVersion(only) : Optional.empty();
@@ -91,18 +94,22 @@ record SandboxProbe(
 
   /// Why a form does not work; empty when it does.
   private Optional<String> failure(Unprivileged sandbox) {
-    Box box =
-        new Box(
-            "/tmp/probe",
-            List.of(),
-            List.of(),
-            new TreeMap<>(Map.of("PATH", "/usr/bin:/bin")),
-            List.of(
-                "sh", "-c", "command -v tar > /dev/null || { echo there is no tar >&2; exit 1; }"),
-            "",
-            Conditions.USUAL);
     Path folder = store.temporaryFolder("probe");
-    try {
+    try (HostBox host = sandbox.sandbox().hasMounts() ? null : HostBox.enterPrivate(PLACE)) {
+      Box box =
+          new Box(
+              host == null ? PLACE : host.folder().toString(),
+              List.of(),
+              List.of(),
+              new TreeMap<>(Map.of("PATH", "/usr/bin:/bin")),
+              List.of(
+                  "sh",
+                  "-c",
+                  host == null
+                      ? "command -v tar > /dev/null || { echo there is no tar >&2; exit 1; }"
+                      : ": > file && chmod +x file"),
+              "",
+              Conditions.USUAL);
       ChildProcess.Ended ended = sandbox.process(box, folder, "", LIMIT).run();
       if (ended.exitCode() == 0) {
         return Optional.empty();
@@ -111,6 +118,9 @@ record SandboxProbe(
       return Optional.of(lines.isEmpty() ? "exit code " + ended.exitCode() : lines.getLast());
     } catch (IOException | TimeoutException e) {
       return Optional.of(String.valueOf(e.getMessage()));
+    } catch (InterruptedException _) {
+      Thread.currentThread().interrupt();
+      throw new CancellationException("interrupted while trying a sandbox");
     } finally {
       store.discard(folder);
     }

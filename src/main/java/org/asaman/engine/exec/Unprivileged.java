@@ -65,9 +65,14 @@ record Unprivileged(HostSystem host, Sandbox sandbox, BoxLimits limits, boolean 
         .orElse(0);
   }
 
-  /// The words that make root a user that nobody else is, for good.
+  /// The number of a user that nobody else is.
+  static long stranger() throws IOException {
+    return users() - 2 - ThreadLocalRandom.current().nextInt(STRANGERS);
+  }
+
+  /// The words that make root such a user, for good.
   private static List<String> demotion() throws IOException {
-    long user = users() - 2 - ThreadLocalRandom.current().nextInt(STRANGERS);
+    long user = stranger();
     return List.of(
         "setpriv",
         "--no-new-privs",
@@ -87,7 +92,7 @@ record Unprivileged(HostSystem host, Sandbox sandbox, BoxLimits limits, boolean 
     Path filter = Files.write(folder.resolve("system-calls"), SystemCalls.filter());
     List<String> line = new ArrayList<>(List.of("setsid", "setpriv", "--pdeathsig=KILL", "--"));
     line.addAll(limits.outside());
-    if (!root) {
+    if (!root || !sandbox.hasMounts()) {
       List<String> words = sandbox.commandLine(shown, box, scratch, UnaryOperator.identity());
       line.addAll(List.of("sh", "-c", start(filter) + "exec " + Unshare.quote(words) + "\n"));
       return line;

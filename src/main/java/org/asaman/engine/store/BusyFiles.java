@@ -37,9 +37,10 @@ public final class BusyFiles {
     retry(() -> Files.deleteIfExists(path));
   }
 
-  /// Copies a file, or a link as a link.
+  /// Copies a file with its mode and time, or a link as a link.
   public static void copy(Path from, Path to) throws IOException {
-    retry(() -> Files.copy(from, to, LinkOption.NOFOLLOW_LINKS));
+    retry(
+        () -> Files.copy(from, to, LinkOption.NOFOLLOW_LINKS, StandardCopyOption.COPY_ATTRIBUTES));
   }
 
   private static void retry(Step step) throws IOException {

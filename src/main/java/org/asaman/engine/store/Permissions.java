@@ -77,7 +77,8 @@ public final class Permissions {
     Files.createFile(file, privacy(file, "rw-------"));
   }
 
-  private static FileAttribute<?>[] privacy(Path path, String mode) {
+  /// What gives a new file a mode, where the file system has modes.
+  public static FileAttribute<?>[] privacy(Path path, String mode) {
     return path.getFileSystem().supportedFileAttributeViews().contains("posix")
         ? new FileAttribute<?>[] {
           PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString(mode))

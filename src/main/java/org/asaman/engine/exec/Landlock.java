@@ -1,0 +1,140 @@
+package org.asaman.engine.exec;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
+import org.asaman.engine.process.SearchPath;
+import org.asaman.engine.store.Permissions;
+import org.asaman.engine.store.Resource;
+import org.asaman.formats.problem.AsamanException;
+import tools.jackson.databind.json.JsonMapper;
+
+/// The sandbox for machines without user namespaces: Landlock, a filter of system calls, and a
+/// supervisor in Python. It has no mounts, so its working directory is a [HostBox].
+///
+/// @param python runs the supervisor; it is the user's, and no build's
+/// @param newest the newest version of Landlock to use
+record Landlock(Path python, Map<String, String> environment, BoxLimits limits, int newest)
+    implements Sandbox {
+  private static final List<String> PROGRAM =
+      List.of("confine.py", "kernel.py", "restrictions.py", "supervisor.py");
+
+  /// Of `/proc`, what tells nothing of other processes. Python fails on a list of types that is
+  /// there and cannot be read.
+  private static final List<String> FACTS =
+      List.of("/proc/self", "/proc/meminfo", "/proc/sys/vm/overcommit_memory", "/etc/mime.types");
+
+  private static final List<String> PROCESSORS = List.of("/proc/cpuinfo", "/proc/stat");
+  private static final List<String> NAMES = List.of("/etc/hosts", "/etc/nsswitch.conf");
+
+  /// With the Python that started asaman, or else that on PATH.
+  static Optional<Landlock> find(Map<String, String> environment, BoxLimits limits) {
+    return Optional.ofNullable(System.getProperty("asaman.python"))
+        .map(Path::of)
+        .or(() -> SearchPath.of(environment).find("python3"))
+        .map(python -> new Landlock(python, environment, limits, Integer.MAX_VALUE));
+  }
+
+  @Override
+  public String form() {
+    return "landlock";
+  }
+
+  @Override
+  public boolean hasMounts() {
+    return false;
+  }
+
+  @Override
+  public List<String> commandLine(
+      HostSystem system, Box box, Path scratch, UnaryOperator<Path> reached) {
+    Path request = scratch.resolve("request.json");
+    try {
+      for (String file : PROGRAM) {
+        Files.writeString(scratch.resolve(file), Resource.text(Landlock.class, file));
+      }
+      Files.write(request, JsonMapper.shared().writeValueAsBytes(request(system, box)));
+      fixListingOrder(Path.of(box.workingDirectory()));
+    } catch (IOException e) {
+      throw AsamanException.badFile(scratch, "cannot be written", e, "");
+    }
+    List<String> line = new ArrayList<>(box.conditions().words());
+    line.add("env");
+    // What a Python may need to start, also behind a shim.
+    Stream.of("PATH", "HOME", "LD_LIBRARY_PATH")
+        .filter(environment::containsKey)
+        .forEach(name -> line.add(name + "=" + environment.get(name)));
+    line.addAll(
+        List.of(
+            python.toString(),
+            "-ISB",
+            scratch.resolve(PROGRAM.getFirst()).toString(),
+            request.toString()));
+    return line;
+  }
+
+  private Map<String, Object> request(HostSystem system, Box box) throws IOException {
+    Conditions conditions = box.conditions();
+    List<String> readable = new ArrayList<>(FACTS);
+    system.binds().stream()
+        .filter(bind -> bind.source().toString().equals(bind.target()))
+        .forEach(bind -> readable.add(bind.target()));
+    readable.addAll(conditions.processors() == 0 ? PROCESSORS : List.of());
+    readable.addAll(conditions.network() ? NAMES : List.of());
+    Map<String, String> variables = new TreeMap<>(box.environment());
+    // The machine's files are there, and git would fail on those that it cannot read.
+    variables.put("GIT_CONFIG_NOSYSTEM", "1");
+    variables.put("GIT_ATTR_NOSYSTEM", "1");
+    variables.put("GIT_CEILING_DIRECTORIES", box.workingDirectory());
+    conditions
+        .clock()
+        .ifPresent(clock ->
+            variables.putAll(
+                Map.of(
+                    "LD_PRELOAD", FakeTime.library().orElseThrow().toString(), "FAKETIME", clock)));
+    return Map.ofEntries(
+        Map.entry("command", box.arguments()),
+        Map.entry("environment", variables),
+        Map.entry("folder", Path.of(box.workingDirectory()).toRealPath().toString()),
+        Map.entry("readable", readable),
+        Map.entry("network", conditions.network()),
+        Map.entry("host_name", conditions.hostName()),
+        Map.entry("processors", conditions.processors()),
+        Map.entry("processes", limits.processes()),
+        Map.entry("most_bytes", limits.files()),
+        Map.entry("user", Unprivileged.isRoot() ? Unprivileged.stranger() : 0),
+        Map.entry("newest", newest));
+  }
+
+  /// Adds a module that every Python of the build environment runs at its start.
+  private static void fixListingOrder(Path folder) throws IOException {
+    for (Path library : HostSystem.entries(folder.resolve("env/lib"), "*").toList()) {
+      Path packages = library.resolve("site-packages");
+      if (Files.isDirectory(packages) && packages.toRealPath().startsWith(folder.toRealPath())) {
+        write(
+            packages.resolve("_asaman_order.py"),
+            Resource.text(Landlock.class, "listing_order.py"));
+        write(packages.resolve("_asaman_order.pth"), "import _asaman_order\n");
+      }
+    }
+  }
+
+  /// A build tool may have brought a link of that name.
+  private static void write(Path file, String text) throws IOException {
+    Files.deleteIfExists(file);
+    Permissions.readable(Files.writeString(file, text, StandardOpenOption.CREATE_NEW));
+  }
+
+  @Override
+  public String toString() {
+    return form(); // the environment may hold passwords
+  }
+}

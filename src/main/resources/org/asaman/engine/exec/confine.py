@@ -1,0 +1,190 @@
+"""Runs a command in the Landlock sandbox, and stays outside as its supervisor. When this program ends, all that the command started has ended.
+
+Usage: confine.py REQUEST. The filter of all sandboxes is open as descriptor 9.
+"""
+
+from __future__ import annotations
+
+import _socket
+import json
+import os
+import resource
+import select
+import signal
+import struct
+import sys
+import time
+from typing import Any, NoReturn
+
+sys.path.insert(0, os.path.dirname(__file__))
+
+import kernel  # noqa: E402
+import restrictions  # noqa: E402
+from supervisor import Supervisor  # noqa: E402
+
+COMMON_FILTER = 9
+SET_PARENT_DEATH_SIGNAL, SET_SECURE_BITS, SET_SUBREAPER, SET_NO_NEW_PRIVILEGES, AMBIENT, RAISE = 1, 28, 36, 38, 47, 2
+NO_SETUID_FIXUP, DAC_OVERRIDE = 4, 1
+LOOK_EVERY = 0.1
+
+
+def is_open_to_all(path: str) -> bool:
+    above = os.path.dirname(path)
+    return above == path or (os.stat(above).st_mode & 1 != 0 and is_open_to_all(above))
+
+
+def give_up_rights(user: int, folder: str, readable: list[str]) -> None:
+    """Root becomes a user that nobody else is. To reach a Python in root's home, it keeps passing file modes; Landlock still decides."""
+    kept = 0
+    if os.geteuid() == 0 and user:
+        try:
+            os.setgroups([])
+            os.chown(folder, user, user)
+            if not all(is_open_to_all(form(path)) for path in readable if os.path.exists(path) for form in (os.path.abspath, os.path.realpath)):
+                kernel.prctl(SET_SECURE_BITS, NO_SETUID_FIXUP)
+                kept = 1 << DAC_OVERRIDE
+            os.setresgid(user, user, user)
+            os.setresuid(user, user, user)
+        except PermissionError:
+            os.chown(folder, 0, -1)  # in a container without capabilities, root is an ordinary user
+            kept = 0
+    kernel.call("capset", struct.pack("Ii", 0x20080522, 0), struct.pack("6I", kept, kept, kept, 0, 0, 0))
+    if kept:
+        kernel.prctl(AMBIENT, RAISE, DAC_OVERRIDE)
+    kernel.prctl(SET_NO_NEW_PRIVILEGES, 1)
+
+
+def threads_of_user() -> int:
+    """The kernel counts them all against a build's limit."""
+    count = 0
+    for process in kernel.processes():
+        try:
+            threads = os.stat(f"/proc/{process}/task")
+            count += threads.st_nlink - 2 if threads.st_uid == os.getuid() else 0
+        except OSError:
+            pass  # it has ended
+    return count
+
+
+def become_build(request: dict[str, Any], version: int, supervisor: _socket.socket) -> NoReturn:
+    os.setsid()
+    os.chdir(request["folder"])
+    kernel.prctl(SET_PARENT_DEATH_SIGNAL, signal.SIGKILL)
+    for number in (signal.SIGPIPE, signal.SIGXFSZ, signal.SIGTERM):
+        signal.signal(number, signal.SIG_DFL)
+    most, hard = threads_of_user() + request["processes"], resource.getrlimit(resource.RLIMIT_NPROC)[1]
+    resource.setrlimit(resource.RLIMIT_NPROC, (most if hard < 0 else min(most, hard),) * 2)
+    common = os.read(COMMON_FILTER, 1 << 16)
+    os.close(COMMON_FILTER)
+    restrictions.restrict_files(version, request["folder"], request["readable"])
+    decided = restrictions.DECIDED + (["sched_getaffinity"] if request["processors"] > 1 else [])
+    listener = restrictions.restrict_calls(common, request["network"], decided)
+    supervisor.sendmsg([b"."], [(_socket.SOL_SOCKET, _socket.SCM_RIGHTS, struct.pack("i", listener))])
+    os.execvpe(request["command"][0], request["command"], request["environment"])
+
+
+def used_disk(folder: str) -> int:
+    disk = os.statvfs(folder)
+    return (disk.f_blocks - disk.f_bfree) * disk.f_frsize + (disk.f_files - disk.f_ffree) * 4096
+
+
+def fail(error: OSError) -> None:
+    if not isinstance(error, FileNotFoundError):
+        raise error
+
+
+def holds_more(folder: str, most: int) -> bool:
+    """Counts the files that have a name, and deleted ones that are open. What the build hides from the count is too much."""
+    try:
+        files = [(os.path.join(top, name), False) for top, folders, names in os.walk(folder, onerror=fail) for name in folders + names]
+        for process in filter(kernel.descends, kernel.processes()):
+            files += [(os.path.join(top, name), True) for top, _, names in os.walk(f"/proc/{process}/fd") for name in names]
+        sizes = {}
+        for path, is_open in files:
+            try:
+                facts = os.stat(path, follow_symlinks=is_open)
+                if not is_open or facts.st_nlink == 0:
+                    sizes[facts.st_dev, facts.st_ino] = max(4096, facts.st_blocks * 512)
+            except FileNotFoundError:
+                pass
+        return sum(sizes.values()) > most
+    except (OSError, RecursionError):
+        return True
+
+
+def supervise(build: int, supervisor: Supervisor, most_bytes: int, disk_before: int) -> int:
+    events = select.poll()
+    events.register(supervisor.listener, select.POLLIN)
+    events.register(kernel.call("pidfd_open", build, 0), select.POLLIN)
+    next_look = 0.0
+    while True:
+        if (supervisor.listener, select.POLLIN) in events.poll(LOOK_EVERY * 1000):
+            supervisor.answer_next()
+        ended = -1
+        while ended:
+            ended, status = os.waitpid(-1, os.WNOHANG)
+            if ended == build:
+                return os.WEXITSTATUS(status) if os.WIFEXITED(status) else 128 + os.WTERMSIG(status)
+        if time.monotonic() > next_look:
+            # Counting is slow, so it waits until the whole disk has grown by that much.
+            if used_disk(supervisor.folder) - disk_before > most_bytes and holds_more(supervisor.folder, most_bytes):
+                sys.exit(f"asaman: the build's files take more than {most_bytes >> 20} MiB")
+            next_look = time.monotonic() + LOOK_EVERY
+
+
+def children() -> list[int]:
+    try:
+        with open(f"/proc/self/task/{os.getpid()}/children") as listed:
+            return [int(word) for word in listed.read().split()]
+    except FileNotFoundError:  # not every kernel has the list
+        return [process for process in kernel.processes() if kernel.parent_of(process) == os.getpid()]
+
+
+def end_all() -> None:
+    """Orphans become children of this process, so it ends those until it has none."""
+    signal.signal(signal.SIGTERM, signal.SIG_IGN)
+    while True:
+        left = children()
+        for child in left:
+            os.kill(child, signal.SIGKILL)
+        try:
+            for child in left or [-1]:
+                os.waitpid(child, 0 if left else os.WNOHANG)
+        except ChildProcessError:
+            return
+
+
+def main() -> int:
+    with open(sys.argv[1], encoding="utf-8") as file:
+        request = json.load(file)
+    version = min(restrictions.landlock_version(), request["newest"])
+    if version < restrictions.OLDEST_LANDLOCK:
+        sys.exit("landlock: " + ("version 1 cannot rename files; it takes Linux 5.19" if version else "this kernel or container has none"))
+    asaman, folder = os.getppid(), request["folder"]
+    give_up_rights(request["user"], folder, request["readable"])
+    signal.signal(signal.SIGTERM, lambda *_: sys.exit(128 + signal.SIGTERM))
+    kernel.prctl(SET_PARENT_DEATH_SIGNAL, signal.SIGTERM)
+    kernel.prctl(SET_SUBREAPER, 1)
+    if os.getppid() != asaman:
+        return 1
+    disk_before = used_disk(folder)
+    ours, theirs = _socket.socketpair()
+    build = os.fork()
+    if build == 0:
+        try:
+            become_build(request, version, theirs)
+        except BaseException as error:
+            print(f"landlock: {error}", file=sys.stderr, flush=True)
+        os._exit(127)
+    try:
+        theirs.close()
+        for _, _, sent in ours.recvmsg(1, _socket.CMSG_SPACE(4))[1]:
+            supervisor = Supervisor(struct.unpack("i", sent)[0], folder, request["host_name"], request["processors"])
+            return supervise(build, supervisor, request["most_bytes"], disk_before)
+        return 1
+    finally:
+        end_all()
+
+
+if __name__ == "__main__":
+    os._exit(main())

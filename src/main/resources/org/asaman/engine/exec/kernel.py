@@ -1,0 +1,61 @@
+"""The calls and numbers of Linux that Python does not offer."""
+
+from __future__ import annotations
+
+import ctypes
+import os
+
+libc = ctypes.CDLL(None, use_errno=True)
+libc.syscall.restype = ctypes.c_long
+
+# On x86-64, and on Arm and RISC-V, which lack the oldest calls. Calls that came after Linux 5.0 have one number.
+TABLE = """
+    open 2 -, ioctl 16 29, shmget 29 194, shmat 30 196, shmctl 31 195, socket 41 198, socketpair 53 199, kill 62 129, uname 63 160,
+    semget 64 190, semop 65 193, semctl 66 191, msgget 68 186, msgsnd 69 189, msgrcv 70 188, msgctl 71 187, fcntl 72 25, truncate 76 45,
+    chmod 90 -, fchmod 91 52, chown 92 -, fchown 93 55, lchown 94 -, capset 126 91, rt_sigqueueinfo 129 138, utime 132 -,
+    setpriority 141 140, sched_setparam 142 118, sched_setscheduler 144 119, prctl 157 167, quotactl 179 60,
+    setxattr 188 5, lsetxattr 189 6, fsetxattr 190 7, getxattr 191 8, lgetxattr 192 9, fgetxattr 193 10,
+    listxattr 194 11, llistxattr 195 12, flistxattr 196 13, removexattr 197 14, lremovexattr 198 15, fremovexattr 199 16,
+    tkill 200 130, sched_setaffinity 203 122, sched_getaffinity 204 123, semtimedop 220 192, tgkill 234 131, utimes 235 -,
+    mq_open 240 180, mq_unlink 241 181, ioprio_set 251 30, inotify_add_watch 254 27, migrate_pages 256 238, openat 257 56,
+    fchownat 260 54, futimesat 261 -, fchmodat 268 53, move_pages 279 239, utimensat 280 88, fallocate 285 47,
+    rt_tgsigqueueinfo 297 240, fanotify_init 300 262, prlimit64 302 261, setns 308 268, sched_setattr 314 274, seccomp 317 277,
+    pidfd_send_signal 424 424, pidfd_open 434 434, openat2 437 437, process_madvise 440 440, quotactl_fd 443 443,
+    landlock_create_ruleset 444 444, landlock_add_rule 445 445, landlock_restrict_self 446 446, process_mrelease 448 448, fchmodat2 452 452
+"""
+COLUMN = 1 if os.uname().machine == "x86_64" else 2
+NUMBERS = {row[0]: int(row[COLUMN]) for row in map(str.split, TABLE.split(",")) if row[COLUMN] != "-"}
+
+
+def call(name: str, *arguments: object) -> int:
+    words = [ctypes.c_long(word) if isinstance(word, int) else word for word in (NUMBERS[name], *arguments)]
+    result: int = libc.syscall(*words)
+    if result < 0:
+        raise OSError(ctypes.get_errno(), f"{name}: {os.strerror(ctypes.get_errno())}")
+    return result
+
+
+def prctl(option: int, first: int, second: int = 0) -> None:
+    call("prctl", option, first, second, 0, 0)
+
+
+def processes() -> list[int]:
+    return [int(name) for name in os.listdir("/proc") if name.isdigit()]
+
+
+def parent_of(process: int) -> int:
+    """0 if the process is gone."""
+    try:
+        with open(f"/proc/{process}/stat", "rb") as facts:
+            return int(facts.read().rpartition(b")")[2].split()[1])
+    except (OSError, IndexError):
+        return 0
+
+
+def descends(process: int) -> bool:
+    """Whether this process has started it, or a descendant has."""
+    while process > 1:
+        process = parent_of(process)
+        if process == os.getpid():
+            return True
+    return False

@@ -1,0 +1,121 @@
+"""Decides the calls that Landlock does not: a build changes only its own files, and reaches only its own processes.
+
+A build can change a path after the supervisor has read it. So the supervisor opens the file, checks where it is, and changes that very file.
+"""
+
+from __future__ import annotations
+
+import ctypes
+import errno
+import os
+import struct
+
+from kernel import NUMBERS, call, descends, processes
+
+RECEIVE, SEND, IS_VALID = 0xC0502100, 0xC0182101, 0x40082102
+CONTINUE = 1
+AT_FDCWD, AT_SYMLINK_NOFOLLOW, AT_EMPTY_PATH = -100, 0x100, 0x1000
+NAMES = {number: name for name, number in NUMBERS.items()}
+
+
+def signed(word: int) -> int:
+    return ctypes.c_int32(word).value
+
+
+class Caller:
+    """A thread of the build, which waits for an answer."""
+
+    def __init__(self, listener: int, request: int, thread: int, folder: str) -> None:
+        self.thread, self.folder = thread, folder
+        self.memory = os.open(f"/proc/{thread}/mem", os.O_RDWR)
+        self.opened = [self.memory]
+        try:
+            call("ioctl", listener, IS_VALID, struct.pack("Q", request))  # or the number may be another process's by now
+        except OSError:
+            self.close()
+            raise
+
+    def close(self) -> None:
+        for file in self.opened:
+            os.close(file)
+
+    def own_file(self, start: int, address: int, follow: bool = True) -> int:
+        """Opens what a call names, if that lies in the build's folder."""
+        process = f"/proc/{self.thread}/"
+        path = os.fsdecode(os.pread(self.memory, 4096, address).partition(b"\0")[0]) if address else ""
+        base = process + ("cwd" if signed(start) == AT_FDCWD else f"fd/{signed(start)}")
+        if path.startswith("/proc/self/"):
+            path = process + path[len("/proc/self/"):]
+        self.opened.append(os.open(os.path.join(base, path) if path else base, os.O_PATH | (0 if follow or not path else os.O_NOFOLLOW)))
+        if not os.readlink(f"/proc/self/fd/{self.opened[-1]}").startswith(self.folder + "/"):
+            raise OSError(errno.EPERM, "not the build's file")
+        return self.opened[-1]
+
+
+class Supervisor:
+    def __init__(self, listener: int, folder: str, host_name: str, processors: int) -> None:
+        self.listener, self.folder, self.host_name, self.processors = listener, folder, host_name, processors
+
+    def answer_next(self) -> None:
+        question = ctypes.create_string_buffer(80)
+        try:
+            call("ioctl", self.listener, RECEIVE, question)
+            request, thread, _, number, _, _, *arguments = struct.unpack("QIIiIQ6Q", question.raw)
+            try:
+                answer = self.decide(request, thread, NAMES[number], arguments)
+            except (OSError, OverflowError) as refusal:
+                answer = (0, -(getattr(refusal, "errno", None) or errno.EFAULT), 0)
+            call("ioctl", self.listener, SEND, struct.pack("QqiI", request, *answer))
+        except (FileNotFoundError, InterruptedError):
+            pass  # the caller has ended, or asks again
+
+    def decide(self, request: int, thread: int, name: str, arguments: list[int]) -> tuple[int, int, int]:
+        """The result, the error and the flags of the answer."""
+        if not hasattr(self, name):
+            require_own_process(signed(arguments[0]))
+            return 0, 0, CONTINUE
+        caller = Caller(self.listener, request, thread, self.folder)
+        try:
+            return getattr(self, name)(caller, *arguments) or 0, 0, 0
+        finally:
+            caller.close()
+
+    def fchmodat(self, caller: Caller, start: int, path: int, mode: int, *_: int) -> None:
+        os.chmod(f"/proc/self/fd/{caller.own_file(start, path)}", mode & 0o1777)
+
+    def chmod(self, caller: Caller, path: int, mode: int, *_: int) -> None:
+        self.fchmodat(caller, AT_FDCWD, path, mode)
+
+    def fchmod(self, caller: Caller, file: int, mode: int, *_: int) -> None:
+        self.fchmodat(caller, file, 0, mode)
+
+    def utimensat(self, caller: Caller, start: int, path: int, times: int, flags: int, *_: int) -> None:
+        given = os.pread(caller.memory, 32, times).ljust(32, b"\0") if times else None
+        call("utimensat", caller.own_file(start, path, follow=not flags & AT_SYMLINK_NOFOLLOW), b"", given, AT_EMPTY_PATH)
+
+    def truncate(self, caller: Caller, path: int, length: int, *_: int) -> None:
+        os.truncate(f"/proc/self/fd/{caller.own_file(AT_FDCWD, path)}", length)
+
+    def uname(self, caller: Caller, address: int, *_: int) -> None:
+        system = os.uname()
+        fields = (system.sysname, self.host_name, system.release, system.version, system.machine, "(none)")
+        os.pwrite(caller.memory, struct.pack("65s" * 6, *(field.encode() for field in fields)), address)
+
+    def sched_getaffinity(self, caller: Caller, _process: int, size: int, address: int, *_: int) -> int:
+        if size < 8:
+            raise OSError(errno.EINVAL, "too small")
+        return os.pwrite(caller.memory, struct.pack("Q", (1 << self.processors) - 1), address)
+
+
+def require_own_process(target: int) -> None:
+    """A negative number names a group. The build has a session of its own, so one member speaks for all."""
+    members = [target] if target > 0 else [process for process in processes() if target < -1 and group_of(process) == -target]
+    if not any(map(descends, members)):
+        raise OSError(errno.ESRCH, "not the build's process")
+
+
+def group_of(process: int) -> int:
+    try:
+        return os.getpgid(process)
+    except OSError:
+        return 0
