@@ -175,7 +175,13 @@ record HostBox(String place, Path folder, Semaphore turn, FileChannel lock)
                     value.startsWith("/tmp/") && !value.startsWith(folder.toString())
                         ? folder + value
                         : value));
-    Path cargo = folder.resolve(".cargo/config.toml");
+    if (OperatingSystem.isWindows()) {
+      // The names under which Windows has the same settings.
+      Map.of("USERPROFILE", "HOME", "TEMP", "TMPDIR", "TMP", "TMPDIR", "USERNAME", "USER")
+          .forEach((name, usual) -> variables.computeIfAbsent(name, _ -> variables.get(usual)));
+      variables.put("PYTHONUTF8", "1");
+    }
+    Path cargo =  folder.resolve(".cargo/config.toml");
     if (Files.isRegularFile(cargo)) {
       Files.writeString(cargo, moved(Files.readString(cargo)));
     }
