@@ -1,6 +1,6 @@
 #!/bin/sh
 # Runs ruff on Python files, mypy on those that are not tests, and ShellCheck on shell scripts.
-# It leaves out the files in tools/lint-exempt.txt. actionlint and zizmor read the action and the workflows in the docs.
+# It leaves out the files in tools/lint-exempt.txt. actionlint and zizmor read the action, the release workflow and the workflows in the docs.
 
 # shellcheck source=src/e2e/lib.sh
 . "$(dirname -- "$0")/lib.sh"
@@ -69,6 +69,7 @@ awk -v folder="$workflows" -v job="$job" '
   { first = 0 }
   file { sub(/@COMMIT  # the repo.*/, sprintf("@%040d", 0)); print > file }' docs/*.md
 cp action.yml "$scratch/workflows"
+cp .github/workflows/*.yml "$workflows"
 cd "$scratch/workflows" || exit
 git init -q
 if [ -x "$linters/bin/zizmor" ]; then

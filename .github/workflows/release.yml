@@ -1,0 +1,68 @@
+# Makes the files of a release, and keeps them as artifacts. It publishes nothing.
+name: release
+on:
+  push:
+    tags: ["v*"]
+  workflow_dispatch:
+permissions: {}
+jobs:
+  # The sdist, the portable wheel, and the wheel for x86-64 Linux, all reproducible.
+  package:
+    runs-on: ubuntu-24.04
+    permissions:
+      contents: read
+    steps:
+      - uses: actions/checkout@08c6903cd8c0fde910a37f88322edcfb5dd907a8  # v5.0.0
+        with:
+          persist-credentials: false
+      # Builds in the sandbox see only a JDK below /usr, such as the runner's own.
+      - run: echo "JAVA_HOME=$JAVA_HOME_25_X64" >> "$GITHUB_ENV"
+      - run: sudo sysctl -w kernel.apparmor_restrict_unprivileged_userns=0
+      - run: ./package
+      - name: Install the wheel and use it
+        run: |
+          python3 -m venv "$RUNNER_TEMP/try"
+          "$RUNNER_TEMP/try/bin/pip" install dist/asaman-*linux*.whl
+          "$RUNNER_TEMP/try/bin/asaman" verify --quick six==1.16.0
+      - uses: actions/upload-artifact@ea165f8d65b6e75b540449e92b4886f43607fa02  # v4.6.2
+        with:
+          name: dist
+          path: dist/
+
+  # The sdist has all libraries, so these need a JDK and no Maven.
+  wheel:
+    needs: package
+    strategy:
+      fail-fast: false
+      matrix:
+        runner: [ubuntu-24.04-arm, macos-15, macos-15-intel, windows-2025]
+    runs-on: ${{ matrix.runner }}
+    defaults:
+      run:
+        shell: bash
+    steps:
+      - uses: actions/download-artifact@018cc2cf5baa6db3ef3c5f8a56943fffe632ef53  # v6.0.0
+        with:
+          name: dist
+          path: dist/
+      - uses: actions/setup-java@dded0888837ed1f317902acf8a20df0ad188d165  # v5.0.0
+        with:
+          distribution: temurin
+          java-version: "25"
+      - uses: actions/setup-python@e797f83bcb11b83ae66e0230d6156d7c80228e7c  # v6.0.0
+        with:
+          python-version: "3.13"
+      - run: python -m pip wheel --no-deps --wheel-dir wheels dist/*.tar.gz
+      - name: Install the wheel and use it
+        run: |
+          if [ -n "$(find wheels -name '*-any.whl')" ]; then
+            echo 'error: jlink does not work in this JDK, so the wheel has no Java' >&2
+            exit 1
+          fi
+          python -m pip install wheels/*.whl
+          asaman canonicalize wheels/*.whl
+          asaman verify --quick six==1.16.0
+      - uses: actions/upload-artifact@ea165f8d65b6e75b540449e92b4886f43607fa02  # v4.6.2
+        with:
+          name: wheel-${{ matrix.runner }}
+          path: wheels/
