@@ -35,7 +35,7 @@ one_line() {
 }
 
 # Modules that somebody put where the caller is.
-for module in pip zipfile venv socket; do
+for module in pip zipfile venv socket subprocess asaman; do
   mkdir "$module"
   echo "open('$scratch/imported', 'w')" > "$module/__init__.py"
 done
@@ -60,8 +60,9 @@ check 'nobody else can hold its lock' test "$(stat -c %a "$copy/.tools/lock")" =
 check 'uv is there and runs' sh -c '"$1"/.tools/uv-*/uv --version | grep -qF "$(sed -n "s/^uv==//p" "$1/tools/requirements.in")"' sh "$copy"
 cp out version
 check 'a free port is found' sh -c '. "$1/tools/buildbox.sh" && free_port' sh "$copy"
+run env PYTHONPATH=. "$copy/asaman" --version
 check 'no Python module of the current folder was imported' test ! -e imported
-rm -r pip zipfile venv socket
+rm -r pip zipfile venv socket subprocess asaman
 
 run "$copy/asaman" --version
 expect 'a later start' 0
@@ -114,17 +115,26 @@ expect 'Java options in the environment' 0
 check 'they are not taken' is_quiet
 
 run sh -c 'ulimit -v 1000000 && exec "$1" --version' sh "$copy/asaman"
-expect 'too little address space' 1
-check 'the JVM says so' grep -q 'Could not reserve enough space' out err
+expect 'too little address space' 2
+check 'the JVM says so' one_line 'Could not reserve enough space'
+check 'and standard output is empty' test ! -s out
 
 if [ "$(id -u)" = 0 ]; then
   # A user without other processes, so that the launcher starts and the JVM does not.
-  run setpriv --reuid 54321 --regid 54321 --clear-groups prlimit --nproc=4 "$copy/asaman" --version
-  expect 'too few threads' 1
+  run setpriv --reuid 54321 --regid 54321 --clear-groups prlimit --nproc=4 env PATH=/usr/bin:/bin "$copy/asaman" --version
+  expect 'too few threads' 2
   check 'the JVM says that too' grep -q 'Failed to start' err
 else
   skip 'too few threads' 'needs root'
 fi
+
+jar=$copy/.tools/$(head -n 1 "$copy/.tools/current")/asaman.jar
+mv "$jar" whole.jar
+head -c 1000 whole.jar > "$jar"
+run "$copy/asaman" --version
+expect 'a damaged program' 2
+check 'one line names the cause' one_line 'Could not find or load main class'
+mv whole.jar "$jar"
 
 run env LC_ALL=C LANG=C "$copy/asaman" -r 'fehlt-ü-✓.txt'
 check 'a non-ASCII path under LC_ALL=C is named as it is' grep -q 'fehlt-ü-✓.txt' err
@@ -160,15 +170,16 @@ check 'it is built again' grep -q 'building the program' err
 
 echo 'no Java' >> "$copy/src/main/java/org/asaman/apps/cli/Main.java"
 run "$copy/asaman" --version
-expect 'a source that does not compile' 1
+expect 'a source that does not compile' 2
 check 'the end of the log and its path are shown' grep -q 'the whole log: .*/build.log' err
 cp "$checkout/src/main/java/org/asaman/apps/cli/Main.java" "$copy/src/main/java/org/asaman/apps/cli/Main.java"
 
 if unshare -rm sh -c 'mount -t tmpfs none /usr/lib/jvm' 2> /dev/null; then
   rm -rf "$copy/.tools"
-  run unshare -rm sh -c 'mount -t tmpfs none /usr/lib/jvm; JAVA_HOME= HOME=/nonexistent exec "$1" --version' sh "$copy/asaman"
-  expect 'no Java' 1
-  check 'one line says so' one_line 'needs Java 25 or later'
+  run unshare -rm sh -c 'mount -t tmpfs none /usr/lib/jvm; exec "$@"' sh \
+    env JAVA_HOME= HOME="$scratch" XDG_CACHE_HOME= ASAMAN_CONDA_MIRROR="file://$scratch/no-mirror" "$copy/asaman" --version
+  expect 'no Java, and none to download' 2
+  check 'the last line says so' sh -c 'tail -n 1 err | grep "^asaman: cannot download openjdk-"'
 else
   skip 'no Java' 'no namespaces here'
 fi

@@ -98,7 +98,7 @@ class BuildTools:
             return home
         pins = downloads.JDKS.get(sysconfig.get_platform())
         if not pins or platform.libc_ver()[0] != "glibc":
-            raise CannotStart(f"building from source needs a JDK {java.OLDEST}, and asaman has no download for this system; install one or set JAVA_HOME")
+            raise CannotStart(f"building from source needs a JDK {java.OLDEST}, and has no download for this system; install one or set JAVA_HOME")
         name = Path(pins[0].path).stem
         self.say(f"found no JDK {java.OLDEST} or later; putting one into {java.download_folders()[0]} (130 MB to download)")
         with staging(name) as work:

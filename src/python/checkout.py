@@ -4,8 +4,6 @@ The first start makes everything in .tools (first_start.py). Later ones only che
 .tools/current names what belongs together: the folders of the program and of uv, and the Java.
 """
 
-from __future__ import annotations
-
 import os
 import sys
 
@@ -15,7 +13,7 @@ TOOLS = os.path.join(ROOT, ".tools")
 CURRENT = os.path.join(TOOLS, "current")
 INPUTS = ("src/main", "pom.xml", ".mvn", "tools")
 
-if sys.version_info < (3, 8):
+if sys.version_info < (3, 8):  # so older ones must be able to read this file
     print(f"asaman: needs Python 3.8 or later, and {sys.executable} is older", file=sys.stderr)
     sys.exit(2)
 sys.path.insert(0, HERE)
@@ -23,7 +21,7 @@ sys.path.insert(0, HERE)
 from asaman import java, launcher  # noqa: E402
 
 
-def installed() -> tuple[str, str, str] | None:
+def installed() -> "tuple[str, str, str] | None":
     """The folder of the program, uv, and the home of Java."""
     try:
         with open(CURRENT, "rb") as file:
