@@ -10,7 +10,7 @@ from sphinx.transforms import SphinxTransform
 sys.path.insert(0, str(Path(__file__).parent))
 
 NAVIGATION = {
-    "Start": ["quick-start"],
+    "Start": ["install", "quick-start"],
     "Guides": ["verify", "accept", "machine-code", "repository", "hosts", "reproducible", "offline", "native", "ci",
                "evidence", "serve", "clusters"],
     "Background": ["how-it-works", "threat-model", "promises", "comparison", "survey"],
