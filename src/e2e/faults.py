@@ -22,6 +22,7 @@ import time
 import index
 
 CHECKOUT = pathlib.Path(__file__).resolve().parents[2]
+DENY = CHECKOUT / "src/test/python/deny.py"
 PROJECTS = ("idna",)
 
 
@@ -220,7 +221,7 @@ def limits(scratch, requirements, expected):
     for what, limit, fails in (
         ("60 open files", "ulimit -n 60;", True),
         ("files of 200 kB", "ulimit -f 400;", True),
-        ("no sandbox", """set -- unshare -Ur sh -c 'echo 0 > /proc/sys/user/max_user_namespaces; exec "$@"' sh "$@";""", True),
+        ("no sandbox", f'''set -- python3 {DENY} landlock python3 {DENY} namespaces "$@";''', True),
     ):
         folder = fresh(scratch, what)
         check(what, folder, run(folder, requirements, limit), expected, fails)

@@ -10,6 +10,7 @@ import org.asaman.engine.exec.Action;
 import org.asaman.engine.exec.ActionResult;
 import org.asaman.engine.exec.Executor;
 import org.asaman.engine.exec.FakeTime;
+import org.asaman.engine.exec.LocalExecutor;
 import org.asaman.engine.exec.RootSystem;
 import org.asaman.engine.exec.Toolchains;
 import org.asaman.engine.fetch.SourcePackage;
@@ -59,6 +60,10 @@ public final class Rebuilds {
   /// Why no rebuild can have another clock; empty if they can.
   public Optional<String> noClock() {
     return noClock.get();
+  }
+
+  public boolean hasTerminals() {
+    return !(parts.executor.get() instanceof LocalExecutor here) || here.hasTerminals();
   }
 
   /// The record that the wheel has where it is built here.

@@ -99,6 +99,11 @@ public final class LocalExecutor implements Executor {
         store, Optional.empty(), Optional.of(root.sandbox()), BoxLimits.ofThisMachine());
   }
 
+  /// Whether a build can have a terminal of its own.
+  public boolean hasTerminals() {
+    return sandbox.map(one -> one.sandbox().hasMounts()).orElse(true);
+  }
+
   @Override
   public void offer(InputFolder input) {
     offered.put(input.directory(), input);

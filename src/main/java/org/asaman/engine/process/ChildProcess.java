@@ -39,6 +39,8 @@ public record ChildProcess(
 
   private static final Duration LOOK_EVERY = Duration.ofMillis(200);
 
+  private static final Duration LAST_WORDS = Duration.ofSeconds(3);
+
   /// 128 and the number of SIGINT.
   private static final int ENDED_BY_CTRL_C = 130;
 
@@ -200,14 +202,16 @@ public record ChildProcess(
   /// Ends a program with all that it started, and waits for it, whatever interrupts the thread.
   ///
   /// What it started is killed first: the outermost program of a sandbox, left alone, ends when the
-  /// kernel has ended everything inside.
+  /// kernel has ended everything inside. One that does not end by itself is killed a few seconds
+  /// later.
   public static void end(Process process) {
     boolean interrupted = false;
-    while (process.isAlive()) {
+    long deadline = System.nanoTime() + LAST_WORDS.toNanos();
+    for (boolean first = true; process.isAlive(); first = false) {
       List<ProcessHandle> started = process.descendants().toList();
       // The deepest first: in a chain, that is the one about to start another.
       started.reversed().forEach(ProcessHandle::destroyForcibly);
-      if (started.isEmpty()) {
+      if ((first && started.isEmpty()) || System.nanoTime() > deadline) {
         process.destroyForcibly();
       }
       try {

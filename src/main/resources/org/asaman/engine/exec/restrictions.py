@@ -94,9 +94,9 @@ def call_filter(network: bool, decided: list[str]) -> bytes:
         *(rule(name, otherwise=ASK) for name in decided),
         *(rule(name, argument(0), case(0, ALLOW), otherwise=ASK) for name in ON_PROCESSES),
         rule("setpriority", argument(0), case(0xFFFFFFFF, denied, IF_ANY_BIT), argument(1), case(0, ALLOW), otherwise=denied),
-        rule("socket", argument(0), *(case(kind, ALLOW) for kind in (INET, INET6, NETLINK) if network), otherwise=FAIL | errno.EACCES),
+        rule("socket", argument(0), *(case(kind, ALLOW) for kind in (INET, INET6, NETLINK) if network), otherwise=denied),
         # A pair for datagrams can send to any named socket.
-        rule("socketpair", argument(1, 15), case(STREAM, ALLOW), case(SEQPACKET, ALLOW), otherwise=FAIL | errno.EACCES),
+        rule("socketpair", argument(1, 15), case(STREAM, ALLOW), case(SEQPACKET, ALLOW), otherwise=denied),
         rule("fcntl", argument(1), *(case(command, denied) for command in (F_SETOWN, F_SETOWN_EX, F_SETLEASE)), otherwise=ALLOW),
         # Only those of terminals and pipes. Others change the flags of a file that is open to read.
         rule("ioctl", argument(1), case(TIOCSTI, denied), case(TIOCLINUX, denied), argument(1, 0xFF00), case(0x5400, ALLOW),

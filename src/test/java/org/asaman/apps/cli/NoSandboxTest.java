@@ -26,6 +26,9 @@ final class NoSandboxTest {
     List<String> line =
         new ArrayList<>(
             List.of(
+                "/usr/bin/python3",
+                Path.of("src/test/python/deny.py").toAbsolutePath().toString(),
+                "landlock",
                 "unshare",
                 "-Ur",
                 "sh",

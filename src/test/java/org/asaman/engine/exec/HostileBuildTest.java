@@ -2,6 +2,7 @@ package org.asaman.engine.exec;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -14,7 +15,6 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.asaman.engine.exec.Box.Bind;
 import org.asaman.engine.process.ChildProcess;
-import org.asaman.engine.process.SearchPath;
 import org.asaman.engine.store.Permissions;
 import org.asaman.engine.store.Store;
 import org.asaman.formats.digest.Digest;
@@ -22,10 +22,12 @@ import org.asaman.testing.Needed;
 import org.asaman.testing.Writable;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
-/// What a hostile build tries in both forms of the sandbox, started by this user and, where that is
-/// root, by an ordinary one.
+/// What a hostile build tries in each sandbox, started by this user and, where that is root, by an
+/// ordinary one.
 final class HostileBuildTest {
   private static final BoxLimits LIMITS = BoxLimits.ofThisMachine();
 
@@ -43,8 +45,45 @@ final class HostileBuildTest {
                 .map(form -> new Start(form, root)));
   }
 
+  /// [LandlockTest] tries the files of the machine, which a sandbox without mounts has.
+  static Stream<Start> withMounts() {
+    return starts().filter(start -> start.form != SandboxChoice.LANDLOCK);
+  }
+
   @ParameterizedTest
-  @MethodSource("starts")
+  @ValueSource(booleans = {false, true})
+  void hasNoPrivilegeInLandlock(boolean root) throws Exception {
+    assertThat(
+            run(
+                new Start(SandboxChoice.LANDLOCK, root),
+                """
+                uname -n; [ "$(id -u)" != 0 ] || echo root
+                for descriptor in 3 4 5 6 7 8 9; do [ ! -e /proc/self/fd/$descriptor ] || echo $descriptor; done
+                exec grep -E 'Cap(Prm|Eff|Amb)|NoNewPrivs' /proc/self/status
+                """))
+        .containsExactly(
+            "asaman",
+            "CapPrm:\t0000000000000000",
+            "CapEff:\t0000000000000000",
+            "CapAmb:\t0000000000000000",
+            "NoNewPrivs:\t1");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"false, :", "false, rm big", "true, rm big"})
+  void isEndedInLandlockWhenItsFilesTakeTooMuch(boolean root, String hide) throws Exception {
+    limits = new BoxLimits(256L << 20, 1L << 30, 4096, 1, 1);
+    // It keeps writing, as other tests free space on the same disk.
+    String fill =
+        "exec 3> big; "
+            + hide
+            + "; for i in $(seq 40); do head -c 20M /dev/zero >&3; sleep 0.1; done";
+    assertThatThrownBy(() -> run(new Start(SandboxChoice.LANDLOCK, root), fill))
+        .hasMessageContaining("files take more than 128 MiB");
+  }
+
+  @ParameterizedTest
+  @MethodSource("withMounts")
   void isAnOrdinaryUserAndNothingElse(Start start) throws Exception {
     assertThat(
             run(
@@ -68,7 +107,7 @@ final class HostileBuildTest {
 
   /// So there is no file of the host that it could fill, or swap for a link.
   @ParameterizedTest
-  @MethodSource("starts")
+  @MethodSource("withMounts")
   void canWriteOnlyToMemory(Start start) throws Exception {
     String writable =
         """
@@ -84,7 +123,7 @@ final class HostileBuildTest {
   }
 
   @ParameterizedTest
-  @MethodSource("starts")
+  @MethodSource("withMounts")
   void cannotWriteToADiskThatIsMountedBelowAReadOnlyFolder(Start start) throws Exception {
     Needed.require(Unprivileged.isRoot(), "root, to mount a disk");
     Path roots = Permissions.folder(folder.resolve("usr local"));
@@ -102,7 +141,7 @@ final class HostileBuildTest {
 
   /// Its files have many names in the store's folders, but one content.
   @ParameterizedTest
-  @MethodSource("starts")
+  @MethodSource("withMounts")
   void cannotChangeAFileOfTheStoreThroughItsLink(Start start) throws Exception {
     Path inputs = Permissions.folder(folder.resolve("inputs"));
     try (Store store = Store.open(folder.resolve("store"))) {
@@ -161,14 +200,14 @@ final class HostileBuildTest {
                 start,
                 """
                 (echo 0 > /proc/self/oom_score_adj) 2> /dev/null
-                cat /proc/self/oom_score_adj
+                exec cat /proc/self/oom_score_adj
                 """))
         .containsExactly("1000");
   }
 
   /// Also where no name tells of it: in a file that is deleted, and beyond a file's end.
   @ParameterizedTest
-  @MethodSource("starts")
+  @MethodSource("withMounts")
   void cannotHoldMoreSpaceThanItsFilesMayTake(Start start) throws Exception {
     limits = new BoxLimits(256L << 20, 1L << 30, 4096, 1, 1);
     String hold =
@@ -234,16 +273,20 @@ final class HostileBuildTest {
     Writable.make(folder);
     Path run = Files.createTempDirectory(folder, "run");
     Permissions.enterable(run);
-    List<Sandbox> forms = start.form.sandboxes(SearchPath.of(System.getenv()), limits);
+    List<Sandbox> forms = start.form.sandboxes(Map.of("PATH", Sandbox.TRUSTED_PATH), limits);
     Needed.require(!forms.isEmpty(), start.form.toString());
     SystemCalls.giveUp();
     List<String> line = new ArrayList<>();
     if (Unprivileged.isRoot() && !start.root) {
-      line.addAll(List.of("setpriv", "--reuid=65534", "--regid=65534", "--clear-groups", "--"));
+      // Landlock counts all processes of a user, so it gets one that no other test has.
+      int user = start.form == SandboxChoice.LANDLOCK ? 54_319 : 65_534;
+      line.addAll(List.of("setpriv", "--reuid=" + user, "--regid=" + user, "--clear-groups", "--"));
     }
     Box box =
         new Box(
-            "/tmp/work",
+            forms.getFirst().hasMounts()
+                ? "/tmp/work"
+                : Writable.folder(run.resolve("work")).toString(),
             List.of(),
             shown,
             new TreeMap<>(Map.of("PATH", "/usr/bin:/bin")),

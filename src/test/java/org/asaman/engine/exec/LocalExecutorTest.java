@@ -51,7 +51,7 @@ final class LocalExecutorTest {
   @ParameterizedTest
   @EnumSource(
       mode = EnumSource.Mode.EXCLUDE,
-      names = {"AUTO", "NONE"})
+      names = {"AUTO", "NONE", "LANDLOCK"})
   void aBoxIsTheSameForEveryCaller(SandboxChoice choice) throws Exception {
     String said =
         run(
@@ -71,7 +71,7 @@ final class LocalExecutorTest {
   @ParameterizedTest
   @EnumSource(
       mode = EnumSource.Mode.EXCLUDE,
-      names = {"AUTO", "NONE"})
+      names = {"AUTO", "NONE", "LANDLOCK"})
   void aBoxHasNoNetworkAndNothingOfTheHostCanBeWritten(SandboxChoice choice) throws Exception {
     String said =
         run(
@@ -91,7 +91,7 @@ final class LocalExecutorTest {
   @ParameterizedTest
   @EnumSource(
       mode = EnumSource.Mode.EXCLUDE,
-      names = {"AUTO", "NONE"})
+      names = {"AUTO", "NONE", "LANDLOCK"})
   void noProgramOfABuildRequirementRunsBeforeTheBoxIsClosed(SandboxChoice choice) throws Exception {
     String said =
         run(
@@ -176,6 +176,34 @@ final class LocalExecutorTest {
     assertThat(result.outputs())
         .extracting(ActionResult.OutputFile::path)
         .containsExactly("out/one", "out/two");
+  }
+
+  @Test
+  void landlockShowsOtherConditionsToo() throws Exception {
+    Conditions other =
+        Conditions.USUAL
+            .with(Conditions.HOST_NAME, "elsewhere")
+            .with(Conditions.KERNEL, "2.6")
+            .with(Conditions.CALLER, "other");
+    for (String count : List.of("1", "7")) {
+      assertThat(
+              run(
+                      SandboxChoice.LANDLOCK,
+                      "uname -n; nproc; getconf _NPROCESSORS_ONLN; uname -r | cut -c1-4; umask; echo ${CFLAGS-none}",
+                      other.with(Conditions.PROCESSORS, count))
+                  .lines())
+          .containsExactly("elsewhere", count, count, "2.6.", "0022", "none");
+    }
+  }
+
+  @Test
+  void anOutputFolderThatBecameALinkGivesNothing() throws Exception {
+    assertThat(
+            execute(SandboxChoice.LANDLOCK, "rmdir out && ln -s /etc out", Duration.ofMinutes(1)))
+        .satisfies(result -> {
+          assertThat(result.exitCode()).isZero();
+          assertThat(result.outputs()).isEmpty();
+        });
   }
 
   @Test
@@ -285,7 +313,7 @@ final class LocalExecutorTest {
   @ParameterizedTest
   @EnumSource(
       mode = EnumSource.Mode.EXCLUDE,
-      names = {"AUTO", "NONE"})
+      names = {"AUTO", "NONE", "LANDLOCK"})
   void otherConditionsAreSeenInTheBoxAndNotInItsEnvironment(SandboxChoice choice) throws Exception {
     Conditions other =
         Conditions.USUAL
@@ -328,8 +356,10 @@ final class LocalExecutorTest {
     List<String> still =
         run(choice, "date +%s; sleep 1; date +%s", clock("2027-03-01 12:34:56")).lines().toList();
     assertThat(still).containsExactly("1803904496", "1803904496");
-    assertThat(run(choice, "/usr/bin/env | grep -v FAKETIME_SHARED", clock("+1d")))
-        .isEqualTo(run(choice, "/usr/bin/env"));
+    // Without mounts, only variables can load libfaketime.
+    String added = choice == SandboxChoice.LANDLOCK ? "FAKETIME|LD_PRELOAD" : "FAKETIME_SHARED";
+    assertThat(run(choice, "/usr/bin/env | grep -Ev '" + added + "' | sort", clock("+1d")))
+        .isEqualTo(run(choice, "/usr/bin/env | sort"));
   }
 
   @ParameterizedTest
