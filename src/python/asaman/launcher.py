@@ -17,7 +17,7 @@ NO_JAVA = f"found no Java {java.OLDEST} or later; install one, set JAVA_HOME, or
 
 # bench/performance.md has what each of these wins.
 SPEED = ["-XX:+UseSerialGC", "-Xms48m"]
-SHORT_RUNS = ["-XX:CompileThresholdScaling=3"]  # most runs end before compiling has paid off
+SHORT_RUNS = ["-XX:CompileThresholdScaling=3", "-XX:FreqInlineSize=35"]  # most runs end before compiling has paid off
 BEHAVIOUR = [
     "-Xmx2g",  # with a bound derived from a very large memory, the class archive would not be used
     "-Xlog:disable",  # the JVM would log on standard output
