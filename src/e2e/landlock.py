@@ -64,7 +64,8 @@ def sdist(name, code, **files):
     """Its wheel holds what the code calls MADE."""
     file = SCRATCH / f"{name}-1.0.tar.gz"
     backend = code + index.BACKEND.replace('"value = 1\\n"', "repr(MADE)")
-    files |= {"PKG-INFO": "Metadata-Version: 2.1\nName: {name}\nVersion: 1.0\n", "pyproject.toml": index.PROJECT, "own.py": backend}
+    project = index.PROJECT.replace("requires = []", 'requires = ["setuptools-rust==1.10.2"]' if "Cargo.toml" in files else "requires = []")
+    files |= {"PKG-INFO": "Metadata-Version: 2.1\nName: {name}\nVersion: 1.0\n", "pyproject.toml": project, "own.py": backend}
     with tarfile.open(file, "w:gz") as archive:
         for path, text in files.items():
             member, content = tarfile.TarInfo(f"{name}-1.0/{path}"), text.replace("{name}", name).encode()
@@ -104,7 +105,7 @@ def folder_of_another_user():
 def other_commands():
     code, shown, home = asaman(54301, "verify", "idna==3.10")
     say(code == 0 and "1 of 1 wheel match" in shown, "verify rebuilds", shown)
-    code, shown, _ = asaman(54301, "stress", sdist("timely", "import time\nMADE = time.gmtime().tm_year\n"), "--without-protection")
+    code, shown, _ = asaman(54301, "stress", sdist("timely", "import time\nMADE = time.gmtime().tm_year\n"), "--without-asaman")
     say(code == 1 and "time" in shown, "stress finds a wheel that depends on the clock", shown)
     shutil.copy(REQUIREMENTS, home)
     code, shown, _ = asaman(54301, "lock", REQUIREMENTS.name)
