@@ -75,9 +75,12 @@ final class SystemCertificates {
       // It stays open: the run reads it once or twice.
       MemorySegment store =
           (MemorySegment) open.invokeExact(MemorySegment.NULL, arena.allocateFrom("ROOT"));
-      MemorySegment context = MemorySegment.NULL;
-      while (store.address() != 0
-          && (context = (MemorySegment) next.invokeExact(store, context)).address() != 0) {
+      if (store.address() == 0) {
+        return found;
+      }
+      for (MemorySegment context = (MemorySegment) next.invokeExact(store, MemorySegment.NULL);
+          context.address() != 0;
+          context = (MemorySegment) next.invokeExact(store, context)) {
         MemorySegment fields = context.reinterpret(LENGTH_AT + Integer.BYTES);
         MemorySegment encoded =
             fields
