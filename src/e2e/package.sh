@@ -76,6 +76,9 @@ for start in asaman 'python -m asaman'; do
   check "$start says when its address space is too small" \
     as_user sh -c "ulimit -v 1000000; $start --version 2> said; [ \$? = 2 ] && grep 'Could not reserve enough space' said"
 done
+mkdir "$scratch/planted"
+echo 'raise SystemExit(1)' > "$scratch/planted/selectors.py"
+check 'it imports nothing from PYTHONPATH' as_user env PYTHONPATH="$scratch/planted" asaman --version
 check 'it starts by a link' as_user "$scratch/link" --version
 
 port=$("$python" -I -c 'import socket; s = socket.socket(); s.bind(("127.0.0.1", 0)); print(s.getsockname()[1])')

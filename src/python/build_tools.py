@@ -69,12 +69,18 @@ def zstd_reader(work: Path) -> Callable[[IO[bytes]], IO[bytes]]:
     return cast("Callable[[IO[bytes]], IO[bytes]]", importlib.import_module("zstandard").open)
 
 
+def download_folder() -> Path:
+    for folder in java.download_folders():
+        return Path(folder)
+    raise CannotStart("other users can write to asaman-tools in your cache folder; remove it, or set XDG_CACHE_HOME")
+
+
 @contextlib.contextmanager
 def staging(name: str) -> Iterator[Path]:
     """Gives a folder to work in. Its subfolder `name` then enters the cache as a whole, unless another process was faster."""
-    cache = Path(java.download_folders()[0])
+    cache = download_folder()
     try:
-        cache.mkdir(parents=True, exist_ok=True)
+        cache.mkdir(mode=0o755, parents=True, exist_ok=True)
         work = tempfile.TemporaryDirectory(prefix=".new-", dir=cache)
     except OSError as error:
         raise CannotStart(f"cannot download {name} into {cache} ({error.strerror}); set XDG_CACHE_HOME to a folder of yours") from None
@@ -100,7 +106,7 @@ class BuildTools:
         if not pins or platform.libc_ver()[0] != "glibc":
             raise CannotStart(f"building from source needs a JDK {java.OLDEST}, and has no download for this system; install one or set JAVA_HOME")
         name = Path(pins[0].path).stem
-        self.say(f"found no JDK {java.OLDEST} or later; putting one into {java.download_folders()[0]} (130 MB to download)")
+        self.say(f"found no JDK {java.OLDEST} or later; putting one into {download_folder()} (130 MB to download)")
         with staging(name) as work:
             files = [downloads.download(pin, work, self.say) for pin in pins]
             unzstd = zstd_reader(work)
@@ -108,7 +114,7 @@ class BuildTools:
                 downloads.unpack_conda(file, work / name, unzstd)
         home = java.find("javac")
         if not home:
-            raise CannotStart(f"{Path(java.download_folders()[0], name)} is damaged; remove it and try again")
+            raise CannotStart(f"{Path(download_folder(), name)} is damaged; remove it and try again")
         return home
 
     def maven(self) -> str:
@@ -119,7 +125,7 @@ class BuildTools:
         name = Path(downloads.MAVEN.path).name.partition("-bin")[0]
         scripts = [Path(folder, name, "bin", "mvn.cmd" if os.name == "nt" else "mvn") for folder in java.download_folders()]
         if not any(map(os.path.isfile, scripts)):
-            self.say(f"found no Maven; putting one into {java.download_folders()[0]} (9 MB to download)")
+            self.say(f"found no Maven; putting one into {download_folder()} (9 MB to download)")
             with staging(name) as work, downloads.download(downloads.MAVEN, work, self.say).open("rb") as packed:
                 downloads.unpack_tar(packed, work)
         return str(next(filter(os.path.isfile, scripts), scripts[0]))

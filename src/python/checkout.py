@@ -65,7 +65,7 @@ def main(program: str, *arguments: str) -> None:
         home = home if java.fits(home) else java.find() or ""
         if not home:
             raise launcher.CannotStart(f"found no Java {java.OLDEST} or later; install one or set JAVA_HOME")
-        launcher.become(launcher.prepare(program, list(arguments), home, app, uv, "-Dasaman.home=" + ROOT))
+        launcher.become(launcher.prepare(program, list(arguments), home, app, uv))
 
 
 main(*sys.argv[1:])

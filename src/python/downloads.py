@@ -58,9 +58,12 @@ def named_certificates() -> list[str]:
 def trust() -> ssl.SSLContext:
     """Trusts the system's certificates, and those that the user names."""
     context = ssl.create_default_context()
+    context.verify_flags &= ~ssl.VERIFY_X509_STRICT  # as pip: the authorities of common proxies fail it
     for path in dict.fromkeys([*filter(os.path.isfile, SYSTEM_CERTIFICATES), *named_certificates()]):
         try:
-            context.load_verify_locations(*((None, path) if os.path.isdir(path) else (path,)))
+            # Each file of a folder, or the list for Maven would lack them.
+            for file in filter(Path.is_file, Path(path).glob("*.[0-9]")) if os.path.isdir(path) else [path]:
+                context.load_verify_locations(file)
         except OSError as error:
             raise CannotStart(f"cannot read the certificates in {path}: {error.strerror}") from None
     return context

@@ -101,7 +101,7 @@ class Setup:
         (self.work / "uv/bin").rename(uv)
 
     def archive_classes(self, home: str, app: Path, uv: Path) -> None:
-        """Saves classes as the JVM has them in memory: a short run then takes half the time. The program also works without."""
+        """Saves classes as the JVM has them in memory: a short run then starts faster. The program also works without."""
         work = self.work
         (app / "classes.jsa").unlink(missing_ok=True)
         (work / "sample.txt").write_text(f"sample==1 --hash=sha256:{0:064}\n")

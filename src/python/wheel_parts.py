@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import contextlib
+import hashlib
 import os
 import shutil
 import subprocess
@@ -23,6 +24,8 @@ GOALS = [
     "-DincludeBomSerialNumber=false",
     "-DincludeTestScope=false",
 ]
+# The wheel compiles picocli itself. This is the SHA-256 of the names and contents of its sources.
+PICOCLI = "0a5d813ca1bc555356e41937759aa1fdb3a03e48d818fcf394b8eedf903deb96"
 
 
 def say(message: str) -> None:
@@ -43,6 +46,9 @@ def collect(root: Path, folder: Path) -> None:
     if TOOLS.run_maven(TOOLS.jdk(), made.parent, build_tools.QUIETLY + GOALS, sys.stderr.fileno()) != 0:
         raise CannotStart("Maven failed (see above); check that it can reach its repository")
     build_tools.check_libraries(root, made / "lib")
+    picocli = sorted((made / "picocli/picocli").rglob("*.java"), key=Path.as_posix)
+    if (found := hashlib.sha256(b"".join(path.name.encode() + path.read_bytes() for path in picocli)).hexdigest()) != PICOCLI:
+        raise CannotStart(f"the sources of picocli have the SHA-256 {found}, not {PICOCLI}; remove them from ~/.m2 and try again")
     next(made.glob("lib/picocli-*.jar")).unlink()
     (parts / "sources").mkdir(parents=True)
     (made / "lib").rename(parts / "lib")

@@ -47,7 +47,16 @@ def download_folders() -> list[str]:
     else:
         usual = os.path.expanduser("~/Library/Caches" if sys.platform == "darwin" else "~/.cache")
     chosen = os.environ.get("XDG_CACHE_HOME", "")
-    return [os.path.join(cache, "asaman-tools") for cache in ([chosen, usual] if os.path.isabs(chosen) else [usual])]
+    folders = [os.path.join(cache, "asaman-tools") for cache in ([chosen, usual] if os.path.isabs(chosen) else [usual])]
+    return list(filter(is_trusted, folders))
+
+
+def is_trusted(folder: str) -> bool:
+    """Whether no other user can have put a program there."""
+    if sys.platform == "win32" or not os.path.exists(folder):
+        return True
+    facts = os.stat(folder)
+    return facts.st_uid in (0, os.getuid()) and not facts.st_mode & 0o002
 
 
 def find(name: str = "java") -> str | None:

@@ -38,7 +38,13 @@ class NoJava(CannotStart):
 def environment() -> dict[str, str]:
     """The caller's Java options are for the caller's programs. In one UTF-8 locale every path can be named."""
     ignored = ("JAVA_TOOL_OPTIONS", "JDK_JAVA_OPTIONS", "_JAVA_OPTIONS")
-    return {**{name: value for name, value in os.environ.items() if name not in ignored}, "LC_ALL": "C.UTF-8"}
+    variables = {**{name: value for name, value in os.environ.items() if name not in ignored}, "LC_ALL": "C.UTF-8"}
+    if sys.platform == "linux":
+        import resource
+
+        if resource.getrlimit(resource.RLIMIT_AS)[0] != resource.RLIM_INFINITY:
+            variables["MALLOC_ARENA_MAX"] = "2"  # or glibc reserves addresses for each thread, and the JVM dies after its start
+    return variables
 
 
 def jars(folder: str) -> list[str]:
@@ -60,7 +66,7 @@ def jvm(home: str, app: str | None, *options: str, server: bool = False, main: s
     return [*line, "--enable-native-access=ALL-UNNAMED", *options, "-cp", os.pathsep.join(path), main]
 
 
-def prepare(program: str, arguments: list[str], home: str, app: str | None, uv: str, *options: str) -> list[str]:
+def prepare(program: str, arguments: list[str], home: str, app: str | None, uv: str) -> list[str]:
     """The whole command, if its JVM can start.
 
     A JVM that cannot start exits with 1, which would mean a finding. So a dry run comes first.
@@ -70,8 +76,8 @@ def prepare(program: str, arguments: list[str], home: str, app: str | None, uv: 
         from asaman import windows
 
         properties, arguments = properties + windows.OPTIONS, windows.escape(arguments)
-    line = jvm(home, app, *properties, *options, server=arguments[:1] == ["serve"])
-    trial = [line[0], "--dry-run", *("-Xlog:all=warning::none" if word == "-Xlog:disable" else word for word in line[1:])]
+    line = jvm(home, app, *properties, server=arguments[:1] == ["serve"])
+    trial = [line[0], "--dry-run", "-XX:ErrorFile=" + os.devnull, *("-Xlog:all=warning::none" if word == "-Xlog:disable" else word for word in line[1:])]
     ended = subprocess.run(trial, env=environment(), stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, stderr=subprocess.STDOUT)
     if ended.returncode != 0:
         said = "; ".join(ended.stdout.decode(errors="replace").strip().splitlines()[:4])
@@ -151,11 +157,7 @@ def prefer_activated_environment() -> None:
         os.environ["PATH"] = os.path.join(active, os.path.basename(own)) + os.pathsep + os.environ["PATH"]
 
 
-def main(program: str = "asaman") -> None:
+def main(program: str) -> None:
     with Start(program):
         prefer_activated_environment()
         become(command(*sys.argv[1:], program=program)[0])
-
-
-def generate() -> None:
-    main("asaman-generate")

@@ -11,6 +11,7 @@ import sys
 
 UTF_8 = 65001
 ESCAPE_SEQUENCES = 4  # ENABLE_VIRTUAL_TERMINAL_PROCESSING
+EXTENDED_LIMITS, KILL_ON_JOB_CLOSE = 9, 0x2000
 OUTPUT_HANDLES = (-11, -12)
 
 # The program decodes its arguments, and writes the same files as on other systems.
@@ -32,6 +33,11 @@ def run(line: list[str], environment: dict[str, str]) -> int:
         if console.GetConsoleMode(handle, ctypes.byref(mode)) and not console.SetConsoleMode(handle, mode.value | ESCAPE_SEQUENCES):
             environment["TERM"] = "dumb"
     environment["NoDefaultCurrentDirectoryInExePath"] = "1"  # the current folder may be a stranger's project
+    # The JVM is in this job too, and so ends if somebody ends this process.
+    console.CreateJobObjectW.restype = ctypes.c_void_p
+    job, limits = ctypes.c_void_p(console.CreateJobObjectW(None, None)), (ctypes.c_uint32 * 36)(0, 0, 0, 0, KILL_ON_JOB_CLOSE)
+    if console.SetInformationJobObject(job, EXTENDED_LIMITS, limits, ctypes.sizeof(limits)):
+        console.AssignProcessToJobObject(job, ctypes.c_void_p(-1))
     # Many users have no Python on PATH.
     environment["PATH"] = environment.get("PATH", "") + os.pathsep + sys.base_prefix
     page = console.GetConsoleOutputCP()

@@ -29,6 +29,13 @@ public final class Main {
               + e
               + "); allow more open files with ulimit -n");
       System.exit(ExitCode.BUG);
+    } catch (VirtualMachineError e) {
+      // Java would exit with 1, which means a finding.
+      System.err.println(
+          "error: asaman ran out of memory or threads ("
+              + e
+              + "); raise the limits of ulimit or your container");
+      System.exit(ExitCode.BUG);
     }
   }
 

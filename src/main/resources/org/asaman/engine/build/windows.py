@@ -27,7 +27,8 @@ umask = 0o022
 def with_mode(facts: os.stat_result) -> os.stat_result:
     usual = (0o777 if stat.S_ISDIR(facts.st_mode) else 0o666) & ~umask
     mode = stat.S_IFMT(facts.st_mode) | modes.get((facts.st_dev, facts.st_ino), usual)
-    return os.stat_result((mode, *facts[1:]), facts.__reduce__()[1][1])
+    named: Any = facts.__reduce__()[1]
+    return os.stat_result((mode, *facts[1:]), named[1])
 
 
 def keep_mode(file: Any, mode: int) -> None:
