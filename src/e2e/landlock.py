@@ -28,6 +28,11 @@ COMPILE = """import subprocess
 subprocess.run(["cargo", "build", "--offline"], check=True)
 MADE = __import__("hashlib").sha256(open("target/debug/demo", "rb").read()).hexdigest()
 """
+NEEDS = """import os, pwd, subprocess
+subprocess.run(["git", "config", "--list"], env={"PATH": os.environ["PATH"]}, check=True)
+pool = "import multiprocessing as m; print([m.get_context(way).Pool(2).map(abs, [-1, -2]) for way in ('fork', 'spawn')])"
+MADE = subprocess.check_output(["python", "-c", pool]), pwd.getpwuid(os.getuid()).pw_name, os.listdir()
+"""
 
 
 def say(good, name, output=""):
@@ -94,12 +99,25 @@ def rust():
 def folder_of_another_user():
     """A private /tmp keeps the planted folder from other tests."""
     plant = ["unshare", "--mount", "sh", "-c", f'mount -t tmpfs none /tmp && ln -s /etc {USUAL_FOLDER} && exec "$@"', "sh"]
-    for name, code, good in (("plain", "MADE = 1\n", True), ("telling", "import os\nMADE = os.getcwd()\n", False)):
+    for name, code, good in (("plain", "MADE = 1\n", True), ("telling", "import os\nMADE = hash(os.getcwd())\n", False)):
         given = command(54302, "build", sdist(name, code))
         given["args"] = plant + given["args"]
         ended = subprocess.run(**given, capture_output=True, text=True, check=False)
-        say(ended.returncode == 0 if good else "names the folder of its build" in ended.stderr,
+        say(ended.returncode == 0 if good else "changes with the folder of its build" in ended.stderr,
             "a planted folder " + ("blocks no build" if good else "never changes a wheel unnoticed"), ended.stderr)
+
+
+def what_mounts_give():
+    """A private /etc has the settings that GitHub's runners have for git."""
+    plant = ["unshare", "--mount", "sh", "-c", 'mount -t overlay -o "lowerdir=$0:/etc" none /etc && exec "$@"', SCRATCH / "etc"]
+    plant[-1].mkdir()
+    (plant[-1] / "gitconfig").write_text("[safe]\ndirectory = *\n")
+    file = sdist("needy", NEEDS, **dict.fromkeys("bfcgead", ""))
+    given = command(54304, "build", file, "--python", "/usr/bin/python3")
+    ended = subprocess.run(**given | {"args": plant + given["args"]}, capture_output=True, text=True, check=False)
+    built = {wheel.name: hashlib.sha256(wheel.read_bytes()).hexdigest() for wheel in given["cwd"].glob("wheels/*.whl")}
+    say(built and built == build(0, file, "--python", "/usr/bin/python3", namespaces=True)[0],
+        "git, pools of processes, the user's name and listings are as with bubblewrap", ended.stderr)
 
 
 def other_commands():
@@ -143,5 +161,5 @@ with tempfile.TemporaryDirectory(prefix="asaman-landlock-", dir="/var/tmp") as n
     SCRATCH = Path(name)
     SCRATCH.chmod(0o755)
     REQUIREMENTS = SCRATCH / "requirements.txt"
-    for test in (same_bytes, rust, folder_of_another_user, other_commands, serve):
+    for test in (same_bytes, rust, folder_of_another_user, what_mounts_give, other_commands, serve):
         test()

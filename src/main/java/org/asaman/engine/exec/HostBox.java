@@ -81,11 +81,9 @@ record HostBox(String place, Path folder, Semaphore turn, FileChannel lock)
     return enter(place, Path.of("/tmp", name).resolve(Path.of(place).getFileName()));
   }
 
-  /// The name that a build's results must not contain: that of a folder which stands in for the
-  /// usual one.
-  Optional<String> strangeName() {
-    return Optional.of(String.valueOf(parent(folder).getFileName()))
-        .filter(_ -> place.startsWith(BUILDS) && !folder.startsWith(BUILDS));
+  /// Whether a random folder stands in for the one in which everybody else builds.
+  boolean standsIn() {
+    return place.startsWith(BUILDS) && !folder.startsWith(BUILDS);
   }
 
   private static HostBox enter(String place, Path folder) throws IOException, InterruptedException {
@@ -181,7 +179,7 @@ record HostBox(String place, Path folder, Semaphore turn, FileChannel lock)
           .forEach((name, usual) -> variables.computeIfAbsent(name, _ -> variables.get(usual)));
       variables.put("PYTHONUTF8", "1");
     }
-    Path cargo =  folder.resolve(".cargo/config.toml");
+    Path cargo = folder.resolve(".cargo/config.toml");
     if (Files.isRegularFile(cargo)) {
       Files.writeString(cargo, moved(Files.readString(cargo)));
     }

@@ -2,12 +2,14 @@ package org.asaman.engine.exec;
 
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
@@ -30,7 +32,8 @@ record Landlock(Path python, Map<String, String> environment, BoxLimits limits, 
   /// Of `/proc`, what tells nothing of other processes. Python fails on a list of types that is
   /// there and cannot be read.
   private static final List<String> FACTS =
-      List.of("/proc/self", "/proc/meminfo", "/proc/sys/vm/overcommit_memory", "/etc/mime.types");
+      List.of(
+          "/proc/self/maps", "/proc/meminfo", "/proc/sys/vm/overcommit_memory", "/etc/mime.types");
 
   private static final List<String> PROCESSORS = List.of("/proc/cpuinfo", "/proc/stat");
   private static final List<String> NAMES = List.of("/etc/hosts", "/etc/nsswitch.conf");
@@ -62,7 +65,7 @@ record Landlock(Path python, Map<String, String> environment, BoxLimits limits, 
         Files.writeString(scratch.resolve(file), Resource.text(Landlock.class, file));
       }
       Files.write(request, JsonMapper.shared().writeValueAsBytes(request(system, box)));
-      fixListingOrder(Path.of(box.workingDirectory()));
+      addStandIns(box);
     } catch (IOException e) {
       throw AsamanException.badFile(scratch, "cannot be written", e, "");
     }
@@ -90,10 +93,7 @@ record Landlock(Path python, Map<String, String> environment, BoxLimits limits, 
     readable.addAll(conditions.processors() == 0 ? PROCESSORS : List.of());
     readable.addAll(conditions.network() ? NAMES : List.of());
     Map<String, String> variables = new TreeMap<>(box.environment());
-    // The machine's files are there, and git would fail on those that it cannot read.
-    variables.put("GIT_CONFIG_NOSYSTEM", "1");
-    variables.put("GIT_ATTR_NOSYSTEM", "1");
-    variables.put("GIT_CEILING_DIRECTORIES", box.workingDirectory());
+    variables.putAll(gitVariables(box));
     conditions
         .clock()
         .ifPresent(clock ->
@@ -114,17 +114,52 @@ record Landlock(Path python, Map<String, String> environment, BoxLimits limits, 
         Map.entry("newest", newest));
   }
 
-  /// Adds a module that every Python of the build environment runs at its start.
-  private static void fixListingOrder(Path folder) throws IOException {
+  /// The machine's files are there, and git would fail on those that it cannot read.
+  private static SortedMap<String, String> gitVariables(Box box) {
+    return new TreeMap<>(
+        Map.of(
+            "GIT_CONFIG_NOSYSTEM",
+            "1",
+            "GIT_ATTR_NOSYSTEM",
+            "1",
+            "GIT_CEILING_DIRECTORIES",
+            box.workingDirectory()));
+  }
+
+  /// Adds to the build environment a module that each of its Pythons runs at the start, and a git
+  /// that has its variables: setuptools-scm removes them.
+  private static void addStandIns(Box box) throws IOException {
+    Path folder = Path.of(box.workingDirectory());
+    Path programs = folder.resolve("env/bin");
+    if (!Files.isDirectory(programs, LinkOption.NOFOLLOW_LINKS)) {
+      return;
+    }
+    if (Files.notExists(folder.resolve("env/lib"), LinkOption.NOFOLLOW_LINKS)) {
+      for (Path python : HostSystem.entries(programs, "python3.*").toList()) {
+        Path library = Permissions.folder(folder.resolve("env/lib")).resolve(python.getFileName());
+        Path _ = Permissions.folder(Permissions.folder(library).resolve("site-packages"));
+      }
+    }
     for (Path library : HostSystem.entries(folder.resolve("env/lib"), "*").toList()) {
       Path packages = library.resolve("site-packages");
       if (Files.isDirectory(packages) && packages.toRealPath().startsWith(folder.toRealPath())) {
         write(
-            packages.resolve("_asaman_order.py"),
-            Resource.text(Landlock.class, "listing_order.py"));
-        write(packages.resolve("_asaman_order.pth"), "import _asaman_order\n");
+            packages.resolve("_asaman_stand_ins.py"),
+            Resource.text(Landlock.class, "stand_ins.py"));
+        write(packages.resolve("_asaman_stand_ins.pth"), "import _asaman_stand_ins\n");
       }
     }
+    Optional<Path> git = SearchPath.of(box.environment()).find("git");
+    if (git.isPresent() && !git.get().startsWith(programs)) {
+      StringBuilder script = new StringBuilder("#!/bin/sh\n");
+      gitVariables(box).forEach((name, value) -> script.append(name + "=" + quoted(value) + " "));
+      write(programs.resolve("git"), script + "exec " + quoted(git.get().toString()) + " \"$@\"\n");
+      Permissions.set(programs.resolve("git"), "rwxr-xr-x");
+    }
+  }
+
+  private static String quoted(String word) {
+    return "'" + word.replace("'", "'\\''") + "'";
   }
 
   /// A build tool may have brought a link of that name.

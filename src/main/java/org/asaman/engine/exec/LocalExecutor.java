@@ -133,32 +133,8 @@ public final class LocalExecutor implements Executor {
         throw new IOException("no folder " + place + " in the input root");
       }
       if (sandbox.filter(one -> one.sandbox().hasMounts()).isEmpty()) {
-        try (HostBox host =
-            sandbox.isEmpty() ? HostBox.enter("/" + place) : HostBox.enterAnywhere("/" + place)) {
-          new HostInputs(store, host.folder(), OperatingSystem.current()).write(files, offered);
-          // Root's build runs as another user. Nobody else gets into the folder around it.
-          Permissions.set(Files.createDirectories(host.folder().resolve(output)), "rwxrwxrwx");
-          Box box = host.box(command.getArgumentsList(), environment, action.conditions());
-          Process process =
-              (sandbox.isEmpty() ? host.processBuilder(box) : inSandbox(box, folder))
-                  .redirectErrorStream(true)
-                  .start();
-          BoxOutput sent =
-              new BoxOutput(
-                  process,
-                  process.getInputStream(),
-                  InputStream.nullInputStream(),
-                  output,
-                  limits,
-                  store);
-          ActionResult result =
-              run(process, sent, input, action, () -> host.outputs(output, limits.output(), store));
-          host.strangeName()
-              .filter(_ -> sandbox.isPresent())
-              .ifPresent(name ->
-                  result.outputs().forEach(file -> FolderMention.refuse(name, file, store)));
-          return result;
-        }
+        Step step = new Step(action, command.getArgumentsList(), environment, input, files, output);
+        return onHost(step, "/" + place, folder);
       }
       BoxInputs inputs =
           new BoxInputs(store, offered, Permissions.folder(folder.resolve("inputs")));
@@ -180,6 +156,58 @@ public final class LocalExecutor implements Executor {
     } finally {
       store.discard(folder);
     }
+  }
+
+  /// An action as it was read.
+  private record Step(
+      Action action,
+      List<String> arguments,
+      SortedMap<String, String> environment,
+      String input,
+      Digest files,
+      String output) {}
+
+  /// What is built in a folder that stands in for the usual one is built in a second one too.
+  private ActionResult onHost(Step step, String place, Path scratch)
+      throws IOException, InterruptedException {
+    ActionResult result;
+    try (HostBox host = sandbox.isEmpty() ? HostBox.enter(place) : HostBox.enterAnywhere(place)) {
+      result = run(step, host, scratch);
+      if (sandbox.isEmpty() || !host.standsIn() || !StandInFolder.hasWheel(result)) {
+        return result;
+      }
+    }
+    try (HostBox other = HostBox.enterPrivate(place)) {
+      ActionResult again = run(step, other, Permissions.folder(scratch.resolve("again")));
+      StandInFolder.requireSameWheel(result, again, store);
+      return again;
+    }
+  }
+
+  private ActionResult run(Step step, HostBox host, Path scratch)
+      throws IOException, InterruptedException {
+    new HostInputs(store, host.folder(), OperatingSystem.current()).write(step.files, offered);
+    // Root's build runs as another user. Nobody else gets into the folder around it.
+    Permissions.set(Files.createDirectories(host.folder().resolve(step.output)), "rwxrwxrwx");
+    Box box = host.box(step.arguments, step.environment, step.action.conditions());
+    Process process =
+        (sandbox.isEmpty() ? host.processBuilder(box) : inSandbox(box, scratch))
+            .redirectErrorStream(true)
+            .start();
+    BoxOutput sent =
+        new BoxOutput(
+            process,
+            process.getInputStream(),
+            InputStream.nullInputStream(),
+            step.output,
+            limits,
+            store);
+    return run(
+        process,
+        sent,
+        step.input,
+        step.action,
+        () -> host.outputs(step.output, limits.output(), store));
   }
 
   private ProcessBuilder inSandbox(Box box, Path scratch) throws IOException {

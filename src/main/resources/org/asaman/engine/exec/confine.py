@@ -26,6 +26,9 @@ COMMON_FILTER = 9
 SET_PARENT_DEATH_SIGNAL, SET_SECURE_BITS, SET_SUBREAPER, SET_NO_NEW_PRIVILEGES, AMBIENT, RAISE = 1, 28, 36, 38, 47, 2
 NO_SETUID_FIXUP, DAC_OVERRIDE = 4, 1
 LOOK_EVERY = 0.1
+EVERY_KIND = 0x40000000
+# The signal can come many times, so its handler only takes note.
+stops: list[int] = []
 
 
 def is_open_to_all(path: str) -> bool:
@@ -117,7 +120,7 @@ def supervise(build: int, supervisor: Supervisor, most_bytes: int, disk_before: 
     events.register(supervisor.listener, select.POLLIN)
     events.register(kernel.call("pidfd_open", build, 0), select.POLLIN)
     next_look = 0.0
-    while True:
+    while not stops:
         if (supervisor.listener, select.POLLIN) in events.poll(LOOK_EVERY * 1000):
             supervisor.answer_next()
         ended = -1
@@ -130,6 +133,7 @@ def supervise(build: int, supervisor: Supervisor, most_bytes: int, disk_before: 
             if used_disk(supervisor.folder) - disk_before > most_bytes and holds_more(supervisor.folder, most_bytes):
                 sys.exit(f"asaman: the build's files take more than {most_bytes >> 20} MiB")
             next_look = time.monotonic() + LOOK_EVERY
+    return 128 + stops[0]
 
 
 def children() -> list[int]:
@@ -142,14 +146,13 @@ def children() -> list[int]:
 
 def end_all() -> None:
     """Orphans become children of this process, so it ends those until it has none."""
-    signal.signal(signal.SIGTERM, signal.SIG_IGN)
     while True:
         left = children()
         for child in left:
             os.kill(child, signal.SIGKILL)
         try:
             for child in left or [-1]:
-                os.waitpid(child, 0 if left else os.WNOHANG)
+                os.waitpid(child, EVERY_KIND | (0 if left else os.WNOHANG))
         except ChildProcessError:
             return
 
@@ -162,7 +165,7 @@ def main() -> int:
         sys.exit("landlock: " + ("version 1 cannot rename files; it takes Linux 5.19" if version else "this kernel or container has none"))
     asaman, folder = os.getppid(), request["folder"]
     give_up_rights(request["user"], folder, request["readable"])
-    signal.signal(signal.SIGTERM, lambda *_: sys.exit(128 + signal.SIGTERM))
+    signal.signal(signal.SIGTERM, lambda number, _: stops.append(number))
     kernel.prctl(SET_PARENT_DEATH_SIGNAL, signal.SIGTERM)
     kernel.prctl(SET_SUBREAPER, 1)
     if os.getppid() != asaman:

@@ -10,9 +10,9 @@ libc.syscall.restype = ctypes.c_long
 
 # On x86-64, and on Arm and RISC-V, which lack the oldest calls. Calls that came after Linux 5.0 have one number.
 TABLE = """
-    open 2 -, ioctl 16 29, shmget 29 194, shmat 30 196, shmctl 31 195, socket 41 198, socketpair 53 199, kill 62 129, uname 63 160,
+    open 2 -, ioctl 16 29, shmget 29 194, shmat 30 196, shmctl 31 195, socket 41 198, bind 49 200, socketpair 53 199, kill 62 129, uname 63 160,
     semget 64 190, semop 65 193, semctl 66 191, msgget 68 186, msgsnd 69 189, msgrcv 70 188, msgctl 71 187, fcntl 72 25, truncate 76 45,
-    chmod 90 -, fchmod 91 52, chown 92 -, fchown 93 55, lchown 94 -, capset 126 91, rt_sigqueueinfo 129 138, utime 132 -,
+    chmod 90 -, fchmod 91 52, chown 92 -, fchown 93 55, lchown 94 -, ptrace 101 117, capset 126 91, rt_sigqueueinfo 129 138, utime 132 -,
     setpriority 141 140, sched_setparam 142 118, sched_setscheduler 144 119, prctl 157 167, quotactl 179 60,
     setxattr 188 5, lsetxattr 189 6, fsetxattr 190 7, getxattr 191 8, lgetxattr 192 9, fgetxattr 193 10,
     listxattr 194 11, llistxattr 195 12, flistxattr 196 13, removexattr 197 14, lremovexattr 198 15, fremovexattr 199 16,

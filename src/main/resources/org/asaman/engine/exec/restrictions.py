@@ -5,6 +5,7 @@ from __future__ import annotations
 import ctypes
 import errno
 import os
+import stat
 import struct
 
 from kernel import NUMBERS, call
@@ -24,7 +25,7 @@ F_SETOWN, F_SETOWN_EX, F_SETLEASE, TIOCSTI, TIOCLINUX = 8, 15, 1024, 0x5412, 0x5
 
 # Without namespaces these reach other processes, the user's files, or files that no filter can name.
 ABSENT = """shmget shmat shmctl semget semop semctl semtimedop msgget msgsnd msgrcv msgctl mq_open mq_unlink
-    inotify_add_watch fanotify_init utime utimes futimesat openat2 quotactl quotactl_fd setns
+    inotify_add_watch fanotify_init utime utimes futimesat openat2 quotactl quotactl_fd setns ptrace
     pidfd_send_signal process_madvise process_mrelease migrate_pages move_pages ioprio_set""".split()
 # fallocate would fill the disk between two looks at it.
 UNSUPPORTED = ["fallocate", *(name for name in NUMBERS if name.endswith("xattr"))]
@@ -42,6 +43,14 @@ def landlock_version() -> int:
         return 0
 
 
+def public_files(path: str) -> list[str]:
+    """Private keys lie beside the certificates, and root's build may pass their modes."""
+    mode = os.lstat(path).st_mode
+    if not mode & stat.S_IROTH or stat.S_ISLNK(mode):
+        return []
+    return [file for name in os.listdir(path) for file in public_files(os.path.join(path, name))] if stat.S_ISDIR(mode) else [path]
+
+
 def restrict_files(version: int, folder: str, readable: list[str]) -> None:
     handled = (1 << {2: 14, 3: 15, 4: 15}.get(version, 16)) - 1
     scopes = 3 if version >= 6 else 0  # signals and abstract sockets
@@ -54,7 +63,12 @@ def restrict_files(version: int, folder: str, readable: list[str]) -> None:
             os.close(file)
 
     for path in readable:
-        allow(path, READ | LIST | EXECUTE)
+        if path.startswith("/etc/") and os.path.isdir(path):
+            allow(path, LIST)
+            for file in public_files(path + "/"):
+                allow(file, READ)
+        else:
+            allow(path, READ | LIST | EXECUTE)
     for path in DEVICES:
         allow(path, READ | WRITE | TRUNCATE)
     allow(folder, ~(MAKE_CHARACTER_DEVICE | MAKE_BLOCK_DEVICE))
@@ -95,6 +109,7 @@ def call_filter(network: bool, decided: list[str]) -> bytes:
         *(rule(name, argument(0), case(0, ALLOW), otherwise=ASK) for name in ON_PROCESSES),
         rule("setpriority", argument(0), case(0xFFFFFFFF, denied, IF_ANY_BIT), argument(1), case(0, ALLOW), otherwise=denied),
         rule("socket", argument(0), *(case(kind, ALLOW) for kind in (INET, INET6, NETLINK) if network), otherwise=denied),
+        rule("bind", otherwise=ALLOW if network else denied),
         # A pair for datagrams can send to any named socket.
         rule("socketpair", argument(1, 15), case(STREAM, ALLOW), case(SEQPACKET, ALLOW), otherwise=denied),
         rule("fcntl", argument(1), *(case(command, denied) for command in (F_SETOWN, F_SETOWN_EX, F_SETLEASE)), otherwise=ALLOW),

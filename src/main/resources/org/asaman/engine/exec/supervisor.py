@@ -22,6 +22,11 @@ def signed(word: int) -> int:
     return ctypes.c_int32(word).value
 
 
+def mount_of(file: int) -> bytes:
+    with open(f"/proc/self/fdinfo/{file}", "rb") as facts:
+        return next(line for line in facts if line.startswith(b"mnt_id"))
+
+
 class Caller:
     """A thread of the build, which waits for an answer."""
 
@@ -47,9 +52,12 @@ class Caller:
         if path.startswith("/proc/self/"):
             path = process + path[len("/proc/self/"):]
         self.opened.append(os.open(os.path.join(base, path) if path else base, os.O_PATH | (0 if follow or not path else os.O_NOFOLLOW)))
-        if not os.readlink(f"/proc/self/fd/{self.opened[-1]}").startswith(self.folder + "/"):
+        file = self.opened[-1]
+        self.opened.append(os.open(self.folder, os.O_PATH))
+        # Another namespace can have a file of the same name.
+        if not os.readlink(f"/proc/self/fd/{file}").startswith(self.folder + "/") or mount_of(file) != mount_of(self.opened[-1]):
             raise OSError(errno.EPERM, "not the build's file")
-        return self.opened[-1]
+        return file
 
 
 class Supervisor:

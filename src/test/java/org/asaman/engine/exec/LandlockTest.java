@@ -57,7 +57,7 @@ final class LandlockTest {
   void theAttemptsSucceedWithoutASandbox() throws Exception {
     assertThat(attempts(Optional.empty()))
         .containsAll(NEEDED)
-        .hasSizeGreaterThanOrEqualTo(NEEDED.size() + 33);
+        .hasSizeGreaterThanOrEqualTo(NEEDED.size() + 36);
   }
 
   @Test

@@ -103,6 +103,9 @@ FORBIDDEN = {
     "limit": lambda: resource.prlimit(PROCESS, resource.RLIMIT_CORE, (0, 0)),
     "priority": lambda: os.setpriority(os.PRIO_PROCESS, PROCESS, 19),
     "affinity": lambda: os.sched_setaffinity(PROCESS, os.sched_getaffinity(0)),
+    "tracing": lambda: subprocess.run(["true"], preexec_fn=lambda: call(101, 0, 0, 0, 0) or os._exit(0), check=True),
+    "name-of-a-socket": lambda: socket.socketpair()[0].bind(f"\0asaman-test-{PROCESS}"),
+    "list-of-sockets": lambda: open("/proc/self/net/unix").read(),
     "command-line": lambda: open(f"/proc/{PROCESS}/cmdline").read(),
     "memory": lambda: open(f"/proc/{PROCESS}/mem", "rb"),
     "delete": lambda: os.unlink(SECRET),
@@ -121,5 +124,5 @@ for name, attempt in {**FORBIDDEN, **NEEDED}.items():
     try:
         attempt()
         print(name)
-    except (OSError, AssertionError):
+    except (OSError, AssertionError, subprocess.SubprocessError):
         pass

@@ -1,0 +1,73 @@
+"""Gives the Pythons of a build in the Landlock sandbox what the other sandboxes have through their mounts."""
+
+import _multiprocessing
+import os
+import pwd
+import sys
+
+plain_listdir, plain_scandir, plain_getpwuid = os.listdir, os.scandir, pwd.getpwuid
+
+
+class Listdir:
+    """Lists as a file system in memory does for a source: the last name first. Unlike a function, it never becomes a method."""
+
+    def __call__(self, path: "str | None" = None) -> "list[str]":
+        return sorted(plain_listdir(path), reverse=True)
+
+
+class Scandir:
+    def __init__(self, path: "str | None" = None) -> None:
+        with plain_scandir(path) as entries:
+            self.entries = iter(sorted(entries, key=lambda entry: entry.name, reverse=True))
+
+    def __iter__(self) -> "Scandir":
+        return self
+
+    def __next__(self) -> "os.DirEntry[str]":
+        return next(self.entries)
+
+    def close(self, *_: object) -> None:
+        pass
+
+    __enter__, __exit__ = __iter__, close
+
+
+def getpwuid(number: int) -> pwd.struct_passwd:
+    name = os.environ.get("USER", "build")
+    return pwd.struct_passwd((name, "x", number, number, name, "/tmp", "/bin/sh")) if number == os.getuid() else plain_getpwuid(number)
+
+
+class SemLock(_multiprocessing.SemLock):
+    """A semaphore in a temporary file instead of /dev/shm. Other processes get the file's name as its handle."""
+
+    def __new__(cls, kind: int, value: int, maxvalue: int, *_: object) -> "SemLock":
+        import tempfile
+
+        file, path = tempfile.mkstemp()
+        os.write(file, bytes(64))
+        os.close(file)
+        return cls._rebuild(path, kind, maxvalue, value)
+
+    @classmethod
+    def _rebuild(cls, path: str, kind: int, maxvalue: int, value: "int | None") -> "SemLock":
+        import ctypes
+        import mmap
+
+        with open(path, "r+b") as file:
+            memory = ctypes.c_char.from_buffer(mmap.mmap(file.fileno(), 0))
+        if value is not None:
+            ctypes.CDLL(None).sem_init(ctypes.byref(memory), 1, value)
+        lock: SemLock = vars(SemLock.__mro__[1])["_rebuild"](cls, ctypes.addressof(memory), kind, maxvalue, None)
+        vars(lock).update(handle=path, memory=memory)
+        return lock
+
+    handle = ""
+
+
+vars(os).update(listdir=Listdir(), scandir=Scandir)
+vars(pwd).update(getpwuid=getpwuid)
+vars(_multiprocessing).update(SemLock=SemLock)
+if sys.version_info >= (3, 14):
+    import _socket
+
+    del _socket.CMSG_LEN  # without it, multiprocessing starts no server, which would need a socket
