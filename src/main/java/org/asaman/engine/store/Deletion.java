@@ -3,6 +3,7 @@ package org.asaman.engine.store;
 import java.io.IOException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.FileSystemException;
+import java.nio.file.FileSystems;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
@@ -60,7 +61,9 @@ public final class Deletion {
     if (isDeleted(path)) {
       return;
     }
-    boolean _ = path.toFile().setWritable(true);
+    if (path.getFileSystem().equals(FileSystems.getDefault())) {
+      boolean _ = path.toFile().setWritable(true);
+    }
     if (Files.isDirectory(path, LinkOption.NOFOLLOW_LINKS)) {
       for (Path entry : Workspace.entries(path, "*")) {
         deleteByPath(entry);

@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Stream;
+import org.asaman.engine.process.OperatingSystem;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.Problem;
 
@@ -21,7 +22,9 @@ record JavaProcess(Path classes) {
 
   static JavaProcess in(Path folder) throws Exception {
     Path classes = folder.resolve("classes");
-    for (Class<?> each : List.of(Store.class, Digest.class, Problem.class, JavaProcess.class)) {
+    for (Class<?> each :
+        List.of(
+            Store.class, Digest.class, Problem.class, OperatingSystem.class, JavaProcess.class)) {
       Path root = Path.of(each.getProtectionDomain().getCodeSource().getLocation().toURI());
       copy(root, root.resolve(each.getPackageName().replace('.', '/')), classes);
     }
