@@ -98,7 +98,8 @@ def rust():
 
 def folder_of_another_user():
     """A private /tmp keeps the planted folder from other tests."""
-    plant = ["unshare", "--mount", "sh", "-c", f'mount -t tmpfs none /tmp && ln -s /etc {USUAL_FOLDER} && exec "$@"', "sh"]
+    private = 'exec 3<"$0" && mount -t tmpfs none /tmp && mkdir -p "$0" && mount --no-canonicalize --rbind /proc/self/fd/3 "$0"'
+    plant = ["unshare", "--mount", "sh", "-c", f'{private} && ln -s /etc {USUAL_FOLDER} && exec "$@"', CHECKOUT]
     for name, code, good in (("plain", "MADE = 1\n", True), ("telling", "import os\nMADE = hash(os.getcwd())\n", False)):
         given = command(54302, "build", sdist(name, code))
         given["args"] = plant + given["args"]

@@ -40,6 +40,7 @@ record VerifySummary(Verification verification, Consumer<String> out) {
             .filter(wheel -> !Artifact.isSdist(wheel.artifact().filename()))
             .toList();
     out.accept(wheels.isEmpty() ? nothing() : total(wheels));
+    unproven();
     name(
         "source distribution not in the index: ",
         verification.results().stream()
@@ -65,12 +66,7 @@ record VerifySummary(Verification verification, Consumer<String> out) {
             .filter(entry -> !entry.decision().isFailure())
             .map(Verification.Entry::wheel)
             .filter(wheel -> wheel.result() == Result.COMPILED));
-    verification.entries().stream()
-        .filter(entry -> !entry.decision().isFailure())
-        .map(Verification.Entry::wheel)
-        .filter(wheel ->
-            wheel.result() == Result.COMPILED
-                && wheel.rebuild().causes().contains(Cause.NOT_PROVEN))
+    notProven().stream()
         .map(
             wheel -> "  " + wheel.artifact().subject() + ": " + wheel.summary() + "; -v shows more")
         .distinct()
@@ -114,6 +110,26 @@ record VerifySummary(Verification verification, Consumer<String> out) {
         .distinct()
         .forEach(out);
     news(wheels);
+  }
+
+  /// With `--machine-code`, the wheels that pass without the proof.
+  private List<VerificationResult> notProven() {
+    return verification.entries().stream()
+        .filter(entry -> !entry.decision().isFailure())
+        .map(Verification.Entry::wheel)
+        .filter(wheel ->
+            wheel.result() == Result.COMPILED
+                && wheel.rebuild().causes().contains(Cause.NOT_PROVEN))
+        .toList();
+  }
+
+  private void unproven() {
+    int count = notProven().size();
+    if (count > 0) {
+      out.accept(
+          "the machine code of %s is not proven; to fail then, add --require equivalent"
+              .formatted(count == 1 ? "1 wheel" : count + " wheels"));
+    }
   }
 
   private void accepted() {

@@ -3,6 +3,8 @@ package org.asaman.proof.compare;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -11,6 +13,7 @@ import java.util.Set;
 import java.util.function.Function;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.asaman.formats.requirements.Version;
 
@@ -21,6 +24,7 @@ import org.asaman.formats.requirements.Version;
 /// @param headers the folder of Python's headers
 /// @param crates the folder in which Cargo unpacked crates
 /// @param cython the version of Cython that wrote the C source
+/// @param files the source files without their suffixes, in the order in which they were linked
 /// @param links whether it names each of a few libraries and functions that reveal options
 public record BuildTraces(
     Optional<String> gcc,
@@ -30,8 +34,14 @@ public record BuildTraces(
     Optional<String> headers,
     Optional<String> crates,
     Optional<String> cython,
+    List<String> files,
     Set<Link> links) {
   private static final int X86_64 = 62;
+  private static final int SYMBOL_SIZE = 24;
+  private static final int FILE_SYMBOL = 4;
+  private static final int MOST_FILES = 200;
+  private static final Pattern SOURCE_FILE =
+      Pattern.compile("^(\\w[\\w.+-]{0,79})\\.(?:c|cc|cpp|cxx)$");
   private static final String VERSION = "(\\d{1,2}\\.\\d{1,3}\\.\\d{1,2})\\b";
   private static final Pattern PRODUCER = Pattern.compile("^GNU C\\S* " + VERSION);
   private static final Pattern GCC = Pattern.compile("GCC: \\([^\0]{1,100}?\\) " + VERSION);
@@ -48,14 +58,17 @@ public record BuildTraces(
   private static final Pattern CYTHON =
       Pattern.compile("_cython_(\\d{1,2}_\\d{1,2}_\\d{1,2})[.\0]");
 
-  /// A name in a table of symbols.
+  /// A name in a table of symbols, or a piece of code.
   public enum Link {
     THREADS(".dynstr", "libpthread.so.0\0"),
     ASSERTIONS(".dynstr", "__assert_fail\0"),
     /// `std::string` in the layout from before C++11.
     OLD_STRINGS(".dynstr", "\0_ZNSs"),
     /// A copy of this function is left only without optimisation.
-    NOT_INLINED(".strtab", "\0Py_TYPE\0");
+    NOT_INLINED(".strtab", "\0Py_TYPE\0"),
+
+    /// The first constant of GCC's function that counts bits, in its form without vector registers.
+    PLAIN_BIT_COUNT(".text", "H\272UUUUUUUU");
 
     private final String table;
     private final String symbol;
@@ -107,7 +120,22 @@ public record BuildTraces(
                 .findFirst(),
             all(CRATES, text.apply(".rodata")).findFirst(),
             all(CYTHON, text.apply(".rodata")).findFirst().map(name -> name.replace('_', '.')),
+            files(content.apply(".symtab"), content.apply(".strtab")),
             Stream.of(Link.values()).filter(link -> link.isIn(text)).collect(Collectors.toSet())));
+  }
+
+  private static List<String> files(byte[] symbols, byte[] names) {
+    ByteBuffer table = ByteBuffer.wrap(symbols).order(ByteOrder.LITTLE_ENDIAN);
+    return IntStream.range(0, symbols.length / SYMBOL_SIZE)
+        .map(index -> index * SYMBOL_SIZE)
+        .filter(at -> table.get(at + 4) == FILE_SYMBOL)
+        .map(table::getInt)
+        .filter(name -> name >= 0 && name < names.length)
+        .mapToObj(name -> ElfFile.name(names, name, 100))
+        .flatMap(name -> all(SOURCE_FILE, name))
+        .filter(name -> !name.equals("crtstuff"))
+        .limit(MOST_FILES)
+        .toList();
   }
 
   /// The version of Python's headers, if their folder names it.

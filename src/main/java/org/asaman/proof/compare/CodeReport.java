@@ -17,6 +17,7 @@ import org.asaman.proof.machine.Side;
 /// @param cause why it is not; empty if it is
 /// @param where the function, section or field that the cause is about
 /// @param side the file that could not be read, if that is the cause
+/// @param rewritten how many of the equal functions do the same with other instructions
 /// @param functions how many the rebuilt file has: the project's own code
 /// @param additional how many functions only the published file has
 /// @param libraries known libraries that only the published file contains
@@ -25,6 +26,7 @@ public record CodeReport(
     String where,
     @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Side> side,
     int equal,
+    int rewritten,
     int functions,
     int additional,
     List<String> libraries) {
@@ -44,6 +46,7 @@ public record CodeReport(
         ShortTexts.text(comparison.where()),
         Optional.ofNullable(comparison.side()),
         comparison.equalFunctions(),
+        comparison.rewrittenFunctions(),
         comparison.totalFunctions(),
         comparison.onlyPublished().size(),
         List.copyOf(libraries));
@@ -61,6 +64,7 @@ public record CodeReport(
         first.where,
         first.side,
         reports.stream().mapToInt(CodeReport::equal).sum(),
+        reports.stream().mapToInt(CodeReport::rewritten).sum(),
         reports.stream().mapToInt(CodeReport::functions).sum(),
         reports.stream().mapToInt(CodeReport::additional).sum(),
         reports.stream().flatMap(one -> one.libraries.stream()).distinct().toList());
@@ -115,10 +119,11 @@ public record CodeReport(
       parts.add(
           String.format(
               Locale.ROOT,
-              "%,d of %,d %s equal",
+              "%,d of %,d %s equal%s",
               equal,
               functions,
-              functions == 1 ? "function is" : "functions are"));
+              functions == 1 ? "function is" : "functions are",
+              rewritten == 0 ? "" : " (" + rewritten + " with other instructions)"));
     }
     if (!libraries.isEmpty()) {
       parts.add("not counted or checked: " + String.join(" and ", libraries));

@@ -76,6 +76,15 @@ record Code(Block block, List<Code.Reference> references, List<Code.Filler> fill
         64, new ByteArrayCodeReader(image.file, image.offset(start, size), (int) size), start);
   }
 
+  static List<Instruction> instructions(Image image, long start, long size) {
+    Decoder decoder = decoder(image, start, size);
+    List<Instruction> all = new ArrayList<>();
+    while (decoder.getIP() < start + size) {
+      all.add(decoder.decode());
+    }
+    return all;
+  }
+
   static Code decode(Image image, Structure structure, Block block) {
     Decoder decoder = decoder(image, block.start(), block.size());
     var instruction = new Instruction();

@@ -8,6 +8,7 @@ import org.jspecify.annotations.Nullable;
 /// @param cause why there is no proof, or null if the files are equivalent
 /// @param where the function, section, symbol or field that the cause is about; may be empty
 /// @param side the file that could not be read, or null if the cause is about both
+/// @param rewrittenFunctions those among the equal ones that do the same with other instructions
 /// @param totalFunctions the functions of the rebuilt file, without start-up code
 /// @param different the first 50 functions that are not equal
 /// @param onlyPublished up to 10,000 functions that only the published file has, as it names them
@@ -16,6 +17,7 @@ public record CodeComparison(
     String where,
     @Nullable Side side,
     int equalFunctions,
+    int rewrittenFunctions,
     int totalFunctions,
     List<Function> different,
     List<String> onlyPublished) {

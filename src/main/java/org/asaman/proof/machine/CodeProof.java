@@ -42,7 +42,7 @@ public final class CodeProof {
       return new CodeProof(NoProof.reading(Side.REBUILT, () -> new Correspondence(theirs, ours)))
           .run();
     } catch (NoProof e) {
-      return new CodeComparison(e.reason, e.where, e.side, 0, 0, List.of(), List.of());
+      return new CodeComparison(e.reason, e.where, e.side, 0, 0, 0, List.of(), List.of());
     }
   }
 
@@ -55,7 +55,9 @@ public final class CodeProof {
     step(() -> HeaderCheck.explain(pair));
     var hints = Sections.hints(published);
     var placement = new Placement(pair, functions, hints);
-    var data = new DataCheck(pair, functions);
+    step(() ->
+        RewrittenFunctions.prove(pair, functions.stream().filter(code -> !isEqual(code)).toList()));
+    var data = new DataCheck(pair);
     for (Block block : pair.structure.data.values()) {
       differentData.add(block);
       step(() -> {
@@ -72,12 +74,14 @@ public final class CodeProof {
     step(() -> pair.published.relocations().checkAllUsed());
     step(() -> Padding.checkRest(published));
     return failure == null
-        ? new CodeComparison(null, "", null, equal, functions.size(), List.of(), List.of())
+        ? new CodeComparison(
+            null, "", null, equal, pair.rewritten.size(), functions.size(), List.of(), List.of())
         : new CodeComparison(
             failure.reason,
             failure.where,
             failure.side,
             equal,
+            pair.rewritten.size(),
             functions.size(),
             List.copyOf(different),
             onlyPublished(hints));
@@ -94,10 +98,23 @@ public final class CodeProof {
     }
   }
 
+  private boolean isEqual(Code code) {
+    long shift = pair.shifts.getOrDefault(code.block(), -code.block().end());
+    return code.fits(rebuilt, published, code.block().start() + shift)
+        && code.references().stream()
+            .allMatch(reference ->
+                pair.same(reference.field(), reference.target(), pair.follow(reference, shift)));
+  }
+
   private void checkFunction(Code code, Placement placement) {
     Block block = code.block();
     long shift = pair.shifts.getOrDefault(block, -block.end());
     long start = block.start() + shift;
+    if (pair.rewritten.containsKey(block)) {
+      equal++;
+      published.explain(start, pair.publishedSize(block));
+      return;
+    }
     boolean fits = code.fits(rebuilt, published, start);
     Set<Integer> wrong = new HashSet<>();
     if (fits) {

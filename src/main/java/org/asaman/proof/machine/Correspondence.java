@@ -1,10 +1,17 @@
 package org.asaman.proof.machine;
 
+import java.util.ArrayList;
 import java.util.BitSet;
+import java.util.Collections;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.stream.LongStream;
 import org.asaman.proof.machine.Code.Reference;
 import org.asaman.proof.machine.Relocations.Relocation;
 import org.asaman.proof.machine.Structure.Block;
@@ -21,6 +28,20 @@ final class Correspondence {
   /// How far each block moved. These are guesses until the blocks have been compared.
   final Map<Block, Long> shifts = new HashMap<>();
 
+  /// The published sizes of the blocks that have other instructions, and were proven to do the
+  /// same.
+  final Map<Block, Long> rewritten = new HashMap<>();
+
+  /// The entries of their tables of jumps, which that proof has followed.
+  final Set<Long> followed = new HashSet<>();
+
+  private final Set<Long> entries = new HashSet<>();
+
+  /// The data that instructions refer to.
+  final Set<Long> referenced = new HashSet<>();
+
+  private final Map<Block, SortedMap<Long, List<Long>>> tables = new HashMap<>();
+
   Correspondence(Library published, Library rebuilt) {
     this.published = published;
     this.rebuilt = rebuilt;
@@ -32,6 +53,50 @@ final class Correspondence {
     functions.forEach(code ->
         code.fillers()
             .forEach(filler -> insideFiller.set((int) filler.start() + 1, (int) filler.end())));
+    functions.forEach(code ->
+        code.references().stream()
+            .filter(reference -> !reference.branch())
+            .forEach(reference -> referenced.add(reference.target())));
+    for (Code code : functions) {
+      for (Reference reference : code.references()) {
+        List<Long> jumps = reference.branch() ? List.of() : table(reference.target());
+        if (!jumps.isEmpty()) {
+          tables.computeIfAbsent(code.block(), _ -> new TreeMap<>()).put(reference.target(), jumps);
+        }
+      }
+    }
+  }
+
+  /// Where the entries lead, if a table of distances to code starts here.
+  private List<Long> table(long start) {
+    List<Long> targets = new ArrayList<>();
+    for (long at = start;
+        (at == start || !referenced.contains(at))
+            && structure.links.get(at) instanceof Structure.Link link
+            && link.relative();
+        at += 4) {
+      targets.add(start + rebuilt.image().signed(at, 4));
+    }
+    return targets.stream().allMatch(target -> rebuilt.image().has(target, 1, Image.EXECUTE))
+        ? targets
+        : List.of();
+  }
+
+  /// The tables of jumps that a function of the rebuilt file refers to, by address.
+  SortedMap<Long, List<Long>> tables(Block function) {
+    return tables.getOrDefault(function, Collections.emptySortedMap());
+  }
+
+  void rewritten(Block entry, Map<Block, Long> sizes, Map<Long, List<Long>> jumps) {
+    entries.add(entry.start());
+    rewritten.putAll(sizes);
+    jumps.forEach((start, targets) ->
+        LongStream.range(0, targets.size()).forEach(i -> followed.add(start + 4 * i)));
+  }
+
+  /// The size of a function in the published file.
+  long publishedSize(Block function) {
+    return rewritten.getOrDefault(function, function.size());
   }
 
   /// Where a reference leads in the published file, if its own block moved by `shift`.
@@ -64,6 +129,9 @@ final class Correspondence {
       return false;
     }
     Block block = target(field, ours);
+    if (block != null && rewritten.containsKey(block) && !entries.contains(ours)) {
+      return false;
+    }
     if (block != null) {
       return Objects.equals(shifts.get(block), theirs - ours)
           && (block.code() ? samePadding(block, ours, theirs) : !structure.isSkipped(ours));

@@ -4,9 +4,6 @@ import static org.asaman.proof.machine.CodeComparison.Cause.DATA;
 import static org.asaman.proof.machine.NoProof.require;
 
 import java.util.BitSet;
-import java.util.HashSet;
-import java.util.List;
-import java.util.Set;
 import org.asaman.proof.machine.Relocations.Relocation;
 import org.asaman.proof.machine.Structure.Block;
 
@@ -15,16 +12,11 @@ final class DataCheck {
   private final Correspondence pair;
   private final Image published;
   private final Image rebuilt;
-  private final Set<Long> referenced = new HashSet<>();
 
-  DataCheck(Correspondence pair, List<Code> functions) {
+  DataCheck(Correspondence pair) {
     this.pair = pair;
     published = pair.published.image();
     rebuilt = pair.rebuilt.image();
-    functions.forEach(code ->
-        code.references().stream()
-            .filter(reference -> !reference.branch())
-            .forEach(reference -> referenced.add(reference.target())));
   }
 
   void check(Block block) {
@@ -75,13 +67,16 @@ final class DataCheck {
         continue;
       }
       long at = entry.getKey();
-      table = referenced.contains(at) ? at : at == previous + 4 ? table : -1;
+      table = pair.referenced.contains(at) ? at : at == previous + 4 ? table : -1;
       previous = at;
       long base = table < 0 ? at : table;
       expect(
           at + 4 <= block.end()
-              && pair.same(
-                  at, base + rebuilt.signed(at, 4), base + shift + published.signed(at + shift, 4)),
+              && (pair.followed.contains(at)
+                  || pair.same(
+                      at,
+                      base + rebuilt.signed(at, 4),
+                      base + shift + published.signed(at + shift, 4))),
           block,
           at);
       int offset = (int) (at - block.start());

@@ -3,6 +3,7 @@ package org.asaman.proof.machine;
 import static org.asaman.proof.machine.CodeComparison.Cause.LINKING;
 import static org.asaman.proof.machine.NoProof.require;
 
+import java.util.Objects;
 import org.asaman.proof.machine.Code.Reference;
 import org.asaman.proof.machine.Structure.Block;
 
@@ -19,6 +20,7 @@ final class LayoutCheck {
             .anyMatch(header -> header.code() && header.align() >= WIDE_ALIGNMENT);
     long lastEnd = 0;
     long lastShift = 0;
+    boolean resized = false;
     for (Code code : pair.functions) {
       Block block = code.block();
       long shift = pair.shifts.getOrDefault(block, -block.end());
@@ -26,30 +28,46 @@ final class LayoutCheck {
       require(
           block.start() + shift >= lastEnd + lastShift
               && shift % block.align() == 0
-              && pair.published.image().has(block.start() + shift, block.size(), Image.EXECUTE),
+              && pair.published
+                  .image()
+                  .has(block.start() + shift, pair.publishedSize(block), Image.EXECUTE),
           LINKING,
           where);
       // Assembly can use the distance between neighbours as a plain number.
       boolean realigned =
           wide && block.start() % WIDE_ALIGNMENT == 0 && shift % WIDE_ALIGNMENT == 0;
       require(
-          shift == lastShift || realigned || !onlyPadding(rebuilt, lastEnd, block.start()),
+          shift == lastShift
+              || realigned
+              || resized
+              || !onlyPadding(rebuilt, lastEnd, block.start()),
           LINKING,
           where);
-      for (Reference reference : code.references()) {
-        require(
-            pair.structure.links.containsKey((long) reference.field())
-                || pair.follow(reference, shift) == reference.target() + shift,
-            LINKING,
-            where);
+      if (!pair.rewritten.containsKey(block)) {
+        checkNeighbours(pair, code, shift, where);
       }
-      require(
-          code.end() == Code.End.STOPS || sameFollower(pair, code, shift),
-          LINKING,
-          "end of " + block.name());
+      resized = pair.publishedSize(block) != block.size();
       lastEnd = block.end();
-      lastShift = shift;
+      lastShift = shift + pair.publishedSize(block) - block.size();
     }
+  }
+
+  private static void checkNeighbours(Correspondence pair, Code code, long shift, String where) {
+    for (Reference reference : code.references()) {
+      // The assembler fills in the distance to a function of the same source file.
+      boolean toFunction =
+          !pair.rewritten.isEmpty() && pair.structure.functions.containsKey(reference.target());
+      require(
+          toFunction
+              || pair.structure.links.containsKey((long) reference.field())
+              || pair.follow(reference, shift) == reference.target() + shift,
+          LINKING,
+          where);
+    }
+    require(
+        code.end() == Code.End.STOPS || sameFollower(pair, code, shift),
+        LINKING,
+        "end of " + code.block().name());
   }
 
   private static boolean onlyPadding(Image image, long from, long to) {
@@ -62,7 +80,10 @@ final class LayoutCheck {
     long ours = Padding.afterNoOperations(rebuilt, code.block().end());
     long theirs = Padding.afterNoOperations(published, code.block().end() + shift);
     if (pair.structure.functions.containsKey(ours)) {
-      return pair.same(0, ours, theirs);
+      Block follower = pair.structure.functions.get(ours);
+      return code.end() == Code.End.CALLS && pair.rewritten.containsKey(follower)
+          ? Objects.equals(pair.shifts.get(follower), theirs - ours)
+          : pair.same(0, ours, theirs);
     }
     // Start-up code may follow, in any form. A compiler ends with a call only if it never returns.
     return isTrap(rebuilt, ours) ? isTrap(published, theirs) : code.end() == Code.End.CALLS;

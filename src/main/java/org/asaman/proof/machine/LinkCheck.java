@@ -114,7 +114,7 @@ final class LinkCheck {
           ours != null
               && ours.attributes() == theirs.attributes()
               && ours.defined() == theirs.defined()
-              && ours.size() == theirs.size()
+              && publishedSize(pair, ours) == theirs.size()
               && ((ours.defined() && !ours.threadLocal())
                   ? pair.same(0, ours.value(), theirs.value())
                   : ours.value() == theirs.value()),
@@ -124,6 +124,14 @@ final class LinkCheck {
     if (!left.isEmpty()) {
       throw new NoProof(LINKING, left.firstKey());
     }
+  }
+
+  private static long publishedSize(Correspondence pair, Symbol ours) {
+    Block function =
+        ours.defined() && !ours.threadLocal() ? pair.structure.functions.get(ours.value()) : null;
+    return function != null && function.size() == ours.size()
+        ? pair.publishedSize(function)
+        : ours.size();
   }
 
   static void frames(Correspondence pair) {
@@ -145,11 +153,17 @@ final class LinkCheck {
 
   private static boolean same(Correspondence pair, Frame ours, Frame theirs) {
     long last = Math.max(0, ours.size() - 1);
-    return ours.size() == theirs.size()
-        && ours.rules().equals(theirs.rules())
+    Block function = pair.structure.functions.get(ours.start());
+    // The proof of a rewritten function has compared the rules of these very frames.
+    boolean sameCode =
+        function != null && pair.rewritten.containsKey(function)
+            ? Objects.equals(pair.shifts.get(function), theirs.start() - ours.start())
+            : ours.size() == theirs.size()
+                && ours.rules().equals(theirs.rules())
+                && pair.same(0, ours.start(), theirs.start())
+                && pair.same(0, ours.start() + last, theirs.start() + last);
+    return sameCode
         && ours.common().rules().equals(theirs.common().rules())
-        && pair.same(0, ours.start(), theirs.start())
-        && pair.same(0, ours.start() + last, theirs.start() + last)
         && optional(pair, ours.handlers(), theirs.handlers())
         && optional(pair, ours.common().personality(), theirs.common().personality());
   }

@@ -39,6 +39,7 @@ final class Placement {
     hints.forEach(label -> sizes.putIfAbsent(label.start(), label.size()));
     if (!placeInOrder(functions)) {
       placeByHints(functions, hints);
+      placeByFrames(functions);
     }
     placeData(functions);
   }
@@ -96,6 +97,22 @@ final class Placement {
           last = found;
         }
       }
+    }
+  }
+
+  /// With as many functions in both files, those that are left lie in the same order.
+  private void placeByFrames(List<Code> functions) {
+    List<Long> theirs =
+        sizes.keySet().stream().filter(start -> Plt.STUB.at(published, start) == null).toList();
+    Map<Block, Long> shifts = new HashMap<>();
+    int fitting = 0;
+    for (int i = 0; i < functions.size() && theirs.size() == functions.size(); i++) {
+      Code code = functions.get(i);
+      shifts.put(code.block(), theirs.get(i) - code.block().start());
+      fitting += code.fits(rebuilt, published, theirs.get(i)) ? 1 : 0;
+    }
+    if (2 * fitting >= functions.size()) {
+      pair.shifts.putAll(shifts);
     }
   }
 

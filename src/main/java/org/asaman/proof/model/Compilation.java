@@ -1,5 +1,6 @@
 package org.asaman.proof.model;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonSetter;
 import com.fasterxml.jackson.annotation.Nulls;
 import java.util.List;
@@ -7,6 +8,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.asaman.engine.build.BuildVariant;
 import org.asaman.engine.toolchain.PinnedToolchain;
@@ -20,6 +22,7 @@ import org.asaman.engine.toolchain.PinnedToolchain;
 /// @param headers the same for Python's headers
 /// @param crates the same for Rust's crates
 /// @param python the version of Python's headers
+/// @param linked for each module of several files, their names in the linker's order
 public record Compilation(
     String toolchain,
     List<String> packages,
@@ -28,6 +31,8 @@ public record Compilation(
     Optional<String> headers,
     Optional<String> crates,
     Optional<String> python,
+    @JsonInclude(JsonInclude.Include.NON_EMPTY) @JsonSetter(nulls = Nulls.AS_EMPTY)
+        List<List<String>> linked,
     @JsonSetter(nulls = Nulls.AS_EMPTY) List<Adjustment> adjustments) {
   /// What only some rebuilds need.
   public enum Adjustment {
@@ -36,7 +41,10 @@ public record Compilation(
     /// The start-up code keeps its data where Red Hat's GCC does.
     RED_HAT_START_UP,
     /// The compiler also finds the headers and libraries of this machine.
-    SYSTEM_LIBRARIES;
+    SYSTEM_LIBRARIES,
+
+    /// GCC's helper that counts bits has the form that distributions give it.
+    PLAIN_HELPERS;
 
     @Override
     public String toString() {
@@ -51,6 +59,8 @@ public record Compilation(
     PinnedToolchain _ = PinnedToolchain.parse(toolchain, packages);
     options = List.copyOf(options);
     adjustments = List.copyOf(adjustments);
+    linked = linked.stream().map(List::copyOf).toList();
+    linked.forEach(files -> files.forEach(file -> Recipe.check(file, "\\w[\\w.+-]{0,79}")));
     if (!options.stream().allMatch(CompilerOptions::isAllowed)) {
       throw new IllegalArgumentException("a compiler option is not allowed");
     }
@@ -73,6 +83,7 @@ public record Compilation(
         headers,
         crates,
         python,
+        linked,
         Stream.concat(adjustments.stream(), Stream.of(more)).toList());
   }
 
@@ -85,6 +96,14 @@ public record Compilation(
     }
     if (adjustments.contains(Adjustment.RED_HAT_START_UP)) {
       facts.put("start_up", "Red Hat");
+    }
+    if (adjustments.contains(Adjustment.PLAIN_HELPERS)) {
+      facts.put("helpers", "plain");
+    }
+    if (!linked.isEmpty()) {
+      facts.put(
+          "linked",
+          linked.stream().map(files -> String.join(" ", files)).collect(Collectors.joining("\n")));
     }
     return (adjustments.contains(Adjustment.CARGO_TARGET)
             ? variant.withVariable("CARGO_BUILD_TARGET", "x86_64-unknown-linux-gnu")

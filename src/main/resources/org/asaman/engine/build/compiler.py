@@ -5,6 +5,7 @@ import re
 import shlex
 import shutil
 import subprocess
+import sys
 import sysconfig
 from pathlib import Path
 
@@ -29,6 +30,32 @@ done
 exec {before} "$@"
 """
 
+# Puts the object files into the order of the module that has most of them. All other words keep their places.
+IN_ORDER = """
+import os, re, sys
+words = sys.argv[1:]
+names = {at: re.sub(r"(\\.(c|cc|cpp|cxx))?\\.o$", "", os.path.basename(word)) for at, word in enumerate(words) if word.endswith(".o")}
+order = max(MODULES, key=lambda module: (len(set(module) & set(names.values())), -len(module)))
+places = [at for at, name in names.items() if order.count(name) == 1]
+if "-shared" in words:
+    for at, word in zip(places, [words[at] for at in sorted(places, key=lambda at: order.index(names[at]))]):
+        words[at] = word
+os.execv(words[0], words)
+"""
+
+# The usual way to count bits, in pairs, fours and bytes. conda-forge's libgcc uses vector registers for it.
+COUNT_BITS = """
+.intel_syntax noprefix; .text; .p2align 4
+.globl __popcountdi2; .hidden __popcountdi2; .type __popcountdi2, @function
+__popcountdi2: .cfi_startproc
+movabs rdx, 0x5555555555555555; mov rax, rdi; shr rax, 1; and rax, rdx; sub rdi, rax
+movabs rdx, 0x3333333333333333; mov rax, rdi; shr rdi, 2; and rax, rdx; and rdi, rdx; add rdi, rax
+mov rax, rdi; shr rax, 4; add rax, rdi; movabs rdi, 0x0f0f0f0f0f0f0f0f; and rax, rdi
+movabs rdi, 0x0101010101010101; imul rax, rdi; shr rax, 56; ret
+.cfi_endproc; .size __popcountdi2, . - __popcountdi2
+.section .note.GNU-stack, "", @progbits
+"""
+
 
 def imitate(work: Path, options: "list[str]", link_options: "list[str]", facts: "dict[str, str]") -> None:
     replace_python_options(options, link_options)
@@ -46,8 +73,10 @@ def imitate(work: Path, options: "list[str]", link_options: "list[str]", facts: 
     wrappers.mkdir()
     start_up = red_hat_start_up(work / "tmp" / "start-up") if "start_up" in facts else []
     system = [*own_library_folders(), *SYSTEM_FOLDERS] if "libraries" in facts else []
+    helpers = plain_helpers(work / "tmp" / "helpers") if "helpers" in facts else []
+    in_order = link_in_order(wrappers / "in-order", facts["linked"]) if "linked" in facts else []
     for name in ("cc", "gcc", "c++", "g++"):
-        wrap(wrappers / name, [shutil.which(name) or "false"], ["-Wl,--emit-relocs", *start_up, *system])
+        wrap(wrappers / name, [*in_order, shutil.which(name) or "false"], ["-Wl,--emit-relocs", *start_up, *helpers, *system])
     os.environ["PATH"] = f"{wrappers}:{os.environ['PATH']}"
     # RUSTFLAGS would replace the project's own flags, and a changed profile would change the names of symbols.
     remap = [f"--remap-path-prefix={work / 'crates'}={facts['crates']}"] if "crates" in facts else []
@@ -68,6 +97,20 @@ def red_hat_start_up(folder: Path) -> "list[str]":
     rename = "--rename-section=.data.rel.local=.data.rel.ro.local"
     subprocess.check_call(["objcopy", rename, original, str(folder / "crtbeginS.o")])
     return [f"-B{folder}/"]
+
+
+def plain_helpers(folder: Path) -> "list[str]":
+    """The linker takes a member of this archive only where it would take libgcc's."""
+    folder.mkdir()
+    subprocess.run(["gcc", "-c", "-x", "assembler", "-", "-o", "count.o"], input=COUNT_BITS.encode(), cwd=folder, check=True)
+    subprocess.run(["ar", "rcs", "helpers.a", "count.o"], cwd=folder, check=True)
+    return [f"-Wl,{folder / 'helpers.a'}"]
+
+
+def link_in_order(script: Path, modules: str) -> "list[str]":
+    """A publisher's build may link its files in the order of the disk."""
+    script.write_text(f"MODULES = {[module.split() for module in modules.splitlines()]!r}\n{IN_ORDER}")
+    return [sys.executable, "-IS", str(script)]
 
 
 def wrap(script: Path, before: "list[str]", after: "list[str]") -> None:

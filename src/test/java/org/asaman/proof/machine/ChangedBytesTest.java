@@ -49,7 +49,10 @@ final class ChangedBytesTest {
       changed[at] ^=
           (byte) (random.nextBoolean() ? 1 << random.nextInt(8) : random.nextInt(1, 256));
       if (CodeProof.compare(changed, rebuilt).proven()) {
-        survivors.merge(field(image, sections, at, changed[at] & 255), 1, Integer::sum);
+        String field = field(image, sections, at, changed[at] & 255);
+        boolean readsTheSame =
+            field.startsWith(".text+") && listing(published).equals(listing(changed));
+        survivors.merge(readsTheSame ? "encoding of an instruction" : field, 1, Integer::sum);
       }
     }
     if (given) {
@@ -71,6 +74,11 @@ final class ChangedBytesTest {
           .as("seed %d, case %d", SEED, i)
           .doesNotThrowAnyException();
     }
+  }
+
+  private static String listing(byte[] file) {
+    var text = Samples.section(file, ".text");
+    return Code.instructions(new Image(file, Side.PUBLISHED), text.start(), text.size()).toString();
   }
 
   /// Whether the byte lies between sections, or in what the decoder calls `nop` or `int3`.

@@ -64,21 +64,19 @@ final class Samples {
         options);
   }
 
+  /// What the compiler makes of a source. The other methods take it as a source too.
+  static String assembly(Path folder, String source) throws IOException, InterruptedException {
+    return new String(compile(folder, source, "-S"), ISO_8859_1);
+  }
+
   private static byte[] compile(Path folder, String source, String link, String... options)
       throws IOException, InterruptedException {
-    Files.writeString(folder.resolve("sample.c"), source);
+    String file = source.startsWith("\t.file") ? "sample.s" : "sample.c";
+    Files.writeString(folder.resolve(file), source);
     List<String> command =
         new ArrayList<>(
             List.of(
-                "gcc",
-                "-O2",
-                "-fPIC",
-                "-fexceptions",
-                "-shared",
-                "sample.c",
-                "-o",
-                "sample.so",
-                link));
+                "gcc", "-O2", "-fPIC", "-fexceptions", "-shared", file, "-o", "sample.so", link));
     command.addAll(List.of(options));
     Process gcc =
         new ProcessBuilder(command).directory(folder.toFile()).redirectErrorStream(true).start();

@@ -23,6 +23,8 @@ record PublisherCompiler(WheelName wheel, List<BuildTraces> modules) {
   /// The first GCC of the manylinux images that have glibc 2.28.
   private static final Version GCC_OF_2_28 = Version.parse("11");
 
+  private static final int MOST_MODULES = 50;
+
   static PublisherCompiler of(HostedWheel wheel) {
     try (WheelTree files = new WheelTree(wheel.name().fileName(), wheel.file())) {
       return new PublisherCompiler(
@@ -101,7 +103,17 @@ record PublisherCompiler(WheelName wheel, List<BuildTraces> modules) {
                 folder(BuildTraces::headers),
                 folder(BuildTraces::crates),
                 first(BuildTraces::python),
+                modules.stream()
+                    .map(BuildTraces::files)
+                    .filter(files -> files.size() > 1)
+                    .distinct()
+                    .limit(MOST_MODULES)
+                    .toList(),
                 target ? List.of(Compilation.Adjustment.CARGO_TARGET) : List.of()))
+        .map(one ->
+            links(BuildTraces.Link.PLAIN_BIT_COUNT) && !toolchain.spec().hasRust()
+                ? one.with(Compilation.Adjustment.PLAIN_HELPERS)
+                : one)
         .toList();
   }
 

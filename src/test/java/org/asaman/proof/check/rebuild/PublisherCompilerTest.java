@@ -43,6 +43,7 @@ final class PublisherCompilerTest {
                 Optional.empty(),
                 Optional.empty(),
                 Optional.empty(),
+                List.of(),
                 Set.of())));
   }
 
@@ -90,6 +91,7 @@ final class PublisherCompilerTest {
                 none,
                 none,
                 none,
+                List.of(),
                 List.of()))
         .hasMessageContaining("not allowed");
   }
@@ -117,6 +119,18 @@ final class PublisherCompilerTest {
                     "int Py_TYPE(void), _ZNSs4swapERSs(void); int f(void) { return Py_TYPE() + _ZNSs4swapERSs(); }")
                 .options("3.14"))
         .contains("-O3", "-D_GLIBCXX_USE_CXX11_ABI=0");
+  }
+
+  @Test
+  void readsTheOrderInWhichFilesWereLinked(@TempDir Path folder) throws Exception {
+    Files.writeString(folder.resolve("z.c"), "static int z; int *last = &z;");
+    Files.writeString(folder.resolve("m.c"), "static int m; int *middle = &m;");
+    assertThat(
+            compiled(folder, "static int a; int *first = &a;", "z.c", "m.c")
+                .with(PINNED, "3.11")
+                .getFirst()
+                .linked())
+        .containsExactly(List.of("a", "z", "m"));
   }
 
   @Test

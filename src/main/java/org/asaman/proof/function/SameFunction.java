@@ -1,0 +1,146 @@
+package org.asaman.proof.function;
+
+import com.github.icedland.iced.x86.Mnemonic;
+import com.github.icedland.iced.x86.info.InstructionInfoFactory;
+import java.util.Arrays;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableSet;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+
+/// Walks two functions in step, until it knows for each pair of places which registers are equal
+/// there on every path.
+public final class SameFunction {
+  private static final int STEPS_FOR_AN_INSTRUCTION = 300;
+  private static final int MOST_PLACES = 50_000;
+
+  private record Place(long rebuilt, long published) {}
+
+  private final Function rebuilt;
+  private final Function published;
+  private final Conventions conventions;
+  private final Terms terms = new Terms();
+  private final InstructionInfoFactory facts = new InstructionInfoFactory();
+
+  /// For the registers of both sides: a fixed term, or the negated number of a class of equal
+  /// values.
+  private final Map<Place, int[]> known = new HashMap<>();
+
+  private final NavigableSet<Place> open =
+      new TreeSet<>(Comparator.comparingLong(Place::rebuilt).thenComparingLong(Place::published));
+  private final Set<Long> reachedRebuilt = new HashSet<>();
+  private final Set<Long> reachedPublished = new HashSet<>();
+  private final Set<Long> followed = new HashSet<>();
+
+  private SameFunction(Function rebuilt, Function published, Conventions conventions) {
+    this.rebuilt = rebuilt;
+    this.published = published;
+    this.conventions = conventions;
+  }
+
+  /// Returns only if both do the same.
+  ///
+  /// @throws NotSame otherwise, and if that cannot be shown
+  public static void prove(Function rebuilt, Function published, Conventions conventions) {
+    new SameFunction(rebuilt, published, conventions).walk();
+  }
+
+  private void walk() {
+    arrive(
+        new Place(rebuilt.entry(), published.entry()),
+        IntStream.range(0, 2 * State.PLACES).map(place -> -1 - place % State.PLACES).toArray());
+    for (int steps = 0; !open.isEmpty(); ) {
+      NotSame.require(
+          steps < STEPS_FOR_AN_INSTRUCTION * rebuilt.instructions().size()
+              && known.size() < MOST_PLACES,
+          "it is too large");
+      steps += compare(open.removeFirst());
+    }
+    NotSame.require(
+        isAllReached(rebuilt, reachedRebuilt) && isAllReached(published, reachedPublished),
+        "nothing leads to some instructions");
+    NotSame.require(
+        followed.containsAll(rebuilt.tables().keySet()), "no jump uses one of its tables");
+  }
+
+  private static boolean isAllReached(Function function, Set<Long> reached) {
+    return function.instructions().values().stream()
+        .allMatch(one -> one.getMnemonic() == Mnemonic.NOP || reached.contains(one.getIP()));
+  }
+
+  /// Returns the number of steps.
+  private int compare(Place place) {
+    int[] classes = Objects.requireNonNull(known.get(place));
+
+    Stretch ours = new Stretch(rebuilt, conventions, terms, facts, state(classes, 0));
+    Stretch theirs =
+        new Stretch(published, conventions, terms, facts, state(classes, State.PLACES));
+    ours.run(place.rebuilt, reachedRebuilt);
+    theirs.run(place.published, reachedPublished);
+    if (!ours.effects.events.equals(theirs.effects.events)
+        || ours.next.size() != theirs.next.size()) {
+      throw new NotSame(
+          "they differ after 0x%x and 0x%x".formatted(place.rebuilt, place.published));
+    }
+    followed.addAll(ours.followed);
+    for (int i = 0; i < ours.next.size(); i++) {
+      Stretch.Next one = ours.next.get(i);
+      Stretch.Next other = theirs.next.get(i);
+      Map<Integer, Integer> numbers = new HashMap<>();
+      arrive(
+          new Place(one.address(), other.address()),
+          IntStream.concat(Arrays.stream(one.state().places), Arrays.stream(other.state().places))
+              .map(term ->
+                  terms.isFixed(term)
+                      ? term
+                      : numbers.computeIfAbsent(term, _ -> -1 - numbers.size()))
+              .toArray());
+    }
+    return ours.length + theirs.length + ours.next.size();
+  }
+
+  /// A class that holds the half of a register has at most four bytes, wherever else it occurs.
+  private State state(int[] classes, int from) {
+    Set<Integer> halves =
+        IntStream.range(0, classes.length)
+            .filter(place -> State.isHalf(place % State.PLACES))
+            .mapToObj(place -> classes[place])
+            .collect(Collectors.toSet());
+    int[] places = new int[State.PLACES];
+    Arrays.setAll(
+        places,
+        place -> {
+          int number = classes[from + place];
+          return number >= 0
+              ? number
+              : terms.low(
+                  terms.result("value", terms.constant(number)),
+                  halves.contains(number) ? Integer.BYTES : Long.BYTES);
+        });
+    return new State(terms, places);
+  }
+
+  /// Keeps equal only what is equal on this path too.
+  private void arrive(Place place, int[] classes) {
+    int[] before = known.getOrDefault(place, classes);
+    Map<List<Integer>, Integer> numbers = new HashMap<>();
+    int[] both = new int[classes.length];
+    Arrays.setAll(
+        both,
+        i ->
+            before[i] >= 0 && before[i] == classes[i]
+                ? before[i]
+                : numbers.computeIfAbsent(
+                    List.of(before[i], classes[i]), _ -> -1 - numbers.size()));
+    if (!Arrays.equals(known.put(place, both), both)) {
+      open.add(place);
+    }
+  }
+}

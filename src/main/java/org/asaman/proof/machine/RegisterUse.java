@@ -1,0 +1,292 @@
+package org.asaman.proof.machine;
+
+import com.github.icedland.iced.x86.FlowControl;
+import com.github.icedland.iced.x86.Instruction;
+import com.github.icedland.iced.x86.Mnemonic;
+import com.github.icedland.iced.x86.OpKind;
+import com.github.icedland.iced.x86.Register;
+import com.github.icedland.iced.x86.info.InstructionInfoFactory;
+import com.github.icedland.iced.x86.info.OpAccess;
+import com.github.icedland.iced.x86.info.UsedRegister;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import org.asaman.proof.function.Conventions;
+import org.asaman.proof.function.Registers;
+import org.asaman.proof.machine.Code.Reference;
+import org.asaman.proof.machine.Structure.Block;
+import org.jspecify.annotations.Nullable;
+
+/// Finds out from the rebuilt file which registers its functions read, write and rely on.
+///
+/// Compilers and assembly use more than the calling convention within one file: a caller may keep a
+/// value in a register that its callee happens to leave alone, or take a result from any register.
+final class RegisterUse {
+  private static final Pattern NO_RETURN =
+      Pattern.compile(
+          "(abort|_?exit|__assert_fail|__stack_chk_fail|_Unwind_Resume|__cxa_(throw|rethrow|bad_cast|bad_typeid|call_unexpected|throw_bad_array_new_length)|_ZSt9terminatev|_ZSt\\d+__throw_\\w+|_Py_FatalErrorFunc|Py_FatalError|(sig|_)?longjmp)(@.*)?");
+
+  /// Imports that take no variable arguments: most of CPython's, and the most used of libc.
+  private static final Pattern FIXED_ARGUMENTS =
+      Pattern.compile(
+          "((?!.*(Format|[pP]rintf|Arg|Build|Call|Pack|Sys_|Warn|Error|Emit|Writer_))_?Py\\w+|mem(cpy|move|set|cmp|chr)|str(len|n?cmp|chr)|[mc]alloc|realloc|free|_Z\\w*[^z@])(@.*)?");
+
+  private static final int MOST_STEPS = 200_000;
+
+  /// @param reads what may be read before it is written
+  /// @param passes what may still be unwritten at a return
+  private record Uses(long reads, long passes) {}
+
+  /// What a function and all that it calls write themselves.
+  ///
+  /// @param callsOut whether they call another file, so that compilers take all for changed
+  /// @param jumpsAnywhere whether they jump to a computed address, which may be another file's
+  private record Changes(long written, boolean callsOut, boolean jumpsAnywhere) {
+    long atLeast() {
+      return callsOut ? Registers.SCRATCH : written;
+    }
+
+    long atMost() {
+      return jumpsAnywhere ? Registers.SCRATCH : atLeast();
+    }
+  }
+
+  private final Correspondence pair;
+  private final Image image;
+  private final InstructionInfoFactory facts = new InstructionInfoFactory();
+  private final Map<Long, Conventions.Callee> callees = new HashMap<>();
+  private final Set<Block> runningOn;
+
+  /// For each function, the instructions of other functions that lead into it: the address after
+  /// each call, and each jump negated.
+  private final Map<Block, List<Long>> entrances = new HashMap<>();
+
+  RegisterUse(Correspondence pair) {
+    this.pair = pair;
+    image = pair.rebuilt.image();
+    runningOn =
+        pair.functions.stream()
+            .filter(code -> code.end() != Code.End.STOPS && code.end() != Code.End.CALLS)
+            .map(Code::block)
+            .collect(Collectors.toSet());
+    for (Code code : pair.functions) {
+      Block follower = follower(code.block());
+      if (follower != null) {
+        entrances.computeIfAbsent(follower, _ -> new ArrayList<>()).add(-code.block().start());
+      }
+      for (Reference reference : code.references()) {
+        Block target = reference.branch() ? function(reference.target()) : null;
+        if (target != null) {
+          boolean isCall = reference.width() == 4 && image.read(reference.field() - 1L, 1) == 0xe8;
+          entrances
+              .computeIfAbsent(target, _ -> new ArrayList<>())
+              .add(isCall ? (long) reference.end() : -reference.field());
+        }
+      }
+    }
+  }
+
+  Conventions of(Block function) {
+    long results =
+        Registers.RESULTS
+            | (Registers.SCRATCH & ~changes(function).atLeast())
+            | uses(returnsOf(function), false).reads;
+    return new Conventions() {
+      @Override
+      public Callee callee(long address) {
+        return RegisterUse.this.callee(address);
+      }
+
+      @Override
+      public long results() {
+        return results;
+      }
+    };
+  }
+
+  private Conventions.Callee callee(long address) {
+    return callees.computeIfAbsent(
+        address,
+        _ -> {
+          Block function = function(address);
+          if (function != null) {
+            Uses uses = uses(List.of(address), true);
+            Changes changes = changes(function);
+            // Even a callee that changes everything may hand an argument back as its result.
+            long mayKeep =
+                changes.callsOut ? Registers.ARGUMENTS & Registers.RESULTS : Registers.SCRATCH;
+            return new Conventions.Callee(
+                uses.reads, changes.atMost(), uses.passes & mayKeep, false, true);
+          }
+          String symbol = pair.rebuilt.plt().knownStub(address);
+          return new Conventions.Callee(
+              Registers.ARGUMENTS,
+              Registers.SCRATCH,
+              0,
+              symbol == null || !FIXED_ARGUMENTS.matcher(symbol).matches(),
+              symbol == null || !NO_RETURN.matcher(symbol).matches());
+        });
+  }
+
+  /// The function that holds an address. A stub of a symbol that this file defines may lead to
+  /// another file's.
+  private @Nullable Block function(long address) {
+    var entry = pair.structure.functions.floorEntry(address);
+    return entry != null && address < entry.getValue().end() ? entry.getValue() : null;
+  }
+
+  /// Where a return of this function can lead within the file.
+  private List<Long> returnsOf(Block function) {
+    List<Long> places = new ArrayList<>();
+    Set<Block> seen = new HashSet<>(Set.of(function));
+    for (Deque<Block> open = new ArrayDeque<>(seen); !open.isEmpty(); ) {
+      for (long entrance : entrances.getOrDefault(open.pop(), List.of())) {
+        Block from = function(-entrance);
+        if (entrance > 0) {
+          places.add(entrance);
+        } else if (from != null && seen.add(from)) {
+          open.push(from);
+        }
+      }
+    }
+    return places;
+  }
+
+  /// The function that assembly runs on into.
+  private @Nullable Block follower(Block function) {
+    var next = pair.structure.functions.higherEntry(function.start());
+    return next != null && runningOn.contains(function) ? next.getValue() : null;
+  }
+
+  private Changes changes(Block function) {
+    long written = Registers.FLAGS; // every compiler takes them for changed
+    boolean jumpsAnywhere = false;
+    Set<Block> seen = new HashSet<>(Set.of(function));
+    for (Deque<Block> open = new ArrayDeque<>(seen); !open.isEmpty(); ) {
+      Block block = open.pop();
+      Optional.ofNullable(follower(block)).filter(seen::add).ifPresent(open::push);
+      for (Instruction instruction : Code.instructions(image, block.start(), block.size())) {
+        written |= registers(instruction, false);
+        jumpsAnywhere |= instruction.getFlowControl() == FlowControl.INDIRECT_BRANCH;
+        Block target =
+            instruction.getOp0Kind() == OpKind.NEAR_BRANCH64
+                ? function(instruction.getNearBranchTarget())
+                : block;
+        if (target == null || instruction.getFlowControl() == FlowControl.INDIRECT_CALL) {
+          return new Changes(written, true, jumpsAnywhere);
+        }
+        if (seen.add(target)) {
+          open.push(target);
+        }
+      }
+    }
+    return new Changes(written & Registers.SCRATCH, false, jumpsAnywhere);
+  }
+
+  /// Follows every path from some places.
+  ///
+  /// @param asCallee true from the start of a function up to its return, with the arguments that it
+  ///   hands on to other files. False from the place of a return on, also in callers, with only
+  ///   what instructions name.
+  private Uses uses(List<Long> starts, boolean asCallee) {
+    long found = 0;
+    long passes = 0;
+    Map<Long, Long> seen = new HashMap<>();
+    Deque<long[]> open = new ArrayDeque<>();
+    starts.forEach(start ->
+        open.push(new long[] {start, asCallee ? -1 : Registers.SCRATCH & ~Registers.RESULTS}));
+    for (int steps = 0; !open.isEmpty(); steps++) {
+      long[] next = open.pop();
+      long at = next[0];
+      long unwritten = next[1] & ~found & ~seen.getOrDefault(at, 0L) & (2 * Registers.FLAGS - 1);
+      Block block = function(at);
+      if (steps > MOST_STEPS) {
+        return new Uses(Registers.SCRATCH | Registers.PRESERVED, Registers.SCRATCH);
+      }
+      if (unwritten == 0 || block == null) {
+        continue;
+      }
+      seen.merge(at, unwritten, (one, other) -> one | other);
+      Instruction instruction = Code.decoder(image, at, block.end() - at).decode();
+      found |= unwritten & registers(instruction, true);
+      long left = unwritten & ~replaced(instruction);
+      int flow = instruction.getFlowControl();
+      boolean direct = instruction.getOp0Kind() == OpKind.NEAR_BRANCH64;
+      boolean leaves =
+          direct
+              ? function(instruction.getNearBranchTarget()) == null
+              : flow == FlowControl.INDIRECT_CALL || flow == FlowControl.INDIRECT_BRANCH;
+      boolean calls = flow == FlowControl.CALL || flow == FlowControl.INDIRECT_CALL;
+      found |= leaves && asCallee ? left & Registers.ARGUMENTS : 0;
+      passes |= flow == FlowControl.RETURN || flow == FlowControl.INDIRECT_BRANCH ? left : 0;
+      List<Long> ways = new ArrayList<>();
+      if (direct) {
+        ways.add(instruction.getNearBranchTarget());
+      } else if (flow == FlowControl.INDIRECT_BRANCH) {
+        pair.tables(block).values().forEach(ways::addAll);
+      } else if (flow == FlowControl.RETURN && !asCallee) {
+        ways.addAll(returnsOf(block));
+      }
+      ways.forEach(way -> open.push(new long[] {way, left}));
+      if (Code.End.of(instruction) != Code.End.STOPS) {
+        open.push(
+            new long[] {
+              instruction.getNextIP(), leaves && calls ? left & Registers.PRESERVED : left
+            });
+      }
+    }
+    return new Uses(found, passes);
+  }
+
+  /// To push a preserved register only saves it.
+  private long registers(Instruction instruction, boolean read) {
+    if (Set.of(Mnemonic.SYSCALL, Mnemonic.SYSENTER, Mnemonic.INT)
+        .contains(instruction.getMnemonic())) {
+      return read ? 0xffef : 0x803; // any general register but rsp; rax, rcx and r11
+    }
+    long set =
+        (read ? instruction.getRflagsRead() & 63 : instruction.getRflagsModified()) == 0
+            ? 0
+            : Registers.FLAGS;
+    for (UsedRegister used : facts.getInfo(instruction).getUsedRegisters()) {
+      int access = used.getAccess();
+      boolean onlyReads = access == OpAccess.READ || access == OpAccess.COND_READ;
+      if ((read ? access != OpAccess.WRITE : !onlyReads)
+          && Registers.number(used.getRegister()) >= 0) {
+        set |= 1L << Registers.number(used.getRegister());
+      }
+    }
+    return read
+            && instruction.getMnemonic() == Mnemonic.PUSH
+            && instruction.getOp0Kind() == OpKind.REGISTER
+        ? set & ~Registers.PRESERVED
+        : set;
+  }
+
+  /// The registers of whose old value nothing is left. Compilers write a byte without caring for
+  /// the rest, but assembly may care.
+  private long replaced(Instruction instruction) {
+    long set =
+        (instruction.getRflagsModified() & 63) == 63
+                && !instruction.isStringInstruction()
+                && instruction.getOp1Register() != Register.CL
+            ? Registers.FLAGS
+            : 0;
+    for (UsedRegister used : facts.getInfo(instruction).getUsedRegisters()) {
+      if (used.getAccess() == OpAccess.WRITE
+          && Register.getSize(used.getRegister()) >= 4
+          && Registers.number(used.getRegister()) >= 0) {
+        set |= 1L << Registers.number(used.getRegister());
+      }
+    }
+    return set;
+  }
+}

@@ -1,0 +1,293 @@
+package org.asaman.proof.machine;
+
+import com.github.icedland.iced.x86.Instruction;
+import com.github.icedland.iced.x86.Mnemonic;
+import com.github.icedland.iced.x86.dec.ByteArrayCodeReader;
+import com.github.icedland.iced.x86.dec.Decoder;
+import com.github.icedland.iced.x86.dec.DecoderOptions;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import java.util.stream.LongStream;
+import java.util.stream.Stream;
+import org.asaman.proof.function.Function;
+import org.asaman.proof.function.NotSame;
+import org.asaman.proof.function.SameFunction;
+import org.asaman.proof.machine.Code.Reference;
+import org.asaman.proof.machine.Structure.Block;
+import org.asaman.proof.machine.Unwind.Frame;
+import org.jspecify.annotations.Nullable;
+
+/// Proves the functions whose instructions differ, each together with its rarely run part, which
+/// GCC puts elsewhere.
+///
+/// Such a function corresponds only at its start and in its own tables of jumps. Any other
+/// reference into it fails.
+final class RewrittenFunctions {
+  /// With more, the two files come from other compilers, and no proof is near.
+  private static final int MOST_FAILURES = 200;
+
+  private static final int MOST_BYTES = 1 << 20;
+
+  /// The published function may be twice as large, and this much more. That bounds the work.
+  private static final int SLACK = 256;
+
+  private final Correspondence pair;
+  private final RegisterUse registers;
+  private final Map<Long, Frame> ourFrames = new HashMap<>();
+  private final Map<Long, Frame> theirFrames = new HashMap<>();
+  private final Map<Block, List<Code>> parts = new HashMap<>();
+
+  private RewrittenFunctions(Correspondence pair) {
+    this.pair = pair;
+    registers = new RegisterUse(pair);
+    pair.rebuilt.frames().forEach(frame -> ourFrames.put(frame.start(), frame));
+    pair.published.frames().forEach(frame -> theirFrames.put(frame.start(), frame));
+    Map<Block, Code> codes =
+        pair.functions.stream().collect(Collectors.toMap(Code::block, code -> code));
+    for (Code code : pair.functions) {
+      if (!isCold(code.block())) {
+        List<Code> all =
+            Stream.concat(
+                    Stream.of(code),
+                    Stream.concat(
+                            code.references().stream()
+                                .filter(Reference::branch)
+                                .map(Reference::target),
+                            pair.tables(code.block()).values().stream().flatMap(List::stream))
+                        .map(pair.structure::blockAt)
+                        .filter(block -> block != null && isCold(block))
+                        .distinct()
+                        .map(codes::get))
+                .toList();
+        all.forEach(part -> parts.merge(part.block(), all, (_, _) -> List.of()));
+      }
+    }
+  }
+
+  private static boolean isCold(Block block) {
+    return block.name().matches(".*\\.cold(\\.\\d+)?");
+  }
+
+  /// Notes in the correspondence each of these functions that does the same in both files.
+  static void prove(Correspondence pair, List<Code> unequal) {
+    if (unequal.isEmpty()) {
+      return;
+    }
+    RewrittenFunctions functions = new RewrittenFunctions(pair);
+    int failures = 0;
+    for (List<Code> function :
+        unequal.stream()
+            .map(code -> functions.parts.getOrDefault(code.block(), List.of()))
+            .distinct()
+            .toList()) {
+      try {
+        if (!function.isEmpty() && failures < MOST_FAILURES) {
+          functions.prove(function);
+        }
+      } catch (NotSame | NoProof _) {
+        failures++;
+      }
+    }
+  }
+
+  private void prove(List<Code> function) {
+    Map<Long, Function.Target> targets = new HashMap<>();
+    Map<Function.Target, Reference> references = new LinkedHashMap<>();
+    Map<Frame, String> ours = new LinkedHashMap<>();
+    Map<Frame, String> theirs = new LinkedHashMap<>();
+    Map<Block, Long> sizes = new HashMap<>();
+    SortedMap<Long, List<Long>> tables = new TreeMap<>();
+    for (Code part : function) {
+      Block block = part.block();
+      Frame own = ourFrames.get(block.start());
+      Frame other = theirFrames.get(block.start() + pair.shifts.getOrDefault(block, -block.end()));
+      if (own == null
+          || other == null
+          || own.size() != block.size()
+          || own.size() > MOST_BYTES
+          || other.size() > 2 * own.size() + SLACK
+          || other.rules().length() > 2 * own.rules().length() + SLACK
+          || !other.common().rules().equals(own.common().rules())
+          || !function.equals(parts.get(block))
+          || !pair.published.image().has(other.start(), other.size(), Image.EXECUTE)) {
+        throw new NotSame("its extent is not known");
+      }
+      ours.put(own, block.name());
+      theirs.put(other, block.name());
+      sizes.put(block, other.size());
+      tables.putAll(pair.tables(block));
+      for (Reference reference : part.references()) {
+        Function.Target target = target(reference);
+        targets.put((long) reference.field(), target);
+        references.putIfAbsent(target, reference);
+      }
+    }
+    if (!tables.isEmpty()
+        && pair.functions.stream()
+            .filter(code -> !sizes.containsKey(code.block()))
+            .anyMatch(code ->
+                !Collections.disjoint(pair.tables(code.block()).keySet(), tables.keySet()))) {
+      throw new NotSame("another function uses its table");
+    }
+    tables.forEach((start, entries) -> requireEnd(start + 4L * entries.size()));
+    Map<Long, Function.Target> found = new HashMap<>();
+    Block entry = function.getFirst().block();
+    SameFunction.prove(
+        new Side(
+            pair.rebuilt.image(),
+            ours,
+            tables,
+            reference -> allowed(targets.get((long) reference.field()), entry)),
+        new Side(
+            pair.published.image(),
+            theirs,
+            publishedTables(tables),
+            reference ->
+                allowed(
+                    found.computeIfAbsent(
+                        reference.target(),
+                        address ->
+                            references.entrySet().stream()
+                                .filter(one ->
+                                    pair.same(
+                                        one.getValue().field(), one.getValue().target(), address))
+                                .map(Map.Entry::getKey)
+                                .findFirst()
+                                .orElse(null)),
+                    entry)),
+        registers.of(entry));
+    pair.rewritten(entry, sizes, tables);
+  }
+
+  /// A table was taken to end where code refers to. If more distances follow, they must be another
+  /// switch's.
+  private void requireEnd(long end) {
+    if (pair.structure.links.get(end) instanceof Structure.Link link
+        && link.relative()
+        && Objects.equals(pair.structure.blockAt(end - 1), pair.structure.blockAt(end))
+        && pair.functions.stream().map(Code::block).noneMatch(block -> isSwitchOf(block, end))) {
+      throw new NotSame("the end of its table is not known");
+    }
+  }
+
+  private boolean isSwitchOf(Block function, long table) {
+    List<Long> entries = pair.tables(function).get(table);
+    return entries != null
+        && entries.stream()
+            .map(pair.structure::blockAt)
+            .allMatch(block -> block != null && (block.equals(function) || isCold(block)))
+        && Code.instructions(pair.rebuilt.image(), function.start(), function.size()).stream()
+            .anyMatch(Instruction::isJmpNearIndirect);
+  }
+
+  private Function.Target target(Reference reference) {
+    Block block = pair.target(reference.field(), reference.target());
+    Image image = pair.rebuilt.image();
+    boolean isConstant =
+        pair.structure.isSlot(reference.target())
+            || (image.has(reference.target(), 16, Image.READ)
+                && !image.has(reference.target(), 1, Image.WRITE));
+    return new Function.Target(reference.target(), block == null ? 0 : block.start(), isConstant);
+  }
+
+  /// A reference to code must be to the start of a function, which is all that corresponds in one
+  /// that was rewritten too.
+  private Function.Target allowed(Function.@Nullable Target target, Block entry) {
+    Block code = target == null ? null : pair.structure.functions.get(target.part());
+    if (target == null || (code != null && (code.start() != target.address() || isCold(code)))) {
+      throw new NotSame("a reference of " + entry.name() + " has no counterpart");
+    }
+    return target;
+  }
+
+  private SortedMap<Long, List<Long>> publishedTables(SortedMap<Long, List<Long>> tables) {
+    SortedMap<Long, List<Long>> published = new TreeMap<>();
+    tables.forEach((address, entries) -> {
+      long start = address + pair.shifts.getOrDefault(pair.structure.blockAt(address), 0L);
+      published.put(
+          address,
+          LongStream.range(0, entries.size())
+              .mapToObj(i -> start + pair.published.image().signed(start + 4 * i, 4))
+              .toList());
+    });
+    return published;
+  }
+
+  private static final class Side implements Function {
+    private final Map<Long, Instruction> instructions = new HashMap<>();
+    private final Map<Long, Reference> references = new HashMap<>();
+    private final NavigableMap<Long, FrameRules> rules = new TreeMap<>();
+    private final long entry;
+    private final Map<Long, List<Long>> tables;
+    private final java.util.function.Function<Reference, Target> meaning;
+
+    Side(
+        Image image,
+        Map<Frame, String> frames,
+        Map<Long, List<Long>> tables,
+        java.util.function.Function<Reference, Target> meaning) {
+      this.entry = frames.keySet().iterator().next().start();
+      this.tables = tables;
+      this.meaning = meaning;
+      frames.forEach((frame, name) -> {
+        rules.put(frame.start(), new FrameRules(image, frame, name));
+        Decoder decoder = Code.decoder(image, frame.start(), frame.size());
+        Decoder amd =
+            new Decoder(
+                64,
+                new ByteArrayCodeReader(
+                    image.file, image.offset(frame.start(), frame.size()), (int) frame.size()),
+                frame.start(),
+                DecoderOptions.AMD);
+        while (decoder.getIP() < frame.start() + frame.size()) {
+          Instruction instruction = decoder.decode();
+          // AMD's processors read some prefixes otherwise than Intel's.
+          if (instruction.isInvalid()
+              || !instruction.equalsAllBits(amd.decode())
+              || (instruction.getMnemonic() == Mnemonic.NOP
+                  && Padding.noOperation(image, instruction.getIP(), instruction.getNextIP())
+                      == 0)) {
+            throw new NotSame("an unknown instruction");
+          }
+          instructions.put(instruction.getIP(), instruction);
+          Optional.ofNullable(Code.reference(decoder, instruction))
+              .ifPresent(reference -> references.put(instruction.getIP(), reference));
+        }
+      });
+    }
+
+    @Override
+    public long entry() {
+      return entry;
+    }
+
+    @Override
+    public Map<Long, Instruction> instructions() {
+      return instructions;
+    }
+
+    @Override
+    public Target target(long instruction) {
+      return meaning.apply(Objects.requireNonNull(references.get(instruction)));
+    }
+
+    @Override
+    public Map<Long, List<Long>> tables() {
+      return tables;
+    }
+
+    @Override
+    public Unwinding unwinding(long address, boolean isCall) {
+      return Objects.requireNonNull(rules.floorEntry(address)).getValue().at(address, isCall);
+    }
+  }
+}

@@ -1,0 +1,145 @@
+package org.asaman.proof.machine;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.nio.file.Path;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/// Whole files in which a function has other instructions. Each change has its twin with a marker.
+final class RewrittenFunctionsTest {
+  /// It changes nothing, and moves all that follows.
+  private static final String IDLE = "\tmov %rdi, %rdi\n".repeat(8);
+
+  @TempDir static Path folder;
+  private static String assembly;
+  private static byte[] rebuilt;
+
+  @BeforeAll
+  static void compile() throws Exception {
+    assembly = Samples.assembly(folder, Samples.SOURCE);
+    rebuilt = Samples.rebuilt(folder, assembly);
+  }
+
+  private static String edit(String text, String pattern, String replacement) {
+    String edited = text.replaceFirst(pattern, replacement);
+    assertThat(edited).isNotEqualTo(text);
+    return edited;
+  }
+
+  private static String rewritten(String text, String function) {
+    return edit(text, "(?s)\n" + function + ":.*?\\.cfi_startproc\n(\tendbr64\n)?", "$0" + IDLE);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"-g0", "-s"})
+  void provesAFunctionWithATableOfJumps(String option) throws Exception {
+    var result =
+        CodeProof.compare(
+            Samples.published(folder, rewritten(assembly, "choose"), option), rebuilt);
+    assertThat(result.proven()).as("%s", result).isTrue();
+    assertThat(result.rewrittenFunctions()).isPositive();
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          two entries of the table  | (\\t.long\\t.L\\d+-.L\\d+\\n)(\\t.long\\t.L\\d+-.L\\d+\\n) | $2$1
+          an entry leads elsewhere  | .long\\t.L\\d+-                        | .long thrice-
+          the bound of the table    | cmpl\\t\\$5,                           | cmpl \\$4,
+          a result                  | movl\\t\\$9,                           | movl \\$8,
+          another import            | call\\tsrand@                          | call exit@
+          another string            | (?s)(choose:.*?leaq\\t.LC\\d)          | $1+1
+          an unwind rule            | (?s)(choose:.*?.cfi_def_cfa_offset )   | $1 1
+          a branch that AMD misreads | (?s)(choose:.*?)ja\\t(.L\\d+)          | $1.byte 0x66,0x0f,0x87; .long $2-.-4
+          code that nothing reaches | (?s)(choose:.*?ret\\n)                 | $1 syscall;
+          a pointer into it         | .quad\\ttwice                          | .quad choose+5
+          """)
+  void refusesAMarkerBesideIt(String what, String pattern, String replacement) throws Exception {
+    byte[] published =
+        Samples.published(folder, edit(rewritten(assembly, "choose"), pattern, replacement));
+    assertThat(CodeProof.compare(published, rebuilt).proven()).as(what).isFalse();
+  }
+
+  /// GCC keeps a value in a register that it knows its callee to leave alone.
+  @ParameterizedTest
+  @ValueSource(strings = {"r11", "rsi"})
+  void refusesToChangeARegisterThatTheCallerKeeps(String kept) throws Exception {
+    String source =
+        """
+        \t.file "own"
+        .text
+        .type inner,@function
+        inner: .cfi_startproc
+          lea 1(%rdi), %rax; nop; ret
+          .cfi_endproc
+          .size inner,.-inner
+        .p2align 4
+        .globl outer
+        .type outer,@function
+        outer: .cfi_startproc
+          mov $7, %KEPT; call inner; add %KEPT, %rax; add number(%rip), %rax; ret
+          .cfi_endproc
+          .size outer,.-outer
+        .section .rodata
+        number: .quad 1, 2
+        .section .note.GNU-stack,"",@progbits
+        """
+            .replace("KEPT", kept);
+    byte[] honest = Samples.rebuilt(folder, source);
+    String same = source.replace("lea 1(%rdi), %rax;", "mov %rdi, %rax; add $1, %rax;");
+    assertThat(CodeProof.compare(Samples.published(folder, same), honest).proven()).isTrue();
+    String marked = same.replace("nop;", "mov $42, %" + kept + ";");
+    assertThat(CodeProof.compare(Samples.published(folder, marked), honest).proven()).isFalse();
+  }
+
+  /// Each callee takes or leaves a register in a way that no instruction of its own shows.
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          double g(double x, int c) { return c ? x : 7; } long f(int c) { return g(1, c); } | call\\tg | xorps %xmm0,%xmm0; $0
+          long g(char *s) { long r; asm volatile("syscall" : "=a"(r) : "a"(1), "S"(s)); return r; } long f(char *s) { return g(s) + 1; } | call\\tg | inc %rsi; $0
+          int one(), printf(const char *, ...); long f() { if (__builtin_expect(one() == 1, 1)) printf("%f", 2.5); return 1; } | call\\tprintf | xor %eax,%eax; $0
+          long g(long k) { static void *const t[] = {&&a, &&b}; asm volatile(""); goto *t[k & 1]; a: return 0; b: return k - 1; } long f(long a, long b) { return g(a) + b; } | call\\tg | inc %rsi; $0
+          long g(int k, long (*p)()) { switch (k) { case 0: return *(long *) p; case 1: return 1[(int *) p]; case 2: return 2[(char *) p]; case 3: return 3[(long *) p]; case 4: return p(); } return 0; } long f(long c, void *p) { return g(getpid(), p) + c; } | (?s)(call\\tg\\n.*?addq\\t)(%rb.) | mov $2,%r11; $1%r11
+          """)
+  void refusesToChangeWhatACalleeSees(String source, String pattern, String replacement)
+      throws Exception {
+    String own = source.replaceFirst("^\\w+ g\\(", "__attribute__((noinline, noclone)) static $0");
+    String honest =
+        Samples.assembly(
+            folder, "int getpid(); int (*hook)() = getpid; int id() { return getpid(); }" + own);
+    byte[] expected = Samples.rebuilt(folder, honest);
+    assertThat(
+            CodeProof.compare(Samples.published(folder, rewritten(honest, "f")), expected).cause())
+        .isNull();
+    assertThat(
+            CodeProof.compare(
+                    Samples.published(folder, edit(honest, pattern, replacement)), expected)
+                .cause())
+        .isEqualTo(CodeComparison.Cause.FUNCTIONS);
+  }
+
+  @Test
+  void comparesATableOfFunctionsAsData() throws Exception {
+    String source =
+        edit(
+                assembly,
+                "(?s)(\nbegin:.*?\\.cfi_startproc\n)",
+                "$1\tlea table(%rip), %rdx; movslq (%rdx), %rax; add %rdx, %rax; call *%rax\n")
+            + ".section .rodata\ntable: .long twice-table\n";
+    String marked = rewritten(source, "begin").replace("twice-table", "thrice-table");
+    assertThat(
+            CodeProof.compare(Samples.published(folder, marked), Samples.rebuilt(folder, source))
+                .proven())
+        .isFalse();
+  }
+}
