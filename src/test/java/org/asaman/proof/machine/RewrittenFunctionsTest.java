@@ -106,7 +106,7 @@ final class RewrittenFunctionsTest {
       textBlock =
           """
           double g(double x, int c) { return c ? x : 7; } long f(int c) { return g(1, c); } | call\\tg | xorps %xmm0,%xmm0; $0
-          long g(char *s) { long r; asm volatile("syscall" : "=a"(r) : "a"(1), "S"(s)); return r; } long f(char *s) { return g(s) + 1; } | call\\tg | inc %rsi; $0
+          long g(char *s) { long r; asm volatile("syscall" : "=a"(r) : "a"(1), "S"(s)); return r; } long f(char *s) { return g(s) + 1; } | call\\tg | inc %rdx; $0
           int one(), printf(const char *, ...); long f() { if (__builtin_expect(one() == 1, 1)) printf("%f", 2.5); return 1; } | call\\tprintf | xor %eax,%eax; $0
           long g(long k) { static void *const t[] = {&&a, &&b}; asm volatile(""); goto *t[k & 1]; a: return 0; b: return k - 1; } long f(long a, long b) { return g(a) + b; } | call\\tg | inc %rsi; $0
           long g(int k, long (*p)()) { switch (k) { case 0: return *(long *) p; case 1: return 1[(int *) p]; case 2: return 2[(char *) p]; case 3: return 3[(long *) p]; case 4: return p(); } return 0; } long f(long c, void *p) { return g(getpid(), p) + c; } | (?s)(call\\tg\\n.*?addq\\t)(%rb.) | mov $2,%r11; $1%r11
