@@ -87,6 +87,11 @@ public record Compilation(
         Stream.concat(adjustments.stream(), Stream.of(more)).toList());
   }
 
+  public Compilation linking(List<List<String>> order) {
+    return new Compilation(
+        toolchain, packages, options, source, headers, crates, python, order, adjustments);
+  }
+
   public BuildVariant applyTo(BuildVariant variant) {
     Map<String, String> facts = new TreeMap<>();
     Map.of("source", source, "headers", headers, "crates", crates, "python", python)

@@ -56,11 +56,10 @@ record ProofSearch(Judge judge, RecipeBuilds builds, Rebuilder rebuilder, Listen
               mayHoldLibrary(ordinary)
                   ? plain.with(Compilation.Adjustment.SYSTEM_LIBRARIES)
                   : plain;
-          Recipe next = recipe.with(compilation);
-          Outcome outcome = compare(next, rebuilder.build(next));
-          if (differsOnlyInData(outcome)) {
-            Recipe moved = recipe.with(compilation.with(Compilation.Adjustment.RED_HAT_START_UP));
-            outcome = compare(moved, rebuilder.build(moved));
+          Outcome outcome = attempt(recipe, compilation);
+          if (distance(outcome) > 0 && isLinkedOtherwise(publisher, outcome)) {
+            Outcome other = attempt(recipe, compilation.linking(publisher.linked()));
+            outcome = distance(other) < distance(outcome) ? other : outcome;
           }
           if (best.isEmpty() || distance(outcome) < distance(best.get())) {
             best = Optional.of(outcome);
@@ -84,6 +83,28 @@ record ProofSearch(Judge judge, RecipeBuilds builds, Rebuilder rebuilder, Listen
                 .map(problem -> "no rebuild with its compiler: " + Wording.oneLine(problem))
                 .orElse("its machine code names neither GCC nor rustc"),
             temporary);
+  }
+
+  private Outcome attempt(Recipe recipe, Compilation compilation) throws InterruptedException {
+    Recipe next = recipe.with(compilation);
+    Outcome outcome = compare(next, rebuilder.build(next));
+    if (!differsOnlyInData(outcome)) {
+      return outcome;
+    }
+    Recipe moved = recipe.with(compilation.with(Compilation.Adjustment.RED_HAT_START_UP));
+    return compare(moved, rebuilder.build(moved));
+  }
+
+  /// Whether a rebuilt module names the files of a published one in another order.
+  private boolean isLinkedOtherwise(PublisherCompiler publisher, Outcome outcome) {
+    return PublisherCompiler.of(
+            publisher.wheel(), judge.store().path(outcome.judged().made().wheel()))
+        .linked()
+        .stream()
+        .anyMatch(ours ->
+            publisher.linked().stream()
+                .anyMatch(
+                    theirs -> !ours.equals(theirs) && Set.copyOf(ours).equals(Set.copyOf(theirs))));
   }
 
   /// The same for a wheel that a given recipe already built with its toolchain.

@@ -1,5 +1,6 @@
 package org.asaman.proof.check.rebuild;
 
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -26,9 +27,13 @@ record PublisherCompiler(WheelName wheel, List<BuildTraces> modules) {
   private static final int MOST_MODULES = 50;
 
   static PublisherCompiler of(HostedWheel wheel) {
-    try (WheelTree files = new WheelTree(wheel.name().fileName(), wheel.file())) {
+    return of(wheel.name(), wheel.file());
+  }
+
+  static PublisherCompiler of(WheelName wheel, Path file) {
+    try (WheelTree files = new WheelTree(wheel.fileName(), file)) {
       return new PublisherCompiler(
-          wheel.name(),
+          wheel,
           files.paths().stream()
               .sorted()
               .filter(path ->
@@ -103,17 +108,23 @@ record PublisherCompiler(WheelName wheel, List<BuildTraces> modules) {
                 folder(BuildTraces::headers),
                 folder(BuildTraces::crates),
                 first(BuildTraces::python),
-                modules.stream()
-                    .map(BuildTraces::files)
-                    .filter(files -> files.size() > 1)
-                    .distinct()
-                    .limit(MOST_MODULES)
-                    .toList(),
+                List.of(),
                 target ? List.of(Compilation.Adjustment.CARGO_TARGET) : List.of()))
         .map(one ->
             links(BuildTraces.Link.PLAIN_BIT_COUNT) && !toolchain.spec().hasRust()
                 ? one.with(Compilation.Adjustment.PLAIN_HELPERS)
                 : one)
+        .toList();
+  }
+
+  /// For each module of several files, their order among its symbols. That is often the order in
+  /// which they were linked, but some linkers name files with rarely run code first.
+  List<List<String>> linked() {
+    return modules.stream()
+        .map(BuildTraces::files)
+        .filter(files -> files.size() > 1)
+        .distinct()
+        .limit(MOST_MODULES)
         .toList();
   }
 

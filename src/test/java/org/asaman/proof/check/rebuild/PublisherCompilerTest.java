@@ -125,11 +125,7 @@ final class PublisherCompilerTest {
   void readsTheOrderInWhichFilesWereLinked(@TempDir Path folder) throws Exception {
     Files.writeString(folder.resolve("z.c"), "static int z; int *last = &z;");
     Files.writeString(folder.resolve("m.c"), "static int m; int *middle = &m;");
-    assertThat(
-            compiled(folder, "static int a; int *first = &a;", "z.c", "m.c")
-                .with(PINNED, "3.11")
-                .getFirst()
-                .linked())
+    assertThat(compiled(folder, "static int a; int *first = &a;", "z.c", "m.c").linked())
         .containsExactly(List.of("a", "z", "m"));
   }
 
