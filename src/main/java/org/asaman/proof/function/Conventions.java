@@ -3,6 +3,8 @@ package org.asaman.proof.function;
 /// Which registers carry values into and out of the functions of the rebuilt file. Each is a set of
 /// [Registers].
 public interface Conventions {
+  /// What a call does to the registers.
+  ///
   /// @param reads what it may read
   /// @param writes what it may leave changed
   /// @param keeps which of those a caller may still find as they were
