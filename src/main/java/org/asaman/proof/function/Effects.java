@@ -14,7 +14,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
 
 /// Runs instructions that continue with the next one: changes the state, and notes the events.
 final class Effects {
@@ -205,12 +204,11 @@ final class Effects {
   }
 
   private static boolean mayKeep(Instruction instruction, int access) {
-    return access == OpAccess.COND_WRITE
+    return access != OpAccess.READ
+        && (access == OpAccess.COND_WRITE
             || access == OpAccess.READ_COND_WRITE
             || instruction.getMnemonic() == Mnemonic.TZCNT
-            || instruction.getMnemonic() == Mnemonic.LZCNT
-        ? access != OpAccess.READ
-        : false;
+            || instruction.getMnemonic() == Mnemonic.LZCNT);
   }
 
   /// Whether the old value of a register plays no part. An instruction that writes only a part of a
@@ -227,18 +225,18 @@ final class Effects {
     int low = bytes == Long.BYTES ? Register.RAX : Register.EAX;
     int high = bytes == Long.BYTES ? Register.RDX : Register.EDX;
     if (instruction.isStringInstruction()) {
-      return Stream.of(Register.RAX, Register.RCX, Register.RSI, Register.RDI)
-          .filter(register ->
-              register != Register.RAX
-                  || instruction.getOp0Kind() == OpKind.REGISTER
-                  || instruction.getOp1Kind() == OpKind.REGISTER)
-          .filter(register ->
-              register != Register.RSI
-                  || instruction.getOp0Kind() != OpKind.REGISTER
-                      && instruction.getOp1Kind() != OpKind.REGISTER)
-          .flatMap(register ->
-              register == Register.RAX ? Stream.of(register) : Stream.of(register, -register))
-          .toList();
+      boolean withValue =
+          instruction.getOp0Kind() == OpKind.REGISTER
+              || instruction.getOp1Kind() == OpKind.REGISTER;
+      return withValue
+          ? List.of(Register.RAX, Register.RCX, -Register.RCX, Register.RDI, -Register.RDI)
+          : List.of(
+              Register.RCX,
+              -Register.RCX,
+              Register.RSI,
+              -Register.RSI,
+              Register.RDI,
+              -Register.RDI);
     }
     return switch (instruction.getMnemonic()) {
       case Mnemonic.CBW -> List.of(Register.AL, -Register.AX);

@@ -153,12 +153,12 @@ final class Terms {
     if (factors.isEmpty()) {
       return constant(cut(fixed, bytes));
     }
-    return cut(fixed, bytes) == 0 && factors.size() == 1 && factors.firstEntry().getValue() == 1
+    return (cut(fixed, bytes) == 0 && factors.size() == 1 && factors.firstEntry().getValue() == 1)
         ? factors.firstKey()
         : of(new Sum(bytes, factors, cut(fixed, bytes)));
   }
 
   private static long cut(long value, int bytes) {
-    return bytes >= Long.BYTES ? value : value & ((1L << 8 * bytes) - 1);
+    return bytes >= Long.BYTES ? value : value & ((1L << (8 * bytes)) - 1);
   }
 }

@@ -71,9 +71,7 @@ final class Correspondence {
   private List<Long> table(long start) {
     List<Long> targets = new ArrayList<>();
     for (long at = start;
-        (at == start || !referenced.contains(at))
-            && structure.links.get(at) instanceof Structure.Link link
-            && link.relative();
+        (at == start || !referenced.contains(at)) && structure.isDistance(at);
         at += 4) {
       targets.add(start + rebuilt.image().signed(at, 4));
     }

@@ -81,7 +81,7 @@ final class LayoutCheck {
     long theirs = Padding.afterNoOperations(published, code.block().end() + shift);
     if (pair.structure.functions.containsKey(ours)) {
       Block follower = pair.structure.functions.get(ours);
-      return code.end() == Code.End.CALLS && pair.rewritten.containsKey(follower)
+      return (code.end() == Code.End.CALLS && pair.rewritten.containsKey(follower))
           ? Objects.equals(pair.shifts.get(follower), theirs - ours)
           : pair.same(0, ours, theirs);
     }

@@ -156,7 +156,7 @@ final class LinkCheck {
     Block function = pair.structure.functions.get(ours.start());
     // The proof of a rewritten function has compared the rules of these very frames.
     boolean sameCode =
-        function != null && pair.rewritten.containsKey(function)
+        (function != null && pair.rewritten.containsKey(function))
             ? Objects.equals(pair.shifts.get(function), theirs.start() - ours.start())
             : ours.size() == theirs.size()
                 && ours.rules().equals(theirs.rules())

@@ -171,8 +171,7 @@ final class RewrittenFunctions {
   /// A table was taken to end where code refers to. If more distances follow, they must be another
   /// switch's.
   private void requireEnd(long end) {
-    if (pair.structure.links.get(end) instanceof Structure.Link link
-        && link.relative()
+    if (pair.structure.isDistance(end)
         && Objects.equals(pair.structure.blockAt(end - 1), pair.structure.blockAt(end))
         && pair.functions.stream().map(Code::block).noneMatch(block -> isSwitchOf(block, end))) {
       throw new NotSame("the end of its table is not known");

@@ -201,6 +201,12 @@ final class Structure {
     return in(skipped, address);
   }
 
+  /// Whether the linker filled in a distance there.
+  boolean isDistance(long address) {
+    Link link = links.get(address);
+    return link != null && link.relative;
+  }
+
   boolean isStub(long address) {
     return in(stubs, address);
   }
