@@ -205,7 +205,7 @@ class RunTime(BuildHookInterface):
         return image
 
     def archive_classes(self, classes, image, work):
-        """The classes as the JVM has them in memory, in the place where it looks: a start takes half the time.
+        """The classes as the JVM has them in memory, in the place where it looks, so that it starts sooner.
 
         Equal lists give equal archives. So this one holds what a plain start loads, which is always
         the same, and what ArchivedClasses lists. What was resolved of each class (`@cp`) changes from run to run, and is left out.

@@ -14,8 +14,9 @@ ESCAPE_SEQUENCES = 4  # ENABLE_VIRTUAL_TERMINAL_PROCESSING
 EXTENDED_LIMITS, KILL_ON_JOB_CLOSE = 9, 0x2000
 OUTPUT_HANDLES = (-11, -12)
 
-# The program decodes its arguments, and writes the same files as on other systems.
-OPTIONS = ["-Dasaman.escaped=true", "-Dline.separator=\n"]
+# The program decodes its arguments, and writes the same files as on other systems. Told the processors, the JVM does not ask its job for them,
+# which prints warnings under Wine.
+OPTIONS = ["-Dasaman.escaped=true", "-Dline.separator=\n", f"-XX:ActiveProcessorCount={os.cpu_count() or 1}"]
 
 
 def escape(arguments: list[str]) -> list[str]:
