@@ -77,7 +77,8 @@ def prepare(program: str, arguments: list[str], home: str, app: str | None, uv: 
 
         properties, arguments = properties + windows.OPTIONS, windows.escape(arguments)
     line = jvm(home, app, *properties, server=arguments[:1] == ["serve"])
-    trial = [line[0], "--dry-run", "-XX:ErrorFile=" + os.devnull, *("-Xlog:all=warning::none" if word == "-Xlog:disable" else word for word in line[1:])]
+    options = ["-Xlog:all=warning::none" if word == "-Xlog:disable" else word for word in line[1:]]
+    trial = [line[0], "--dry-run", "-XX:ErrorFile=" + os.devnull, *options]
     ended = subprocess.run(trial, env=environment(), stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, stderr=subprocess.STDOUT)
     if ended.returncode != 0:
         said = "; ".join(ended.stdout.decode(errors="replace").strip().splitlines()[:4])

@@ -1,6 +1,6 @@
 """Gives the Pythons of a build in the Landlock sandbox what the other sandboxes have through their mounts."""
 
-import _multiprocessing
+import _multiprocessing  # type: ignore[import-not-found]
 import os
 import pwd
 import sys
@@ -37,7 +37,7 @@ def getpwuid(number: int) -> pwd.struct_passwd:
     return pwd.struct_passwd((name, "x", number, number, name, "/tmp", "/bin/sh")) if number == os.getuid() else plain_getpwuid(number)
 
 
-class SemLock(_multiprocessing.SemLock):
+class SemLock(_multiprocessing.SemLock):  # type: ignore[misc]
     """A semaphore in a temporary file instead of /dev/shm. Other processes get the file's name as its handle."""
 
     def __new__(cls, kind: int, value: int, maxvalue: int, *_: object) -> "SemLock":
@@ -58,10 +58,11 @@ class SemLock(_multiprocessing.SemLock):
         if value is not None:
             ctypes.CDLL(None).sem_init(ctypes.byref(memory), 1, value)
         lock: SemLock = vars(SemLock.__mro__[1])["_rebuild"](cls, ctypes.addressof(memory), kind, maxvalue, None)
-        vars(lock).update(handle=path, memory=memory)
+        lock.handle, lock.memory = path, memory
         return lock
 
     handle = ""
+    memory: object
 
 
 vars(os).update(listdir=Listdir(), scandir=Scandir)
