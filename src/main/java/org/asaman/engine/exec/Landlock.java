@@ -33,7 +33,12 @@ record Landlock(Path python, Map<String, String> environment, BoxLimits limits, 
   /// there and cannot be read.
   private static final List<String> FACTS =
       List.of(
-          "/proc/self/maps", "/proc/meminfo", "/proc/sys/vm/overcommit_memory", "/etc/mime.types");
+          "/proc/self/maps",
+          "/proc/self/status",
+          "/proc/self/oom_score_adj",
+          "/proc/meminfo",
+          "/proc/sys/vm/overcommit_memory",
+          "/etc/mime.types");
 
   private static final List<String> PROCESSORS = List.of("/proc/cpuinfo", "/proc/stat");
   private static final List<String> NAMES = List.of("/etc/hosts", "/etc/nsswitch.conf");
