@@ -103,7 +103,7 @@ def verify():
 
 def build():
     few = ("six", "idna", "attrs", "backoff", "typer", "markupsafe")
-    requirements = pins(WORK / "requirements.txt", *(["[a-z-]+2?"] if "--all" in sys.argv else few))
+    requirements = pins(WORK / "requirements.txt", *(["[a-z0-9-]+"] if "--all" in sys.argv else few))
     code, shown = asaman("build", requirements)
     say(code == 1 and "pass --sandbox none" in shown, "a build without a sandbox must be asked for", shown)
     code, shown = asaman("build", requirements, "--sandbox", "none")
