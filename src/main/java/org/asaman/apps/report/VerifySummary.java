@@ -128,7 +128,7 @@ record VerifySummary(Verification verification, Consumer<String> out) {
     if (count > 0) {
       out.accept(
           "the machine code of %s is not proven; to fail then, add --require equivalent"
-              .formatted(count == 1 ? "1 wheel" : count + " wheels"));
+              .formatted(Wording.count(count, "wheel")));
     }
   }
 

@@ -157,14 +157,13 @@ record Landlock(Path python, Map<String, String> environment, BoxLimits limits, 
     Optional<Path> git = SearchPath.of(box.environment()).find("git");
     if (git.isPresent() && !git.get().startsWith(programs)) {
       StringBuilder script = new StringBuilder("#!/bin/sh\n");
-      gitVariables(box).forEach((name, value) -> script.append(name + "=" + quoted(value) + " "));
-      write(programs.resolve("git"), script + "exec " + quoted(git.get().toString()) + " \"$@\"\n");
+      gitVariables(box)
+          .forEach((name, value) -> script.append(name + "=" + Unshare.quote(value) + " "));
+      write(
+          programs.resolve("git"),
+          script + "exec " + Unshare.quote(git.get().toString()) + " \"$@\"\n");
       Permissions.set(programs.resolve("git"), "rwxr-xr-x");
     }
-  }
-
-  private static String quoted(String word) {
-    return "'" + word.replace("'", "'\\''") + "'";
   }
 
   /// A build tool may have brought a link of that name.

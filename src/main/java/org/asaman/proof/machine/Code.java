@@ -9,6 +9,7 @@ import com.github.icedland.iced.x86.Mnemonic;
 import com.github.icedland.iced.x86.OpKind;
 import com.github.icedland.iced.x86.dec.ByteArrayCodeReader;
 import com.github.icedland.iced.x86.dec.Decoder;
+import com.github.icedland.iced.x86.dec.DecoderOptions;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.BitSet;
@@ -72,8 +73,15 @@ record Code(Block block, List<Code.Reference> references, List<Code.Filler> fill
   }
 
   static Decoder decoder(Image image, long start, long size) {
+    return decoder(image, start, size, DecoderOptions.NONE);
+  }
+
+  static Decoder decoder(Image image, long start, long size, int options) {
     return new Decoder(
-        64, new ByteArrayCodeReader(image.file, image.offset(start, size), (int) size), start);
+        64,
+        new ByteArrayCodeReader(image.file, image.offset(start, size), (int) size),
+        start,
+        options);
   }
 
   static List<Instruction> instructions(Image image, long start, long size) {

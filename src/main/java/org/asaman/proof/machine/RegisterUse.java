@@ -74,7 +74,7 @@ final class RegisterUse {
     image = pair.rebuilt.image();
     runningOn =
         pair.functions.stream()
-            .filter(code -> code.end() != Code.End.STOPS && code.end() != Code.End.CALLS)
+            .filter(code -> code.end() == Code.End.RUNS_ON)
             .map(Code::block)
             .collect(Collectors.toSet());
     for (Code code : pair.functions) {

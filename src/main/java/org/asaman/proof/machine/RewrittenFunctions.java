@@ -2,7 +2,6 @@ package org.asaman.proof.machine;
 
 import com.github.icedland.iced.x86.Instruction;
 import com.github.icedland.iced.x86.Mnemonic;
-import com.github.icedland.iced.x86.dec.ByteArrayCodeReader;
 import com.github.icedland.iced.x86.dec.Decoder;
 import com.github.icedland.iced.x86.dec.DecoderOptions;
 import java.util.Collections;
@@ -240,13 +239,7 @@ final class RewrittenFunctions {
       frames.forEach((frame, name) -> {
         rules.put(frame.start(), new FrameRules(image, frame, name));
         Decoder decoder = Code.decoder(image, frame.start(), frame.size());
-        Decoder amd =
-            new Decoder(
-                64,
-                new ByteArrayCodeReader(
-                    image.file, image.offset(frame.start(), frame.size()), (int) frame.size()),
-                frame.start(),
-                DecoderOptions.AMD);
+        Decoder amd = Code.decoder(image, frame.start(), frame.size(), DecoderOptions.AMD);
         while (decoder.getIP() < frame.start() + frame.size()) {
           Instruction instruction = decoder.decode();
           // AMD's processors read some prefixes otherwise than Intel's.
