@@ -23,6 +23,8 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.UUID;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.ThreadLocalRandom;
@@ -30,6 +32,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.asaman.engine.exec.ActionResult.OutputFile;
+import org.asaman.engine.process.AtExit;
 import org.asaman.engine.process.OperatingSystem;
 import org.asaman.engine.process.SearchPath;
 import org.asaman.engine.store.Deletion;
@@ -253,6 +256,28 @@ record HostBox(String place, Path folder, Semaphore turn, FileChannel lock)
     } finally {
       turn.release();
     }
+  }
+
+  /// Closes beside the next build: to delete a folder, some disks need as long as a small build.
+  void closeSoon() throws IOException {
+    CompletableFuture<Void> closed = new CompletableFuture<>();
+    AtExit waiting;
+    try {
+      waiting = new AtExit(closed::join);
+    } catch (CancellationException _) {
+      close();
+      return;
+    }
+    Thread.ofPlatform()
+        .start(() -> {
+          try (waiting) {
+            close();
+          } catch (IOException _) {
+            // The next build in this folder deletes it, or says why it cannot.
+          } finally {
+            closed.complete(null);
+          }
+        });
   }
 
   /// Takes the folder of all builds, or finds it taken by this very user before.

@@ -11,20 +11,22 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.BiConsumer;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.asaman.engine.process.SearchPath;
 import org.asaman.engine.store.Permissions;
 import org.asaman.engine.store.Resource;
 import org.asaman.formats.problem.AsamanException;
-import tools.jackson.databind.json.JsonMapper;
 
 /// The sandbox for machines without user namespaces: Landlock, a filter of system calls, and a
 /// supervisor in Python. It has no mounts, so its working directory is a [HostBox].
 ///
 /// @param python runs the supervisor; it is the user's, and no build's
+/// @param program a folder for the supervisor, where Python compiles it once for all builds
 /// @param newest the newest version of Landlock to use
-record Landlock(Path python, Map<String, String> environment, BoxLimits limits, int newest)
+record Landlock(
+    Path python, Path program, Map<String, String> environment, BoxLimits limits, int newest)
     implements Sandbox {
   private static final List<String> PROGRAM =
       List.of("confine.py", "kernel.py", "restrictions.py", "supervisor.py");
@@ -44,11 +46,11 @@ record Landlock(Path python, Map<String, String> environment, BoxLimits limits, 
   private static final List<String> NAMES = List.of("/etc/hosts", "/etc/nsswitch.conf");
 
   /// With the Python that started asaman, or else that on PATH.
-  static Optional<Landlock> find(Map<String, String> environment, BoxLimits limits) {
+  static Optional<Landlock> find(Path program, Map<String, String> environment, BoxLimits limits) {
     return Optional.ofNullable(System.getProperty("asaman.python"))
         .map(Path::of)
         .or(() -> SearchPath.of(environment).find("python3"))
-        .map(python -> new Landlock(python, environment, limits, Integer.MAX_VALUE));
+        .map(python -> new Landlock(python, program, environment, limits, Integer.MAX_VALUE));
   }
 
   @Override
@@ -62,14 +64,22 @@ record Landlock(Path python, Map<String, String> environment, BoxLimits limits, 
   }
 
   @Override
-  public List<String> commandLine(
-      HostSystem system, Box box, Path scratch, UnaryOperator<Path> reached) {
-    Path request = scratch.resolve("request.json");
+  public void prepare() {
     try {
       for (String file : PROGRAM) {
-        Files.writeString(scratch.resolve(file), Resource.text(Landlock.class, file));
+        Files.writeString(program.resolve(file), Resource.text(Landlock.class, file));
       }
-      Files.write(request, JsonMapper.shared().writeValueAsBytes(request(system, box)));
+    } catch (IOException e) {
+      throw AsamanException.badFile(program, "cannot be written", e, "");
+    }
+  }
+
+  @Override
+  public List<String> commandLine(
+      HostSystem system, Box box, Path scratch, UnaryOperator<Path> reached) {
+    Path request = scratch.resolve("request");
+    try {
+      Files.writeString(request, request(system, box));
       addStandIns(box);
     } catch (IOException e) {
       throw AsamanException.badFile(scratch, "cannot be written", e, "");
@@ -83,13 +93,16 @@ record Landlock(Path python, Map<String, String> environment, BoxLimits limits, 
     line.addAll(
         List.of(
             python.toString(),
-            "-ISB",
-            scratch.resolve(PROGRAM.getFirst()).toString(),
+            "-ISc",
+            "import sys; sys.path.insert(0, sys.argv[1]); import confine; confine.run(sys.argv[2])",
+            program.toString(),
             request.toString()));
     return line;
   }
 
-  private Map<String, Object> request(HostSystem system, Box box) throws IOException {
+  /// Entries `key=value` that end with a zero byte. To import `json` would double the time that
+  /// Python needs to start.
+  private String request(HostSystem system, Box box) throws IOException {
     Conditions conditions = box.conditions();
     List<String> readable = new ArrayList<>(FACTS);
     system.binds().stream()
@@ -105,18 +118,26 @@ record Landlock(Path python, Map<String, String> environment, BoxLimits limits, 
             variables.putAll(
                 Map.of(
                     "LD_PRELOAD", FakeTime.library().orElseThrow().toString(), "FAKETIME", clock)));
-    return Map.ofEntries(
-        Map.entry("command", box.arguments()),
-        Map.entry("environment", variables),
-        Map.entry("folder", Path.of(box.workingDirectory()).toRealPath().toString()),
-        Map.entry("readable", readable),
-        Map.entry("network", conditions.network()),
-        Map.entry("host_name", conditions.hostName()),
-        Map.entry("processors", conditions.processors()),
-        Map.entry("processes", limits.processes()),
-        Map.entry("most_bytes", limits.files()),
-        Map.entry("user", Unprivileged.isRoot() ? Unprivileged.stranger() : 0),
-        Map.entry("newest", newest));
+    StringBuilder request = new StringBuilder();
+    BiConsumer<String, Object> add =
+        (key, value) -> {
+          if (value.toString().contains("\0")) {
+            throw new IllegalArgumentException("a zero byte in " + key);
+          }
+          request.append(key + "=" + value + "\0");
+        };
+    box.arguments().forEach(word -> add.accept("command", word));
+    variables.forEach((name, value) -> add.accept("variable", name + "=" + value));
+    readable.forEach(path -> add.accept("readable", path));
+    add.accept("folder", Path.of(box.workingDirectory()).toRealPath());
+    add.accept("network", conditions.network());
+    add.accept("host_name", conditions.hostName());
+    add.accept("processors", conditions.processors());
+    add.accept("processes", limits.processes());
+    add.accept("most_bytes", limits.files());
+    add.accept("user", Unprivileged.isRoot() ? Unprivileged.stranger() : 0);
+    add.accept("newest", newest);
+    return request.toString();
   }
 
   /// The machine's files are there, and git would fail on those that it cannot read.

@@ -170,12 +170,20 @@ public final class LocalExecutor implements Executor {
   /// What is built in a folder that stands in for the usual one is built in a second one too.
   private ActionResult onHost(Step step, String place, Path scratch)
       throws IOException, InterruptedException {
-    ActionResult result;
-    try (HostBox host = sandbox.isEmpty() ? HostBox.enter(place) : HostBox.enterAnywhere(place)) {
-      result = run(step, host, scratch);
-      if (sandbox.isEmpty() || !host.standsIn() || !StandInFolder.hasWheel(result)) {
-        return result;
+    if (sandbox.isEmpty()) {
+      try (HostBox host = HostBox.enter(place)) {
+        return run(step, host, scratch);
       }
+    }
+    ActionResult result;
+    HostBox host = HostBox.enterAnywhere(place);
+    try {
+      result = run(step, host, scratch);
+    } finally {
+      host.closeSoon();
+    }
+    if (!host.standsIn() || !StandInFolder.hasWheel(result)) {
+      return result;
     }
     try (HostBox other = HostBox.enterPrivate(place)) {
       ActionResult again = run(step, other, Permissions.folder(scratch.resolve("again")));

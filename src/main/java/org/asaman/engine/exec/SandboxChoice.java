@@ -1,5 +1,6 @@
 package org.asaman.engine.exec;
 
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -15,12 +16,14 @@ public enum SandboxChoice {
   NONE;
 
   /// The sandboxes to try, in this order; none where a program is missing.
-  List<Sandbox> sandboxes(Map<String, String> environment, BoxLimits limits) {
+  ///
+  /// @param folder an empty one, which lasts as long as they are used
+  List<Sandbox> sandboxes(Map<String, String> environment, BoxLimits limits, Path folder) {
     return switch (this) {
       case AUTO ->
           Stream.of(values())
               .filter(choice -> choice != this)
-              .flatMap(choice -> choice.sandboxes(environment, limits).stream())
+              .flatMap(choice -> choice.sandboxes(environment, limits, folder).stream())
               .toList();
       case BWRAP ->
           SearchPath.of(environment)
@@ -32,7 +35,7 @@ public enum SandboxChoice {
               .orElse(List.of());
       case UNSHARE -> List.of(new Unshare(limits, false), new Unshare(limits, true));
       case LANDLOCK ->
-          Landlock.find(environment, limits).stream().map(Sandbox.class::cast).toList();
+          Landlock.find(folder, environment, limits).stream().map(Sandbox.class::cast).toList();
       case NONE -> List.of();
     };
   }

@@ -43,7 +43,7 @@ record SandboxProbe(
               "pass --sandbox none to build without protection, or build on Linux"));
     }
     List<Sandbox> forms =
-        choice.sandboxes(environment, limits).stream()
+        choice.sandboxes(environment, limits, store.temporaryFolder("sandbox")).stream()
             .filter(form -> trusted || !form.trustsSystem())
             .toList();
     if (forms.isEmpty() && !trusted) {

@@ -1,26 +1,22 @@
 """Runs a command in the Landlock sandbox, and stays outside as its supervisor. When this program ends, all that the command started has ended.
 
-Usage: confine.py REQUEST. The filter of all sandboxes is open as descriptor 9.
+The filter of all sandboxes is open as descriptor 9. This starts once for each build, so it imports only modules that load quickly.
 """
 
 from __future__ import annotations
 
+import _signal as signal  # type: ignore[import-not-found]
 import _socket
-import json
 import os
 import resource
 import select
-import signal
 import struct
 import sys
 import time
-from typing import Any, NoReturn
 
-sys.path.insert(0, os.path.dirname(__file__))
-
-import kernel  # noqa: E402
-import restrictions  # noqa: E402
-from supervisor import Supervisor  # noqa: E402
+import kernel
+import restrictions
+from supervisor import Supervisor
 
 COMMON_FILTER = 9
 SET_PARENT_DEATH_SIGNAL, SET_SECURE_BITS, SET_SUBREAPER, SET_NO_NEW_PRIVILEGES, AMBIENT, RAISE = 1, 28, 36, 38, 47, 2
@@ -29,6 +25,18 @@ LOOK_EVERY = 0.1
 EVERY_KIND = 0x40000000
 # The signal can come many times, so its handler only takes note.
 stops: list[int] = []
+
+
+class Request:
+    def __init__(self, path: str) -> None:
+        with open(path, "rb") as file:
+            entries = [os.fsdecode(entry).partition("=")[::2] for entry in file.read().split(b"\0")]
+        self.command, self.readable, variables = ([value for key, value in entries if key == name] for name in ("command", "readable", "variable"))
+        self.environment = dict(variable.partition("=")[::2] for variable in variables)
+        one = dict(entries)
+        self.folder, self.host_name, self.network = one["folder"], one["host_name"], one["network"] == "true"
+        self.processors, self.processes, self.most_bytes = int(one["processors"]), int(one["processes"]), int(one["most_bytes"])
+        self.user, self.newest = int(one["user"]), int(one["newest"])
 
 
 def is_open_to_all(path: str) -> bool:
@@ -69,21 +77,21 @@ def threads_of_user() -> int:
     return count
 
 
-def become_build(request: dict[str, Any], version: int, supervisor: _socket.socket) -> NoReturn:
+def become_build(request: Request, version: int, supervisor: _socket.socket) -> None:
     os.setsid()
-    os.chdir(request["folder"])
+    os.chdir(request.folder)
     kernel.prctl(SET_PARENT_DEATH_SIGNAL, signal.SIGKILL)
     for number in (signal.SIGPIPE, signal.SIGXFSZ, signal.SIGTERM):
         signal.signal(number, signal.SIG_DFL)
-    most, hard = threads_of_user() + request["processes"], resource.getrlimit(resource.RLIMIT_NPROC)[1]
+    most, hard = threads_of_user() + request.processes, resource.getrlimit(resource.RLIMIT_NPROC)[1]
     resource.setrlimit(resource.RLIMIT_NPROC, (most if hard < 0 else min(most, hard),) * 2)
     common = os.read(COMMON_FILTER, 1 << 16)
     os.close(COMMON_FILTER)
-    restrictions.restrict_files(version, request["folder"], request["readable"])
-    decided = restrictions.DECIDED + (["sched_getaffinity"] if request["processors"] > 1 else [])
-    listener = restrictions.restrict_calls(common, request["network"], decided)
+    restrictions.restrict_files(version, request.folder, request.readable)
+    decided = restrictions.DECIDED + (["sched_getaffinity"] if request.processors > 1 else [])
+    listener = restrictions.restrict_calls(common, request.network, decided)
     supervisor.sendmsg([b"."], [(_socket.SOL_SOCKET, _socket.SCM_RIGHTS, struct.pack("i", listener))])
-    os.execvpe(request["command"][0], request["command"], request["environment"])
+    os.execvpe(request.command[0], request.command, request.environment)
 
 
 def used_disk(folder: str) -> int:
@@ -157,14 +165,12 @@ def end_all() -> None:
             return
 
 
-def main() -> int:
-    with open(sys.argv[1], encoding="utf-8") as file:
-        request = json.load(file)
-    version = min(restrictions.landlock_version(), request["newest"])
+def confine(request: Request) -> int:
+    version = min(restrictions.landlock_version(), request.newest)
     if version < restrictions.OLDEST_LANDLOCK:
         sys.exit("landlock: " + ("version 1 cannot rename files; it takes Linux 5.19" if version else "this kernel or container has none"))
-    asaman, folder = os.getppid(), request["folder"]
-    give_up_rights(request["user"], folder, request["readable"])
+    asaman, folder = os.getppid(), request.folder
+    give_up_rights(request.user, folder, request.readable)
     signal.signal(signal.SIGTERM, lambda number, _: stops.append(number))
     kernel.prctl(SET_PARENT_DEATH_SIGNAL, signal.SIGTERM)
     kernel.prctl(SET_SUBREAPER, 1)
@@ -182,12 +188,12 @@ def main() -> int:
     try:
         theirs.close()
         for _, _, sent in ours.recvmsg(1, _socket.CMSG_SPACE(4))[1]:
-            supervisor = Supervisor(struct.unpack("i", sent)[0], folder, request["host_name"], request["processors"])
-            return supervise(build, supervisor, request["most_bytes"], disk_before)
+            supervisor = Supervisor(struct.unpack("i", sent)[0], folder, request.host_name, request.processors)
+            return supervise(build, supervisor, request.most_bytes, disk_before)
         return 1
     finally:
         end_all()
 
 
-if __name__ == "__main__":
-    os._exit(main())
+def run(request: str) -> None:
+    os._exit(confine(Request(request)))

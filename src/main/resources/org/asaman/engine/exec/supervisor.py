@@ -12,8 +12,8 @@ import struct
 
 from kernel import NUMBERS, call, descends, processes
 
-RECEIVE, SEND, IS_VALID = 0xC0502100, 0xC0182101, 0x40082102
-CONTINUE = 1
+RECEIVE, SEND, IS_VALID, SET_FLAGS = 0xC0502100, 0xC0182101, 0x40082102, 0x40082104
+CONTINUE = SAME_PROCESSOR = 1
 AT_FDCWD, AT_SYMLINK_NOFOLLOW, AT_EMPTY_PATH = -100, 0x100, 0x1000
 NAMES = {number: name for name, number in NUMBERS.items()}
 
@@ -23,15 +23,15 @@ def signed(word: int) -> int:
 
 
 def mount_of(file: int) -> bytes:
-    with open(f"/proc/self/fdinfo/{file}", "rb") as facts:
-        return next(line for line in facts if line.startswith(b"mnt_id"))
+    with open(f"/proc/self/fdinfo/{file}", "rb", buffering=0) as facts:
+        return facts.read(4096).partition(b"mnt_id")[2].split()[0]
 
 
 class Caller:
     """A thread of the build, which waits for an answer."""
 
-    def __init__(self, listener: int, request: int, thread: int, folder: str) -> None:
-        self.thread, self.folder = thread, folder
+    def __init__(self, listener: int, request: int, thread: int, folder: str, mount: bytes) -> None:
+        self.thread, self.folder, self.mount = thread, folder, mount
         self.memory = os.open(f"/proc/{thread}/mem", os.O_RDWR)
         self.opened = [self.memory]
         try:
@@ -53,9 +53,8 @@ class Caller:
             path = process + path[len("/proc/self/"):]
         self.opened.append(os.open(os.path.join(base, path) if path else base, os.O_PATH | (0 if follow or not path else os.O_NOFOLLOW)))
         file = self.opened[-1]
-        self.opened.append(os.open(self.folder, os.O_PATH))
         # Another namespace can have a file of the same name.
-        if not os.readlink(f"/proc/self/fd/{file}").startswith(self.folder + "/") or mount_of(file) != mount_of(self.opened[-1]):
+        if not os.readlink(f"/proc/self/fd/{file}").startswith(self.folder + "/") or mount_of(file) != self.mount:
             raise OSError(errno.EPERM, "not the build's file")
         return file
 
@@ -63,6 +62,11 @@ class Caller:
 class Supervisor:
     def __init__(self, listener: int, folder: str, host_name: str, processors: int) -> None:
         self.listener, self.folder, self.host_name, self.processors = listener, folder, host_name, processors
+        self.mount = mount_of(os.open(folder, os.O_PATH))
+        try:
+            call("ioctl", listener, SET_FLAGS, SAME_PROCESSOR)  # the caller waits, so its processor is free
+        except OSError:
+            pass  # before Linux 6.6
 
     def answer_next(self) -> None:
         question = ctypes.create_string_buffer(80)
@@ -82,7 +86,7 @@ class Supervisor:
         if not hasattr(self, name):
             require_own_process(signed(arguments[0]))
             return 0, 0, CONTINUE
-        caller = Caller(self.listener, request, thread, self.folder)
+        caller = Caller(self.listener, request, thread, self.folder, self.mount)
         try:
             return getattr(self, name)(caller, *arguments) or 0, 0, 0
         finally:

@@ -273,9 +273,14 @@ final class HostileBuildTest {
     Writable.make(folder);
     Path run = Files.createTempDirectory(folder, "run");
     Permissions.enterable(run);
-    List<Sandbox> forms = start.form.sandboxes(Map.of("PATH", Sandbox.TRUSTED_PATH), limits);
+    List<Sandbox> forms =
+        start.form.sandboxes(
+            Map.of("PATH", Sandbox.TRUSTED_PATH),
+            limits,
+            Permissions.folder(run.resolve("program")));
     Needed.require(!forms.isEmpty(), start.form.toString());
     SystemCalls.giveUp();
+    forms.getFirst().prepare();
     List<String> line = new ArrayList<>();
     if (Unprivileged.isRoot() && !start.root) {
       // Landlock counts all processes of a user, so it gets one that no other test has.

@@ -134,7 +134,14 @@ final class LandlockTest {
             command,
             "",
             Conditions.USUAL);
-    Landlock sandbox = new Landlock(Path.of("/usr/bin/python3"), Map.of(), limits, start.version);
+    Landlock sandbox =
+        new Landlock(
+            Path.of("/usr/bin/python3"),
+            Permissions.folder(folder.resolve("program")),
+            Map.of(),
+            limits,
+            start.version);
+    sandbox.prepare();
     return asUser(
         start.root,
         new Unprivileged(HostSystem.of(List.of()), sandbox, limits, start.root)
