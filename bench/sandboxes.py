@@ -5,6 +5,7 @@ Usage: sandboxes.py PAIRS. Run it as an ordinary user. Each run starts from a ca
 """
 
 import hashlib
+import os
 import shutil
 import statistics
 import subprocess
@@ -21,6 +22,7 @@ def build(folder: Path, *line: object) -> tuple[float, dict[str, str]]:
     for name in ("cache", "wheels"):
         shutil.rmtree(folder / name, ignore_errors=True)
     shutil.copytree(folder / "filled", folder / "cache", symlinks=True)
+    os.sync()  # or the run would pay for writing that copy
     began = time.monotonic()
     subprocess.run([*map(str, line), "-q", "--cache-dir", "cache"], cwd=folder, check=True)
     return time.monotonic() - began, {file.name: hashlib.sha256(file.read_bytes()).hexdigest() for file in folder.glob("wheels/*.whl")}

@@ -13,6 +13,7 @@ import select
 import struct
 import sys
 import time
+import warnings  # noqa: F401  # os.execvpe imports it, when this Python's own files may be out of reach
 
 import kernel
 import restrictions
