@@ -226,7 +226,8 @@ record Attempts(RunParts parts) {
             ? Optional.empty()
             : Optional.of(environment(source, order.wheels(), requirements));
     Optional<Vendored> vendored =
-        parts.crates.of(source, order.from(), environment.map(PreparedEnvironment::wheels));
+        parts.crates.of(
+            source, order.from(), environment.map(PreparedEnvironment::wheels), order.variant());
     Action pure =
         parts.actions.action(
             source,

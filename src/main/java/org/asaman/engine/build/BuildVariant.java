@@ -1,6 +1,7 @@
 package org.asaman.engine.build;
 
 import java.util.Collections;
+import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -23,6 +24,7 @@ public record BuildVariant(
       new BuildVariant(BuildVariables.FOLDER, new TreeMap<>(), new TreeMap<>(), Conditions.USUAL);
 
   private static final String UMASK = "umask";
+  private static final String CRATES = "crates";
 
   public BuildVariant {
     variables = Collections.unmodifiableSortedMap(new TreeMap<>(variables));
@@ -71,6 +73,15 @@ public record BuildVariant(
 
   String umask() {
     return String.valueOf(runner.getOrDefault(UMASK, "022"));
+  }
+
+  /// Asks for these versions where the source has no `Cargo.lock`, each as `NAME-VERSION`.
+  public BuildVariant withCrates(List<String> versions) {
+    return versions.isEmpty() ? this : telling(CRATES, String.join(" ", versions));
+  }
+
+  List<String> crates() {
+    return runner.get(CRATES) instanceof String all ? List.of(all.split(" ")) : List.of();
   }
 
   /// Changes one of the [Conditions].

@@ -48,7 +48,10 @@ final class PackageCrates {
   ///
   /// @param installed empty where it is not known what is installed
   Optional<Vendored> of(
-      SourcePackage source, RequirementSource requirements, Optional<List<ToolWheel>> installed)
+      SourcePackage source,
+      RequirementSource requirements,
+      Optional<List<ToolWheel>> installed,
+      BuildVariant variant)
       throws InterruptedException {
     if (source.cargo().isEmpty() || !installed.map(PackageCrates::callsCargo).orElse(true)) {
       return Optional.empty();
@@ -56,7 +59,7 @@ final class PackageCrates {
     if (requirements instanceof RequirementSource.Locked locked && locked.crates().isPresent()) {
       return Optional.of(vendored(source, locked.crates().get(), locked.file()));
     }
-    Vendored found = vendored(source, LockedCrates.NONE.madeLocks());
+    Vendored found = vendored(source, LockedCrates.NONE.madeLocks(), variant.crates());
     if (!found.madeLocks().isEmpty() && warned.add(source.subject())) {
       listener.on(
           new Event.Warning(
@@ -87,7 +90,7 @@ final class PackageCrates {
 
   private Vendored vendored(SourcePackage source, LockedCrates locked, PinFile lock)
       throws InterruptedException {
-    Vendored found = vendored(source, locked.madeLocks());
+    Vendored found = vendored(source, locked.madeLocks(), List.of());
     if (!found.crates().equals(locked.crates())) {
       throw new AsamanException(
           new Problem.StaleLock(
@@ -98,9 +101,10 @@ final class PackageCrates {
     return found;
   }
 
-  private Vendored vendored(SourcePackage source, SortedMap<String, String> madeLocks)
+  private Vendored vendored(
+      SourcePackage source, SortedMap<String, String> madeLocks, List<String> wanted)
       throws InterruptedException {
-    Crates.Order order = order(source, madeLocks);
+    Crates.Order order = order(source, madeLocks, wanted);
     Vendored known = vendored.get(order);
     if (known == null) {
       listener.on(new Event.Phase(source.subject(), "crates"));
@@ -110,7 +114,8 @@ final class PackageCrates {
     return known;
   }
 
-  private Crates.Order order(SourcePackage source, SortedMap<String, String> madeLocks) {
+  private Crates.Order order(
+      SourcePackage source, SortedMap<String, String> madeLocks, List<String> wanted) {
     SortedMap<String, Digest> locks = new TreeMap<>();
     madeLocks.forEach(
         (path, text) -> locks.put(path, store.put(text.getBytes(StandardCharsets.UTF_8))));
@@ -120,6 +125,7 @@ final class PackageCrates {
         source.tree(),
         source.cargo(),
         locks,
+        wanted,
         BuildVariables.rustFlags(source));
   }
 

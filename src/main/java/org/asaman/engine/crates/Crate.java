@@ -7,6 +7,10 @@ import java.util.regex.Pattern;
 ///
 /// @param sha256 of its `.crate` file, in lower-case hexadecimal digits
 public record Crate(String name, String version, String sha256) implements Comparable<Crate> {
+  /// The folder of a crate; its groups are the name and the version.
+  public static final String FOLDER =
+      "([A-Za-z][\\w-]{0,63}?)-(\\d{1,9}\\.\\d{1,9}\\.\\d{1,9}(?:-[A-Za-z0-9.]{1,40})?)(?:\\+[A-Za-z0-9.-]{1,60})?";
+
   private static final Pattern NAME = Pattern.compile("[A-Za-z0-9_-]{1,64}");
   private static final Pattern VERSION = Pattern.compile("[0-9][0-9A-Za-z.+-]{0,127}");
   private static final Pattern SHA256 = Pattern.compile("[0-9a-f]{64}");

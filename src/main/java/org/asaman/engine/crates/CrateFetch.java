@@ -59,12 +59,14 @@ record CrateFetch(
   /// Every file that Cargo brought, by its name, and every lock that it made, by its number.
   ///
   /// @param withoutLock the manifests that a lock is made for first
+  /// @param wanted the versions that those locks should have
   ActionResult run(
       LocalExecutor executor,
       String subject,
       Digest source,
       List<String> manifests,
-      List<String> withoutLock)
+      List<String> withoutLock,
+      List<String> wanted)
       throws InterruptedException {
     Tree root = new Tree();
     root.directory(WORK + "/input", new BareSource(store).of(subject, source));
@@ -72,7 +74,16 @@ record CrateFetch(
     root.file(WORK + "/fetch.py", store.put(script.getBytes(StandardCharsets.UTF_8)), false);
     byte[] request =
         JSON.writeValueAsBytes(
-            new TreeMap<>(Map.of("manifests", manifests, "without_lock", withoutLock)));
+            new TreeMap<>(
+                Map.of(
+                    "manifests",
+                    manifests,
+                    "without_lock",
+                    withoutLock,
+                    "wanted",
+                    wanted.stream()
+                        .map(crate -> crate.replaceFirst(Crate.FOLDER, "$1 $2"))
+                        .toList())));
     root.file(WORK + "/request.json", store.put(request), false);
     SortedMap<String, String> variables = libraryPath.addTo(variables());
     rust.ifPresent(tools -> {

@@ -53,12 +53,14 @@ public record Crates(
   ///
   /// @param madeLocks by path, what stands for each `Cargo.lock` that the source lacks; they are
   ///   made where they are empty
+  /// @param wanted the versions that a made lock should have, each as `NAME-VERSION`
   public record Order(
       String subject,
       String shown,
       Digest source,
       CargoFiles files,
       SortedMap<String, Digest> madeLocks,
+      List<String> wanted,
       List<String> flags) {}
 
   /// The crates of a source, and how Cargo is told of them.
@@ -146,7 +148,12 @@ public record Crates(
       Digest key =
           Digest.ofUtf8(
               String.join(
-                  "\n", "cargo lock 2", order.source().toString(), path, cargo().identity(), salt));
+                  "\n",
+                  "cargo lock 2",
+                  order.source().toString(),
+                  path,
+                  cargo().identity(),
+                  salt + String.join(" ", order.wanted())));
       Optional<Digest> lock = store.cachedDigest(key).filter(store::has);
       if (lock.isEmpty()) {
         if (made.isEmpty()) {
@@ -186,7 +193,8 @@ public record Crates(
       throw missing(order, "its crates are not all " + offline.get());
     }
     ActionResult result =
-        cargo().run(executor.get(), order.subject(), source, manifests, withoutLock);
+        cargo()
+            .run(executor.get(), order.subject(), source, manifests, withoutLock, order.wanted());
     result.outputs().stream()
         .filter(file -> file.path().endsWith(".crate"))
         .forEach(file -> store.makeFindable(file.digest()));

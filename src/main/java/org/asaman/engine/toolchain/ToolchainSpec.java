@@ -27,7 +27,9 @@ public record ToolchainSpec(SortedMap<Component, String> versions) {
     BINUTILS("binutils_impl_linux-64"),
     /// The headers and libraries of glibc.
     SYSROOT("sysroot_linux-64"),
-    RUST("rust");
+    RUST("rust"),
+    /// It takes GCC's place as the compiler, and uses its libraries and start-up files.
+    CLANG("clang");
     final String packageName;
 
     Component(String packageName) {
@@ -73,7 +75,7 @@ public record ToolchainSpec(SortedMap<Component, String> versions) {
                   new IllegalArgumentException(
                       "'"
                           + item
-                          + "' is not part of a toolchain; write NAME=VERSION with gcc, binutils, sysroot or rust"));
+                          + "' is not part of a toolchain; write NAME=VERSION with gcc, binutils, sysroot, rust or clang"));
       if (!named.add(component)) {
         throw new IllegalArgumentException(component + " is named twice; name one version");
       }

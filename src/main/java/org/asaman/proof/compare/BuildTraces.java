@@ -15,6 +15,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.asaman.engine.crates.Crate;
 import org.asaman.formats.requirements.Version;
 
 /// What an ELF file says of its own build. A publisher can forge all of it.
@@ -23,29 +24,39 @@ import org.asaman.formats.requirements.Version;
 /// @param source the folder in which the compiler ran
 /// @param headers the folder of Python's headers
 /// @param crates the folder in which Cargo unpacked crates
+/// @param crateVersions the folders of the crates that its messages name, such as `memchr-2.7.5`
 /// @param cython the version of Cython that wrote the C source
+/// @param mypyc the Python modules that mypyc compiled into it, in their order and as C names
 /// @param files the source files without their suffixes, in the order in which they were linked
 /// @param links whether it names each of a few libraries and functions that reveal options
 public record BuildTraces(
     Optional<String> gcc,
     Optional<String> rust,
+    Optional<String> clang,
     List<String> options,
     Optional<String> source,
     Optional<String> headers,
     Optional<String> crates,
+    List<String> crateVersions,
     Optional<String> cython,
+    List<String> mypyc,
     List<String> files,
     Set<Link> links) {
   private static final int X86_64 = 62;
   private static final int SYMBOL_SIZE = 24;
   private static final int FILE_SYMBOL = 4;
   private static final int MOST_FILES = 200;
+  private static final int MOST_NAMES = 1000;
   private static final Pattern SOURCE_FILE =
       Pattern.compile("^(\\w[\\w.+-]{0,79})\\.(?:c|cc|cpp|cxx)$");
   private static final String VERSION = "(\\d{1,2}\\.\\d{1,3}\\.\\d{1,2})\\b";
   private static final Pattern PRODUCER = Pattern.compile("^GNU C\\S* " + VERSION);
   private static final Pattern GCC = Pattern.compile("GCC: \\([^\0]{1,100}?\\) " + VERSION);
   private static final Pattern RUST = Pattern.compile("rustc version " + VERSION);
+  private static final Pattern CLANG = Pattern.compile("clang version " + VERSION);
+  private static final Pattern CRATE =
+      Pattern.compile("/registry/src/[\\w.-]{1,80}/(" + Crate.FOLDER + ")/");
+  private static final Pattern MYPYC = Pattern.compile("__mypyc\\.init_(\\w{1,200})\0");
   private static final Pattern HEADERS =
       Pattern.compile("[\0\1](/[\\w./+-]{1,150}/include/python3\\.\\d{1,2}[mt]?)[/\0]");
   private static final Pattern PYTHON = Pattern.compile("[/-](3\\.\\d{1,2}\\.\\d{1,2})[/-]");
@@ -105,6 +116,7 @@ public record BuildTraces(
     Optional<CompileUnit> unit = CompileUnit.first(content);
     String producer = unit.map(CompileUnit::producer).orElse("");
     String comment = text.apply(".comment");
+    String strings = text.apply(".rodata");
 
     return Optional.of(
         new BuildTraces(
@@ -113,13 +125,16 @@ public record BuildTraces(
                 .findFirst()
                 .or(() -> all(GCC, comment).max(Comparator.comparing(Version::parse))),
             all(RUST, comment).findFirst(),
+            all(CLANG, comment).findFirst(),
             Stream.of(producer.split(" ")).filter(word -> word.startsWith("-")).toList(),
             unit.map(CompileUnit::folder),
             Stream.of(".debug_line_str", ".debug_line", ".rodata")
                 .flatMap(name -> all(HEADERS, text.apply(name)))
                 .findFirst(),
-            all(CRATES, text.apply(".rodata")).findFirst(),
-            all(CYTHON, text.apply(".rodata")).findFirst().map(name -> name.replace('_', '.')),
+            all(CRATES, strings).findFirst(),
+            all(CRATE, strings).distinct().limit(MOST_NAMES).toList(),
+            all(CYTHON, strings).findFirst().map(name -> name.replace('_', '.')),
+            all(MYPYC, strings).distinct().limit(MOST_NAMES).toList(),
             files(content.apply(".symtab"), content.apply(".strtab")),
             Stream.of(Link.values()).filter(link -> link.isIn(text)).collect(Collectors.toSet())));
   }

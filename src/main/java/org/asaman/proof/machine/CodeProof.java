@@ -6,6 +6,7 @@ import static org.asaman.proof.machine.NoProof.require;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.Set;
 import org.asaman.proof.machine.Code.Reference;
 import org.asaman.proof.machine.Structure.Block;
@@ -36,9 +37,14 @@ public final class CodeProof {
 
   /// Compares two files. Bad input is a cause in the result, never an exception.
   public static CodeComparison compare(byte[] published, byte[] rebuilt) {
+    return compare(published, rebuilt, Bundle.NONE);
+  }
+
+  /// The same for a published file that may load libraries of its wheel.
+  public static CodeComparison compare(byte[] published, byte[] rebuilt, Bundle bundle) {
     try {
-      Library theirs = Library.read(published, Side.PUBLISHED);
-      Library ours = Library.read(rebuilt, Side.REBUILT);
+      Library theirs = Library.read(published, Side.PUBLISHED, bundle);
+      Library ours = Library.read(rebuilt, Side.REBUILT, theirs.bundle());
       return new CodeProof(NoProof.reading(Side.REBUILT, () -> new Correspondence(theirs, ours)))
           .run();
     } catch (NoProof e) {
@@ -72,7 +78,7 @@ public final class CodeProof {
     step(() -> LinkCheck.frames(pair));
     step(() -> HeaderCheck.check(pair));
     step(() -> pair.published.relocations().checkAllUsed());
-    step(() -> Padding.checkRest(published));
+    step(() -> Padding.checkRest(published, patchedFrom()));
     return failure == null
         ? new CodeComparison(
             null, "", null, equal, pair.rewritten.size(), functions.size(), List.of(), List.of())
@@ -85,6 +91,15 @@ public final class CodeProof {
             functions.size(),
             List.copyOf(different),
             onlyPublished(hints));
+  }
+
+  /// Where the segments of patchelf can begin: behind all code and data.
+  private OptionalLong patchedFrom() {
+    return pair.published.bundle().isEmpty()
+        ? OptionalLong.empty()
+        : pair.shifts.entrySet().stream()
+            .mapToLong(block -> block.getKey().end() + block.getValue())
+            .max();
   }
 
   /// Goes on after a failure, to count the equal functions and to report the most telling cause.

@@ -132,7 +132,12 @@ final class Dynamic {
     return text;
   }
 
-  void checkAllTextUsed() {
-    require(usedText.nextClearBit(0) == get(Tag.STRSZ), UNEXPLAINED_BYTES, "DT_STRTAB");
+  /// @param spare how many bytes may be left over, where they cannot run
+  void checkTextUsed(int spare) {
+    long unused = get(Tag.STRSZ) - usedText.cardinality();
+    require(
+        unused <= (image.has(get(Tag.STRTAB), 1, Image.EXECUTE) ? 0 : spare),
+        UNEXPLAINED_BYTES,
+        "DT_STRTAB");
   }
 }

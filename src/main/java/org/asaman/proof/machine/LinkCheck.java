@@ -11,6 +11,7 @@ import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.asaman.proof.machine.Structure.Block;
 import org.asaman.proof.machine.Symbols.Symbol;
 import org.asaman.proof.machine.Unwind.Frame;
@@ -29,17 +30,26 @@ final class LinkCheck {
           "ld-linux-x86-64.so.2");
 
   private static final long DF_BIND_NOW = 8;
+  private static final int MOST_OLD_TEXT = 4096;
 
   private LinkCheck() {}
 
   static void dynamic(Correspondence pair) {
     Dynamic theirs = pair.published.dynamic();
     Dynamic ours = pair.rebuilt.dynamic();
-    // On a search path, any file can have the name of a part of glibc.
-    boolean searches = theirs.has(Dynamic.Tag.RPATH) || theirs.has(Dynamic.Tag.RUNPATH);
+    Bundle bundle = pair.published.bundle();
+    // On a search path, any file can have the name of a part of glibc. In the bundle, that is a
+    // finding.
+    boolean searches =
+        Stream.of(Dynamic.Tag.RPATH, Dynamic.Tag.RUNPATH)
+            .flatMap(tag -> folders(theirs, tag).stream())
+            .anyMatch(folder -> bundle.isEmpty() || !folder.equals(bundle.folder()));
     require(
-        libraries(theirs).equals(libraries(ours))
-            && (!searches || ours.needed.containsAll(theirs.needed)),
+        libraries(pair.published, Side.PUBLISHED).equals(libraries(pair.rebuilt, Side.REBUILT))
+            && (!searches
+                || theirs.needed.stream()
+                    .allMatch(
+                        name -> ours.needed.contains(name) || bundle.has(name, Side.PUBLISHED))),
         LINKING,
         "needed libraries: " + String.join(", ", theirs.needed));
     for (var tag :
@@ -68,24 +78,44 @@ final class LinkCheck {
             && ours.text(Dynamic.Tag.SONAME).equals(theirs.text(Dynamic.Tag.SONAME)),
         LINKING,
         "DT_SONAME");
-    for (var tag : List.of(Dynamic.Tag.RPATH, Dynamic.Tag.RUNPATH)) {
-      // The rebuild's compiler and Python add their own folders.
+    searchPaths(theirs, ours, bundle);
+    // patchelf leaves the old address of the dynamic section, the old names and the old search
+    // path.
+    Image image = pair.published.image();
+    if (theirs.has(Dynamic.Tag.PLTGOT)) {
+      long address = image.read(theirs.get(Dynamic.Tag.PLTGOT), 8);
+      require(
+          bundle.isEmpty()
+              ? address == Objects.requireNonNull(image.segment(Image.DYNAMIC)).start()
+              : image.has(address, 1, Image.WRITE),
+          LINKING,
+          "DT_PLTGOT");
+    }
+    theirs.checkTextUsed(bundle.isEmpty() ? 0 : MOST_OLD_TEXT);
+  }
+
+  private static void searchPaths(Dynamic theirs, Dynamic ours, Bundle bundle) {
+    List<Dynamic.Tag> tags = List.of(Dynamic.Tag.RPATH, Dynamic.Tag.RUNPATH);
+    if (!bundle.isEmpty()) {
+      Stream<String> kept = tags.stream().flatMap(tag -> relative(folders(ours, tag)).stream());
+      require(
+          !theirs.has(Dynamic.Tag.RUNPATH)
+              && folders(theirs, Dynamic.Tag.RPATH)
+                  .equals(Stream.concat(kept, Stream.of(bundle.folder())).distinct().toList()),
+          LINKING,
+          "DT_RPATH");
+      return;
+    }
+    for (var tag : tags) {
       List<String> own = folders(ours, tag);
       List<String> other = folders(theirs, tag);
-      require(
-          other.equals(own)
-              || other.equals(own.stream().filter(folder -> !folder.startsWith("/")).toList()),
-          LINKING,
-          "DT_" + tag);
+      require(other.equals(own) || other.equals(relative(own)), LINKING, "DT_" + tag);
     }
-    Image image = pair.published.image();
-    require(
-        !theirs.has(Dynamic.Tag.PLTGOT)
-            || image.read(theirs.get(Dynamic.Tag.PLTGOT), 8)
-                == Objects.requireNonNull(image.segment(Image.DYNAMIC)).start(),
-        LINKING,
-        "DT_PLTGOT");
-    theirs.checkAllTextUsed();
+  }
+
+  /// The rebuild's compiler and Python add their own folders.
+  private static List<String> relative(List<String> folders) {
+    return folders.stream().filter(folder -> !folder.startsWith("/")).toList();
   }
 
   private static List<String> folders(Dynamic dynamic, Dynamic.Tag tag) {
@@ -96,8 +126,10 @@ final class LinkCheck {
     return dynamic.get(Dynamic.Tag.FLAGS) | (dynamic.has(Dynamic.Tag.BIND_NOW) ? DF_BIND_NOW : 0);
   }
 
-  private static List<String> libraries(Dynamic dynamic) {
-    return dynamic.needed.stream().filter(name -> !GLIBC.contains(name)).toList();
+  private static List<String> libraries(Library file, Side side) {
+    return file.dynamic().needed.stream()
+        .filter(name -> !GLIBC.contains(name) && !file.bundle().has(name, side))
+        .toList();
   }
 
   static void symbols(Correspondence pair) {

@@ -6,6 +6,7 @@ import static org.asaman.proof.machine.NoProof.require;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.OptionalLong;
 import org.asaman.proof.machine.Image.Segment;
 
 /// Checks that the bytes which nothing explains are only padding.
@@ -74,9 +75,16 @@ final class Padding {
                 && afterNoOperations(published, theirs) == theirs + length));
   }
 
-  static void checkRest(Image image) {
+  /// @param patchedFrom present if patchelf has moved tables, and filled their old places with a
+  ///   letter. Its own segments hold old section headers too, to which nothing refers.
+  static void checkRest(Image image, OptionalLong patchedFrom) {
     for (Segment load : image.loads) {
+      if (load.start() > patchedFrom.orElse(Long.MAX_VALUE) && (load.flags() & Image.WRITE) != 0) {
+        continue;
+      }
       long end = load.start() + load.stored();
+      String fillers =
+          patchedFrom.isPresent() && (load.flags() & Image.EXECUTE) == 0 ? "\0XZ" : "\0";
       long at = image.explained.nextClearBit((int) load.start());
       while (at < end) {
         int next = image.explained.nextSetBit((int) at);
@@ -84,7 +92,7 @@ final class Padding {
         if ((load.flags() & Image.EXECUTE) != 0) {
           at = skip(image, at, stop);
         }
-        while (at < stop && image.read(at, 1) == 0) {
+        while (at < stop && fillers.indexOf((int) image.read(at, 1)) >= 0) {
           at++;
         }
         require(at == stop, UNEXPLAINED_BYTES, "0x" + Long.toHexString(at));

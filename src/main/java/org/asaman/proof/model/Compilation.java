@@ -11,6 +11,7 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.asaman.engine.build.BuildVariant;
+import org.asaman.engine.crates.Crate;
 import org.asaman.engine.toolchain.PinnedToolchain;
 
 /// How a rebuild imitates the publisher's compiler. The values come from a published file or a
@@ -21,6 +22,7 @@ import org.asaman.engine.toolchain.PinnedToolchain;
 /// @param source the folder that the code names for its source
 /// @param headers the same for Python's headers
 /// @param crates the same for Rust's crates
+/// @param crateVersions crates as `NAME-VERSION`, for a source without `Cargo.lock`
 /// @param python the version of Python's headers
 /// @param linked for each module of several files, their names in the linker's order
 public record Compilation(
@@ -30,6 +32,8 @@ public record Compilation(
     Optional<String> source,
     Optional<String> headers,
     Optional<String> crates,
+    @JsonInclude(JsonInclude.Include.NON_EMPTY) @JsonSetter(nulls = Nulls.AS_EMPTY)
+        List<String> crateVersions,
     Optional<String> python,
     @JsonInclude(JsonInclude.Include.NON_EMPTY) @JsonSetter(nulls = Nulls.AS_EMPTY)
         List<List<String>> linked,
@@ -58,6 +62,8 @@ public record Compilation(
   public Compilation {
     PinnedToolchain _ = PinnedToolchain.parse(toolchain, packages);
     options = List.copyOf(options);
+    crateVersions = List.copyOf(crateVersions);
+    crateVersions.forEach(crate -> Recipe.check(crate, Crate.FOLDER));
     adjustments = List.copyOf(adjustments);
     linked = linked.stream().map(List::copyOf).toList();
     linked.forEach(files -> files.forEach(file -> Recipe.check(file, "\\w[\\w.+-]{0,79}")));
@@ -82,6 +88,7 @@ public record Compilation(
         source,
         headers,
         crates,
+        crateVersions,
         python,
         linked,
         Stream.concat(adjustments.stream(), Stream.of(more)).toList());
@@ -89,7 +96,16 @@ public record Compilation(
 
   public Compilation linking(List<List<String>> order) {
     return new Compilation(
-        toolchain, packages, options, source, headers, crates, python, order, adjustments);
+        toolchain,
+        packages,
+        options,
+        source,
+        headers,
+        crates,
+        crateVersions,
+        python,
+        order,
+        adjustments);
   }
 
   public BuildVariant applyTo(BuildVariant variant) {
@@ -114,6 +130,7 @@ public record Compilation(
             ? variant.withVariable("CARGO_BUILD_TARGET", "x86_64-unknown-linux-gnu")
             : variant)
         .withoutVariable("CARGO_PROFILE_RELEASE_CODEGEN_UNITS")
+        .withCrates(crateVersions)
         .telling(
             "compiler",
             Map.of(

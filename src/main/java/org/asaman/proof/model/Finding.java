@@ -154,6 +154,19 @@ public record Finding(
     return rule == Rule.MACHINE_CODE || rule == Rule.OTHER_COMPILER;
   }
 
+  /// Whether it is a library that auditwheel added, and makes the wheel differ.
+  public boolean isBundled() {
+    return concern == Concern.GRAFTED;
+  }
+
+  /// Whether all machine code is proven, and nothing makes the wheel differ but bundled libraries.
+  public static boolean isOwnCodeProven(List<Finding> findings) {
+    return findings.stream().anyMatch(one -> one.concern == Concern.EQUIVALENT)
+        && findings.stream()
+            .allMatch(
+                one -> one.isBundled() || one.concern.result().compareTo(Result.EQUIVALENT) <= 0);
+  }
+
   public List<Difference> listings() {
     return differences.stream().filter(CodeReport::isListing).toList();
   }

@@ -21,6 +21,7 @@ import org.asaman.engine.source.SdistListing;
 /// @param zipSystem the system that zip entries name: 3 is Unix, 0 FAT
 /// @param extensions whether extension modules are built, where the package has some
 /// @param switches variables that are 1, by which a build script is asked for extension modules
+/// @param mypyc the modules that mypyc compiles, where the source has no switch for that
 /// @param platform the tag that the root's auditwheel repairs the wheel to, as cibuildwheel has it
 /// @param canonicalTime the time of all files, if asaman wrote the wheel in its canonical form
 public record Imitation(
@@ -32,6 +33,8 @@ public record Imitation(
     int zipSystem,
     boolean extensions,
     @JsonSetter(nulls = Nulls.AS_EMPTY) List<String> switches,
+    @JsonInclude(JsonInclude.Include.NON_EMPTY) @JsonSetter(nulls = Nulls.AS_EMPTY)
+        List<String> mypyc,
     Optional<String> platform,
     @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Long> canonicalTime) {
   /// Where cibuildwheel has the source.
@@ -53,9 +56,14 @@ public record Imitation(
       "(?!(?:[A-Z0-9_]*_)?(?:NO|DISABLE|SKIP|WITHOUT|PURE)_)[A-Z][A-Z0-9_]*(?:MYPYC|CYTHON|EXTENSION|SPEEDUP)[A-Z0-9_]*"
           + "|HATCH_BUILD_HOOKS_ENABLE";
 
+  /// The path of a module in a wheel.
+  public static final String MODULE = "(?:\\w{1,100}/){0,20}\\w{1,100}\\.py";
+
   public Imitation {
     options = List.copyOf(options);
     switches = List.copyOf(switches);
+    mypyc = List.copyOf(mypyc);
+    mypyc.forEach(path -> Recipe.check(path, MODULE));
     switches.forEach(name -> Recipe.check(name, SWITCH));
     options.forEach(option -> Recipe.check(option, OPTION));
     if (canonicalTime.filter(time -> time < 0 || time > Settings.LAST_EPOCH).isPresent()) {
@@ -119,6 +127,9 @@ public record Imitation(
     for (String name : switches) {
       variant = variant.withVariable(name, "1");
     }
+    if (!mypyc.isEmpty()) {
+      variant = variant.telling("mypyc", mypyc);
+    }
     if (platform.isPresent()) {
       variant =
           variant
@@ -156,6 +167,22 @@ public record Imitation(
     return with(FrontEnd.BDIST_WHEEL, arguments, sourceDateEpoch, platform);
   }
 
+  /// As if setuptools had been asked to compile these modules with mypyc.
+  public Imitation withMypyc(List<String> modules) {
+    return new Imitation(
+        FrontEnd.BDIST_WHEEL,
+        options,
+        sourceDateEpoch,
+        umask,
+        sourceFiles,
+        zipSystem,
+        true,
+        switches,
+        modules,
+        platform,
+        canonicalTime);
+  }
+
   public Imitation withoutEpoch() {
     return with(frontEnd, options, Optional.empty(), platform);
   }
@@ -181,6 +208,7 @@ public record Imitation(
         zipSystem,
         extensions,
         switches,
+        mypyc,
         tag,
         canonicalTime);
   }
@@ -195,6 +223,7 @@ public record Imitation(
         zipSystem,
         extensions,
         switches,
+        mypyc,
         platform,
         canonicalTime);
   }
@@ -211,6 +240,7 @@ public record Imitation(
         zipSystem,
         built,
         asked,
+        mypyc,
         platform,
         canonicalTime);
   }

@@ -65,6 +65,11 @@ public final class ResultText {
   static String worst(List<Finding> findings) {
     long differing =
         findings.stream().filter(finding -> finding.concern().result() == Result.DIFFERS).count();
+    if (Finding.isOwnCodeProven(findings) && differing > 0) {
+      return "its own code is proven, but not the "
+          + (differing == 1 ? "library" : differing + " libraries")
+          + " that its publisher added";
+    }
     return findings.getFirst().member() + " " + what(findings.getFirst()) + andMore(differing - 1);
   }
 
@@ -95,7 +100,9 @@ public final class ResultText {
               .orElse("contains different machine code");
       case OTHER_COMPILER -> machineCode(member.differences());
       case EQUIVALENT_CODE -> "has other bytes than the rebuilt file";
-      case BUNDLED_LIBRARY -> "is a library of another system, added after the build";
+      case BUNDLED_LIBRARY ->
+          "is a library of another system, added after the build"
+              + member.identity().map(file -> " (sha256:" + file.sha256() + ")").orElse("");
       case ENTRY_POINTS -> "defines other commands or plug-ins" + detail(member);
       case REQUIREMENTS -> "requires other packages or another Python" + detail(member);
       case SOURCE_FILE ->

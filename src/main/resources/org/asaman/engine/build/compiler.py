@@ -58,7 +58,7 @@ movabs rdi, 0x0101010101010101; imul rax, rdi; shr rax, 56; ret
 
 
 def imitate(work: Path, options: "list[str]", link_options: "list[str]", facts: "dict[str, str]") -> None:
-    replace_python_options(options, link_options)
+    replace_python_options(options, link_options, work / "tmp" / "python-options")
     flags = []
     if "source" in facts:
         flags.append(f"-ffile-prefix-map={work / 'src'}={facts['source']}")
@@ -119,10 +119,15 @@ def wrap(script: Path, before: "list[str]", after: "list[str]") -> None:
     script.chmod(0o755)
 
 
-def replace_python_options(options: "list[str]", link_options: "list[str]") -> None:
+def replace_python_options(options: "list[str]", link_options: "list[str]", folder: Path) -> None:
     """setuptools passes on the options that this Python was built with. The publisher's Python had others."""
+    others = {"CC": "gcc", "CXX": "g++", "CFLAGS": " ".join(options), "OPT": "", "Py_ENABLE_SHARED": 0}
     variables = sysconfig.get_config_vars()
-    variables.update(CC="gcc", CXX="g++", CFLAGS=" ".join(options), OPT="", Py_ENABLE_SHARED=0)
+    variables.update(others)
+    # Some backends start setuptools in another Python.
+    folder.mkdir()
+    (folder / "sitecustomize.py").write_text(f"import sysconfig\nsysconfig.get_config_vars().update({others!r})\n")
+    os.environ["PYTHONPATH"] = os.pathsep.join(filter(None, [str(folder), os.environ.get("PYTHONPATH")]))
     for name, compiler in (("LDSHARED", "CC"), ("LDCXXSHARED", "CXX")):
         os.environ[name] = " ".join([os.environ.get(compiler, variables[compiler]), "-shared", *link_options])
 

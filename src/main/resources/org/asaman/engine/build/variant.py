@@ -99,6 +99,8 @@ class Variant(Build):  # noqa: F821
 
         sys.path.insert(0, os.getcwd())
         sys.argv[:] = ["setup.py", "bdist_wheel", "--dist-dir", self.out] + options
+        if "mypyc" in self.variant:
+            compile_with_mypyc(self.variant["mypyc"])
         if os.path.exists("setup.py"):
             runpy.run_path("setup.py", run_name="__main__")
         else:
@@ -167,3 +169,13 @@ def leave_extensions_out():
     from setuptools.dist import Distribution
 
     Distribution.has_ext_modules = lambda self: False
+
+
+def compile_with_mypyc(modules):
+    import functools
+
+    import setuptools
+    from mypyc.build import mypycify
+
+    paths = ["src/" + path if os.path.exists("src/" + path) else path for path in modules]
+    setuptools.setup = functools.partial(setuptools.setup, ext_modules=mypycify(paths))

@@ -42,6 +42,22 @@ def remove(crates):
         sys.exit("asaman: what Cargo unpacked cannot be removed")
 
 
+def lock(manifest, wanted):
+    """Cargo chooses the other crates so that they fit the wanted ones. Then it drops those that the source does not need."""
+    if wanted:
+        with open(manifest, "rb") as file:
+            own = file.read()
+        pin = '\n[target."cfg(any())".dependencies.asaman-%d]\npackage = "%s"\nversion = "=%s"\ndefault-features = false\n'
+        with open(manifest, "ab") as file:
+            file.writelines((pin % (number, *crate.split())).encode() for number, crate in enumerate(wanted))
+        code = cargo("generate-lockfile", "--manifest-path", manifest)
+        with open(manifest, "wb") as file:
+            file.write(own)
+        if not code:
+            return cargo("update", "--workspace", "--manifest-path", manifest)
+    return cargo("generate-lockfile", "--manifest-path", manifest)
+
+
 def main():
     with open("request.json", encoding="utf-8") as file:
         request = json.load(file)
@@ -52,7 +68,7 @@ def main():
         file.write(way["configuration"])
     shutil.copytree("input", "src", symlinks=True)
     for number, manifest in enumerate(request["without_lock"]):
-        code = cargo("generate-lockfile", "--manifest-path", "src/" + manifest)
+        code = lock("src/" + manifest, request["wanted"])
         if code:
             return code
         shutil.copyfile("src/" + os.path.dirname(manifest) + "/Cargo.lock", "out/%d.lock" % number)

@@ -13,4 +13,8 @@ case $0 in
   *++) program=g++ ;;
   *) program=gcc ;;
 esac
-exec "$top/bin/x86_64-conda-linux-gnu-$program" -L"$target/lib" -L"$target/sysroot/usr/lib64" -L"$target/sysroot/lib64" "$@"
+set -- -L"$target/lib" -L"$target/sysroot/usr/lib64" -L"$target/sysroot/lib64" "$@"
+[ -e "$top/bin/clang" ] || exec "$top/bin/x86_64-conda-linux-gnu-$program" "$@"
+# Its own settings would name the folder in which conda-forge built it.
+export CLANG_NO_DEFAULT_CONFIG=1
+exec "$top/bin/clang" --driver-mode=$program --target=x86_64-conda-linux-gnu --sysroot="$target/sysroot" --gcc-toolchain="$top" -Qunused-arguments "$@"

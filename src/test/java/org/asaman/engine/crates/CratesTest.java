@@ -329,6 +329,7 @@ class CratesTest {
                         Sources.store(tree, store),
                         CargoFiles.of(tree),
                         new TreeMap<>(),
+                        List.of(),
                         List.of()))));
   }
 

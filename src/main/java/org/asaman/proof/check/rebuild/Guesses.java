@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.asaman.engine.build.RecipeBuilds.Tools;
@@ -33,6 +34,7 @@ import org.asaman.proof.model.Imitation.FrontEnd;
 /// @param alsoNative whether the release has wheels with machine code too
 /// @param pythons the minor versions that may have built it, the likeliest first
 /// @param switches variables by which the build script is asked for extension modules
+/// @param mypyc the modules that the wheel has compiled with mypyc
 /// @param repairs whether wheels can be repaired where they are built
 /// @param canonicalTime the time of its files, if asaman wrote the wheel
 /// @param setuptools the newest setuptools of a moment
@@ -45,6 +47,7 @@ record Guesses(
     boolean alsoNative,
     List<String> pythons,
     List<String> switches,
+    Supplier<List<String>> mypyc,
     boolean repairs,
     Optional<Long> canonicalTime,
     Function<Instant, Optional<Version>> setuptools) {
@@ -100,6 +103,7 @@ record Guesses(
             permissions.sourceFiles(),
             wheel.zipSystem(),
             !isBuiltWithoutExtensions(),
+            List.of(),
             List.of(),
             platform().filter(_ -> repairs),
             canonicalTime));
@@ -249,6 +253,9 @@ record Guesses(
         switches.forEach(one -> next.add(withSwitches(guess, List.of(one))));
       }
     }
+    if (!judged.madeMachineCode() && wheel.hasMachineCode() && switches.isEmpty()) {
+      withMypyc(guess).ifPresent(next::addFirst);
+    }
     if (judged.causes().contains(Cause.MODES)) {
       permissions.alternatives(imitation).forEach(other -> next.add(guess.with(other)));
     }
@@ -293,6 +300,18 @@ record Guesses(
     return guess
         .withPins(pins, guess.tools().instead())
         .with(guess.imitation().withExtensions(true, names));
+  }
+
+  /// Some projects change to setuptools and mypyc only when they publish.
+  private Optional<Guess> withMypyc(Guess guess) {
+    List<String> pins = new ArrayList<>(guess.tools().pins());
+    pins.addAll(List.of("setuptools", "mypy"));
+    return Optional.of(mypyc.get())
+        .filter(modules -> !modules.isEmpty())
+        .map(modules ->
+            guess
+                .withPins(pins, guess.tools().instead())
+                .with(guess.imitation().withMypyc(modules)));
   }
 
   private boolean usesSetuptools() {

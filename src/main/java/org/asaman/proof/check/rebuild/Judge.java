@@ -68,7 +68,13 @@ record Judge(Store store, HostedWheel hosted, SdistContent sdist, Supplier<Proje
             made,
             identical ? List.of() : new Comparer().compare(hosted.file(), file).differences());
     if (proves) {
-      members = members.stream().map(wheels::prove).sorted(Finding.WORST_FIRST).toList();
+      List<String> libraries =
+          members.stream().filter(Finding::isBundled).map(Finding::member).toList();
+      members =
+          members.stream()
+              .map(one -> wheels.prove(one, libraries))
+              .sorted(Finding.WORST_FIRST)
+              .toList();
     }
     String hostedName = hosted.name().fileName();
     boolean sameName = result.fileName().equals(hostedName);

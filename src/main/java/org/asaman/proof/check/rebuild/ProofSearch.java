@@ -81,7 +81,7 @@ record ProofSearch(Judge judge, RecipeBuilds builds, Rebuilder rebuilder, Listen
             ordinary,
             failure
                 .map(problem -> "no rebuild with its compiler: " + Wording.oneLine(problem))
-                .orElse("its machine code names neither GCC nor rustc"),
+                .orElse("its machine code does not name GCC, Clang or rustc"),
             temporary);
   }
 
@@ -130,7 +130,9 @@ record ProofSearch(Judge judge, RecipeBuilds builds, Rebuilder rebuilder, Listen
   private static Outcome conclude(
       Recipe recipe, Judged ordinary, Outcome nearest, boolean temporary) {
     List<Finding> found = nearest.judged().members();
-    if (found.stream().allMatch(one -> one.concern().result().compareTo(Result.EQUIVALENT) <= 0)) {
+    if (Finding.isOwnCodeProven(found)
+        || found.stream()
+            .allMatch(one -> one.concern().result().compareTo(Result.EQUIVALENT) <= 0)) {
       return nearest;
     }
     Map<String, Finding> compared =

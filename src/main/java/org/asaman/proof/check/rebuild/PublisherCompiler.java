@@ -2,8 +2,12 @@ package org.asaman.proof.check.rebuild;
 
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.stream.Stream;
@@ -14,6 +18,7 @@ import org.asaman.formats.wheel.WheelName;
 import org.asaman.proof.compare.BuildTraces;
 import org.asaman.proof.model.Compilation;
 import org.asaman.proof.model.CompilerOptions;
+import org.asaman.proof.model.Imitation;
 import org.asaman.proof.model.Recipe;
 import org.asaman.proof.rules.RebuiltCode;
 import org.asaman.proof.tree.WheelTree;
@@ -56,14 +61,24 @@ record PublisherCompiler(WheelName wheel, List<BuildTraces> modules) {
                 version -> nearest(version, offered.apply(ToolchainSpec.Component.GCC)).stream())
             .map(version -> base.with(ToolchainSpec.Component.GCC, version.toString()))
             .toList();
-    if (rust.isEmpty()) {
+    Optional<Version> clang = first(BuildTraces::clang).map(Version::parse);
+    if (rust.isEmpty() && clang.isEmpty()) {
       return compilers;
     }
-    ToolchainSpec linker = compilers.isEmpty() ? base : compilers.getFirst();
-    return nearest(rust.get(), offered.apply(ToolchainSpec.Component.RUST)).stream()
-        .limit(1)
-        .map(version -> linker.with(ToolchainSpec.Component.RUST, version.toString()))
-        .toList();
+    // GCC then only brings libraries, so one version of it is enough.
+    ToolchainSpec spec = compilers.isEmpty() ? base : compilers.getFirst();
+    for (var named :
+        Map.of(ToolchainSpec.Component.RUST, rust, ToolchainSpec.Component.CLANG, clang)
+            .entrySet()) {
+      if (named.getValue().isPresent()) {
+        List<Version> near = nearest(named.getValue().get(), offered.apply(named.getKey()));
+        if (near.isEmpty()) {
+          return List.of();
+        }
+        spec = spec.with(named.getKey(), near.getFirst().toString());
+      }
+    }
+    return List.of(spec);
   }
 
   /// The version itself, or its neighbours: a distribution's GCC 14.2.1 lies between 14.2.0 and
@@ -107,6 +122,11 @@ record PublisherCompiler(WheelName wheel, List<BuildTraces> modules) {
                 folder(BuildTraces::source),
                 folder(BuildTraces::headers),
                 folder(BuildTraces::crates),
+                modules.stream()
+                    .flatMap(module -> module.crateVersions().stream())
+                    .distinct()
+                    .sorted()
+                    .toList(),
                 first(BuildTraces::python),
                 List.of(),
                 target ? List.of(Compilation.Adjustment.CARGO_TARGET) : List.of()))
@@ -153,6 +173,26 @@ record PublisherCompiler(WheelName wheel, List<BuildTraces> modules) {
       options.add("-D_GLIBCXX_USE_CXX11_ABI=0");
     }
     return options;
+  }
+
+  /// Those of the wheel's files that mypyc compiled. Their order decides the name of its library.
+  List<String> mypyc(Set<String> paths) {
+    Map<String, String> byName = new HashMap<>();
+    paths.stream()
+        .filter(path -> path.matches(Imitation.MODULE))
+        .forEach(path ->
+            byName.put(
+                path.replaceFirst("(/__init__)?\\.py$", "")
+                    .replace("___", "___3_")
+                    .replace("/", "___"),
+                path));
+    return modules.stream()
+        .map(BuildTraces::mypyc)
+        .max(Comparator.comparingInt(List::size))
+        .orElse(List.of())
+        .stream()
+        .flatMap(name -> Stream.ofNullable(byName.get(name)))
+        .toList();
   }
 
   /// The tools of a recipe with the publisher's Cython, if the recipe has another one.

@@ -298,6 +298,7 @@ public record Reproducer(
               task.files().alsoNative(),
               likeliest,
               hints.switches(),
+              new Lazy<>(() -> PublisherCompiler.of(wheel).mypyc(wheel.facts().files().keySet())),
               pythons.any().root().flatMap(root -> root.program("auditwheel")).isPresent(),
               canonicalTime,
               hostedWheels::setuptools);

@@ -5,8 +5,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import org.asaman.formats.wheel.WheelName;
 import org.asaman.proof.compare.CodeReport;
+import org.asaman.proof.machine.Bundle;
 import org.asaman.proof.machine.CodeComparison;
 import org.asaman.proof.machine.CodeProof;
 import org.asaman.proof.model.Finding;
@@ -91,9 +93,26 @@ final class WheelPair {
     return RebuiltCode.unexplained(sides, places.getOrDefault(path, ""));
   }
 
+  /// auditwheel puts all libraries into one folder at the top of the wheel.
+  private Bundle bundle(String module, List<String> libraries) {
+    String place = places.getOrDefault(module, "");
+    if (libraries.isEmpty() || !place.equals(module)) {
+      return Bundle.NONE;
+    }
+    String folder = FilePaths.top(libraries.getFirst());
+    return new Bundle(
+        "$ORIGIN/" + "../".repeat(module.split("/", -1).length - 1) + folder,
+        libraries.stream()
+            .filter(path -> FilePaths.top(path).equals(folder))
+            .map(FilePaths::name)
+            .collect(Collectors.toSet()));
+  }
+
   /// Compares the instructions and data of a file that the rebuild compiled. Other findings stay as
   /// they are.
-  Finding prove(Finding finding) {
+  ///
+  /// @param libraries the bundled libraries that are findings of their own
+  Finding prove(Finding finding, List<String> libraries) {
     String path = finding.member();
     if (!finding.isMachineCode()
         || !published.has(path)
@@ -103,7 +122,7 @@ final class WheelPair {
     }
     byte[] left = published.content(path, RebuiltCode.MOST_BYTES).orElseThrow();
     byte[] right = rebuilt.content(path, RebuiltCode.MOST_BYTES).orElseThrow();
-    CodeComparison comparison = CodeProof.compare(left, right);
+    CodeComparison comparison = CodeProof.compare(left, right, bundle(path, libraries));
     return (comparison.proven()
             ? new Finding(Rule.EQUIVALENT_CODE, path, Optional.empty(), true, true, List.of())
             : finding)

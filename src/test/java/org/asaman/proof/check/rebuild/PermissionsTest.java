@@ -34,6 +34,7 @@ final class PermissionsTest {
             3,
             true,
             List.of(),
+            List.of(),
             Optional.empty(),
             Optional.empty());
     assertThat(of(0644, 0644, 0600).alternatives(any))

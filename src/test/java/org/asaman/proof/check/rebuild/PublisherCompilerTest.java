@@ -9,7 +9,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.asaman.engine.crates.Crate;
 import org.asaman.engine.toolchain.PinnedToolchain;
 import org.asaman.formats.requirements.Version;
 import org.asaman.formats.wheel.WheelName;
@@ -38,11 +40,14 @@ final class PublisherCompilerTest {
             new BuildTraces(
                 Optional.of(gcc),
                 Optional.empty(),
+                Optional.empty(),
                 List.of(options),
                 Optional.of(folder),
                 Optional.empty(),
                 Optional.empty(),
+                List.of(),
                 Optional.empty(),
+                List.of(),
                 List.of(),
                 Set.of())));
   }
@@ -90,6 +95,7 @@ final class PublisherCompilerTest {
                 none,
                 none,
                 none,
+                List.of(),
                 none,
                 List.of(),
                 List.of()))
@@ -127,6 +133,47 @@ final class PublisherCompilerTest {
     Files.writeString(folder.resolve("m.c"), "static int m; int *middle = &m;");
     assertThat(compiled(folder, "static int a; int *first = &a;", "z.c", "m.c").linked())
         .containsExactly(List.of("a", "z", "m"));
+  }
+
+  @Test
+  void takesTheClangThatTheModuleNames(@TempDir Path folder) throws Exception {
+    PublisherCompiler publisher =
+        compiled(folder, "asm(\".ident \\\"clang version 14.2.9 (Any)\\\"\");");
+
+    assertThat(publisher.toolchains(_ -> OFFERED))
+        .singleElement()
+        .asString()
+        .endsWith(",clang=14.2.0");
+  }
+
+  @Test
+  void readsTheVersionsOfCrates(@TempDir Path folder) throws Exception {
+    PublisherCompiler publisher =
+        compiled(
+            folder,
+            Stream.of(
+                    "utf-8-0.7.6",
+                    "toml-0.9.5+spec-1.1.0",
+                    "a-1.0.0-rc.1",
+                    "no-version",
+                    "b c-1.0.0")
+                .map(crate -> "\"/root/.cargo/registry/src/any-1234/" + crate + "/src/lib.rs\"")
+                .collect(Collectors.joining("", "const char paths[] = ", ";")));
+
+    assertThat(publisher.with(PINNED, "3.11").getFirst().crateVersions())
+        .map(crate -> crate.replaceFirst(Crate.FOLDER, "$1 $2"))
+        .containsExactly("a 1.0.0-rc.1", "toml 0.9.5", "utf-8 0.7.6");
+  }
+
+  @Test
+  void readsWhichModulesMypycCompiledInWhichOrder(@TempDir Path folder) throws Exception {
+    PublisherCompiler publisher =
+        compiled(
+            folder,
+            "const char names[] = \"1__mypyc.init_a____z\\0 1__mypyc.init_a\\0 1__mypyc.init_absent\";");
+
+    assertThat(publisher.mypyc(Set.of("a/__init__.py", "a/_z.py", "a/plain.py")))
+        .containsExactly("a/_z.py", "a/__init__.py");
   }
 
   @Test

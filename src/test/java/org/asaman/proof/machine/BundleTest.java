@@ -1,0 +1,112 @@
+package org.asaman.proof.machine;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import org.asaman.engine.process.SearchPath;
+import org.asaman.proof.machine.CodeComparison.Cause;
+import org.asaman.testing.Needed;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/// Patches modules with patchelf, as auditwheel does.
+final class BundleTest {
+  private static final String FOLDER = "$ORIGIN/../demo.libs";
+  private static final String LIBRARY = "libfee-0123abcd.so.1.2";
+  private static final Bundle BUNDLE = new Bundle(FOLDER, Set.of(LIBRARY, "libother-0123abcd.so"));
+  private static final String SOURCE =
+      Samples.SOURCE.replace("/* more */", "int rate(void); amount += rate();");
+
+  @TempDir static Path folder;
+  private static byte[] rebuilt;
+
+  @BeforeAll
+  static void compile() throws Exception {
+    Needed.require(SearchPath.of(System.getenv()).find("patchelf").isPresent(), "patchelf");
+    rebuilt = Samples.rebuilt(folder, SOURCE, library(2));
+  }
+
+  /// Each release of it has its own name and version of symbols.
+  private static String library(int release) throws Exception {
+    Files.writeString(folder.resolve("versions"), "FEE_" + release + " { global: rate; };");
+    String name = "libfee.so." + release;
+    Files.write(
+        folder.resolve(name),
+        Samples.published(
+            folder,
+            "int rate(void) { return 1; }",
+            "-Wl,-soname," + name + ",--version-script=versions"));
+    return "./" + name;
+  }
+
+  private static byte[] repaired(String source, String more) throws Exception {
+    Files.write(
+        folder.resolve("module.so"),
+        Samples.published(folder, source, library(1), "-Wl,-rpath,/usr/local/lib"));
+    for (String patch :
+        List.of(
+            "--replace-needed libfee.so.1 " + LIBRARY,
+            "--remove-rpath",
+            "--force-rpath --set-rpath " + FOLDER,
+            more)) {
+      List<String> command = new ArrayList<>(List.of(("patchelf " + patch).split(" ")));
+      command.add("module.so");
+      assertThat(new ProcessBuilder(command).directory(folder.toFile()).start().waitFor()).isZero();
+    }
+    return Files.readAllBytes(folder.resolve("module.so"));
+  }
+
+  @Test
+  void provesAModuleOnlyBesideItsLibrary() throws Exception {
+    byte[] published = repaired(SOURCE, "");
+
+    var result = CodeProof.compare(published, rebuilt, BUNDLE);
+    assertThat(result.proven()).as("%s", result).isTrue();
+    assertThat(CodeProof.compare(published, rebuilt).proven()).isFalse();
+    assertThat(
+            CodeProof.compare(
+                    published, rebuilt, new Bundle(FOLDER, Set.of("libfee-ffffffff.so.1.2")))
+                .proven())
+        .isFalse();
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "--add-needed libmarker.so",
+    "--add-needed /tmp/libother-0123abcd.so",
+    "--force-rpath --set-rpath /tmp",
+    "--force-rpath --set-rpath /tmp:" + FOLDER,
+    "--force-rpath --set-rpath " + FOLDER + ":",
+    "--force-rpath --set-rpath $ORIGIN/demo.libs",
+    "--remove-rpath",
+    "--set-soname libmarker.so"
+  })
+  void refusesAnotherPatch(String patch) throws Exception {
+    assertThat(CodeProof.compare(repaired(SOURCE, patch), rebuilt, BUNDLE).cause())
+        .isEqualTo(Cause.LINKING);
+  }
+
+  @Test
+  void refusesOtherCode() throws Exception {
+    byte[] published = repaired(SOURCE.replace("+= rate", "-= rate"), "");
+
+    assertThat(CodeProof.compare(published, rebuilt, BUNDLE).cause()).isEqualTo(Cause.FUNCTIONS);
+  }
+
+  @Test
+  void refusesBytesWhereATableWas() throws Exception {
+    String published = new String(repaired(SOURCE, ""), ISO_8859_1);
+    byte[] marked = published.replaceFirst("XXXXXX|ZZZZZZ", "marker").getBytes(ISO_8859_1);
+
+    assertThat(CodeProof.compare(marked, rebuilt, BUNDLE).cause())
+        .isEqualTo(Cause.UNEXPLAINED_BYTES);
+  }
+}
