@@ -48,6 +48,7 @@ def lock(manifest, wanted):
         with open(manifest, "rb") as file:
             own = file.read()
         pin = '\n[target."cfg(any())".dependencies.asaman-%d]\npackage = "%s"\nversion = "=%s"\ndefault-features = false\n'
+        os.chmod(manifest, 0o644)
         with open(manifest, "ab") as file:
             file.writelines((pin % (number, *crate.split())).encode() for number, crate in enumerate(wanted))
         code = cargo("generate-lockfile", "--manifest-path", manifest)

@@ -287,8 +287,33 @@ class CratesTest {
     }
   }
 
+  @Test
+  void aMadeLockHasTheWantedVersionsOfWhatTheSourceNeeds() throws Exception {
+    Map<String, String> files =
+        Map.of(
+            "Cargo.toml",
+            PACKAGE.formatted("tool") + "[dependencies]\nitoa = '1'",
+            "src/lib.rs",
+            "");
+
+    assertThat(vendored(Map.of(), files, List.of("cfg-if-1.0.0", "itoa-1.0.9")).crates())
+        .map(Crate::fileName)
+        .containsExactly("itoa-1.0.9.crate");
+    assertThat(vendored(Map.of(), files, List.of("itoa-0.4.8")).crates())
+        .singleElement()
+        .matches(crate -> crate.version().startsWith("1."));
+    assertThat(vendored(Map.of(), files, List.of("itoa-1.99999.0")).crates()).hasSize(1);
+  }
+
   /// Fetches for a source; `AT` stands for the stranger's host and port.
   private Optional<AsamanException> vendor(Map<String, String> more, Map<String, String> files) {
+    return Optional.ofNullable(
+        catchThrowableOfType(AsamanException.class, () -> vendored(more, files, List.of())));
+  }
+
+  private Vendored vendored(
+      Map<String, String> more, Map<String, String> files, List<String> wanted)
+      throws InterruptedException {
     Map<String, String> environment = new HashMap<>(System.getenv());
     environment.putAll(more);
     TreeMap<String, SourceTree.Entry> entries = new TreeMap<>();
@@ -318,19 +343,15 @@ class CratesTest {
             () -> Optional.of(Path.of("/etc/ssl/certs/ca-certificates.crt")),
             Optional.empty(),
             Optional::empty);
-    return Optional.ofNullable(
-        catchThrowableOfType(
-            AsamanException.class,
-            () ->
-                crates.vendor(
-                    new Crates.Order(
-                        "tool 1.0",
-                        "tool-1.0.tar.gz",
-                        Sources.store(tree, store),
-                        CargoFiles.of(tree),
-                        new TreeMap<>(),
-                        List.of(),
-                        List.of()))));
+    return crates.vendor(
+        new Crates.Order(
+            "tool 1.0",
+            "tool-1.0.tar.gz",
+            Sources.store(tree, store),
+            CargoFiles.of(tree),
+            new TreeMap<>(),
+            wanted,
+            List.of()));
   }
 
   private byte[] crate() throws IOException {

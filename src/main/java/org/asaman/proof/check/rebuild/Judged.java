@@ -30,6 +30,22 @@ record Judged(
           .thenComparingInt(judged -> judged.members().size())
           .thenComparingInt(Judged::lines);
 
+  Result result() {
+    return result(grade, members);
+  }
+
+  static Result result(Grade grade, List<Finding> findings) {
+    return switch (grade) {
+      case IDENTICAL, IDENTICAL_WITH_CLOCK -> Result.MATCH;
+      case UNBUILDABLE -> Result.UNKNOWN;
+      default ->
+          findings.stream()
+              .map(finding -> finding.concern().result())
+              .max(Comparator.naturalOrder())
+              .orElse(grade == Grade.EQUIVALENT ? Result.REPACKED : Result.DIFFERS);
+    };
+  }
+
   /// How many lines differ, for what is alike in all else.
   private int lines() {
     return members.stream()

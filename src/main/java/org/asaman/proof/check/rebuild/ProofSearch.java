@@ -36,8 +36,8 @@ record ProofSearch(Judge judge, RecipeBuilds builds, Rebuilder rebuilder, Listen
   /// @param remark says how far the proof came
   record Outcome(Recipe recipe, Judged judged, String remark) {}
 
-  /// Gives the proven rebuild. Without a proof it gives `ordinary`, with what the nearest try
-  /// found.
+  /// Gives the proven rebuild. Without a proof it gives the nearest try if only that one passes, or
+  /// else `ordinary` with what that try found.
   Outcome search(Recipe recipe, Judged ordinary) throws InterruptedException {
     PublisherCompiler publisher = PublisherCompiler.of(judge.hosted());
     if (!CondaForge.isSupported() || publisher.modules().isEmpty()) {
@@ -131,9 +131,12 @@ record ProofSearch(Judge judge, RecipeBuilds builds, Rebuilder rebuilder, Listen
       Recipe recipe, Judged ordinary, Outcome nearest, boolean temporary) {
     List<Finding> found = nearest.judged().members();
     if (Finding.isOwnCodeProven(found)
-        || found.stream()
-            .allMatch(one -> one.concern().result().compareTo(Result.EQUIVALENT) <= 0)) {
+        || nearest.judged().result().compareTo(Result.EQUIVALENT) <= 0) {
       return nearest;
+    }
+    // Imports and strings of another compiler can make the ordinary rebuild differ.
+    if (nearest.judged().result().compareTo(ordinary.result()) < 0) {
+      return unproven(nearest.recipe(), nearest.judged(), nearest.remark(), temporary);
     }
     Map<String, Finding> compared =
         found.stream()

@@ -6,7 +6,6 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.Deque;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -380,7 +379,7 @@ public record Reproducer(
                   task.judge().judge(earlier.judged().made()),
                   earlier.leftOut()))
           .filter(one ->
-              switch (result(one.judged().grade(), one.judged().members())) {
+              switch (one.judged().result()) {
                 case MATCH -> true;
                 case COMPILED -> one.recipe().root().isEmpty();
                 default -> false;
@@ -604,7 +603,7 @@ public record Reproducer(
               artifact,
               RebuildOutcome.of(
                   original.release(),
-                  result(grade, members),
+                  Judged.result(grade, members),
                   grade == Grade.IDENTICAL_WITH_CLOCK,
                   causes,
                   remarks,
@@ -627,17 +626,5 @@ public record Reproducer(
                   tries,
                   Duration.ofNanos(System.nanoTime() - began)));
     }
-  }
-
-  private static Result result(Grade grade, List<Finding> findings) {
-    return switch (grade) {
-      case IDENTICAL, IDENTICAL_WITH_CLOCK -> Result.MATCH;
-      case UNBUILDABLE -> Result.UNKNOWN;
-      default ->
-          findings.stream()
-              .map(finding -> finding.concern().result())
-              .max(Comparator.naturalOrder())
-              .orElse(grade == Grade.EQUIVALENT ? Result.REPACKED : Result.DIFFERS);
-    };
   }
 }

@@ -101,7 +101,7 @@ final class WheelPair {
     }
     String folder = FilePaths.top(libraries.getFirst());
     return new Bundle(
-        "$ORIGIN/" + "../".repeat(module.split("/", -1).length - 1) + folder,
+        "$ORIGIN/" + "../".repeat(module.split("/", -1).length - 1) + folder.replace("/", ""),
         libraries.stream()
             .filter(path -> FilePaths.top(path).equals(folder))
             .map(FilePaths::name)
