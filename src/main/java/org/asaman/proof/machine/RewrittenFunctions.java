@@ -1,17 +1,13 @@
 package org.asaman.proof.machine;
 
 import com.github.icedland.iced.x86.Instruction;
-import com.github.icedland.iced.x86.Mnemonic;
-import com.github.icedland.iced.x86.dec.Decoder;
-import com.github.icedland.iced.x86.dec.DecoderOptions;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.NavigableMap;
 import java.util.Objects;
-import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
@@ -111,13 +107,8 @@ final class RewrittenFunctions {
       Frame other = theirFrames.get(block.start() + pair.shifts.getOrDefault(block, -block.end()));
       if (own == null
           || other == null
-          || own.size() != block.size()
-          || own.size() > MOST_BYTES
-          || other.size() > 2 * own.size() + SLACK
-          || other.rules().length() > 2 * own.rules().length() + SLACK
-          || !other.common().rules().equals(own.common().rules())
           || !function.equals(parts.get(block))
-          || !pair.published.image().has(other.start(), other.size(), Image.EXECUTE)) {
+          || !fit(block, own, other)) {
         throw new NotSame("its extent is not known");
       }
       ours.put(own, block.name());
@@ -130,41 +121,57 @@ final class RewrittenFunctions {
         references.putIfAbsent(target, reference);
       }
     }
-    if (!tables.isEmpty()
-        && pair.functions.stream()
-            .filter(code -> !sizes.containsKey(code.block()))
-            .anyMatch(code ->
-                !Collections.disjoint(pair.tables(code.block()).keySet(), tables.keySet()))) {
-      throw new NotSame("another function uses its table");
-    }
-    tables.forEach((start, entries) -> requireEnd(start + 4L * entries.size()));
+    requireOwn(tables, sizes.keySet());
     Map<Long, Function.Target> found = new HashMap<>();
     Block entry = function.getFirst().block();
     SameFunction.prove(
-        new Side(
+        new DecodedFunction(
             pair.rebuilt.image(),
             ours,
             tables,
             reference -> allowed(targets.get((long) reference.field()), entry)),
-        new Side(
+        new DecodedFunction(
             pair.published.image(),
             theirs,
             publishedTables(tables),
             reference ->
                 allowed(
                     found.computeIfAbsent(
-                        reference.target(),
-                        address ->
-                            references.entrySet().stream()
-                                .filter(one ->
-                                    pair.same(
-                                        one.getValue().field(), one.getValue().target(), address))
-                                .map(Map.Entry::getKey)
-                                .findFirst()
-                                .orElse(null)),
+                        reference.target(), address -> counterpart(references, address)),
                     entry)),
         registers.of(entry));
     pair.rewritten(entry, sizes, tables);
+  }
+
+  private boolean fit(Block part, Frame own, Frame other) {
+    return own.size() == part.size()
+        && own.size() <= MOST_BYTES
+        && other.size() <= 2 * own.size() + SLACK
+        && other.rules().length() <= 2 * own.rules().length() + SLACK
+        && other.common().rules().equals(own.common().rules())
+        && pair.published.image().has(other.start(), other.size(), Image.EXECUTE);
+  }
+
+  /// What the rebuilt function refers to that means the same as a published address.
+  private Function.@Nullable Target counterpart(
+      Map<Function.Target, Reference> references, long address) {
+    return references.entrySet().stream()
+        .filter(one -> pair.same(one.getValue().field(), one.getValue().target(), address))
+        .map(Map.Entry::getKey)
+        .findFirst()
+        .orElse(null);
+  }
+
+  private void requireOwn(SortedMap<Long, List<Long>> tables, Set<Block> function) {
+    if (!tables.isEmpty()
+        && pair.functions.stream()
+            .map(Code::block)
+            .filter(block -> !function.contains(block))
+            .anyMatch(
+                block -> !Collections.disjoint(pair.tables(block).keySet(), tables.keySet()))) {
+      throw new NotSame("another function uses its table");
+    }
+    tables.forEach((start, entries) -> requireEnd(start + 4L * entries.size()));
   }
 
   /// A table was taken to end where code refers to. If more distances follow, they must be another
@@ -218,68 +225,5 @@ final class RewrittenFunctions {
               .toList());
     });
     return published;
-  }
-
-  private static final class Side implements Function {
-    private final Map<Long, Instruction> instructions = new HashMap<>();
-    private final Map<Long, Reference> references = new HashMap<>();
-    private final NavigableMap<Long, FrameRules> rules = new TreeMap<>();
-    private final long entry;
-    private final Map<Long, List<Long>> tables;
-    private final java.util.function.Function<Reference, Target> meaning;
-
-    Side(
-        Image image,
-        Map<Frame, String> frames,
-        Map<Long, List<Long>> tables,
-        java.util.function.Function<Reference, Target> meaning) {
-      this.entry = frames.keySet().iterator().next().start();
-      this.tables = tables;
-      this.meaning = meaning;
-      frames.forEach((frame, name) -> {
-        rules.put(frame.start(), new FrameRules(image, frame, name));
-        Decoder decoder = Code.decoder(image, frame.start(), frame.size());
-        Decoder amd = Code.decoder(image, frame.start(), frame.size(), DecoderOptions.AMD);
-        while (decoder.getIP() < frame.start() + frame.size()) {
-          Instruction instruction = decoder.decode();
-          // AMD's processors read some prefixes otherwise than Intel's.
-          if (instruction.isInvalid()
-              || !instruction.equalsAllBits(amd.decode())
-              || (instruction.getMnemonic() == Mnemonic.NOP
-                  && Padding.noOperation(image, instruction.getIP(), instruction.getNextIP())
-                      == 0)) {
-            throw new NotSame("an unknown instruction");
-          }
-          instructions.put(instruction.getIP(), instruction);
-          Optional.ofNullable(Code.reference(decoder, instruction))
-              .ifPresent(reference -> references.put(instruction.getIP(), reference));
-        }
-      });
-    }
-
-    @Override
-    public long entry() {
-      return entry;
-    }
-
-    @Override
-    public Map<Long, Instruction> instructions() {
-      return instructions;
-    }
-
-    @Override
-    public Target target(long instruction) {
-      return meaning.apply(Objects.requireNonNull(references.get(instruction)));
-    }
-
-    @Override
-    public Map<Long, List<Long>> tables() {
-      return tables;
-    }
-
-    @Override
-    public Unwinding unwinding(long address, boolean isCall) {
-      return Objects.requireNonNull(rules.floorEntry(address)).getValue().at(address, isCall);
-    }
   }
 }

@@ -59,12 +59,41 @@ final class RewrittenFunctionsTest {
           an unwind rule            | (?s)(choose:.*?.cfi_def_cfa_offset )   | $1 1
           a branch that AMD misreads | (?s)(choose:.*?)ja\\t(.L\\d+)          | $1.byte 0x66,0x0f,0x87; .long $2-.-4
           code that nothing reaches | (?s)(choose:.*?ret\\n)                 | $1 syscall;
+          a trap                    | (?s)(choose:.*?)ret\\n                 | $1int3; ret;
+          too much that does nothing | (?s)(choose:.*?)ret\\n                | $1.fill 2000,1,0x90; ret;
           a pointer into it         | .quad\\ttwice                          | .quad choose+5
           """)
   void refusesAMarkerBesideIt(String what, String pattern, String replacement) throws Exception {
     byte[] published =
         Samples.published(folder, edit(rewritten(assembly, "choose"), pattern, replacement));
     assertThat(CodeProof.compare(published, rebuilt).proven()).as(what).isFalse();
+  }
+
+  @Test
+  void refusesATableOfHandlersThatNoLongerFitsTheCode() throws Exception {
+    String unmoved =
+        rewritten(assembly, "pay")
+            .replaceAll("(\\.uleb128 \\.L(EHB)?\\d+-\\.LFB\\d+)\n", "$1-24\n");
+
+    assertThat(CodeProof.compare(Samples.published(folder, unmoved), rebuilt).cause())
+        .isEqualTo(CodeComparison.Cause.FUNCTIONS);
+  }
+
+  @Test
+  void refusesATableOfJumpsWhoseEndIsNotKnown() throws Exception {
+    String table = assembly.replaceFirst("(?s).*?\\.long\t\\.L\\d+-(\\.L\\d+).*", "$1");
+    String source =
+        edit(
+            assembly,
+            "(?s)(\nbegin:.*?\\.cfi_startproc\n)",
+            "$1\tlea " + table + "+8(%rip), %rdx\n");
+
+    assertThat(
+            CodeProof.compare(
+                    Samples.published(folder, rewritten(source, "choose")),
+                    Samples.rebuilt(folder, source))
+                .cause())
+        .isEqualTo(CodeComparison.Cause.FUNCTIONS);
   }
 
   /// GCC keeps a value in a register that it knows its callee to leave alone.
