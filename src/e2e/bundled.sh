@@ -48,7 +48,7 @@ END
 cat > asaman_packer-1.0/pack.c << 'END'
 #include <Python.h>
 const char *BZ2_bzlibVersion(void);
-static PyObject *version(PyObject *self, PyObject *none) { return PyUnicode_FromFormat("granted %s", BZ2_bzlibVersion()); }
+static PyObject *version(PyObject *self, PyObject *none) { return PyUnicode_FromFormat("=%s", BZ2_bzlibVersion()); }
 static PyMethodDef methods[] = {{"version", version, METH_NOARGS}, {0}};
 static PyModuleDef module = {PyModuleDef_HEAD_INIT, "_pack", 0, 0, methods};
 PyMODINIT_FUNC PyInit__pack(void) { return PyModuleDef_Init(&module); }
@@ -59,7 +59,7 @@ step 'Clang builds a wheel, and auditwheel repairs it' \
 
 publish libbz2 bzip2 bzip2
 check 'it differs' verify 1 --machine-code
-check 'only by its library' grep 'its own code is proven, but not the library' output
+check 'only by its library' grep 'its own machine code is proven, but not the library' output
 digest=$(python3 -c 'import hashlib, sys, zipfile as z; w = z.ZipFile(sys.argv[1])
 print(*(hashlib.sha256(w.read(name)).hexdigest() for name in w.namelist() if "libbz2" in name))' wheels/*.whl)
 check 'which is named with its digest' grep "libbz2.*sha256:$digest" output
@@ -68,9 +68,14 @@ check 'that is the only decision' test "$(grep -c sha256 asaman-accepted.toml) $
 check 'then it passes' verify 0 --machine-code --require equivalent
 check 'but is not called equivalent' python3 -c 'import json; assert json.load(open("report.json"))["wheels"][0]["result"] == "differs"'
 
-publish _pack.c granted refused
-check 'a changed module fails beside the accepted library' verify 1 --machine-code
+publish _pack.c '=%s' '=%d'
+check 'a changed module fails beside the accepted library' verify 1 --machine-code --require equivalent
+check 'without the requirement it passes' verify 0 --machine-code
+check 'and is counted as not proven' grep 'machine code of 1 wheel is not proven' output
 publish libbz2 bzip2 marks
-check 'so does a changed library' verify 1 --machine-code
+check 'a changed library fails' verify 1 --machine-code
 
-check 'a release that only its publisher compiles with mypyc passes' asaman verify tomli==2.2.1 --wheels native
+# Its source asks for no machine code, and mypyc orders a set by chance.
+asaman verify tomli==2.2.1 --wheels native --machine-code -v > output 2>&1 || :
+check 'mypyc compiles the modules that a published library names' grep '321 of 321 functions are equal' output
+check 'such a wheel differs unless it is proven' grep '^differs  *tomli' output

@@ -19,6 +19,7 @@ import org.asaman.formats.problem.Wording;
 import org.asaman.proof.evidence.Witnesses;
 import org.asaman.proof.model.Artifact;
 import org.asaman.proof.model.Cause;
+import org.asaman.proof.model.Concern;
 import org.asaman.proof.model.ContentOutcome;
 import org.asaman.proof.model.Publication;
 import org.asaman.proof.model.Publisher;
@@ -67,8 +68,12 @@ record VerifySummary(Verification verification, Consumer<String> out) {
             .map(Verification.Entry::wheel)
             .filter(wheel -> wheel.result() == Result.COMPILED));
     notProven().stream()
-        .map(
-            wheel -> "  " + wheel.artifact().subject() + ": " + wheel.summary() + "; -v shows more")
+        .map(wheel ->
+            "  "
+                + wheel.artifact().subject()
+                + ": "
+                + wheel.rebuild().remarks().stream().findFirst().orElse(wheel.summary())
+                + "; -v shows more")
         .distinct()
         .forEach(out);
     wheels.stream()
@@ -119,7 +124,8 @@ record VerifySummary(Verification verification, Consumer<String> out) {
         .map(Verification.Entry::wheel)
         .filter(wheel ->
             wheel.result() == Result.COMPILED
-                && wheel.rebuild().causes().contains(Cause.NOT_PROVEN))
+                || wheel.findings().stream().anyMatch(one -> one.concern() == Concern.COMPILED))
+        .filter(wheel -> wheel.rebuild().causes().contains(Cause.NOT_PROVEN))
         .toList();
   }
 

@@ -273,7 +273,7 @@ record HostBox(String place, Path folder, Semaphore turn, FileChannel lock)
           try (waiting) {
             close();
           } catch (IOException _) {
-            // The next build in this folder deletes it, or says why it cannot.
+            // What resists stays, as after a killed run.
           } finally {
             closed.complete(null);
           }

@@ -79,7 +79,9 @@ public record BuildTraces(
     NOT_INLINED(".strtab", "\0Py_TYPE\0"),
 
     /// The first constant of GCC's function that counts bits, in its form without vector registers.
-    PLAIN_BIT_COUNT(".text", "H\272UUUUUUUU");
+    PLAIN_BIT_COUNT(".text", "H\272UUUUUUUU"),
+    /// The last instructions of the start-up code of a distribution's GCC.
+    LONG_START_UP(".text", "\363\017\036\372\351\167\377\377\377");
 
     private final String table;
     private final String symbol;

@@ -335,7 +335,11 @@ public final class MachineCode {
       long tag = wide ? entries.getLong() : entries.getInt();
       long value = wide ? entries.getLong() : entries.getInt();
       if (tag == NEEDED) {
-        String library = GRAFTED.matcher(name((int) value)).replaceFirst("$1");
+        String library =
+            GRAFTED
+                .matcher(name((int) value))
+                .replaceFirst("$1")
+                .replaceFirst("(\\.so\\.\\d+)[.0-9]+$", "$1");
         if (!SYSTEM_LIBRARY.matcher(library).matches()) {
           needed.add(library);
         }

@@ -1,9 +1,7 @@
 package org.asaman.proof.machine;
 
-import java.util.List;
 import java.util.Set;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 
 /// The libraries that auditwheel added to a wheel, as one module reaches them. They are not proven:
 /// the caller must report each.
@@ -18,24 +16,10 @@ public record Bundle(String folder, Set<String> names) {
 
   private static final Pattern END = Pattern.compile("(-[0-9a-f]{8})?\\..*");
 
-  /// Only what a module asks for.
-  Bundle neededBy(List<String> needed) {
-    return new Bundle(folder, needed.stream().filter(names::contains).collect(Collectors.toSet()));
-  }
-
-  boolean isEmpty() {
-    return names.isEmpty();
-  }
-
-  /// Whether a name means one of these libraries. The rebuild links to this machine's copy, which
-  /// can have another version.
-  boolean has(String name, Side side) {
-    return side == Side.PUBLISHED
-        ? names.contains(name)
-        : names.stream().map(Bundle::stem).anyMatch(stem(name)::equals);
-  }
-
-  private static String stem(String name) {
-    return END.matcher(name).replaceFirst("");
+  /// Whether the published file's name means the library that the rebuilt file needs. The rebuild
+  /// links to this machine's copy, which can have another version.
+  boolean isRenamed(String ours, String theirs) {
+    return names.contains(theirs)
+        && END.matcher(ours).replaceFirst("").equals(END.matcher(theirs).replaceFirst(""));
   }
 }

@@ -6,6 +6,7 @@ import static org.asaman.proof.machine.NoProof.require;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import org.asaman.proof.machine.Code.Reference;
@@ -22,6 +23,10 @@ public final class CodeProof {
   private static final int MAX_NAMES = 10_000;
 
   private final Correspondence pair;
+
+  /// Present if the published file loads a library of its wheel.
+  private final Optional<Bundle> bundle;
+
   private final Image published;
   private final Image rebuilt;
   private final Set<Block> differentData = new HashSet<>();
@@ -29,8 +34,9 @@ public final class CodeProof {
   private @Nullable NoProof failure;
   private int equal;
 
-  private CodeProof(Correspondence pair) {
+  private CodeProof(Correspondence pair, Optional<Bundle> bundle) {
     this.pair = pair;
+    this.bundle = bundle;
     published = pair.published.image();
     rebuilt = pair.rebuilt.image();
   }
@@ -43,9 +49,14 @@ public final class CodeProof {
   /// The same for a published file that may load libraries of its wheel.
   public static CodeComparison compare(byte[] published, byte[] rebuilt, Bundle bundle) {
     try {
-      Library theirs = Library.read(published, Side.PUBLISHED, bundle);
-      Library ours = Library.read(rebuilt, Side.REBUILT, theirs.bundle());
-      return new CodeProof(NoProof.reading(Side.REBUILT, () -> new Correspondence(theirs, ours)))
+      Library theirs = Library.read(published, Side.PUBLISHED);
+      Library ours = Library.read(rebuilt, Side.REBUILT);
+      return new CodeProof(
+              NoProof.reading(Side.REBUILT, () -> new Correspondence(theirs, ours)),
+              theirs.dynamic().needed.stream()
+                  .filter(bundle.names()::contains)
+                  .findAny()
+                  .map(_ -> bundle))
           .run();
     } catch (NoProof e) {
       return new CodeComparison(e.reason, e.where, e.side, 0, 0, 0, List.of(), List.of());
@@ -73,7 +84,7 @@ public final class CodeProof {
     }
     functions.forEach(code -> step(() -> checkFunction(code, placement)));
     step(() -> LayoutCheck.check(pair));
-    step(() -> LinkCheck.dynamic(pair));
+    step(() -> LinkCheck.dynamic(pair, bundle));
     step(() -> LinkCheck.symbols(pair));
     step(() -> LinkCheck.frames(pair));
     step(() -> HeaderCheck.check(pair));
@@ -95,7 +106,7 @@ public final class CodeProof {
 
   /// Where the segments of patchelf can begin: behind all code and data.
   private OptionalLong patchedFrom() {
-    return pair.published.bundle().isEmpty()
+    return bundle.isEmpty()
         ? OptionalLong.empty()
         : pair.shifts.entrySet().stream()
             .mapToLong(block -> block.getKey().end() + block.getValue())

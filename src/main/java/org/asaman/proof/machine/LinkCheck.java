@@ -9,8 +9,10 @@ import static org.asaman.proof.machine.NoProof.require;
 import java.util.List;
 import java.util.NavigableMap;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.asaman.proof.machine.Structure.Block;
 import org.asaman.proof.machine.Symbols.Symbol;
@@ -34,24 +36,10 @@ final class LinkCheck {
 
   private LinkCheck() {}
 
-  static void dynamic(Correspondence pair) {
+  static void dynamic(Correspondence pair, Optional<Bundle> bundle) {
     Dynamic theirs = pair.published.dynamic();
     Dynamic ours = pair.rebuilt.dynamic();
-    Bundle bundle = pair.published.bundle();
-    // On a search path, any file can have the name of a part of glibc. In the bundle, that is a
-    // finding.
-    boolean searches =
-        Stream.of(Dynamic.Tag.RPATH, Dynamic.Tag.RUNPATH)
-            .flatMap(tag -> folders(theirs, tag).stream())
-            .anyMatch(folder -> bundle.isEmpty() || !folder.equals(bundle.folder()));
-    require(
-        libraries(pair.published, Side.PUBLISHED).equals(libraries(pair.rebuilt, Side.REBUILT))
-            && (!searches
-                || theirs.needed.stream()
-                    .allMatch(
-                        name -> ours.needed.contains(name) || bundle.has(name, Side.PUBLISHED))),
-        LINKING,
-        "needed libraries: " + String.join(", ", theirs.needed));
+    libraries(theirs, ours, bundle.orElse(Bundle.NONE));
     for (var tag :
         List.of(
             Dynamic.Tag.INIT, Dynamic.Tag.FINI, Dynamic.Tag.INIT_ARRAY, Dynamic.Tag.FINI_ARRAY)) {
@@ -94,14 +82,35 @@ final class LinkCheck {
     theirs.checkTextUsed(bundle.isEmpty() ? 0 : MOST_OLD_TEXT);
   }
 
-  private static void searchPaths(Dynamic theirs, Dynamic ours, Bundle bundle) {
+  private static void libraries(Dynamic theirs, Dynamic ours, Bundle bundle) {
+    List<String> own = libraries(ours);
+    List<String> other = libraries(theirs);
+    // On a search path, any file can have the name of a part of glibc. In the bundle, such a file
+    // is a finding.
+    boolean searches =
+        Stream.of(Dynamic.Tag.RPATH, Dynamic.Tag.RUNPATH)
+            .flatMap(tag -> folders(theirs, tag).stream())
+            .anyMatch(folder -> folder.isEmpty() || !folder.equals(bundle.folder()));
+    require(
+        own.size() == other.size()
+            && IntStream.range(0, own.size())
+                .allMatch(i ->
+                    own.get(i).equals(other.get(i)) || bundle.isRenamed(own.get(i), other.get(i)))
+            && (!searches
+                || theirs.needed.stream().filter(GLIBC::contains).allMatch(ours.needed::contains)),
+        LINKING,
+        "needed libraries: " + String.join(", ", theirs.needed));
+  }
+
+  private static void searchPaths(Dynamic theirs, Dynamic ours, Optional<Bundle> bundle) {
     List<Dynamic.Tag> tags = List.of(Dynamic.Tag.RPATH, Dynamic.Tag.RUNPATH);
-    if (!bundle.isEmpty()) {
+    if (bundle.isPresent()) {
       Stream<String> kept = tags.stream().flatMap(tag -> relative(folders(ours, tag)).stream());
       require(
           !theirs.has(Dynamic.Tag.RUNPATH)
               && folders(theirs, Dynamic.Tag.RPATH)
-                  .equals(Stream.concat(kept, Stream.of(bundle.folder())).distinct().toList()),
+                  .equals(
+                      Stream.concat(kept, Stream.of(bundle.get().folder())).distinct().toList()),
           LINKING,
           "DT_RPATH");
       return;
@@ -126,10 +135,8 @@ final class LinkCheck {
     return dynamic.get(Dynamic.Tag.FLAGS) | (dynamic.has(Dynamic.Tag.BIND_NOW) ? DF_BIND_NOW : 0);
   }
 
-  private static List<String> libraries(Library file, Side side) {
-    return file.dynamic().needed.stream()
-        .filter(name -> !GLIBC.contains(name) && !file.bundle().has(name, side))
-        .toList();
+  private static List<String> libraries(Dynamic dynamic) {
+    return dynamic.needed.stream().filter(name -> !GLIBC.contains(name)).toList();
   }
 
   static void symbols(Correspondence pair) {

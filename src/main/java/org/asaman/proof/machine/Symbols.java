@@ -10,7 +10,6 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.function.Predicate;
 
 /// The imports and exports, with their versions.
 final class Symbols {
@@ -35,9 +34,7 @@ final class Symbols {
 
   private Symbols() {}
 
-  /// @param isBundled whether a library is one that is not proven, so that its versions mean
-  ///   nothing
-  static List<Symbol> read(Image image, Dynamic dynamic, Predicate<String> isBundled) {
+  static List<Symbol> read(Image image, Dynamic dynamic) {
     var hashes = new HashTables(image, dynamic);
     long count = hashes.symbolCount();
     long table = dynamic.get(Dynamic.Tag.SYMTAB);
@@ -47,7 +44,7 @@ final class Symbols {
     if (versioned) {
       image.explain(dynamic.get(Dynamic.Tag.VERSYM), 2 * count);
     }
-    Map<Long, String> versions = versioned ? versions(image, dynamic, isBundled) : Map.of();
+    Map<Long, String> versions = versioned ? versions(image, dynamic) : Map.of();
     Set<Long> unused = new HashSet<>(versions.keySet());
     List<Symbol> symbols = new ArrayList<>();
     for (long i = 0; i < count; i++) {
@@ -78,20 +75,20 @@ final class Symbols {
     return symbols;
   }
 
-  private static Map<Long, String> versions(
-      Image image, Dynamic dynamic, Predicate<String> isBundled) {
+  private static Map<Long, String> versions(Image image, Dynamic dynamic) {
     Map<Long, String> versions = new HashMap<>();
     for (long library :
         chain(image, dynamic.get(Dynamic.Tag.VERNEED), dynamic.get(Dynamic.Tag.VERNEEDNUM))) {
-      String file = dynamic.text(image.read(library + 4, 4));
       require(
-          image.read(library, 2) == 1 && dynamic.needed.contains(file), MALFORMED, "DT_VERNEED");
+          image.read(library, 2) == 1
+              && dynamic.needed.contains(dynamic.text(image.read(library + 4, 4))),
+          MALFORMED,
+          "DT_VERNEED");
       for (long at :
           chain(image, library + image.read(library + 8, 4), image.read(library + 2, 2))) {
         String name = dynamic.text(image.read(at + 8, 4));
         long index = image.read(at + 6, 2);
         long flags = image.read(at + 4, 2);
-        String version = flags == 0 ? name : name + " (weak)";
         require(
             !name.isEmpty()
                 && name.length() < 100
@@ -100,7 +97,7 @@ final class Symbols {
                 && image.read(at, 4) == HashTables.classicHash(name)
                 && index > 1
                 && index < 0x8000
-                && versions.put(index, isBundled.test(file) ? "" : version) == null,
+                && versions.put(index, flags == 0 ? name : name + " (weak)") == null,
             MALFORMED,
             "DT_VERNEED");
       }

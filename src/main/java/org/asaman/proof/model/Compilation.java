@@ -48,7 +48,9 @@ public record Compilation(
     SYSTEM_LIBRARIES,
 
     /// GCC's helper that counts bits has the form that distributions give it.
-    PLAIN_HELPERS;
+    PLAIN_HELPERS,
+    /// Padding makes the start-up code end where that of a distribution's GCC does.
+    PADDED_START_UP;
 
     @Override
     public String toString() {
@@ -120,6 +122,9 @@ public record Compilation(
     }
     if (adjustments.contains(Adjustment.PLAIN_HELPERS)) {
       facts.put("helpers", "plain");
+    }
+    if (adjustments.contains(Adjustment.PADDED_START_UP)) {
+      facts.put("padding", "start-up");
     }
     if (!linked.isEmpty()) {
       facts.put(

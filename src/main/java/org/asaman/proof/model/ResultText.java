@@ -66,7 +66,7 @@ public final class ResultText {
     long differing =
         findings.stream().filter(finding -> finding.concern().result() == Result.DIFFERS).count();
     if (Finding.isOwnCodeProven(findings) && differing > 0) {
-      return "its own code is proven, but not the "
+      return "its own machine code is proven, but not the "
           + (differing == 1 ? "library" : differing + " libraries")
           + " that its publisher added";
     }

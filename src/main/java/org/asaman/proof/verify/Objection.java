@@ -123,11 +123,17 @@ public record Objection(
         finding
             .identity()
             .<Accepted.Subject>map(file ->
-                finding.rule() == Rule.BUNDLED_LIBRARY
+                finding.rule() == Rule.BUNDLED_LIBRARY && isInOwnFolder(file.path(), filename)
                     ? new Accepted.Cause(BUNDLED, "", file.sha256())
                     : new Accepted.File(file.path(), file.sha256(), file.source()))
             .orElse(new Accepted.Cause(finding.rule().toString(), finding.member(), archive));
     return new Objection(check, subject, filename, Optional.of(finding));
+  }
+
+  /// Elsewhere, a copy of an accepted library could replace that of another package.
+  private static boolean isInOwnFolder(String library, String wheel) {
+    return ProjectName.normalise(library.replaceFirst("\\.libs/.*", ""))
+        .equals(ProjectName.normalise(wheel.replaceFirst("-.*", "")));
   }
 
   private static Objection cause(

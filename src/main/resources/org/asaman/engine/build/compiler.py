@@ -26,8 +26,8 @@ for word; do
     *) set -- "$@" "$word" ;;
   esac
 done
-[ "$*" = -v ] || set -- "$@" {after}
-exec {before} "$@"
+[ "$*" = -v ] || set -- {first} "$@" {last}
+exec {program} "$@"
 """
 
 # Puts the object files into the order of the module that has most of them. All other words keep their places.
@@ -75,12 +75,14 @@ def imitate(work: Path, options: "list[str]", link_options: "list[str]", facts: 
     system = [*own_library_folders(), *SYSTEM_FOLDERS] if "libraries" in facts else []
     helpers = plain_helpers(work / "tmp" / "helpers") if "helpers" in facts else []
     in_order = link_in_order(wrappers / "in-order", facts["linked"]) if "linked" in facts else []
+    padding = start_up_padding(work / "tmp" / "padding.o") if "padding" in facts else []
     for name in ("cc", "gcc", "c++", "g++"):
-        wrap(wrappers / name, [*in_order, shutil.which(name) or "false"], ["-Wl,--emit-relocs", *start_up, *helpers, *system])
+        program = [*in_order, shutil.which(name) or "false"]
+        wrap(wrappers / name, program=program, first=padding, last=["-Wl,--emit-relocs", *start_up, *helpers, *system])
     os.environ["PATH"] = f"{wrappers}:{os.environ['PATH']}"
     # RUSTFLAGS would replace the project's own flags, and a changed profile would change the names of symbols.
     remap = [f"--remap-path-prefix={work / 'crates'}={facts['crates']}"] if "crates" in facts else []
-    wrap(wrappers / "rust", [], ["-Cstrip=none", *remap])
+    wrap(wrappers / "rust", program=[], first=[], last=["-Cstrip=none", *remap])
     os.environ["RUSTC_WRAPPER"] = str(wrappers / "rust")
 
 
@@ -99,6 +101,13 @@ def red_hat_start_up(folder: Path) -> "list[str]":
     return [f"-B{folder}/"]
 
 
+def start_up_padding(file: Path) -> "list[str]":
+    """The start-up code of a distribution's GCC ends 9 bytes after a multiple of 16. Unaligned functions follow it directly."""
+    source = b'__asm__(".section .text.padding, \\"axR\\"; .p2align 4; .fill 9, 1, 0x90; .text");'
+    subprocess.run(["gcc", "-c", "-fcf-protection", "-x", "c", "-", "-o", str(file)], input=source, check=True)
+    return [f"-Wl,{file}"]
+
+
 def plain_helpers(folder: Path) -> "list[str]":
     """The linker takes a member of this archive only where it would take libgcc's."""
     folder.mkdir()
@@ -113,9 +122,8 @@ def link_in_order(script: Path, modules: str) -> "list[str]":
     return [sys.executable, "-IS", str(script)]
 
 
-def wrap(script: Path, before: "list[str]", after: "list[str]") -> None:
-    first, last = (" ".join(map(shlex.quote, words)) for words in (before, after))
-    script.write_text(WRAPPER.format(before=first, after=last))
+def wrap(script: Path, **parts: "list[str]") -> None:
+    script.write_text(WRAPPER.format(**{name: " ".join(map(shlex.quote, words)) for name, words in parts.items()}))
     script.chmod(0o755)
 
 

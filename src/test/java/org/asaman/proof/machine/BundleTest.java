@@ -21,7 +21,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 final class BundleTest {
   private static final String FOLDER = "$ORIGIN/../demo.libs";
   private static final String LIBRARY = "libfee-0123abcd.so.1.2";
-  private static final Bundle BUNDLE = new Bundle(FOLDER, Set.of(LIBRARY, "libother-0123abcd.so"));
+  private static final Bundle BUNDLE =
+      new Bundle(FOLDER, Set.of(LIBRARY, "libother-0123abcd.so", "libc-0123abcd.so.6"));
   private static final String SOURCE =
       Samples.SOURCE.replace("/* more */", "int rate(void); amount += rate();");
 
@@ -31,12 +32,11 @@ final class BundleTest {
   @BeforeAll
   static void compile() throws Exception {
     Needed.require(SearchPath.of(System.getenv()).find("patchelf").isPresent(), "patchelf");
-    rebuilt = Samples.rebuilt(folder, SOURCE, library(2));
+    rebuilt = Samples.rebuilt(folder, SOURCE, library(2, "FEE_1"));
   }
 
-  /// Each release of it has its own name and version of symbols.
-  private static String library(int release) throws Exception {
-    Files.writeString(folder.resolve("versions"), "FEE_" + release + " { global: rate; };");
+  private static String library(int release, String version) throws Exception {
+    Files.writeString(folder.resolve("versions"), version + " { global: rate; };");
     String name = "libfee.so." + release;
     Files.write(
         folder.resolve(name),
@@ -48,9 +48,13 @@ final class BundleTest {
   }
 
   private static byte[] repaired(String source, String more) throws Exception {
+    return repaired(source, "FEE_1", more);
+  }
+
+  private static byte[] repaired(String source, String version, String more) throws Exception {
     Files.write(
         folder.resolve("module.so"),
-        Samples.published(folder, source, library(1), "-Wl,-rpath,/usr/local/lib"));
+        Samples.published(folder, source, library(1, version), "-Wl,-rpath,/usr/local/lib"));
     for (String patch :
         List.of(
             "--replace-needed libfee.so.1 " + LIBRARY,
@@ -81,6 +85,9 @@ final class BundleTest {
   @ParameterizedTest
   @CsvSource({
     "--add-needed libmarker.so",
+    "--add-needed libother-0123abcd.so",
+    "--replace-needed " + LIBRARY + " libother-0123abcd.so",
+    "--replace-needed libc.so.6 libc-0123abcd.so.6",
     "--add-needed /tmp/libother-0123abcd.so",
     "--force-rpath --set-rpath /tmp",
     "--force-rpath --set-rpath /tmp:" + FOLDER,
@@ -92,6 +99,12 @@ final class BundleTest {
   void refusesAnotherPatch(String patch) throws Exception {
     assertThat(CodeProof.compare(repaired(SOURCE, patch), rebuilt, BUNDLE).cause())
         .isEqualTo(Cause.LINKING);
+  }
+
+  @Test
+  void refusesAnotherVersionOfAnImport() throws Exception {
+    assertThat(CodeProof.compare(repaired(SOURCE, "FEE_0", ""), rebuilt, BUNDLE).proven())
+        .isFalse();
   }
 
   @Test

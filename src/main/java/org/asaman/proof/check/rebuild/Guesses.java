@@ -253,7 +253,7 @@ record Guesses(
         switches.forEach(one -> next.add(withSwitches(guess, List.of(one))));
       }
     }
-    if (!judged.madeMachineCode() && wheel.hasMachineCode() && switches.isEmpty()) {
+    if (!judged.madeMachineCode() && switches.isEmpty() && judged.onlyLacksMachineCode()) {
       withMypyc(guess).ifPresent(next::addFirst);
     }
     if (judged.causes().contains(Cause.MODES)) {
@@ -302,7 +302,8 @@ record Guesses(
         .with(guess.imitation().withExtensions(true, names));
   }
 
-  /// Some projects change to setuptools and mypyc only when they publish.
+  /// Some projects change to setuptools and mypyc only when they publish. Their own backend must
+  /// give all other files: setuptools would ignore what its settings exclude.
   private Optional<Guess> withMypyc(Guess guess) {
     List<String> pins = new ArrayList<>(guess.tools().pins());
     pins.addAll(List.of("setuptools", "mypy"));

@@ -2,6 +2,7 @@ package org.asaman.proof.check.rebuild;
 
 import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.asaman.engine.build.RecipeBuilds;
@@ -10,6 +11,7 @@ import org.asaman.proof.model.Cause;
 import org.asaman.proof.model.Concern;
 import org.asaman.proof.model.Finding;
 import org.asaman.proof.model.Result;
+import org.asaman.proof.model.Rule;
 
 /// How near one wheel that was made comes to the hosted one.
 ///
@@ -85,6 +87,13 @@ record Judged(
             });
   }
 
+  boolean onlyLacksMachineCode() {
+    return result() == Result.DIFFERS
+        && members.stream()
+            .filter(one -> one.concern().result() == Result.DIFFERS)
+            .allMatch(one -> !one.made() && WheelFacts.isMachineCode(one.member()));
+  }
+
   /// Whether the files differ only in the order or spelling of the same requirements.
   boolean onlyListsRequirementsDifferently() {
     return members.stream()
@@ -116,6 +125,19 @@ record Judged(
         || WheelFacts.isMachineCode(path)
         || Causes.isVersionFile(path)
         || path.matches(".*(-nspkg\\.pth|\\.pyc|\\.data/scripts/.*)");
+  }
+
+  /// For a source that asks for no machine code: what only looks like a rebuild must not pass.
+  Judged withProofRequired() {
+    return with(
+        members.stream()
+            .map(one ->
+                one.rule() == Rule.OTHER_COMPILER
+                    ? one.against(Rule.UNEXPECTED_MACHINE_CODE, Optional.empty(), one.differences())
+                    : one)
+            .sorted(Finding.WORST_FIRST)
+            .toList(),
+        List.of());
   }
 
   Judged with(List<Finding> findings, List<Cause> more) {

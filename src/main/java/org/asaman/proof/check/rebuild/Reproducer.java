@@ -297,7 +297,10 @@ public record Reproducer(
               task.files().alsoNative(),
               likeliest,
               hints.switches(),
-              new Lazy<>(() -> PublisherCompiler.of(wheel).mypyc(wheel.facts().files().keySet())),
+              new Lazy<>(() ->
+                  machineCode
+                      ? PublisherCompiler.of(wheel).mypyc(wheel.facts().files().keySet())
+                      : List.of()),
               pythons.any().root().flatMap(root -> root.program("auditwheel")).isPresent(),
               canonicalTime,
               hostedWheels::setuptools);
@@ -490,6 +493,9 @@ public record Reproducer(
         recipe = proof.recipe();
         judged = proof.judged();
         remarks.addFirst(proof.remark());
+      }
+      if (!recipe.imitation().mypyc().isEmpty()) {
+        judged = judged.withProofRequired();
       }
       wheel
           .refusal()
