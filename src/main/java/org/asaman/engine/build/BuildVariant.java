@@ -1,10 +1,10 @@
 package org.asaman.engine.build;
 
 import java.util.Collections;
-import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import org.asaman.engine.crates.WantedCrates;
 import org.asaman.engine.exec.Conditions;
 
 /// What a build has that differs from every ordinary build: to see whether it matters, or to
@@ -75,13 +75,13 @@ public record BuildVariant(
     return String.valueOf(runner.getOrDefault(UMASK, "022"));
   }
 
-  /// Asks for these versions where the source has no `Cargo.lock`, each as `NAME-VERSION`.
-  public BuildVariant withCrates(List<String> versions) {
-    return versions.isEmpty() ? this : telling(CRATES, String.join(" ", versions));
+  /// For a source without `Cargo.lock`.
+  public BuildVariant with(WantedCrates crates) {
+    return telling(CRATES, crates);
   }
 
-  List<String> crates() {
-    return runner.get(CRATES) instanceof String all ? List.of(all.split(" ")) : List.of();
+  WantedCrates crates() {
+    return runner.get(CRATES) instanceof WantedCrates wanted ? wanted : WantedCrates.NEWEST;
   }
 
   /// Changes one of the [Conditions].

@@ -12,6 +12,7 @@ import org.asaman.engine.crates.Crate;
 import org.asaman.engine.crates.Crates;
 import org.asaman.engine.crates.LockedCrates;
 import org.asaman.engine.crates.Vendored;
+import org.asaman.engine.crates.WantedCrates;
 import org.asaman.engine.environment.ToolWheel;
 import org.asaman.engine.event.Event;
 import org.asaman.engine.event.Listener;
@@ -90,7 +91,7 @@ final class PackageCrates {
 
   private Vendored vendored(SourcePackage source, LockedCrates locked, PinFile lock)
       throws InterruptedException {
-    Vendored found = vendored(source, locked.madeLocks(), List.of());
+    Vendored found = vendored(source, locked.madeLocks(), WantedCrates.NEWEST);
     if (!found.crates().equals(locked.crates())) {
       throw new AsamanException(
           new Problem.StaleLock(
@@ -102,7 +103,7 @@ final class PackageCrates {
   }
 
   private Vendored vendored(
-      SourcePackage source, SortedMap<String, String> madeLocks, List<String> wanted)
+      SourcePackage source, SortedMap<String, String> madeLocks, WantedCrates wanted)
       throws InterruptedException {
     Crates.Order order = order(source, madeLocks, wanted);
     Vendored known = vendored.get(order);
@@ -115,7 +116,7 @@ final class PackageCrates {
   }
 
   private Crates.Order order(
-      SourcePackage source, SortedMap<String, String> madeLocks, List<String> wanted) {
+      SourcePackage source, SortedMap<String, String> madeLocks, WantedCrates wanted) {
     SortedMap<String, Digest> locks = new TreeMap<>();
     madeLocks.forEach(
         (path, text) -> locks.put(path, store.put(text.getBytes(StandardCharsets.UTF_8))));

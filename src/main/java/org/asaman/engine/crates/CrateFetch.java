@@ -5,6 +5,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -66,7 +67,7 @@ record CrateFetch(
       Digest source,
       List<String> manifests,
       List<String> withoutLock,
-      List<String> wanted)
+      WantedCrates wanted)
       throws InterruptedException {
     Tree root = new Tree();
     root.directory(WORK + "/input", new BareSource(store).of(subject, source));
@@ -80,8 +81,10 @@ record CrateFetch(
                     manifests,
                     "without_lock",
                     withoutLock,
+                    "date",
+                    wanted.asOf().map(Instant::toString).orElse(""),
                     "wanted",
-                    wanted.stream()
+                    wanted.versions().stream()
                         .map(crate -> crate.replaceFirst(Crate.FOLDER, "$1 $2"))
                         .toList())));
     root.file(WORK + "/request.json", store.put(request), false);

@@ -53,14 +53,14 @@ public record Crates(
   ///
   /// @param madeLocks by path, what stands for each `Cargo.lock` that the source lacks; they are
   ///   made where they are empty
-  /// @param wanted the versions that a made lock should have, each as `NAME-VERSION`
+
   public record Order(
       String subject,
       String shown,
       Digest source,
       CargoFiles files,
       SortedMap<String, Digest> madeLocks,
-      List<String> wanted,
+      WantedCrates wanted,
       List<String> flags) {}
 
   /// The crates of a source, and how Cargo is told of them.
@@ -153,7 +153,7 @@ public record Crates(
                   order.source().toString(),
                   path,
                   cargo().identity(),
-                  salt + String.join(" ", order.wanted())));
+                  salt + order.wanted().key()));
       Optional<Digest> lock = store.cachedDigest(key).filter(store::has);
       if (lock.isEmpty()) {
         if (made.isEmpty()) {

@@ -3,6 +3,7 @@ package org.asaman.proof.model;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonSetter;
 import com.fasterxml.jackson.annotation.Nulls;
+import java.time.Instant;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -12,6 +13,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.asaman.engine.build.BuildVariant;
 import org.asaman.engine.crates.Crate;
+import org.asaman.engine.crates.WantedCrates;
+import org.asaman.engine.source.CargoFiles;
 import org.asaman.engine.toolchain.PinnedToolchain;
 
 /// How a rebuild imitates the publisher's compiler. The values come from a published file or a
@@ -110,7 +113,12 @@ public record Compilation(
         adjustments);
   }
 
-  public BuildVariant applyTo(BuildVariant variant) {
+  /// @param asOf the moment of the publisher's build
+  public BuildVariant applyTo(BuildVariant plain, CargoFiles cargo, Optional<Instant> asOf) {
+    BuildVariant variant =
+        !cargo.isEmpty() && cargo.locks().isEmpty()
+            ? plain.with(new WantedCrates(crateVersions, asOf))
+            : plain;
     Map<String, String> facts = new TreeMap<>();
     Map.of("source", source, "headers", headers, "crates", crates, "python", python)
         .forEach((name, value) -> value.ifPresent(text -> facts.put(name, text)));
@@ -135,7 +143,6 @@ public record Compilation(
             ? variant.withVariable("CARGO_BUILD_TARGET", "x86_64-unknown-linux-gnu")
             : variant)
         .withoutVariable("CARGO_PROFILE_RELEASE_CODEGEN_UNITS")
-        .withCrates(crateVersions)
         .telling(
             "compiler",
             Map.of(

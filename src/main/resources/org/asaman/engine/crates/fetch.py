@@ -5,12 +5,17 @@ The working directory holds `input` (the manifests and locks of the source, read
 standard input: Cargo's configuration and the variables that name proxies.
 """
 
+import glob
 import json
 import os
 import re
 import shutil
 import subprocess
 import sys
+
+# A dependency that no platform has: it only takes part in the choice of versions.
+PIN = '\n[target."cfg(any())".dependencies.asaman-%d]\npackage = "%s"\nversion = "=%s"\ndefault-features = false\n'
+LOCKED = re.compile(r'name = "([\w-]+)"\nversion = "(\d[^"+]*).*\nsource')
 
 
 def cargo(*arguments):
@@ -42,21 +47,40 @@ def remove(crates):
         sys.exit("asaman: what Cargo unpacked cannot be removed")
 
 
-def lock(manifest, wanted):
-    """Cargo chooses the other crates so that they fit the wanted ones. Then it drops those that the source does not need."""
-    if wanted:
-        with open(manifest, "rb") as file:
-            own = file.read()
-        pin = '\n[target."cfg(any())".dependencies.asaman-%d]\npackage = "%s"\nversion = "=%s"\ndefault-features = false\n'
-        os.chmod(manifest, 0o644)
-        with open(manifest, "ab") as file:
-            file.writelines((pin % (number, *crate.split())).encode() for number, crate in enumerate(wanted))
-        code = cargo("generate-lockfile", "--manifest-path", manifest)
+def lock(manifest, wanted, date):
+    """Makes a lock with the wanted versions, and for other crates with those of the date, as far as Cargo finds that they fit."""
+    with open(manifest, "rb") as file:
+        own = file.read()
+    os.chmod(manifest, 0o644)
+    pins, tried = {tuple(crate.split()) for crate in wanted}, None
+    pinned = False
+    while pins != tried and (pins or date):
+        tried = set(pins)
         with open(manifest, "wb") as file:
-            file.write(own)
-        if not code:
-            return cargo("update", "--workspace", "--manifest-path", manifest)
-    return cargo("generate-lockfile", "--manifest-path", manifest)
+            file.write(own + "".join(PIN % (number, *crate) for number, crate in enumerate(sorted(pins))).encode())
+        if cargo("generate-lockfile", "--manifest-path", manifest):
+            break
+        pinned = True
+        with open(os.path.join(os.path.dirname(manifest), "Cargo.lock"), encoding="utf-8") as file:
+            for crate in set(LOCKED.findall(file.read())) - pins if date else ():
+                pins.update(of_date(*crate, date))
+    with open(manifest, "wb") as file:
+        file.write(own)
+    # An update drops the crates that only a pin asked for.
+    return cargo(*(["update", "--workspace"] if pinned else ["generate-lockfile"]), "--manifest-path", manifest)
+
+
+def of_date(name, version, date):
+    """The newest release of that time in a crate's series, from Cargo's copy of the index. None if this version is old enough."""
+    series = re.match(r"(0\.)*\d+", version).group() + "."
+    releases = []
+    for path in glob.glob(os.path.join(os.environ["CARGO_HOME"], "registry/index/*/.cache/**", name.lower()), recursive=True):
+        if os.path.isfile(path):
+            with open(path, "rb") as file:
+                releases += [json.loads(part) for part in file.read().split(b"\0") if part.startswith(b"{")]
+    old = [one["vers"].partition("+")[0] for one in releases if (one.get("pubtime") or "") <= date and not one.get("yanked")]
+    fitting = [one for one in old if re.fullmatch(r"[\d.]+", one) and (one + ".").startswith(series)]
+    return [] if version in old or not fitting else [(name, max(fitting, key=lambda one: [int(part) for part in one.split(".")]))]
 
 
 def main():
@@ -69,7 +93,7 @@ def main():
         file.write(way["configuration"])
     shutil.copytree("input", "src", symlinks=True)
     for number, manifest in enumerate(request["without_lock"]):
-        code = lock("src/" + manifest, request["wanted"])
+        code = lock("src/" + manifest, request["wanted"], request["date"])
         if code:
             return code
         shutil.copyfile("src/" + os.path.dirname(manifest) + "/Cargo.lock", "out/%d.lock" % number)

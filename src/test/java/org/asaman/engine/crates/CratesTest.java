@@ -12,6 +12,7 @@ import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -296,23 +297,28 @@ class CratesTest {
             "src/lib.rs",
             "");
 
-    assertThat(vendored(Map.of(), files, List.of("cfg-if-1.0.0", "itoa-1.0.9")).crates())
+    assertThat(vendored(Map.of(), files, wanted("cfg-if-1.0.0", "itoa-1.0.9")).crates())
         .map(Crate::fileName)
         .containsExactly("itoa-1.0.9.crate");
-    assertThat(vendored(Map.of(), files, List.of("itoa-0.4.8")).crates())
-        .singleElement()
-        .matches(crate -> crate.version().startsWith("1."));
-    assertThat(vendored(Map.of(), files, List.of("itoa-1.99999.0")).crates()).hasSize(1);
+    assertThat(vendored(Map.of(), files, wanted("itoa-0.4.8")).crates())
+        .map(Crate::fileName)
+        .containsExactly("itoa-1.0.11.crate");
+    assertThat(vendored(Map.of(), files, wanted("itoa-1.99999.0")).crates()).hasSize(1);
+  }
+
+  private static WantedCrates wanted(String... versions) {
+    return new WantedCrates(List.of(versions), Optional.of(Instant.parse("2024-06-01T00:00:00Z")));
   }
 
   /// Fetches for a source; `AT` stands for the stranger's host and port.
   private Optional<AsamanException> vendor(Map<String, String> more, Map<String, String> files) {
     return Optional.ofNullable(
-        catchThrowableOfType(AsamanException.class, () -> vendored(more, files, List.of())));
+        catchThrowableOfType(
+            AsamanException.class, () -> vendored(more, files, WantedCrates.NEWEST)));
   }
 
   private Vendored vendored(
-      Map<String, String> more, Map<String, String> files, List<String> wanted)
+      Map<String, String> more, Map<String, String> files, WantedCrates wanted)
       throws InterruptedException {
     Map<String, String> environment = new HashMap<>(System.getenv());
     environment.putAll(more);

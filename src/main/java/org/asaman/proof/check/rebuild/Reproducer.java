@@ -103,8 +103,18 @@ public record Reproducer(
   private record Task(
       HostedWheels.Files files, SourcePackage source, SdistListing listing, Judge judge) {
 
-    RecipeBuilds.Made build(
-        RecipeBuilds builds, Tools tools, Imitation imitation, Optional<Compilation> compilation)
+    RecipeBuilds.Made build(RecipeBuilds builds, Guess guess, Optional<Compilation> compilation)
+        throws InterruptedException {
+      return build(
+          builds, guess.tools(), Optional.of(guess.tools().asOf()), guess.imitation(), compilation);
+    }
+
+    private RecipeBuilds.Made build(
+        RecipeBuilds builds,
+        Tools tools,
+        Optional<Instant> asOf,
+        Imitation imitation,
+        Optional<Compilation> compilation)
         throws InterruptedException {
       BuildVariant variant = imitation.variant(source, listing);
       RecipeBuilds.Made made =
@@ -112,7 +122,7 @@ public record Reproducer(
               ? builds.build(source, tools, variant)
               : builds
                   .with(compilation.get().pinned())
-                  .build(source, tools, compilation.get().applyTo(variant));
+                  .build(source, tools, compilation.get().applyTo(variant, source.cargo(), asOf));
       return imitation
           .canonicalTime()
           .map(time -> builds.canonical(source, made, time))
@@ -123,7 +133,12 @@ public record Reproducer(
     RecipeBuilds.Made build(RecipeBuilds builds, Recipe recipe, Path from)
         throws InterruptedException {
       List<BuildPin> pins = recipe.tools().stream().map(Recipe.Tool::pin).toList();
-      return build(builds, new Tools.Exact(pins, from), recipe.imitation(), recipe.compilation());
+      return build(
+          builds,
+          new Tools.Exact(pins, from),
+          recipe.asOf(),
+          recipe.imitation(),
+          recipe.compilation());
     }
   }
 
@@ -353,11 +368,7 @@ public record Reproducer(
       try {
         tries++;
         RecipeBuilds.Made made =
-            task.build(
-                pythons.of(guess.python()).orElseThrow(),
-                guess.tools(),
-                guess.imitation(),
-                recipe.compilation());
+            task.build(pythons.of(guess.python()).orElseThrow(), guess, recipe.compilation());
         return new Nearest(
             recipe(task, guess, made, recipe.compilation()),
             task.judge().judge(made),
@@ -421,8 +432,7 @@ public record Reproducer(
         listener.on(new Event.Phase(source.subject(), "recipe " + tries));
         RecipeBuilds builds = pythons.of(guess.python()).orElseThrow();
         try {
-          Judged judged =
-              task.judge().judge(task.build(builds, guess.tools(), guess.imitation(), compilation));
+          Judged judged = task.judge().judge(task.build(builds, guess, compilation));
           if (best.isEmpty() || Judged.NEAREST_FIRST.compare(judged, best.get().judged()) < 0) {
             Recipe recipe = recipe(task, guess, judged.made(), compilation);
             best = Optional.of(new Nearest(recipe, judged, guesses.leftOut(guess)));
