@@ -40,6 +40,13 @@ if ! command -v micromamba > /dev/null; then
 fi
 step "conda-forge's newest Python is installed" micromamba create -q -y -p "$scratch/conda" -c conda-forge 'python>=3.14'
 check "conda-forge's $(conda/bin/python3 -V)" builds conda/bin/python3
+mkdir pooled
+cat > pooled/setup.py << 'END'
+import setuptools, subprocess, sys
+subprocess.run([sys.executable, "-c", "import multiprocessing; multiprocessing.Pool(2).map(abs, [-1])"], check=True)
+setuptools.setup(name="pooled", version="1.0", py_modules=[])
+END
+check 'its pool of processes needs no socket in Landlock' "$asaman" build pooled/ --python conda/bin/python3 --sandbox landlock
 step "it is moved into uv's layout" install_as_uv_does
 check 'a link to a Python below a linked folder' builds uv/bin/python3
 check 'an environment that uv made of it' builds .venv/bin/python

@@ -60,6 +60,7 @@ check 'the module works' env PYTHONPATH=here.files /usr/bin/python3 -c \
   'from markupsafe._speedups import _escape_inner as escape; assert escape("<") == "&lt;"'
 check 'the record has the hash of the compiler' grep 'gcc_impl_linux-64-14\.2.* sha256:' here/*.json
 check 'the record alone is enough to rebuild the wheel' asaman verify here/*.whl --require match
+check 'Landlock gives the same bytes' asaman verify here/*.whl --require match --sandbox landlock
 
 step 'a root is made' root_with gcc libc6-dev libffi-dev pkg-config python3-dev python3-pip
 step 'a root with another compiler is made' other_root
