@@ -81,6 +81,8 @@ public record BuildTraces(
     /// The first constant of GCC's function that counts bits, in its form without vector registers.
     PLAIN_BIT_COUNT(".text", "H\272UUUUUUUU"),
     /// The last instructions of the start-up code of a distribution's GCC.
+    ALIGNED_START_UP(".text", "\303\017\037\200\0\0\0\0\351\173\377\377\377"),
+    /// The same with protection of the control flow.
     LONG_START_UP(".text", "\363\017\036\372\351\167\377\377\377");
 
     private final String table;

@@ -53,7 +53,9 @@ public record Compilation(
     /// GCC's helper that counts bits has the form that distributions give it.
     PLAIN_HELPERS,
     /// Padding makes the start-up code end where that of a distribution's GCC does.
-    PADDED_START_UP;
+    PADDED_START_UP,
+    /// The same for a GCC that protects the control flow, whose start-up code is longer.
+    LONG_START_UP;
 
     @Override
     public String toString() {
@@ -132,7 +134,10 @@ public record Compilation(
       facts.put("helpers", "plain");
     }
     if (adjustments.contains(Adjustment.PADDED_START_UP)) {
-      facts.put("padding", "start-up");
+      facts.put("padding", "5");
+    }
+    if (adjustments.contains(Adjustment.LONG_START_UP)) {
+      facts.put("padding", "9");
     }
     if (!linked.isEmpty()) {
       facts.put(

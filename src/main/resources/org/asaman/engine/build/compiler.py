@@ -75,7 +75,7 @@ def imitate(work: Path, options: "list[str]", link_options: "list[str]", facts: 
     system = [*own_library_folders(), *SYSTEM_FOLDERS] if "libraries" in facts else []
     helpers = plain_helpers(work / "tmp" / "helpers") if "helpers" in facts else []
     in_order = link_in_order(wrappers / "in-order", facts["linked"]) if "linked" in facts else []
-    padding = start_up_padding(work / "tmp" / "padding.o") if "padding" in facts else []
+    padding = start_up_padding(work / "tmp" / "padding.o", int(facts["padding"])) if "padding" in facts else []
     for name in ("cc", "gcc", "c++", "g++"):
         program = [*in_order, shutil.which(name) or "false"]
         wrap(wrappers / name, program=program, first=padding, last=["-Wl,--emit-relocs", *start_up, *helpers, *system])
@@ -101,9 +101,9 @@ def red_hat_start_up(folder: Path) -> "list[str]":
     return [f"-B{folder}/"]
 
 
-def start_up_padding(file: Path) -> "list[str]":
-    """The start-up code of a distribution's GCC ends 9 bytes after a multiple of 16. Unaligned functions follow it directly."""
-    source = b'__asm__(".section .text.padding, \\"axR\\"; .p2align 4; .fill 9, 1, 0x90; .text");'
+def start_up_padding(file: Path, length: int) -> "list[str]":
+    """The start-up code of a distribution's GCC ends a few bytes after a multiple of 16. Unaligned functions follow it directly."""
+    source = b'__asm__(".section .text.padding, \\"axR\\"; .p2align 4; .fill %d, 1, 0x90; .text");' % length
     subprocess.run(["gcc", "-c", "-fcf-protection", "-x", "c", "-", "-o", str(file)], input=source, check=True)
     return [f"-Wl,{file}"]
 

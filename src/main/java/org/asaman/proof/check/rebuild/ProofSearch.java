@@ -51,7 +51,10 @@ record ProofSearch(Judge judge, RecipeBuilds builds, Rebuilder rebuilder, Listen
         PinnedToolchain toolchain = builds.condaForge().resolve(spec);
         // Wheels that need the same toolchain share one download.
         var _ = builds.condaForge().install(toolchain);
-        for (Compilation plain : publisher.with(toolchain, recipe.pythonMinor())) {
+        List<Compilation> ways = publisher.with(toolchain, recipe.pythonMinor());
+        // maturin's action gives Cargo a target, and setuptools-rust does not.
+        boolean maturin = recipe.tools().stream().anyMatch(tool -> tool.name().equals("maturin"));
+        for (Compilation plain : maturin ? ways : ways.reversed()) {
           Compilation compilation =
               mayHoldLibrary(ordinary)
                   ? plain.with(Compilation.Adjustment.SYSTEM_LIBRARIES)

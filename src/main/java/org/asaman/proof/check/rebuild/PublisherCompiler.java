@@ -131,8 +131,12 @@ record PublisherCompiler(WheelName wheel, List<BuildTraces> modules) {
                 List.of(),
                 target ? List.of(Compilation.Adjustment.CARGO_TARGET) : List.of()))
         .map(one ->
-            links(BuildTraces.Link.LONG_START_UP)
+            links(BuildTraces.Link.ALIGNED_START_UP)
                 ? one.with(Compilation.Adjustment.PADDED_START_UP)
+                : one)
+        .map(one ->
+            links(BuildTraces.Link.LONG_START_UP)
+                ? one.with(Compilation.Adjustment.LONG_START_UP)
                 : one)
         .map(one ->
             links(BuildTraces.Link.PLAIN_BIT_COUNT) && !toolchain.spec().hasRust()

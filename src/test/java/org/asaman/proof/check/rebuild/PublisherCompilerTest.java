@@ -147,6 +147,13 @@ final class PublisherCompilerTest {
   }
 
   @Test
+  void padsTheStartUpCodeToTheLengthOfADistributions(@TempDir Path folder) throws Exception {
+    assertThat(compiled(folder, "int a;").with(PINNED, "3.11").getFirst().adjustments())
+        .singleElement()
+        .isIn(Compilation.Adjustment.PADDED_START_UP, Compilation.Adjustment.LONG_START_UP);
+  }
+
+  @Test
   void readsTheVersionsOfCrates(@TempDir Path folder) throws Exception {
     PublisherCompiler publisher =
         compiled(
