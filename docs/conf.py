@@ -1,5 +1,6 @@
 """How tools/site makes pages of these files. They are written to be read as they are too, so all that is the site's own is here."""
 
+import re
 import sys
 from pathlib import Path
 
@@ -8,14 +9,6 @@ from sphinx import addnodes
 from sphinx.transforms import SphinxTransform
 
 sys.path.insert(0, str(Path(__file__).parent))
-
-NAVIGATION = {
-    "Start": ["install", "quick-start"],
-    "Guides": ["verify", "accept", "machine-code", "repository", "hosts", "reproducible", "offline", "native", "ci",
-               "evidence", "serve", "clusters"],
-    "Background": ["how-it-works", "threat-model", "promises", "comparison", "survey"],
-    "Reference": ["commands", "configuration", "input-files", "origins", "output", "platforms"],
-}
 
 project = html_title = "asaman"
 extensions = ["myst_parser", "report_pages"]
@@ -29,13 +22,12 @@ html_css_files = ["site.css"]
 html_copy_source = html_use_index = False
 html_show_copyright = False
 
-
 def navigate(app, page, text):
-    """The first page gets the groups of the navigation."""
+    """The sections of the first page are the groups of the navigation."""
     if page == "index":
-        for group, pages in NAVIGATION.items():
+        for section in text[0].split("\n## ")[1:]:
+            group, pages = section.partition("\n")[0], re.findall(r"\(([\w-]+)\.md\)", section)
             text[0] += "\n".join(["", "```{toctree}", ":hidden:", f":caption: {group}", "", *pages, "```", ""])
-
 
 class Links(SphinxTransform):
     """A link that shows the name of a file shows the page's title, and one to a report's data opens its page."""
@@ -51,7 +43,6 @@ class Links(SphinxTransform):
             if link["reftarget"].startswith("reports/"):
                 page = link["reftarget"].removesuffix(".json") + ".html"
                 link.replace_self(nodes.reference("", "", *link.children, refuri=page, internal=True))
-
 
 def setup(app):
     app.connect("source-read", navigate)

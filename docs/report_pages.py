@@ -31,7 +31,8 @@ def json_escape(character: re.Match[str]) -> str:
 def render(report: str) -> str:
     """Return the page that `--html` writes for the text of a JSON report."""
     style = "".join(map(resource, STYLES))
-    script = "\n".join(resource(f"apps/report/{name}") for name in SCRIPTS)
+    rules = resource("apps/report/rules.json")
+    script = f'"use strict";\nconst RULES = {rules};\n' + "\n".join(resource(f"apps/report/{name}") for name in SCRIPTS)
     data = re.sub(r"[^\x00-~]|[<>&]", json_escape, report)
     return resource("apps/report/page.html") % (policy_hash(style), policy_hash(script), "none", style, data, script)
 

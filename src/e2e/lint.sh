@@ -56,6 +56,8 @@ additional_dependencies: [asaman==1.0.0]
 END
 check 'that search finds each form' test "$(grep -cE -e "$requirement" -e "$bare" "$scratch/samples")" = 6
 
+[ "${1-}" != code ] || exit 0 # the rest downloads actionlint
+
 # The workflows of the docs. Loose steps get a job, and so do those of the action, whose scripts actionlint would not read.
 workflows=$scratch/workflows/.github/workflows
 job='jobs:\n  job:\n    runs-on: ubuntu-24.04\n    permissions: {}\n    steps:\n'

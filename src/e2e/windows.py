@@ -159,7 +159,7 @@ def use_the_other_commands():
         for name in given.namelist():
             other.writestr(name, given.read(name))
     code, shown = asaman("diff", wheel, packed)
-    say("equivalent" in shown, "diff compares two wheels", shown)
+    say("same files" in shown, "diff compares two wheels", shown)
     code, shown = asaman("canonicalize", "packed\\*.whl")
     say(code == 0 and packed.read_bytes() == wheel.read_bytes(), "canonicalize takes a wildcard, and gives the bytes of Linux", shown)
 

@@ -9,11 +9,11 @@ import picocli.CommandLine.Command;
     customSynopsis = "asaman COMMAND [OPTIONS]",
     header = "Is the Python wheel that you install really built from its source?",
     description =
-        "asaman rebuilds wheels from their source distributions and compares them. It also builds"
-            + " your own wheels: the same source gives the same bytes.",
+        "asaman compares each wheel with its source distribution, and that with its repository. It also builds your own wheels: the same source gives the same bytes.",
     exitCodeList = "0:all is well",
     footer = {
-      "asaman verify uv.lock            compare the wheels that you install with their source",
+      "asaman verify --quick            compare the wheels that you install with their source",
+      "asaman verify --repository       rebuild them, and compare that source with its repository",
       "asaman build requirements.txt    build them all yourself, into ./wheels",
       "asaman stress .                  does your project build the same everywhere?"
     })

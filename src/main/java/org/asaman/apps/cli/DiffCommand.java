@@ -59,7 +59,9 @@ final class DiffCommand extends ProgramCommand {
 
   /// The grade, differing inputs, then what differs by member.
   private void print(Comparison comparison, List<InputDifference> inputs) {
-    console.line(comparison.grade() + ": " + comparison.left() + " and " + comparison.right());
+    // In the results of verify, `equivalent` is about machine code.
+    Object grade = comparison.grade() == Likeness.EQUIVALENT ? "same files" : comparison.grade();
+    console.line(grade + ": " + comparison.left() + " and " + comparison.right());
     if (!inputs.isEmpty()) {
       heading("inputs");
       for (InputDifference input : inputs) {

@@ -3,7 +3,10 @@ package org.asaman.apps.cli;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
@@ -33,6 +36,23 @@ record Help(CommandSpec command, boolean all) {
           "Rarely needed options",
           "Options for build servers");
 
+  /// The options in the short help of a command that has too many for one screen.
+  private static final Map<String, Set<String>> USUAL =
+      Map.of(
+          "verify",
+          Set.of(
+              "--quick",
+              "--repository",
+              "--machine-code",
+              "--require",
+              "--all-groups",
+              "--all-extras",
+              "--accept",
+              "--since",
+              "--format",
+              "--html",
+              "--verbose"));
+
   private static final int WIDTH = 80;
   private static final int NAMES = 24;
 
@@ -56,11 +76,14 @@ record Help(CommandSpec command, boolean all) {
         .forEach((name, subcommand) ->
             commands.put(name, subcommand.getCommandSpec().usageMessage().header()[0]));
     append(text, "Commands", commands);
-    for (int purpose = 0; purpose < PURPOSES.size(); purpose++) {
-      if (all || purpose < RARE) {
-        append(text, PURPOSES.get(purpose), options(purpose));
-      }
-    }
+    Set<String> usual = all ? Set.of() : USUAL.getOrDefault(command.name(), Set.of());
+    append(text, PURPOSES.getFirst(), options(option -> usual.contains(option.longestName())));
+    IntStream.range(0, all ? PURPOSES.size() : usual.isEmpty() ? RARE : 0)
+        .forEach(purpose ->
+            append(
+                text,
+                PURPOSES.get(purpose),
+                options(option -> Math.max(0, option.order()) == purpose)));
     if (all) {
       append(text, "Exit codes", usage.exitCodeList());
     }
@@ -75,9 +98,9 @@ record Help(CommandSpec command, boolean all) {
     return text.toString();
   }
 
-  private Map<String, String> options(int purpose) {
+  private Map<String, String> options(Predicate<OptionSpec> wanted) {
     return command.options().stream()
-        .filter(option -> !option.hidden() && Math.max(0, option.order()) == purpose)
+        .filter(option -> !option.hidden() && wanted.test(option))
         .collect(
             Collectors.toMap(
                 Help::names,

@@ -4,7 +4,9 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.asaman.formats.config.VerifyConfig;
+import org.asaman.proof.model.Finding;
 import org.asaman.proof.model.RepositoryOutcome;
 import org.asaman.proof.verify.Verification;
 
@@ -23,6 +25,24 @@ public final class AdviceText {
     }
     return group.decision().isFailure()
         && group.wheel().quick().filter(contents -> !contents.isTraced()).isPresent();
+  }
+
+  /// The rules and causes behind these failures, the worst first.
+  static List<String> rules(List<WheelGroup> groups) {
+    return groups.stream()
+        .flatMap(group ->
+            Stream.<Stream<?>>of(
+                    group.files().stream().map(Finding::rule),
+                    group.open().stream()
+                        .flatMap(outcome -> outcome.obstacles().stream())
+                        .map(RepositoryOutcome.Obstacle::reason),
+                    group.files().isEmpty() && group.repository().isEmpty()
+                        ? group.wheel().rebuild().causes().stream()
+                        : Stream.empty())
+                .flatMap(ids -> ids.map(Object::toString)))
+        .distinct()
+        .filter(id -> RuleGuide.of(id).isPresent())
+        .toList();
   }
 
   static boolean mayAccept(List<WheelGroup> groups) {

@@ -40,7 +40,9 @@ public final class Page {
     String script =
         SCRIPTS.stream()
             .map(name -> Resource.text(Page.class, name))
-            .collect(Collectors.joining("\n"));
+            .collect(
+                Collectors.joining(
+                    "\n", "\"use strict\";\nconst RULES = " + RuleGuide.json() + ";\n", ""));
     return Resource.text(Page.class, "page.html")
         .formatted(hash(style), hash(script), formAction, style, ascii(json), script);
   }

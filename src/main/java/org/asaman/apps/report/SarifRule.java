@@ -1,5 +1,6 @@
 package org.asaman.apps.report;
 
+import java.util.List;
 import java.util.Optional;
 import org.asaman.proof.model.Finding;
 import org.asaman.proof.model.RepositoryOutcome;
@@ -13,7 +14,8 @@ record SarifRule(String id, String title, String description, String help) {
           "loosened-setting",
           "The change adds or loosens a setting",
           "A change can allow its own wheels, with an exception, a decision or another setting.",
-          "This fails no run. Check in the review that the setting is meant.");
+          "This fails no run. Check in the review that the setting is meant. "
+              + RuleGuide.links(List.of("loosened-setting")));
   static final SarifRule UNCONFIRMED =
       of("unconfirmed", "Too few of the builders that you trust confirm the result.");
 
@@ -49,6 +51,8 @@ record SarifRule(String id, String title, String description, String help) {
         id,
         "A wheel needs a look: " + id.replace('-', ' '),
         description,
-        description + " Run asaman verify with -v to see more. " + AdviceText.ACCEPT);
+        RuleGuide.of(id)
+            .map(guide -> guide.text() + " " + RuleGuide.links(List.of(id)))
+            .orElse(description + " Run asaman verify with -v to see more. " + AdviceText.ACCEPT));
   }
 }

@@ -94,6 +94,15 @@ public final class VerifyMarkdown {
       paragraph(AdviceText.REBUILD);
     }
     AdviceText.repositoryHints(failures).forEach(this::paragraph);
+    for (String id : AdviceText.rules(failures)) {
+      paragraph(
+          "**"
+              + id
+              + "** (`"
+              + RuleGuide.link(id)
+              + "`): "
+              + RuleGuide.of(id).orElseThrow().text());
+    }
     if (AdviceText.mayAccept(failures)) {
       paragraph(AdviceText.ACCEPT);
     }

@@ -117,8 +117,14 @@ public record VerifyText(Consumer<String> out, boolean quiet, boolean verbose) {
       out.accept("");
       out.accept(hint);
     }
-    if (AdviceText.mayAccept(failures)) {
+    List<String> rules = AdviceText.rules(failures);
+    if (!rules.isEmpty() || AdviceText.mayAccept(failures)) {
       out.accept("");
+    }
+    if (!rules.isEmpty()) {
+      out.accept(RuleGuide.links(rules));
+    }
+    if (AdviceText.mayAccept(failures)) {
       out.accept(AdviceText.ACCEPT);
     }
   }

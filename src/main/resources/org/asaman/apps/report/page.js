@@ -6,7 +6,7 @@ function comparison() {
   const places = count(data.differences.length, "place");
   const members = count(new Set(data.differences.map((difference) => difference.member)).size, "member");
   return [
-    make(`h2.headline.${data.grade}`, make("span.figure", capital(data.grade))),
+    make(`h2.headline.${data.grade}`, make("span.figure", data.grade === "equivalent" ? "Same files" : capital(data.grade))),
     make("p.lead", RESULTS[data.grade]?.[1]),
     make("div.files", side("- left", data.left), side("+ right", data.right)),
     block(["Inputs", "Where the build records differ."], table("table.inputs", ["Input", "- left", "+ right"], data.inputs.map((each) =>

@@ -59,10 +59,18 @@ const leftOut = () =>
     return [`${count(all.length, what)} ${why}${names}`, all.map((each) => each.name)];
   });
 
+/** The section of the manual for a rule or cause. In its text, backticks mark code. */
+function guide(id) {
+  const marked = (text) => text.split("`").map((part, index) => (index % 2 ? code(part) : part));
+  return Object.hasOwn(RULES, id) && make("details.guide", make("summary", `What ${id} means`),
+    make("p", marked(RULES[id].meaning)), make("p", marked(RULES[id].advice)), make("p.note", `In the manual: docs/rules.md#${id}`));
+}
+
 const fileFinding = (each) =>
   make(each.grave ? "div.finding.grave" : "div.finding",
     make("h4", make("span.member", member(each.member)), " ", each.grave ? flag(each.concern) : kind(each.concern)),
     make("p", each.what),
+    guide(each.rule),
     differences(each.differences.filter((difference) => !each.excerpt || difference.kind !== "member")),
     each.excerpt && excerpt(each.excerpt));
 
@@ -80,6 +88,7 @@ const repositoryReason = (wheel, repository = wheel.repository) => repository &&
 const repositorySection = (wheel, repository = wheel.repository) => repository &&
   block(["Repository", "- is the published file, + the commit."],
     make("p", repositoryBadge(repository), " ", repository.summary),
+    repository.causes?.map((each) => guide(each.reason)),
     facts(
       ["Address", code(repository.url)],
       ["Named by", repository.url && `the ${String(repository["claimed-by"]).replace("-", " ")}`],
@@ -188,6 +197,7 @@ const VERIFIED = {
     return [
       make("p.summary", badge(result), " ", RESULTS[result]?.[1]),
       make("p", summary),
+      result === "unknown" && wheel.causes.map(guide),
       block(["What differs", sides], some(findings(wheel).filter((each) => each.concern !== "inert"), 50, "div", fileFinding)),
       block(["Inert files"], some(wheel.notes ?? [], 50, "ul.members", noteItem)),
       repositorySection(wheel),

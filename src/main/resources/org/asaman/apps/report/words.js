@@ -1,4 +1,3 @@
-"use strict";
 // Shows the JSON of this page: verified wheels, rebuilds under different conditions, or a comparison. Strangers wrote its texts, so nothing here makes
 // markup of a text: `make` is the only way into the page.
 

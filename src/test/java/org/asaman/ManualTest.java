@@ -1,0 +1,69 @@
+package org.asaman;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.asaman.proof.model.Cause;
+import org.asaman.proof.model.RepositoryOutcome;
+import org.asaman.proof.model.Rule;
+import org.junit.jupiter.api.Test;
+
+/// The reference must cover what the code has.
+final class ManualTest {
+  @Test
+  void everyRuleAndEveryCauseOfAFailureHasItsSection() throws IOException {
+    String page = Files.readString(Path.of("docs/rules.md"));
+
+    assertThat(
+            Stream.of(
+                    List.of(Rule.values()),
+                    List.of(RepositoryOutcome.Reason.values()),
+                    EnumSet.range(Cause.NO_TOOLS, Cause.NO_ANSWER),
+                    List.of(Cause.NOT_PROVEN, Cause.NOT_REBUILT))
+                .flatMap(ids -> ids.stream().map(Object::toString)))
+        .allSatisfy(id -> assertThat(page.contains("\n### " + id + "\n")).as(id).isTrue());
+  }
+
+  @Test
+  void thePageOfRulesHasTheTextsOfReports() throws IOException {
+    byte[] written = new ProcessBuilder("tools/rules").start().getInputStream().readAllBytes();
+
+    assertThat(Path.of("docs/rules.md"))
+        .as("run tools/rules > docs/rules.md")
+        .usingCharset(StandardCharsets.UTF_8)
+        .hasContent(new String(written, StandardCharsets.UTF_8));
+  }
+
+  @Test
+  void everySettingIsNamed() throws IOException {
+    String pages =
+        Files.readString(Path.of("docs/configuration.md"))
+            + Files.readString(Path.of("docs/decisions.md"));
+    String readers =
+        Files.readString(Path.of("src/main/java/org/asaman/formats/config/ConfigReader.java"))
+            + Files.readString(
+                Path.of("src/main/java/org/asaman/formats/config/VerifyConfigReader.java"));
+
+    assertThat(
+            Pattern.compile("(?:allowOnly\\(| KEYS =)([^;]*)")
+                .matcher(readers)
+                .results()
+                .flatMap(keys -> Pattern.compile("\"([a-z -]+)\"").matcher(keys.group(1)).results())
+                .flatMap(keys -> Stream.of(keys.group(1).strip().split(" "))))
+        .hasSizeGreaterThan(40)
+        .allSatisfy(key ->
+            assertThat(
+                    Pattern.compile("[`.]" + key + "[`\\]]|\\b" + key + " = ")
+                        .matcher(pages)
+                        .find())
+                .as(key)
+                .isTrue());
+  }
+}
