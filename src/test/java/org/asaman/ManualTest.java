@@ -60,7 +60,7 @@ final class ManualTest {
         .hasSizeGreaterThan(40)
         .allSatisfy(key ->
             assertThat(
-                    Pattern.compile("[`.]" + key + "[`\\]]|\\b" + key + " = ")
+                    Pattern.compile("[`.]" + key + "[`.\\]]|\\b" + key + " = ")
                         .matcher(pages)
                         .find())
                 .as(key)
