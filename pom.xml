@@ -80,11 +80,10 @@
       <version>${version.jsoup}</version>
     </dependency>
     <dependency>
-      <!-- The reference for the bytes of canonical wheels. Keep this version. -->
+      <!-- It decides the bytes of canonical wheels. Keep this version. -->
       <groupId>org.jruby</groupId>
       <artifactId>jzlib</artifactId>
       <version>${version.jzlib}</version>
-      <scope>test</scope>
     </dependency>
     <dependency>
       <groupId>org.apache.commons</groupId>

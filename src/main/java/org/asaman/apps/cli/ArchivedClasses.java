@@ -24,7 +24,7 @@ import java.util.stream.Stream;
 public final class ArchivedClasses {
   private static final Pattern USED =
       Pattern.compile(
-          "(org/asaman|picocli|tools/jackson|com/fasterxml|org/tomlj|org/antlr|com/google/protobuf|jdk/internal/net/http|java/net/http)/.*"
+          "(org/asaman|picocli|com/jcraft|tools/jackson|com/fasterxml|org/tomlj|org/antlr|com/google/protobuf|jdk/internal/net/http|java/net/http)/.*"
               + "|(sun/security/(ssl|x509|util|rsa|ec)|java/util/(stream|regex)|java/time/format|sun/nio/fs)/[^/]*"
               + "|(java/util/(function|concurrent|concurrent/locks)|java/lang/(invoke|runtime)|sun/security/(pkcs|jca|validator)|build/bazel/remote/execution/v2)/[^/]*"
               + "|(java/(io|lang|lang/reflect|math|nio/(channels|file|file/attribute)|security|security/cert|time|util|util/zip)|sun/nio/ch)/[^/]*"
@@ -56,7 +56,7 @@ public final class ArchivedClasses {
         }
       }
     }
-    addInvokers(lines);
+
     Files.write(Path.of(args[0]), lines);
   }
 
@@ -97,25 +97,6 @@ public final class ArchivedClasses {
                 body.reference().name(),
                 body.reference().type(),
                 exact.descriptor()));
-      }
-    }
-  }
-
-  /// The code that calls a method handle, for the usual shapes: some objects in, and an object, an
-  /// int or nothing out.
-  private static void addInvokers(Set<String> lines) {
-    String form = "@lambda-form-invoker [LF_RESOLVE] java.lang.invoke.";
-    for (String in : List.of("LL", "L3", "L4", "L5", "L6", "L7", "L8", "LLI", "L3I", "LLIL")) {
-      lines.add(form + "DirectMethodHandle$Holder newInvokeSpecial " + in + "_L");
-      for (String out : List.of("_L", "_I", "_V")) {
-        for (String kind :
-            List.of("Static", "StaticInit", "Special", "SpecialIFC", "Virtual", "Interface")) {
-          lines.add(form + "DirectMethodHandle$Holder invoke" + kind + " " + in + out);
-        }
-        lines.add(form + "DelegatingMethodHandle$Holder delegate " + in + out);
-        if (!in.endsWith("I")) {
-          lines.add(form + "Invokers$Holder linkToTargetMethod " + in + out);
-        }
       }
     }
   }

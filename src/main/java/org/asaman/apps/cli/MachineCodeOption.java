@@ -11,7 +11,7 @@ final class MachineCodeOption {
   @Option(
       names = "--machine-code",
       description =
-          "Prove machine code with the publisher's compiler, from conda-forge. Only for x86-64 Linux.")
+          "Prove machine code with the compiler nearest to the publisher's, from conda-forge. Only for x86-64 Linux.")
   boolean enabled;
 
   void check(Policy policy) {

@@ -84,11 +84,6 @@ public final class CondaForge {
         lines -> new PinnedToolchain(spec, lines.stream().map(CondaPackage::parse).toList()));
   }
 
-  /// The bytes that are not in the cache yet.
-  public long downloadSize(PinnedToolchain toolchain) {
-    return size(missing(toolchain.packages()));
-  }
-
   /// The files that an offline build needs, by name.
   public Map<String, Digest> files(PinnedToolchain toolchain) {
     download(toolchain.spec(), toolchain.packages());

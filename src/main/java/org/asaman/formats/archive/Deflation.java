@@ -8,13 +8,10 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Objects;
 import java.util.Queue;
-import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ForkJoinPool;
 import java.util.concurrent.FutureTask;
-import org.asaman.formats.deflate.PieceDeflater;
 
 /// Deflates streams one after another, on all processors: each in pieces of one size, some ahead of
 /// the one that is written next.
@@ -44,7 +41,7 @@ final class Deflation {
   private record Batch(List<Piece> pieces, FutureTask<List<byte[]>> deflated) {}
 
   private final Queue<Batch> begun = new ArrayDeque<>();
-  private final Queue<PieceDeflater> idle = new ConcurrentLinkedQueue<>();
+
   private final List<Piece> waiting = new ArrayList<>();
   private int waitingBytes;
 
@@ -91,14 +88,10 @@ final class Deflation {
     return batch;
   }
 
-  private List<byte[]> deflated(List<Piece> pieces) {
-    PieceDeflater deflater = Objects.requireNonNullElseGet(idle.poll(), PieceDeflater::new);
-    List<byte[]> deflated = new ArrayList<>();
-    for (Piece piece : pieces) {
-      deflated.add(deflater.deflate(piece.window, piece.content, piece.last));
-    }
-    idle.add(deflater);
-    return deflated;
+  private static List<byte[]> deflated(List<Piece> pieces) {
+    return pieces.stream()
+        .map(piece -> PieceDeflater.deflate(piece.window, piece.content, piece.last))
+        .toList();
   }
 
   /// While a thread of the pool is at the next batch, this one does those that come later.

@@ -41,10 +41,6 @@ public record Selection(
     return allGroups || allExtras;
   }
 
-  boolean isDefault() {
-    return !hasNames() && !isOpen();
-  }
-
   boolean hasGroup(String name) {
     return allGroups || contains(groups, name);
   }

@@ -105,7 +105,8 @@ class CodeHostFormatsTest {
         .containsExactly("9.5", "8.0");
     assertThat(run.at("/tool/driver/rules/1/fullDescription/text").asString())
         .isEqualTo("A file is a link.");
-    assertThat(run.at("/tool/driver/rules/1/help/text").asString()).contains("--accept");
+    assertThat(run.at("/tool/driver/rules/1/help/text").asString())
+        .contains("Tell the project.", "docs/rules.md#link");
   }
 
   @Test
