@@ -115,6 +115,8 @@ public record Compilation(
         adjustments);
   }
 
+  /// Adds the compiler's settings to a build.
+  ///
   /// @param asOf the moment of the publisher's build
   public BuildVariant applyTo(BuildVariant plain, CargoFiles cargo, Optional<Instant> asOf) {
     BuildVariant variant =
