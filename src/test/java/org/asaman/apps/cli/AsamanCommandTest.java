@@ -382,10 +382,21 @@ final class AsamanCommandTest {
   }
 
   @Test
+  void theShortHelpOfVerifyFitsOneScreen() {
+    assertThat(run("verify", "--help").out())
+        .contains("--quick", "--repository", "--help-all")
+        .doesNotContain("--index-url");
+    assertThat(run("verify", "--help").out().lines()).hasSizeLessThan(50);
+    assertThat(run("verify", "--help-all").out()).contains("--index-url");
+  }
+
+  @Test
   void aloneItSaysWhatItIsFor() {
     Result result = run();
     assertThat(result.exitCode()).isZero();
-    assertThat(result.out()).startsWith("Is the Python wheel").contains("asaman verify uv.lock");
+    assertThat(result.out())
+        .startsWith("Is the Python wheel")
+        .contains("asaman verify --quick", "--repository");
     assertThat(result.out()).isEqualTo(run("--help").out());
   }
 
