@@ -11,6 +11,7 @@ import time
 from collections import Counter
 from collections.abc import Callable, Iterator
 from dataclasses import dataclass
+from functools import partial
 from pathlib import Path
 from types import SimpleNamespace
 
@@ -99,7 +100,8 @@ class Goals:
     def pages(self, released: Path | None, to_verify: Path, few: int) -> Iterator[str]:
         """Yield the page after each row."""
         rows = []
-        for measure in (self.cold, self.warm, self.unchanged, lambda: self.verify(released, to_verify), lambda: self.many(few)):
+        compared = [partial(self.verify, released, to_verify)] if released else []
+        for measure in (self.cold, self.warm, self.unchanged, *compared, partial(self.many, few)):
             rows.append(measure())
             yield page(rows)
 
@@ -148,12 +150,10 @@ class Goals:
         measured = f"{folder / start:.2f} x with `-d`, {file / start:.2f} x with `-r`"
         return Row("nothing changed, time against `asaman --help`", "at most 2 x", measured, max(folder, file) <= 2 * start, runs)
 
-    def verify(self, released: Path | None, requirements: Path) -> Row:
+    def verify(self, released: Path, requirements: Path) -> Row:
         file = pure(requirements, self.work / "verify.txt")
         what = f"`verify` of the {len(file.read_text().splitlines())} pure packages of `{requirements.name}`, empty cache, speed against the release"
         goal = "at least 2 x, no worse result"
-        if released is None:
-            return Row(what, goal, "not measured: pass `--released`", False, {})
         subprocess.run([released, "--version"], check=True)  # a checkout compiles itself on its first start
 
         def run(program: Path, name: str) -> Figures:

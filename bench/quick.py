@@ -10,6 +10,7 @@ import json
 import random
 import re
 import shutil
+import ssl
 import subprocess
 import sys
 import tarfile
@@ -31,7 +32,6 @@ APP = HERE / "web-app.txt"
 BUMPED = "requests"
 MEGABYTE = 1_000_000
 HELP, COLD, WARM, BUMP = "`asaman --help`", "`--quick`, empty cache", "`--quick`, nothing changed", "`--quick`, one package updated"
-FULL = "rebuilding every wheel (asaman at commit 221d1b6), empty cache"
 
 
 def publish(index: Path, name: str, sources: dict[str, bytes], weights: Iterable[bytes] = ()) -> str:
@@ -89,8 +89,10 @@ def addresses(index: str, wheels: list[dict[str, Any]], requirements: str) -> se
 
 
 def download(urls: set[str]) -> float:
+    context = ssl.create_default_context()  # otherwise each request would read all certificates again
+
     def fetch(url: str) -> None:
-        with urllib.request.urlopen(url) as answer, tempfile.TemporaryFile() as file:
+        with urllib.request.urlopen(url, context=context) as answer, tempfile.TemporaryFile() as file:
             shutil.copyfileobj(answer, file)
 
     began = time.monotonic()
@@ -117,8 +119,6 @@ def application(options: argparse.Namespace, work: Path, rows: dict[str, list[Fi
         wheels = compared([*quick, cache, app])
         if options.index_url:
             downloads.append(download(addresses(options.index_url, wheels, APP.read_text())))
-    if options.old:
-        rows[FULL].append(Figures([[options.old, "verify", *index, "--cache-dir", work / "old", app]], fine=1))
     return downloads
 
 
@@ -151,7 +151,6 @@ def report(rows: dict[str, list[Figures]], downloads: list[float]) -> str:
 def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("--asaman", type=Path, default=HERE.parent / "asaman")
-    parser.add_argument("--old", type=Path, help="the asaman of commit 221d1b6; its full run takes minutes")
     parser.add_argument("--index-url", help="use this index, and also time the bare download from it")
     parser.add_argument("--runs", type=int, default=5)
     parser.add_argument("--output", type=Path, default=HERE / "quick.md")
