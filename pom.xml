@@ -16,6 +16,8 @@
   </licenses>
 
   <properties>
+    <!-- A pattern of the files that Error Prone leaves out. ./check fast sets it. -->
+    <unchanged>none</unchanged>
     <maven.compiler.release>25</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <!-- Every entry of the jar carries this time: two builds of one commit are equal. -->
@@ -389,7 +391,7 @@
                 <arg>-Werror</arg>
                 <arg>-XDcompilePolicy=simple</arg>
                 <arg>--should-stop=ifError=FLOW</arg>
-                <arg>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -Xep:StringSplitter:OFF -Xep:NullAway:ERROR -XepOpt:NullAway:AnnotatedPackages=org.asaman -XepOpt:NullAway:JSpecifyMode=true -XepExcludedPaths:.*/(src/test|generated-sources)/.*</arg>
+                <arg>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -Xep:StringSplitter:OFF -Xep:NullAway:ERROR -XepOpt:NullAway:AnnotatedPackages=org.asaman -XepOpt:NullAway:JSpecifyMode=true -XepExcludedPaths:.*/(src/test|generated-sources)/.*|${unchanged}</arg>
               </compilerArgs>
               <annotationProcessorPaths>
                 <path>

@@ -100,8 +100,9 @@ class Goals:
     def pages(self, released: Path | None, to_verify: Path, few: int) -> Iterator[str]:
         """Yield the page after each row."""
         rows = []
-        compared = [partial(self.verify, released, to_verify)] if released else []
-        for measure in (self.cold, self.warm, self.unchanged, *compared, partial(self.many, few)):
+        compared: list[Callable[[], Row]] = [partial(self.verify, released, to_verify)] if released else []
+        measures: list[Callable[[], Row]] = [self.cold, self.warm, self.unchanged, *compared, partial(self.many, few)]
+        for measure in measures:
             rows.append(measure())
             yield page(rows)
 

@@ -10,7 +10,6 @@ import json
 import random
 import re
 import shutil
-import ssl
 import subprocess
 import sys
 import tarfile
@@ -21,7 +20,6 @@ import urllib.request
 import zipfile
 from collections import defaultdict
 from collections.abc import Iterable
-from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 from typing import Any
 
@@ -89,16 +87,12 @@ def addresses(index: str, wheels: list[dict[str, Any]], requirements: str) -> se
 
 
 def download(urls: set[str]) -> float:
-    context = ssl.create_default_context()  # otherwise each request would read all certificates again
-
-    def fetch(url: str) -> None:
-        with urllib.request.urlopen(url, context=context) as answer, tempfile.TemporaryFile() as file:
-            shutil.copyfileobj(answer, file)
-
-    began = time.monotonic()
-    with ThreadPoolExecutor(8) as pool:
-        list(pool.map(fetch, urls))
-    return time.monotonic() - began
+    """With curl, which keeps its connections open as asaman does."""
+    with tempfile.TemporaryDirectory() as folder:
+        began = time.monotonic()
+        subprocess.run(["curl", "--parallel", "--parallel-max", "16", "--no-progress-meter", "--fail", "--location", "--remote-name-all", *urls],
+                       cwd=folder, check=True)
+        return time.monotonic() - began
 
 
 def application(options: argparse.Namespace, work: Path, rows: dict[str, list[Figures]]) -> list[float]:
@@ -143,7 +137,7 @@ def report(rows: dict[str, list[Figures]], downloads: list[float]) -> str:
         "| | wall, s | CPU, s | memory, MB |\n| --- | --- | --- | --- |",
         *(f"| {name} | {spread([run.wall for run in runs])} | {spread([run.cpu for run in runs])} | {max(run.memory for run in runs):.0f} |"
           for name, runs in rows.items()),
-        f"| only downloading the files of `web-app.txt` | {spread(downloads) if downloads else 'not measured'} | | |",
+        f"| curl, only downloading the files of `web-app.txt` | {spread(downloads) if downloads else 'not measured'} | | |",
     ]
     return "\n".join(lines) + "\n"
 
