@@ -76,14 +76,17 @@ record Help(CommandSpec command, boolean all) {
         .forEach((name, subcommand) ->
             commands.put(name, subcommand.getCommandSpec().usageMessage().header()[0]));
     append(text, "Commands", commands);
-    Set<String> usual = all ? Set.of() : USUAL.getOrDefault(command.name(), Set.of());
-    append(text, PURPOSES.getFirst(), options(option -> usual.contains(option.longestName())));
-    IntStream.range(0, all ? PURPOSES.size() : usual.isEmpty() ? RARE : 0)
-        .forEach(purpose ->
-            append(
-                text,
-                PURPOSES.get(purpose),
-                options(option -> Math.max(0, option.order()) == purpose)));
+    Set<String> usual = USUAL.getOrDefault(command.name(), Set.of());
+    if (all || usual.isEmpty()) {
+      IntStream.range(0, all ? PURPOSES.size() : RARE)
+          .forEach(purpose ->
+              append(
+                  text,
+                  PURPOSES.get(purpose),
+                  options(option -> Math.max(0, option.order()) == purpose)));
+    } else {
+      append(text, PURPOSES.getFirst(), options(option -> usual.contains(option.longestName())));
+    }
     if (all) {
       append(text, "Exit codes", usage.exitCodeList());
     }

@@ -53,7 +53,6 @@ public record Crates(
   ///
   /// @param madeLocks by path, what stands for each `Cargo.lock` that the source lacks; they are
   ///   made where they are empty
-
   public record Order(
       String subject,
       String shown,

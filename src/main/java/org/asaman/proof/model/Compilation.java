@@ -88,31 +88,16 @@ public record Compilation(
   }
 
   public Compilation with(Adjustment more) {
-    return new Compilation(
-        toolchain,
-        packages,
-        options,
-        source,
-        headers,
-        crates,
-        crateVersions,
-        python,
-        linked,
-        Stream.concat(adjustments.stream(), Stream.of(more)).toList());
+    return with(linked, Stream.concat(adjustments.stream(), Stream.of(more)).toList());
   }
 
   public Compilation linking(List<List<String>> order) {
+    return with(order, adjustments);
+  }
+
+  private Compilation with(List<List<String>> order, List<Adjustment> all) {
     return new Compilation(
-        toolchain,
-        packages,
-        options,
-        source,
-        headers,
-        crates,
-        crateVersions,
-        python,
-        order,
-        adjustments);
+        toolchain, packages, options, source, headers, crates, crateVersions, python, order, all);
   }
 
   /// Adds the compiler's settings to a build.
