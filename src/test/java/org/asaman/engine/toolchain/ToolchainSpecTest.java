@@ -22,7 +22,7 @@ class ToolchainSpecTest {
             "gcc",
             "gcc=",
             "gcc=14,",
-            "clang=19",
+            "icc=19",
             "gcc>=14",
             "gcc=14,gcc=13",
             "gcc=14[channel=other]")) {
