@@ -16,6 +16,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.asaman.formats.wheel.BundledLibrary;
 
 /// What can be seen of an ELF file without running it, whichever compiler wrote it: what it
 /// exports, imports and needs, how its sections may be used, and its texts.
@@ -76,11 +77,6 @@ public final class MachineCode {
           Pattern.compile("_ZGTtNKSt11logic_error4whatEv()"),
           "libffi",
           Pattern.compile("cffistatic_ffi_call()"));
-
-  /// What auditwheel makes of the name of a library that it puts into a wheel, where it is seen;
-  /// the system has it by its first number alone.
-  private static final Pattern GRAFTED =
-      Pattern.compile("-[0-9a-f]{8}((?:[-.0-9]*)\\.so(?:\\.\\d+)?)[.0-9a-z]*$");
 
   private static final Pattern GRAFTED_FOLDER =
       Pattern.compile("\\$ORIGIN/(\\.\\./)*[\\w.-]+\\.libs");
@@ -335,11 +331,10 @@ public final class MachineCode {
       long tag = wide ? entries.getLong() : entries.getInt();
       long value = wide ? entries.getLong() : entries.getInt();
       if (tag == NEEDED) {
+        // The system has a library by its first number alone.
         String library =
-            GRAFTED
-                .matcher(name((int) value))
-                .replaceFirst("$1")
-                .replaceFirst("(\\.so\\.\\d+)[.0-9]+$", "$1");
+            BundledLibrary.originalName(name((int) value))
+                .replaceFirst("(\\.so\\.\\d+)[.0-9a-z]+$", "$1");
         if (!SYSTEM_LIBRARY.matcher(library).matches()) {
           needed.add(library);
         }

@@ -14,6 +14,7 @@ import org.asaman.formats.archive.ZipArchive;
 import org.asaman.formats.archive.ZipMember;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.wheel.BundledLibrary;
 import org.asaman.proof.compare.MachineCode;
 
 /// A library inside a wheel: linked into a module, or bundled by auditwheel.
@@ -24,8 +25,7 @@ import org.asaman.proof.compare.MachineCode;
 record EmbeddedLibrary(
     String name, Optional<String> version, String path, Optional<String> sha256) {
   private static final long LARGEST = 64L << 20;
-  private static final Pattern BUNDLED =
-      Pattern.compile("[^/]+\\.libs/([^/]+)-[0-9a-f]{8}[^/]*\\.so[.0-9a-z]*");
+
   private static final Pattern VERSIONED = Pattern.compile("(.+) (\\d\\S*)");
 
   /// Modules larger than 64 MiB are not searched.
@@ -34,12 +34,12 @@ record EmbeddedLibrary(
     try (ZipArchive archive = ZipArchive.open(wheel, Limits.DEFAULT)) {
       for (ZipMember member : archive.members()) {
         String path = member.name();
-        Matcher bundled = BUNDLED.matcher(path);
-        if (bundled.matches()) {
+        Optional<BundledLibrary> bundled = BundledLibrary.at(path);
+        if (bundled.isPresent()) {
           try (InputStream in = archive.read(member)) {
             found.add(
                 new EmbeddedLibrary(
-                    bundled.group(1),
+                    bundled.get().stem(),
                     Optional.empty(),
                     path,
                     Optional.of(Digest.copy(in, OutputStream.nullOutputStream()).hash())));

@@ -1,7 +1,7 @@
 package org.asaman.proof.machine;
 
 import java.util.Set;
-import java.util.regex.Pattern;
+import org.asaman.formats.wheel.BundledLibrary;
 
 /// The libraries that auditwheel added to a wheel, as one module reaches them. They are not proven:
 /// the caller must report each.
@@ -14,12 +14,17 @@ import java.util.regex.Pattern;
 public record Bundle(String folder, Set<String> names) {
   public static final Bundle NONE = new Bundle("", Set.of());
 
-  private static final Pattern END = Pattern.compile("(-[0-9a-f]{8})?\\..*");
+  boolean isEmpty() {
+    return names.isEmpty();
+  }
 
   /// Whether the published file's name means the library that the rebuilt file needs. The rebuild
   /// links to this machine's copy, which can have another version.
   boolean isRenamed(String ours, String theirs) {
-    return names.contains(theirs)
-        && END.matcher(ours).replaceFirst("").equals(END.matcher(theirs).replaceFirst(""));
+    return names.contains(theirs) && stem(ours).equals(stem(theirs));
+  }
+
+  private static String stem(String name) {
+    return BundledLibrary.originalName(name).replaceFirst("\\..*", "");
   }
 }

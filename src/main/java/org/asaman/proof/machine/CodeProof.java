@@ -6,7 +6,6 @@ import static org.asaman.proof.machine.NoProof.require;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import org.asaman.proof.machine.Code.Reference;
@@ -24,8 +23,8 @@ public final class CodeProof {
 
   private final Correspondence pair;
 
-  /// Present if the published file loads a library of its wheel.
-  private final Optional<Bundle> bundle;
+  /// Empty unless the published file loads a library of its wheel.
+  private final Bundle bundle;
 
   private final Image published;
   private final Image rebuilt;
@@ -34,7 +33,7 @@ public final class CodeProof {
   private @Nullable NoProof failure;
   private int equal;
 
-  private CodeProof(Correspondence pair, Optional<Bundle> bundle) {
+  private CodeProof(Correspondence pair, Bundle bundle) {
     this.pair = pair;
     this.bundle = bundle;
     published = pair.published.image();
@@ -53,10 +52,9 @@ public final class CodeProof {
       Library ours = Library.read(rebuilt, Side.REBUILT);
       return new CodeProof(
               NoProof.reading(Side.REBUILT, () -> new Correspondence(theirs, ours)),
-              theirs.dynamic().needed.stream()
-                  .filter(bundle.names()::contains)
-                  .findAny()
-                  .map(_ -> bundle))
+              theirs.dynamic().needed.stream().anyMatch(bundle.names()::contains)
+                  ? bundle
+                  : Bundle.NONE)
           .run();
     } catch (NoProof e) {
       return new CodeComparison(e.reason, e.where, e.side, 0, 0, 0, List.of(), List.of());

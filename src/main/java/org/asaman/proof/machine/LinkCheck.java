@@ -9,7 +9,6 @@ import static org.asaman.proof.machine.NoProof.require;
 import java.util.List;
 import java.util.NavigableMap;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
@@ -36,10 +35,10 @@ final class LinkCheck {
 
   private LinkCheck() {}
 
-  static void dynamic(Correspondence pair, Optional<Bundle> bundle) {
+  static void dynamic(Correspondence pair, Bundle bundle) {
     Dynamic theirs = pair.published.dynamic();
     Dynamic ours = pair.rebuilt.dynamic();
-    libraries(theirs, ours, bundle.orElse(Bundle.NONE));
+    libraries(theirs, ours, bundle);
     for (var tag :
         List.of(
             Dynamic.Tag.INIT, Dynamic.Tag.FINI, Dynamic.Tag.INIT_ARRAY, Dynamic.Tag.FINI_ARRAY)) {
@@ -102,15 +101,14 @@ final class LinkCheck {
         "needed libraries: " + String.join(", ", theirs.needed));
   }
 
-  private static void searchPaths(Dynamic theirs, Dynamic ours, Optional<Bundle> bundle) {
+  private static void searchPaths(Dynamic theirs, Dynamic ours, Bundle bundle) {
     List<Dynamic.Tag> tags = List.of(Dynamic.Tag.RPATH, Dynamic.Tag.RUNPATH);
-    if (bundle.isPresent()) {
+    if (!bundle.isEmpty()) {
       Stream<String> kept = tags.stream().flatMap(tag -> relative(folders(ours, tag)).stream());
       require(
           !theirs.has(Dynamic.Tag.RUNPATH)
               && folders(theirs, Dynamic.Tag.RPATH)
-                  .equals(
-                      Stream.concat(kept, Stream.of(bundle.get().folder())).distinct().toList()),
+                  .equals(Stream.concat(kept, Stream.of(bundle.folder())).distinct().toList()),
           LINKING,
           "DT_RPATH");
       return;

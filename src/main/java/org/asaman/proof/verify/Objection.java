@@ -13,6 +13,7 @@ import org.asaman.formats.config.Accepted;
 import org.asaman.formats.config.Accepted.Check;
 import org.asaman.formats.config.PathPattern;
 import org.asaman.formats.requirements.ProjectName;
+import org.asaman.formats.wheel.BundledLibrary;
 import org.asaman.proof.model.Artifact;
 import org.asaman.proof.model.Cause;
 import org.asaman.proof.model.FileRole;
@@ -132,8 +133,10 @@ public record Objection(
 
   /// Elsewhere, a copy of an accepted library could replace that of another package.
   private static boolean isInOwnFolder(String library, String wheel) {
-    return ProjectName.normalise(library.replaceFirst("\\.libs/.*", ""))
-        .equals(ProjectName.normalise(wheel.replaceFirst("-.*", "")));
+    String project = ProjectName.normalise(wheel.replaceFirst("-.*", ""));
+    return BundledLibrary.at(library)
+        .filter(one -> ProjectName.normalise(one.project()).equals(project))
+        .isPresent();
   }
 
   private static Objection cause(

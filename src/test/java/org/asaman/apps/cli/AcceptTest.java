@@ -109,6 +109,16 @@ final class AcceptTest {
   }
 
   @Test
+  void anAcceptedLibraryHoldsInItsOwnFolderAlone() throws IOException {
+    release("1.0", Map.of("tool.libs/libssl-1a2b3c4d.so.1.1.1k", EXTRA));
+    verify(0, "--accept", "--reason", "a known library");
+    release("1.1", Map.of("tool.libs/libssl-5e6f7a8b.so.1.1.1k", EXTRA));
+    verify(0);
+    release("1.2", Map.of("other.libs/libssl-1a2b3c4d.so.1.1.1k", EXTRA));
+    assertThat(verify(1)).contains("other.libs/libssl");
+  }
+
+  @Test
   void evidenceReadsTheDecisions() throws IOException {
     release("1.0", Map.of("extra.py", EXTRA));
     Path key = Files.writeString(folder.resolve("key.pem"), SigningKey.generate().pem(new char[0]));

@@ -8,9 +8,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.asaman.formats.problem.Printable;
+import org.asaman.formats.wheel.BundledLibrary;
 import org.asaman.proof.compare.Difference;
 import org.asaman.proof.model.FileRole;
 import org.asaman.proof.model.Finding;
@@ -23,9 +23,6 @@ import org.asaman.proof.rules.Excerpts;
 ///
 /// @param roots the folders of the sdist whose files a build installs
 record Findings(WheelPair wheels, WheelFacts hosted, Set<String> roots) {
-  /// auditwheel names the libraries that it adds by the first digits of their hash.
-  private static final Pattern GRAFTED =
-      Pattern.compile("[^/]+\\.libs/[^/]+-[0-9a-f]{8}(\\.[^/]*)?\\.so[.0-9]*");
 
   /// Every difference, the worst first. Hashes decide which files differ, since `details` may be
   /// cut short.
@@ -99,7 +96,7 @@ record Findings(WheelPair wheels, WheelFacts hosted, Set<String> roots) {
       return Rule.SOURCE_FILE;
     }
     if (!wheels.rebuilt.has(path)) {
-      return GRAFTED.matcher(path).matches() ? Rule.BUNDLED_LIBRARY : Rule.ADDED_FILE;
+      return BundledLibrary.at(path).isPresent() ? Rule.BUNDLED_LIBRARY : Rule.ADDED_FILE;
     }
     if (WheelFacts.isMachineCode(path)
         || differences.stream().anyMatch(one -> one.kind() == Difference.Kind.ELF)) {
