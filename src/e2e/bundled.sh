@@ -74,8 +74,3 @@ check 'without the requirement it passes' verify 0 --machine-code
 check 'and is counted as not proven' grep 'machine code of 1 wheel is not proven' output
 publish libbz2 bzip2 marks
 check 'a changed library fails' verify 1 --machine-code
-
-# Its source asks for no machine code, and mypyc orders a set by chance.
-asaman verify tomli==2.2.1 --wheels native --machine-code -v > output 2>&1 || :
-check 'mypyc compiles the modules that a published library names' grep '321 of 321 functions are equal' output
-check 'such a wheel differs unless it is proven' grep '^differs  *tomli' output

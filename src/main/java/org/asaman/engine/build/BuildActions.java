@@ -106,11 +106,13 @@ final class BuildActions {
           store.put(Resource.text(BuildActions.class, "variant.py").getBytes(UTF_8)),
           false);
     }
-    if (variant.runner().containsKey("compiler")) {
-      root.file(
-          work + "/compiler.py",
-          store.put(Resource.text(BuildActions.class, "compiler.py").getBytes(UTF_8)),
-          false);
+    for (String part : List.of("compiler", "with_mypyc")) {
+      if (variant.runner().containsKey(part)) {
+        root.file(
+            work + "/" + part + ".py",
+            store.put(Resource.text(BuildActions.class, part + ".py").getBytes(UTF_8)),
+            false);
+      }
     }
     root.file(work + "/request.json", store.put(request(source, known, onlyAsk, variant)), false);
     environment.ifPresent(tree -> root.directory(work + "/" + ENVIRONMENT, tree));

@@ -1,7 +1,10 @@
 package org.asaman.proof.machine;
 
+import java.util.List;
 import java.util.Set;
+import java.util.stream.Collectors;
 import org.asaman.formats.wheel.BundledLibrary;
+import org.asaman.proof.tree.FilePaths;
 
 /// The libraries that auditwheel added to a wheel, as one module reaches them. They are not proven:
 /// the caller must report each.
@@ -13,6 +16,23 @@ import org.asaman.formats.wheel.BundledLibrary;
 /// @param names of the files in it
 public record Bundle(String folder, Set<String> names) {
   public static final Bundle NONE = new Bundle("", Set.of());
+
+  /// auditwheel puts all libraries into one folder at the top of the wheel. If that has any other
+  /// file, there is no bundle: the module could load a file that no finding names.
+  ///
+  /// @param installed the paths of all files of the wheel, as they are installed
+  public static Bundle of(String module, List<String> libraries, List<String> installed) {
+    if (libraries.isEmpty()) {
+      return NONE;
+    }
+    String folder = FilePaths.top(libraries.getFirst());
+    List<String> files = installed.stream().filter(path -> path.startsWith(folder)).toList();
+    return Set.copyOf(libraries).containsAll(files)
+        ? new Bundle(
+            "$ORIGIN/" + "../".repeat(module.split("/", -1).length - 1) + folder.replace("/", ""),
+            files.stream().map(FilePaths::name).collect(Collectors.toSet()))
+        : NONE;
+  }
 
   boolean isEmpty() {
     return names.isEmpty();

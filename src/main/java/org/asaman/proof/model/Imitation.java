@@ -128,7 +128,7 @@ public record Imitation(
       variant = variant.withVariable(name, "1");
     }
     if (!mypyc.isEmpty()) {
-      variant = variant.telling("mypyc", mypyc);
+      variant = variant.telling("with_mypyc", mypyc);
     }
     if (platform.isPresent()) {
       variant =
@@ -167,10 +167,10 @@ public record Imitation(
     return with(FrontEnd.BDIST_WHEEL, arguments, sourceDateEpoch, platform);
   }
 
-  /// As if setuptools had been asked to compile these modules with mypyc.
+  /// As if mypyc had compiled these modules of the wheel.
   public Imitation withMypyc(List<String> modules) {
     return new Imitation(
-        FrontEnd.BDIST_WHEEL,
+        frontEnd,
         options,
         sourceDateEpoch,
         umask,

@@ -18,6 +18,7 @@ import org.asaman.proof.model.Artifact;
 import org.asaman.proof.model.Cause;
 import org.asaman.proof.model.FileRole;
 import org.asaman.proof.model.Finding;
+import org.asaman.proof.model.Identity;
 import org.asaman.proof.model.RepositoryOutcome;
 import org.asaman.proof.model.RepositoryOutcome.Reason;
 import org.asaman.proof.model.Result;
@@ -123,20 +124,22 @@ public record Objection(
     Accepted.Subject subject =
         finding
             .identity()
-            .<Accepted.Subject>map(file ->
-                finding.rule() == Rule.BUNDLED_LIBRARY && isInOwnFolder(file.path(), filename)
-                    ? new Accepted.Cause(BUNDLED, "", file.sha256())
-                    : new Accepted.File(file.path(), file.sha256(), file.source()))
+            .map(file -> subject(finding.rule(), file, filename))
             .orElse(new Accepted.Cause(finding.rule().toString(), finding.member(), archive));
     return new Objection(check, subject, filename, Optional.of(finding));
   }
 
-  /// Elsewhere, a copy of an accepted library could replace that of another package.
-  private static boolean isInOwnFolder(String library, String wheel) {
+  /// A library is accepted by its content and name. Outside the wheel's own folder, a copy of it
+  /// could replace that of another package.
+  private static Accepted.Subject subject(Rule rule, Identity file, String wheel) {
     String project = ProjectName.normalise(wheel.replaceFirst("-.*", ""));
-    return BundledLibrary.at(library)
-        .filter(one -> ProjectName.normalise(one.project()).equals(project))
-        .isPresent();
+    return BundledLibrary.at(file.path())
+        .filter(library ->
+            rule == Rule.BUNDLED_LIBRARY
+                && ProjectName.normalise(library.project()).equals(project))
+        .<Accepted.Subject>map(
+            library -> new Accepted.Cause(BUNDLED, library.stem(), file.sha256()))
+        .orElse(new Accepted.File(file.path(), file.sha256(), file.source()));
   }
 
   private static Objection cause(

@@ -62,6 +62,8 @@ class Variant(Build):  # noqa: F821
             self.bdist_wheel(self.variant["bdist_wheel"])
         else:
             super().run()
+        if "with_mypyc" in self.variant:
+            self.add_mypyc(self.variant["with_mypyc"])
         if "platform" in self.variant:
             self.repair(self.variant["platform"])
 
@@ -77,6 +79,15 @@ class Variant(Build):  # noqa: F821
         self.write("requires.json", {"requires": requires, "missing": missing})
         if not missing:
             self.write("result.json", {"sdist": backend.build_sdist(self.out, settings)})
+
+    def add_mypyc(self, modules):
+        import pathlib
+        import runpy
+
+        out = pathlib.Path(self.out)
+        add = runpy.run_path(str(out.parent / "with_mypyc.py"))["add"]
+        for built in list(out.glob("*.whl")):
+            self.write("result.json", {"wheel": add(built, modules, out.parent / "tmp" / "mypyc")})
 
     def repair(self, platform):
         """Has the system's auditwheel do with the wheel what publishers have it do."""
@@ -99,8 +110,6 @@ class Variant(Build):  # noqa: F821
 
         sys.path.insert(0, os.getcwd())
         sys.argv[:] = ["setup.py", "bdist_wheel", "--dist-dir", self.out] + options
-        if "mypyc" in self.variant:
-            compile_with_mypyc(self.variant["mypyc"])
         if os.path.exists("setup.py"):
             runpy.run_path("setup.py", run_name="__main__")
         else:
@@ -169,13 +178,3 @@ def leave_extensions_out():
     from setuptools.dist import Distribution
 
     Distribution.has_ext_modules = lambda self: False
-
-
-def compile_with_mypyc(modules):
-    import functools
-
-    import setuptools
-    from mypyc.build import mypycify
-
-    paths = ["src/" + path if os.path.exists("src/" + path) else path for path in modules]
-    setuptools.setup = functools.partial(setuptools.setup, ext_modules=mypycify(paths))

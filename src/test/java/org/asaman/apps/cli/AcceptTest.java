@@ -109,13 +109,15 @@ final class AcceptTest {
   }
 
   @Test
-  void anAcceptedLibraryHoldsInItsOwnFolderAlone() throws IOException {
+  void anAcceptedLibraryHoldsOnlyWithItsNameAndFolder() throws IOException {
     release("1.0", Map.of("tool.libs/libssl-1a2b3c4d.so.1.1.1k", EXTRA));
     verify(0, "--accept", "--reason", "a known library");
     release("1.1", Map.of("tool.libs/libssl-5e6f7a8b.so.1.1.1k", EXTRA));
     verify(0);
     release("1.2", Map.of("other.libs/libssl-1a2b3c4d.so.1.1.1k", EXTRA));
     assertThat(verify(1)).contains("other.libs/libssl");
+    release("1.3", Map.of("tool.libs/libz-1a2b3c4d.so.1", EXTRA));
+    assertThat(verify(1)).contains("tool.libs/libz");
   }
 
   @Test

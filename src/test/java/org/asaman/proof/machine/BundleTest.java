@@ -122,4 +122,14 @@ final class BundleTest {
     assertThat(CodeProof.compare(marked, rebuilt, BUNDLE).cause())
         .isEqualTo(Cause.UNEXPLAINED_BYTES);
   }
+
+  @Test
+  void aFolderWithAnyOtherFileIsNoBundle() {
+    String library = "demo.libs/libz-1a2b3c4d.so.1";
+    assertThat(Bundle.of("demo/_m.so", List.of(library), List.of("demo/_m.so", library)))
+        .isEqualTo(new Bundle("$ORIGIN/../demo.libs", Set.of("libz-1a2b3c4d.so.1")));
+    assertThat(
+            Bundle.of("demo/_m.so", List.of(library), List.of("demo.libs/libutil.so.1", library)))
+        .isEqualTo(Bundle.NONE);
+  }
 }

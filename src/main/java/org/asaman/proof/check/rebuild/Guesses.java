@@ -253,7 +253,7 @@ record Guesses(
         switches.forEach(one -> next.add(withSwitches(guess, List.of(one))));
       }
     }
-    if (!judged.madeMachineCode() && switches.isEmpty() && judged.onlyLacksMachineCode()) {
+    if (!judged.madeMachineCode() && switches.isEmpty() && wheel.hasMachineCode()) {
       withMypyc(guess).ifPresent(next::addFirst);
     }
     if (judged.causes().contains(Cause.MODES)) {
@@ -302,8 +302,7 @@ record Guesses(
         .with(guess.imitation().withExtensions(true, names));
   }
 
-  /// Some projects change to setuptools and mypyc only when they publish. Their own backend must
-  /// give all other files: setuptools would ignore what its settings exclude.
+  /// Some projects change to setuptools and mypyc only when they publish.
   private Optional<Guess> withMypyc(Guess guess) {
     List<String> pins = new ArrayList<>(guess.tools().pins());
     pins.addAll(List.of("setuptools", "mypy"));

@@ -87,13 +87,6 @@ record Judged(
             });
   }
 
-  boolean onlyLacksMachineCode() {
-    return result() == Result.DIFFERS
-        && members.stream()
-            .filter(one -> one.concern().result() == Result.DIFFERS)
-            .allMatch(one -> !one.made() && WheelFacts.isMachineCode(one.member()));
-  }
-
   /// Whether the files differ only in the order or spelling of the same requirements.
   boolean onlyListsRequirementsDifferently() {
     return members.stream()

@@ -5,7 +5,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
-import java.util.stream.Collectors;
 import org.asaman.formats.wheel.WheelName;
 import org.asaman.proof.compare.CodeReport;
 import org.asaman.proof.machine.Bundle;
@@ -93,21 +92,6 @@ final class WheelPair {
     return RebuiltCode.unexplained(sides, places.getOrDefault(path, ""));
   }
 
-  /// auditwheel puts all libraries into one folder at the top of the wheel.
-  private Bundle bundle(String module, List<String> libraries) {
-    String place = places.getOrDefault(module, "");
-    if (libraries.isEmpty() || !place.equals(module)) {
-      return Bundle.NONE;
-    }
-    String folder = FilePaths.top(libraries.getFirst());
-    return new Bundle(
-        "$ORIGIN/" + "../".repeat(module.split("/", -1).length - 1) + folder.replace("/", ""),
-        libraries.stream()
-            .filter(path -> FilePaths.top(path).equals(folder))
-            .map(FilePaths::name)
-            .collect(Collectors.toSet()));
-  }
-
   /// Compares the instructions and data of a file that the rebuild compiled. Other findings stay as
   /// they are.
   ///
@@ -122,7 +106,14 @@ final class WheelPair {
     }
     byte[] left = published.content(path, RebuiltCode.MOST_BYTES).orElseThrow();
     byte[] right = rebuilt.content(path, RebuiltCode.MOST_BYTES).orElseThrow();
-    CodeComparison comparison = CodeProof.compare(left, right, bundle(path, libraries));
+    Bundle bundle =
+        path.equals(places.get(path))
+            ? Bundle.of(
+                path,
+                libraries,
+                published.paths().stream().map(one -> places.getOrDefault(one, one)).toList())
+            : Bundle.NONE;
+    CodeComparison comparison = CodeProof.compare(left, right, bundle);
     return (comparison.proven()
             ? new Finding(Rule.EQUIVALENT_CODE, path, Optional.empty(), true, true, List.of())
             : finding)

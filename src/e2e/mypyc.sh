@@ -1,0 +1,60 @@
+#!/bin/sh
+# A publisher compiles a pure project with mypyc. Only the modules that its own backend installs may give the machine code.
+
+# shellcheck source=src/e2e/lib.sh
+. "$(dirname -- "$0")/lib.sh"
+cd "$scratch"
+asaman() {
+  "${ASAMAN:-$checkout/asaman}" "$@" --cache-dir "${CACHE:-$scratch/cache}"
+}
+
+# publish WORD: setuptools builds the wheel, and the module has this word while mypyc reads it.
+publish() {
+  mkdir "$1"
+  cp -R asaman_typed-1.0 "$1"
+  sed -i 's/"hatchling"/"setuptools", "mypy"/; s/hatchling.build/setuptools.build_meta/' "$1"/*/pyproject.toml
+  sed -i "s/marker/$1/" "$1"/*/setup.py
+  tar -C "$1" -czf "$1/asaman_typed-1.0.tar.gz" asaman_typed-1.0
+  asaman build "$1"/*.tar.gz --toolchain gcc=14.2 || return
+  cp wheels/*.whl index/asaman-typed
+  (cd index/asaman-typed && sha256sum asaman* | sed 's|\(.*\)  \(.*\)|<a href="\2#sha256=\1">\2</a>|' > index.html)
+}
+
+mkdir -p asaman_typed-1.0/asaman_typed index/asaman-typed
+cd asaman_typed-1.0
+printf 'Metadata-Version: 2.1\nName: asaman-typed\nVersion: 1.0\n' > PKG-INFO
+: > asaman_typed/__init__.py
+printf 'def who() -> str:\n    return "honest"\n' > asaman_typed/mod.py
+cat > pyproject.toml << 'END'
+[build-system]
+requires = ["hatchling"]
+build-backend = "hatchling.build"
+[project]
+name = "asaman-typed"
+version = "1.0"
+END
+# hatchling ignores this file.
+cat > setup.py << 'END'
+import os, pathlib, setuptools, mypyc.build
+os.environ["LDSHARED"] = "gcc -shared"
+module = pathlib.Path("asaman_typed/mod.py")
+text = module.read_text()
+module.write_text(text.replace("honest", "marker"))
+compiled = mypyc.build.mypycify([str(module)])
+module.write_text(text)
+setuptools.setup(ext_modules=compiled)
+END
+cd ..
+tar -czf index/asaman-typed/asaman_typed-1.0.tar.gz asaman_typed-1.0
+
+for word in honest marker; do
+  step "the $word wheel is published" publish $word
+  asaman verify asaman-typed==1.0 --extra-index-url "file://$scratch/index" --machine-code > $word.txt 2>&1 || :
+done
+check 'the honest wheel is proven' grep '^equivalent  *asaman.typed' honest.txt
+check 'the wheel that the unused setup.py makes differs' grep '^differs  *asaman.typed' marker.txt
+
+# Its source asks for no machine code, and mypyc orders a set by chance.
+asaman verify tomli==2.2.1 --wheels native --machine-code -v > output 2>&1 || :
+check 'mypyc compiles the modules that a published library names' grep '321 of 321 functions are equal' output
+check 'such a wheel differs unless it is proven' grep '^differs  *tomli' output
