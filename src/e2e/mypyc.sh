@@ -24,7 +24,10 @@ mkdir -p asaman_typed-1.0/asaman_typed index/asaman-typed
 cd asaman_typed-1.0
 printf 'Metadata-Version: 2.1\nName: asaman-typed\nVersion: 1.0\n' > PKG-INFO
 : > asaman_typed/__init__.py
-printf 'def who() -> str:\n    return "honest"\n' > asaman_typed/mod.py
+# Python ignores a stub, but mypyc would copy its constants.
+printf 'from asaman_typed import words\ndef who() -> str:\n    return "honest" + words.WORD\n' > asaman_typed/mod.py
+printf 'WORD = "plain"\n' > asaman_typed/words.py
+printf 'from typing import Final\nWORD: Final = "stub"\n' > asaman_typed/words.pyi
 cat > pyproject.toml << 'END'
 [build-system]
 requires = ["hatchling"]
@@ -40,7 +43,9 @@ os.environ["LDSHARED"] = "gcc -shared"
 module = pathlib.Path("asaman_typed/mod.py")
 text = module.read_text()
 module.write_text(text.replace("honest", "marker"))
+stub = pathlib.Path("asaman_typed/words.pyi").rename("stub")
 compiled = mypyc.build.mypycify([str(module)])
+stub.rename("asaman_typed/words.pyi")
 module.write_text(text)
 setuptools.setup(ext_modules=compiled)
 END

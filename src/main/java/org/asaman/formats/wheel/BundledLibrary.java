@@ -10,12 +10,13 @@ import java.util.regex.Pattern;
 /// @param project the folder's name without `.libs`
 /// @param stem the file's name before the hash
 public record BundledLibrary(String project, String stem) {
-  /// A library from another wheel has two hashes. No version ends like a Python file.
+  /// A library from another wheel has two hashes. No version ends like a Python file. The loader
+  /// would expand a `$`.
   private static final String NAME =
-      "([^/]{1,200}?)(?:-[0-9a-f]{8}){1,3}((?:\\.[^/]{0,50})?\\.so(?:\\.[\\w.+-]{0,50}\\d[a-z]{0,3})?)";
+      "([^/$]{1,200}?)(?:-[0-9a-f]{8}){1,3}((?:\\.[^/$]{0,50})?\\.so(?:\\.[\\w.+-]{0,50}\\d[a-z]{0,3})?)";
 
   private static final Pattern FILE = Pattern.compile(NAME);
-  private static final Pattern PATH = Pattern.compile("([^/]+)\\.libs/" + NAME);
+  private static final Pattern PATH = Pattern.compile("([\\w.-]+)\\.libs/" + NAME);
 
   /// The library at a path of a wheel; empty for any other file.
   public static Optional<BundledLibrary> at(String path) {

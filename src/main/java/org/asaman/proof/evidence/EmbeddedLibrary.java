@@ -25,7 +25,6 @@ import org.asaman.proof.compare.MachineCode;
 record EmbeddedLibrary(
     String name, Optional<String> version, String path, Optional<String> sha256) {
   private static final long LARGEST = 64L << 20;
-
   private static final Pattern VERSIONED = Pattern.compile("(.+) (\\d\\S*)");
 
   /// Modules larger than 64 MiB are not searched.

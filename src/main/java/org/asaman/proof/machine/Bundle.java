@@ -41,10 +41,10 @@ public record Bundle(String folder, Set<String> names) {
   /// Whether the published file's name means the library that the rebuilt file needs. The rebuild
   /// links to this machine's copy, which can have another version.
   boolean isRenamed(String ours, String theirs) {
-    return names.contains(theirs) && stem(ours).equals(stem(theirs));
+    return names.contains(theirs) && beforeFirstDot(ours).equals(beforeFirstDot(theirs));
   }
 
-  private static String stem(String name) {
+  private static String beforeFirstDot(String name) {
     return BundledLibrary.originalName(name).replaceFirst("\\..*", "");
   }
 }

@@ -24,6 +24,7 @@ import org.asaman.proof.model.RepositoryOutcome.Reason;
 import org.asaman.proof.model.Result;
 import org.asaman.proof.model.Rule;
 import org.asaman.proof.model.VerificationResult;
+import org.asaman.proof.tree.FilePaths;
 
 /// One reason why a wheel fails, as a user can accept it.
 ///
@@ -137,8 +138,9 @@ public record Objection(
         .filter(library ->
             rule == Rule.BUNDLED_LIBRARY
                 && ProjectName.normalise(library.project()).equals(project))
-        .<Accepted.Subject>map(
-            library -> new Accepted.Cause(BUNDLED, library.stem(), file.sha256()))
+        .<Accepted.Subject>map(_ ->
+            new Accepted.Cause(
+                BUNDLED, BundledLibrary.originalName(FilePaths.name(file.path())), file.sha256()))
         .orElse(new Accepted.File(file.path(), file.sha256(), file.source()));
   }
 

@@ -25,6 +25,8 @@ class BundledLibraryTest {
   @ValueSource(
       strings = {
         "demo.libs/libz.so.1",
+        "${PLATFORM}.libs/libz-a273e504.so.1",
+        "demo.libs/$LIB-a273e504.so.1",
         "demo.libs/libz-a273e504.so.py",
         "demo.libs/libz-a273e504.so.1.pth",
         "demo.libs/more/libz-a273e504.so",

@@ -23,7 +23,6 @@ import org.asaman.proof.rules.Excerpts;
 ///
 /// @param roots the folders of the sdist whose files a build installs
 record Findings(WheelPair wheels, WheelFacts hosted, Set<String> roots) {
-
   /// Every difference, the worst first. Hashes decide which files differ, since `details` may be
   /// cut short.
   static List<Finding> of(
