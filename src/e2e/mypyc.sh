@@ -17,7 +17,14 @@ publish() {
   tar -C "$1" -czf "$1/asaman_typed-1.0.tar.gz" asaman_typed-1.0
   asaman build "$1"/*.tar.gz --toolchain gcc=14.2 || return
   cp wheels/*.whl index/asaman-typed
+}
+
+# verify OUTPUT ARGUMENT...
+verify() {
+  output=$1
+  shift
   (cd index/asaman-typed && sha256sum asaman* | sed 's|\(.*\)  \(.*\)|<a href="\2#sha256=\1">\2</a>|' > index.html)
+  asaman verify asaman-typed==1.0 --extra-index-url "file://$scratch/index" "$@" > "$output" 2>&1 || :
 }
 
 mkdir -p asaman_typed-1.0/asaman_typed index/asaman-typed
@@ -52,12 +59,26 @@ END
 cd ..
 tar -czf index/asaman-typed/asaman_typed-1.0.tar.gz asaman_typed-1.0
 
-for word in honest marker; do
+for word in marker honest; do
   step "the $word wheel is published" publish $word
-  asaman verify asaman-typed==1.0 --extra-index-url "file://$scratch/index" --machine-code > $word.txt 2>&1 || :
+  verify $word.txt --machine-code
 done
 check 'the honest wheel is proven' grep '^equivalent  *asaman.typed' honest.txt
 check 'the wheel that the unused setup.py makes differs' grep '^differs  *asaman.typed' marker.txt
+
+# Like mypy's, this script compiles if a variable asks for it, and cannot do so twice in one process.
+cat > honest/asaman_typed-1.0/setup.py << 'END'
+import os, sys, setuptools
+compiled = []
+if os.environ.get("TYPED_USE_MYPYC"):
+    assert "mypyc.build" not in sys.modules
+    from mypyc.build import mypycify
+    compiled = mypycify(["asaman_typed/mod.py"])
+setuptools.setup(ext_modules=compiled)
+END
+tar -C honest -czf index/asaman-typed/asaman_typed-1.0.tar.gz asaman_typed-1.0
+verify switched.txt
+check 'a script with a switch runs mypyc once' grep '^compiled  *asaman.typed' switched.txt
 
 # Its source asks for no machine code, and mypyc orders a set by chance.
 asaman verify tomli==2.2.1 --wheels native --machine-code -v > output 2>&1 || :

@@ -297,9 +297,13 @@ record Guesses(
         pins.add(tool);
       }
     });
+    Imitation asked = guess.imitation().withExtensions(true, names);
+    // The backend's two hooks would run mypyc twice in one process, which mypy's own setup.py does
+    // not survive.
+    boolean once = usesSetuptools() && names.stream().anyMatch(name -> name.contains("MYPYC"));
     return guess
         .withPins(pins, guess.tools().instead())
-        .with(guess.imitation().withExtensions(true, names));
+        .with(once ? asked.byBdistWheel(asked.options()) : asked);
   }
 
   /// Some projects change to setuptools and mypyc only when they publish.
