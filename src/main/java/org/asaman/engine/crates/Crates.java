@@ -18,12 +18,14 @@ import org.asaman.engine.exec.Folders;
 import org.asaman.engine.exec.LocalExecutor;
 import org.asaman.engine.exec.Tree;
 import org.asaman.engine.fetch.Sources;
+import org.asaman.engine.process.OperatingSystem;
 import org.asaman.engine.python.LibraryPath;
 import org.asaman.engine.source.CargoFiles;
 import org.asaman.engine.source.SdistReader;
 import org.asaman.engine.source.SourceTree;
 import org.asaman.engine.store.Store;
 import org.asaman.engine.toolchain.InstalledToolchain;
+import org.asaman.formats.archive.FileNames;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
@@ -223,8 +225,12 @@ public record Crates(
       return remembered.get();
     }
     SortedMap<String, SourceTree.Entry> entries =
-        new TreeMap<>(
-            SdistReader.read(crate.folder() + ".tar.gz", crate.fileName(), file, store).entries());
+        new TreeMap<>(SdistReader.readCrate(crate.fileName(), file, store).entries());
+    if (OperatingSystem.current() != OperatingSystem.LINUX) {
+      // Here one file stands for all whose names differ in case alone.
+      Set<String> seen = new HashSet<>();
+      entries.keySet().removeIf(path -> !seen.add(FileNames.fold(path)));
+    }
     String checksum = "{\"files\":{},\"package\":\"" + crate.sha256() + "\"}";
     Digest content = store.put(checksum.getBytes(StandardCharsets.UTF_8));
     entries.keySet().removeIf(path -> path.startsWith(".cargo-checksum.json/"));

@@ -7,6 +7,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import org.asaman.engine.source.SourceTree.Entry;
 import org.asaman.engine.store.Store;
 import org.asaman.formats.archive.Limits;
@@ -46,19 +47,40 @@ public final class SdistReader implements MemberSink {
       String fileName, String shown, Digest content, Store store, Keeper keeper) {
     SdistReader reader = new SdistReader(keeper, shown);
     give(reader, fileName, shown, content, store);
-    if (reader.entries.isEmpty()) {
-      throw reader.refuse("", "holds no source");
+    return reader.tree();
+  }
+
+  /// The tree of a Rust crate. Two of its files may differ in case alone.
+  public static SourceTree readCrate(String shown, Digest content, Store store) {
+    SdistReader reader = new SdistReader((_, _, file) -> store.put(file), shown);
+    open(
+        "crate.tar.gz",
+        shown,
+        content,
+        store,
+        file -> SourceArchive.readCrate(file, Limits.DEFAULT, reader));
+    return reader.tree();
+  }
+
+  private SourceTree tree() {
+    if (entries.isEmpty()) {
+      throw refuse("", "holds no source");
     }
-    return new SourceTree(reader.entries);
+    return new SourceTree(entries);
   }
 
   /// Gives all members of an archive of the store to a sink.
   static void give(MemberSink sink, String fileName, String shown, Digest content, Store store) {
+    open(fileName, shown, content, store, file -> SourceArchive.read(file, Limits.DEFAULT, sink));
+  }
+
+  private static void open(
+      String fileName, String shown, Digest content, Store store, Consumer<Path> read) {
     Path folder = store.temporaryFolder("sdist");
     Path archive = folder.resolve(ArchiveName.plain(fileName));
     try {
       store.place(content, archive, false);
-      SourceArchive.read(archive, Limits.DEFAULT, sink);
+      read.accept(archive);
     } catch (AsamanException e) {
       throw e.problem() instanceof Problem.BadArchive(String _, String member, String what)
           ? new AsamanException(new Problem.BadArchive(shown, member, what), e)

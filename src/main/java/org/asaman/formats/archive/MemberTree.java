@@ -51,9 +51,22 @@ final class MemberTree {
       lastParent = parent(path);
       lastFolder = path.substring(0, start);
     }
-    Node node = child(lastParent, path, path.substring(start), kind);
+    String name = path.substring(start);
+    if (reading.kind() == TreeKind.CRATE
+        && kind == Kind.FILE
+        && hasFileInOtherCase(lastParent, name)) {
+      checkPart(path, name, start == 0);
+      return;
+    }
+    Node node = child(lastParent, path, name, kind);
     reading.refuseIf(node.given || node.kind != kind, path, "appears more than once");
     node.given = true;
+  }
+
+  private boolean hasFileInOtherCase(Node folder, String name) {
+    return folder.children.get(fold(name)) instanceof Node other
+        && other.kind == Kind.FILE
+        && !other.name.equals(name);
   }
 
   private Node parent(String path) {
@@ -111,7 +124,7 @@ final class MemberTree {
     }
     reading.refuseIf(part.equals(".."), path, "climbs out of its folder with '..'");
     reading.refuseIf(part.equals("."), path, "has a part '.' in its name");
-    if (reading.kind() == TreeKind.SOURCE
+    if (reading.kind() != TreeKind.ROOT
         && first
         && part.length() > 1
         && part.charAt(1) == ':'
@@ -129,7 +142,7 @@ final class MemberTree {
 
   private boolean isForbidden(int c) {
     int type = Character.getType(c);
-    return (c == '\\' && reading.kind() == TreeKind.SOURCE)
+    return (c == '\\' && reading.kind() != TreeKind.ROOT)
         || type == Character.CONTROL
         || type == Character.SURROGATE
         || type == Character.LINE_SEPARATOR

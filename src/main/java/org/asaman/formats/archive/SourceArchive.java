@@ -23,21 +23,29 @@ public final class SourceArchive {
 
   /// The same for an archive that is stored under another name than its own.
   public static void read(String name, Path archive, Limits limits, MemberSink sink) {
+    read(archive, ArchiveReading.begin(name, TreeKind.SOURCE, limits), sink);
+  }
+
+  private static void read(Path archive, ArchiveReading reading, MemberSink sink) {
     ZipArchive.requireFile(archive);
-    ArchiveReading reading = ArchiveReading.begin(name, TreeKind.SOURCE, limits);
     try (FileChannel channel = FileChannel.open(archive)) {
-      ArchiveFormat format = format(name, channel, reading);
+      ArchiveFormat format = format(reading.archive(), channel, reading);
       if (format == ArchiveFormat.ZIP) {
         readZip(archive, reading, sink);
         return;
       }
       InputStream packed = new BufferedInputStream(Channels.newInputStream(channel), 1 << 16);
       try (InputStream tar = format.decoder(packed, reading)) {
-        TarReader.read(tar, limits.unpackedBytesOf(channel.size()), reading, sink);
+        TarReader.read(tar, reading.limits().unpackedBytesOf(channel.size()), reading, sink);
       }
     } catch (IOException e) {
       throw AsamanException.unreadable(archive, e);
     }
+  }
+
+  /// Reads a Rust crate, in which two files may differ in case alone.
+  public static void readCrate(Path archive, Limits limits, MemberSink sink) {
+    read(archive, ArchiveReading.begin(archive.toString(), TreeKind.CRATE, limits), sink);
   }
 
   /// Gives every member of a tar archive that is not packed to the sink.

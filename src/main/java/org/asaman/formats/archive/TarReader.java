@@ -161,7 +161,7 @@ final class TarReader {
   }
 
   private void device(TarHeader header) {
-    reading.refuseIf(reading.kind() == TreeKind.SOURCE, header.name(), "is a device or FIFO");
+    reading.refuseIf(reading.kind() != TreeKind.ROOT, header.name(), "is a device or FIFO");
     requireNoContent(header);
     tree.add(withoutDot(header.name()), MemberTree.Kind.DEVICE);
   }

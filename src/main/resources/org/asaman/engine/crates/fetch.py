@@ -12,9 +12,11 @@ import re
 import shutil
 import subprocess
 import sys
+import tempfile
 
 # A dependency that no platform has: it only takes part in the choice of versions.
 PIN = '\n[target."cfg(any())".dependencies.asaman-%d]\npackage = "%s"\nversion = "=%s"\ndefault-features = false\n'
+PACKAGE = b'[package]\nname = "asaman-listed"\nversion = "0.0.0"\n[lib]\npath = "none.rs"\n[workspace]\n'
 LOCKED = re.compile(r'name = "([\w-]+)"\nversion = "(\d[^"+]*).*\nsource')
 
 
@@ -47,6 +49,35 @@ def remove(crates):
         sys.exit("asaman: what Cargo unpacked cannot be removed")
 
 
+def lock_of(manifest):
+    return os.path.join(os.path.dirname(manifest), "Cargo.lock")
+
+
+def locked(manifest):
+    with open(lock_of(manifest), encoding="utf-8") as file:
+        return set(LOCKED.findall(file.read()))
+
+
+def pinning(crates):
+    return "".join(PIN % (number, *crate) for number, crate in enumerate(sorted(crates))).encode()
+
+
+def fetch(manifest):
+    """maturin leaves members of a workspace out of an sdist, but their crates stay in the lock. Such a lock may only shrink."""
+    code = cargo("fetch", "--locked", "--manifest-path", manifest)
+    if not code:
+        return 0
+    listed = locked(manifest)
+    whole = os.path.join(tempfile.mkdtemp(dir="."), "Cargo.toml")
+    shutil.copyfile(lock_of(manifest), lock_of(whole))
+    os.chmod(lock_of(manifest), 0o644)
+    if cargo("update", "--workspace", "--quiet", "--manifest-path", manifest) or not locked(manifest) <= listed:
+        return code
+    with open(whole, "wb") as file:
+        file.write(PACKAGE + pinning(listed))
+    return cargo("fetch", "--manifest-path", whole)
+
+
 def lock(manifest, wanted, date):
     """Makes a lock with the wanted versions, and for other crates with those of the date, as far as Cargo finds that they fit."""
     with open(manifest, "rb") as file:
@@ -57,13 +88,12 @@ def lock(manifest, wanted, date):
     while pins != tried and (pins or date):
         tried = set(pins)
         with open(manifest, "wb") as file:
-            file.write(own + "".join(PIN % (number, *crate) for number, crate in enumerate(sorted(pins))).encode())
+            file.write(own + pinning(pins))
         if cargo("generate-lockfile", "--manifest-path", manifest):
             break
         pinned = True
-        with open(os.path.join(os.path.dirname(manifest), "Cargo.lock"), encoding="utf-8") as file:
-            for crate in set(LOCKED.findall(file.read())) - pins if date else ():
-                pins.update(of_date(*crate, date))
+        for crate in locked(manifest) - pins if date else ():
+            pins.update(of_date(*crate, date))
     with open(manifest, "wb") as file:
         file.write(own)
     # An update drops the crates that only a pin asked for.
@@ -96,9 +126,9 @@ def main():
         code = lock("src/" + manifest, request["wanted"], request["date"])
         if code:
             return code
-        shutil.copyfile("src/" + os.path.dirname(manifest) + "/Cargo.lock", "out/%d.lock" % number)
+        shutil.copyfile(lock_of("src/" + manifest), "out/%d.lock" % number)
     for manifest in request["manifests"]:
-        code = cargo("fetch", "--locked", "--manifest-path", "src/" + manifest)
+        code = fetch("src/" + manifest)
         if code:
             return code
     for folder, _, names in os.walk(os.path.join(os.environ["CARGO_HOME"], "registry", "cache")):

@@ -128,6 +128,43 @@ class CratesTest {
     assertThat(result.err()).contains("rusty 1.0: could not fetch its crates");
   }
 
+  /// Builds a source whose `Cargo.lock` was made for another manifest.
+  private Result buildWithLockOf(String other) throws Exception {
+    Path made = folder.resolve("other");
+    Files.createDirectories(made.resolve("src"));
+    Files.writeString(made.resolve("Cargo.toml"), other);
+    Files.writeString(made.resolve("src/main.rs"), MAIN);
+    assertThat(
+            new ProcessBuilder("cargo", "generate-lockfile", "--quiet")
+                .directory(made.toFile())
+                .start()
+                .waitFor())
+        .isZero();
+    SdistBuilder source =
+        new SdistBuilder("rusty", "1.0")
+            .file("Cargo.toml", MANIFEST)
+            .file("Cargo.lock", Files.readString(made.resolve("Cargo.lock")))
+            .file("src/main.rs", MAIN)
+            .backend(CALL.replace("--locked", "--offline"));
+    Path _ = world.requirements(world.sdist(source, "rusty", "1.0", "maturin"));
+    return world.build();
+  }
+
+  /// This release of windows-link has both `readme.md` and `README.md`.
+  @Test
+  void aLockMayListMoreCratesThanTheSourceNeeds() throws Exception {
+    Result result = buildWithLockOf(MANIFEST + "windows-link = \"=0.2.0\"\n");
+    assertThat(result.exitCode()).as(result.err()).isZero();
+    assertThat(wheel()).exists();
+  }
+
+  @Test
+  void aLockThatLacksACrateIsRefused() throws Exception {
+    Result result = buildWithLockOf(MANIFEST.replace("1.0.11", "1.0.10"));
+    assertThat(result.exitCode()).isEqualTo(1);
+    assertThat(result.err()).contains("its Cargo.lock does not fit its Cargo.toml");
+  }
+
   private Path wheel() {
     return folder.resolve("wheels/rusty-1.0-py3-none-any.whl");
   }

@@ -8,6 +8,7 @@ import static org.asaman.formats.archive.ZipBuilder.folder;
 import static org.asaman.formats.archive.ZipBuilder.symlink;
 import static org.asaman.formats.archive.ZipBuilder.zip;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
@@ -54,6 +55,26 @@ class SourceArchiveTest {
                     .symlink("p-1/c", "b")
                     .hardLink("p-1/d", "p-1/b")))
         .containsExactly("p-1/", "p-1/b = 1", "p-1/a* = content", "p-1/c -> b", "p-1/d == p-1/b");
+  }
+
+  @Test
+  void onlyRegularFilesOfACrateMayDifferInCaseAlone() throws IOException {
+    assertThatCode(() -> readCrate(tar().file("p-1/a").file("p-1/A"))).doesNotThrowAnyException();
+    for (TarBuilder twins :
+        List.of(
+            tar().symlink("p-1/a", "b").file("p-1/A"),
+            tar().file("p-1/a").symlink("p-1/A", "b"),
+            tar().file("p-1/a/b").file("p-1/A/c"))) {
+      assertThatThrownBy(() -> readCrate(twins)).hasMessageContaining("only in case");
+    }
+  }
+
+  private void readCrate(TarBuilder tar) throws IOException {
+    Path file = folder.resolve("crate.tar.gz");
+    try (OutputStream out = new GZIPOutputStream(Files.newOutputStream(file))) {
+      out.write(tar.end());
+    }
+    SourceArchive.readCrate(file, Limits.DEFAULT, new RecordingSink());
   }
 
   /// Each of them may become a file of its own on a disk.
