@@ -64,9 +64,8 @@ final class MemberTree {
   }
 
   private boolean hasFileInOtherCase(Node folder, String name) {
-    return folder.children.get(fold(name)) instanceof Node other
-        && other.kind == Kind.FILE
-        && !other.name.equals(name);
+    Node other = folder.children.get(fold(name));
+    return other != null && other.kind == Kind.FILE && !other.name.equals(name);
   }
 
   private Node parent(String path) {
