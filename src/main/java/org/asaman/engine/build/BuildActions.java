@@ -101,27 +101,18 @@ final class BuildActions {
     });
     root.file(work + "/runner.py", store.put(runner.getBytes(UTF_8)), false);
     if (!variant.runner().isEmpty()) {
-      root.file(
-          work + "/variant.py",
-          store.put(Resource.text(BuildActions.class, "variant.py").getBytes(UTF_8)),
-          false);
+      addScript(root, work, "variant.py");
     }
     for (String part : List.of("compiler", "with_mypyc")) {
       if (variant.runner().containsKey(part)) {
-        root.file(
-            work + "/" + part + ".py",
-            store.put(Resource.text(BuildActions.class, part + ".py").getBytes(UTF_8)),
-            false);
+        addScript(root, work, part + ".py");
       }
     }
     root.file(work + "/request.json", store.put(request(source, known, onlyAsk, variant)), false);
     environment.ifPresent(tree -> root.directory(work + "/" + ENVIRONMENT, tree));
     String script = OperatingSystem.isWindows() ? "windows.py" : "runner.py";
     if (OperatingSystem.isWindows()) {
-      root.file(
-          work + "/" + script,
-          store.put(Resource.text(BuildActions.class, script).getBytes(UTF_8)),
-          false);
+      addScript(root, work, script);
     }
     String python =
         environment.isPresent()
@@ -213,5 +204,12 @@ final class BuildActions {
         : runner
             .replace("/proc/self/maps", platform.startsWith("win") ? "nul" : "/dev/null")
             .replace(", \"base_prefix\": sys.base_prefix", "");
+  }
+
+  private void addScript(Tree root, String work, String name) {
+    root.file(
+        work + "/" + name,
+        store.put(Resource.text(BuildActions.class, name).getBytes(UTF_8)),
+        false);
   }
 }
