@@ -207,6 +207,13 @@ def options(release):
     return found
 
 
+def changed_wheel(*more, code=0):
+    """Checks a wheel that its source does not explain."""
+    shutil.copy(SDIST, "changed")
+    Path("changed.txt").write_text(f"tiny==1.0 --hash=sha256:{sha256(f'changed/{WHEEL}')} --hash=sha256:{sha256(SDIST)}\n")
+    run("verify changed.txt --quick --no-index --find-links changed", *more, code=code)
+
+
 def record(release):
     run("lock requirements.txt")
     run("bundle -r requirements.txt")
@@ -234,6 +241,10 @@ def record(release):
         kept += ["sample-key.pem", "public.pem", "sample-token.txt", "routes.json", "data.tar.gz", "evidence"]
     write("reports.json", reports(release))
     write("options.json", options(release))
+    if "--accept" in read("options.json")["verify"]:
+        changed_wheel("--accept", "--reason", "a sample")
+        Path("asaman-accepted.toml").rename("accepted.toml")
+        kept += ["accepted.toml"]
     for file in [Path("reports.json"), *Path().glob("wheels/*.json")]:
         file.write_text(file.read_text().replace(f":{sys.base_prefix}/bin:", ":/opt/python/bin:", 1))
     for name in [*kept, "cache.tar.gz", "reports.json", "options.json"]:
@@ -330,6 +341,12 @@ def database_and_routes_are_served(_):
         assert ask("/api/wheels/SHA/again", "POST")["answer"].startswith("204")
 
 
+def accepted_findings_still_pass(_):
+    changed_wheel(code=1)
+    shutil.copy("accepted.toml", "asaman-accepted.toml")
+    changed_wheel()
+
+
 def settings_are_read(release):
     Path("set").mkdir()
     shutil.copy("requirements.txt", "set")
@@ -380,6 +397,7 @@ def test(release):
         ),
         reports_keep_their_fields,
         options_are_accepted,
+        *([accepted_findings_still_pass] if Path("accepted.toml").exists() else []),
     ]:
         name = f"released: {release}: {each.__name__.replace('_', ' ')}"
         try:
