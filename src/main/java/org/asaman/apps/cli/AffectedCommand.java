@@ -21,10 +21,14 @@ import picocli.CommandLine.Parameters;
     customSynopsis = "asaman affected REQUIREMENT [FOLDER...]",
     header = "List the wheels that were built with a package.",
     description =
-        "Reads build records and signed results. Use it when a build tool or a crate turns out to be"
+        "Reads build records and signed results. Use it when a build tool, a crate or a bundled library turns out to be"
             + " malicious or broken.",
     exitCodeList = {"0:no wheel was built with it", "1:at least one wheel was, or may have been"},
-    footer = {"asaman affected setuptools==80.9.0", "asaman affected 'cython<3.1' wheels evidence"})
+    footer = {
+      "asaman affected setuptools==80.9.0",
+      "asaman affected openssl",
+      "asaman affected 'cython<3.1' wheels evidence"
+    })
 final class AffectedCommand extends ProgramCommand {
   @Parameters(
       index = "0",

@@ -260,7 +260,8 @@ final class CommonOptions {
             what.buildDeps,
             layout,
             repair,
-            new ToolchainChoice(what.toolchain.spec, Optional.empty(), toolchainMirror)),
+            new ToolchainChoice(
+                what.toolchain.spec, Optional.empty(), toolchainMirror, what.toolchain.hermetic)),
         pythons,
         sandbox,
         root,

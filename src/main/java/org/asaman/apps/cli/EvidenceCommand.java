@@ -24,7 +24,7 @@ import org.asaman.formats.requirements.Hash;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.proof.evidence.EvidenceArchive;
 import org.asaman.proof.evidence.Part;
-import org.asaman.proof.model.Compilation;
+import org.asaman.proof.model.Rebuilt;
 import org.asaman.proof.model.Recipe;
 import org.asaman.proof.model.VerificationResult;
 import org.asaman.proof.verify.SignedResults;
@@ -165,7 +165,8 @@ final class EvidenceCommand extends VerifyCommand {
               .toList(),
           inputs
               .pinnedToolchain()
-              .map(pinned -> PinnedToolchain.parse(pinned.spec(), pinned.packages())));
+              .map(pinned -> PinnedToolchain.parse(pinned.spec(), pinned.packages())),
+          inputs.repair().map(BuildRecord.Repair::grafted).orElse(List.of()));
     } else if (wheel.attempt().recipe().isPresent()) {
       Recipe recipe = wheel.attempt().recipe().get();
       archive.add(
@@ -173,7 +174,8 @@ final class EvidenceCommand extends VerifyCommand {
           filename,
           recipe.sdist(),
           recipe.tools(),
-          recipe.compilation().map(Compilation::pinned));
+          recipe.toolchain(),
+          wheel.attempt().rebuilt().map(Rebuilt::libraries).orElse(List.of()));
     } else {
       archive.add(part, filename);
     }

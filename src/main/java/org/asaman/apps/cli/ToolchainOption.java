@@ -6,7 +6,7 @@ import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.TypeConversionException;
 
-/// The option that pins the compilers.
+/// The options that pin the compilers.
 final class ToolchainOption {
   @Option(
       names = "--toolchain",
@@ -16,11 +16,22 @@ final class ToolchainOption {
       description = "Use compilers from conda-forge, such as gcc=14.2,rust=1.89.")
   Optional<ToolchainSpec> spec = Optional.empty();
 
+  @Option(
+      names = "--hermetic",
+      order = Help.BUILD,
+      description =
+          "Take Python, compilers and libraries from conda-forge, so that every Linux machine builds the same wheels.")
+  boolean hermetic;
+
   static final class Converter implements ITypeConverter<ToolchainSpec> {
     @Override
     public ToolchainSpec convert(String text) {
       try {
-        return ToolchainSpec.parse(text);
+        ToolchainSpec spec = ToolchainSpec.parse(text);
+        if (spec.isHermetic()) {
+          throw new TypeConversionException("to pin Python, use --hermetic with --python");
+        }
+        return spec;
       } catch (IllegalArgumentException e) {
         throw new TypeConversionException(String.valueOf(e.getMessage()));
       }

@@ -291,7 +291,7 @@ record Attempts(RunParts parts) {
       Optional<PreparedEnvironment> environment,
       Consumer<String> phases)
       throws InterruptedException {
-    Executor executor = parts.executor.get();
+    Executor executor = parts.executor(source);
     offer(executor, source, environment);
     return executor.execute(action, phases);
   }

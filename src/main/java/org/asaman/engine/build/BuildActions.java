@@ -39,7 +39,6 @@ final class BuildActions {
   private final Interpreter interpreter;
   private final BuildVariables fixed;
   private final Duration timeout;
-  private final Optional<Digest> root;
   private final String runner;
   private final Path basePrefix;
 
@@ -65,9 +64,8 @@ final class BuildActions {
                 .root()
                 .map(system -> system.root().variables())
                 .orElseGet(() -> BuildVariables.ofHost(setup.host().environment())),
-            setup.settings().toolchain().spec().isPresent());
+            setup.settings().toolchain().spec().isPresent() && !toolchain.isHermetic());
     this.timeout = setup.settings().timeout();
-    this.root = setup.root().map(system -> system.root().digest());
     this.runner = runner(interpreter.platform());
     this.salt =
         interpreter.fingerprint()
@@ -129,8 +127,8 @@ final class BuildActions {
         root.store(store),
         salt,
         source.config().network()
-            ? conditions(variant).with(Conditions.NETWORK, "host")
-            : conditions(variant),
+            ? conditions(source, variant).with(Conditions.NETWORK, "host")
+            : conditions(source, variant),
         source.config().timeout().orElse(timeout));
   }
 
@@ -154,8 +152,10 @@ final class BuildActions {
   }
 
   /// The conditions that a variant names, in the root that builds see.
-  Conditions conditions(BuildVariant variant) {
-    return root.map(digest -> variant.conditions().with(Conditions.ROOT, digest.toString()))
+  Conditions conditions(SourcePackage source, BuildVariant variant) {
+    return toolchain
+        .rootDigest(source)
+        .map(digest -> variant.conditions().with(Conditions.ROOT, digest.toString()))
         .orElse(variant.conditions());
   }
 

@@ -145,6 +145,7 @@ final class BuildRun<T> {
       if (job.recorded().isEmpty()) {
         source = parts.fitting(source);
       }
+      source = parts.withPins(source, job.pins());
       parts.listener.on(new Event.Waiting(wanted.subject()));
       return Optional.of(source);
     } catch (SetupException e) {

@@ -1,13 +1,16 @@
 package org.asaman.engine.build;
 
 import java.nio.file.Path;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import org.asaman.engine.event.Listener;
+import org.asaman.engine.exec.RootFolder;
 import org.asaman.engine.exec.RootSystem;
 import org.asaman.engine.exec.SandboxChoice;
 import org.asaman.engine.index.IndexOptions;
@@ -16,6 +19,7 @@ import org.asaman.engine.lockfile.BuildLock;
 import org.asaman.engine.lockfile.LockFile;
 import org.asaman.engine.python.Interpreter;
 import org.asaman.engine.remote.Cluster;
+import org.asaman.engine.store.HostFiles;
 import org.asaman.engine.toolchain.PinnedToolchain;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
@@ -110,7 +114,7 @@ public record BuildSetup(
     BuildSetup setup =
         lock.flatMap(BuildLock::toolchain)
             .filter(pinned -> settings.toolchain().allows(Optional.of(pinned)))
-            .map(this::with)
+            .map(pinned -> with(pinned, listener))
             .orElse(this);
     return new ProjectBuild(new RunParts(setup, listener, false), project)
         .job(lock, lockedBy, earlier);
@@ -131,17 +135,7 @@ public record BuildSetup(
 
   /// The same with another interpreter.
   public BuildSetup with(Interpreter other) {
-    return new BuildSetup(
-        host,
-        other,
-        settings,
-        sandbox,
-        root,
-        cluster,
-        sdistIndex,
-        buildIndex,
-        offline,
-        prereleases);
+    return with(other, settings, root);
   }
 
   /// The index of sdists, and of the wheels beside them.
@@ -163,14 +157,48 @@ public record BuildSetup(
     return new BundleRun(parts(jobs, listener)).run(jobs);
   }
 
-  /// The same with these compilers.
-  BuildSetup with(PinnedToolchain toolchain) {
+  /// The same with the packages that its settings ask for.
+  ///
+  /// @param anew whether conda-forge is asked also for what was resolved before
+  public BuildSetup pinned(boolean anew, Listener listener) {
+    requireHermeticOptions();
+    return with(new RunParts(this, listener, anew).toolchain.pinned().orElseThrow(), listener);
+  }
+
+  /// The same with these compilers. Hermetic packages bring their own root and Python.
+  BuildSetup with(PinnedToolchain toolchain, Listener listener) {
+    Settings pinned = settings.with(settings.toolchain().with(toolchain));
+    if (!toolchain.spec().isHermetic() || (root.isPresent() && pinned.equals(settings))) {
+      return with(interpreter, pinned, root);
+    }
+    requireHermeticOptions();
+    RootFolder folder = new RunParts(this, listener, false).toolchain.channel().root(toolchain);
+    RootSystem system = RootSystem.startPinned(host.store(), folder, sandbox, host.environment());
+    String python = "python" + toolchain.spec().python();
+    return with(
+        Interpreter.probe(python, host.environment(), system, HostFiles.remembered(host.store())),
+        pinned,
+        Optional.of(system));
+  }
+
+  private void requireHermeticOptions() {
+    Map<String, Boolean> options = new LinkedHashMap<>();
+    options.put("--root", root.isPresent() && !settings.toolchain().hermetic());
+    options.put("--sandbox none", sandbox == SandboxChoice.NONE);
+    options.put("--no-isolation", !settings.isolation());
+    options.put("--raw", settings.raw());
+    options.forEach((option, given) ->
+        AsamanException.refuseIf(
+            given, option + " cannot give the bytes of a hermetic build", "leave it out"));
+  }
+
+  BuildSetup with(Interpreter python, Settings other, Optional<RootSystem> system) {
     return new BuildSetup(
         host,
-        interpreter,
-        settings.with(settings.toolchain().with(toolchain)),
+        python,
+        other,
         sandbox,
-        root,
+        system,
         cluster,
         sdistIndex,
         buildIndex,
@@ -191,7 +219,11 @@ public record BuildSetup(
         "these targets are pinned to different toolchains",
         "run the command for each of them");
     BuildSetup setup =
-        named.stream().flatMap(Optional::stream).findFirst().map(this::with).orElse(this);
+        named.stream()
+            .flatMap(Optional::stream)
+            .findFirst()
+            .map(pinned -> with(pinned, listener))
+            .orElse(this);
     RunParts parts = new RunParts(setup, listener, false);
     var _ = parts.toolchain.pinned(); // a wrong version is one error, not one for each package
     return parts;

@@ -73,6 +73,7 @@ record BuildVariables(
       variables.put("CC", "gcc");
       variables.put("CXX", "g++");
     }
+    source.pins().switches().forEach(name -> variables.put(name, "1"));
     Map<String, String> own = source.config().environment();
     if (own.containsKey("RUSTFLAGS")) {
       variables.put("RUSTFLAGS", String.join(" ", rustFlags(source)));

@@ -12,7 +12,7 @@ import org.asaman.formats.wheel.Change;
 /// has this form too.
 ///
 /// @param raw the wheel as the backend wrote it
-/// @param plain the wheel that other builds install: never repaired, whatever is handed out
+/// @param plain the wheel that other builds install: repaired only in a hermetic build
 /// @param changes what canonical writing changed, as sentences by id
 /// @param remarks what is odd about the wheel, but no reason to refuse it: sentences
 /// @param action the action that gave it: with the toolchain, unless the wheel is pure

@@ -8,8 +8,8 @@ import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.stream.Stream;
 import org.asaman.engine.crates.Crate;
-import org.asaman.engine.crates.LockedCrates;
 import org.asaman.engine.environment.BuildPin;
 import org.asaman.engine.environment.IndexWheels;
 import org.asaman.engine.environment.ToolWheel;
@@ -19,6 +19,7 @@ import org.asaman.engine.fetch.SourcePackage;
 import org.asaman.engine.fetch.Sources;
 import org.asaman.engine.lockfile.BuildLock;
 import org.asaman.engine.lockfile.LockedPackage;
+import org.asaman.engine.toolchain.PinnedToolchain;
 import org.asaman.formats.config.Config;
 import org.asaman.formats.config.PackageConfig.ExtraSource;
 import org.asaman.formats.digest.Digest;
@@ -60,19 +61,32 @@ final class BundleRun {
     }
     parts.listener.on(new Event.Planned(fetches.size()));
     Result.requireAll(Parallel.fetch(fetches, Result.Step::run).stream());
+    parts.toolchain.pinned().ifPresent(shared -> toolchain(shared, lock));
     packages.values().removeIf(entry -> entry.crates().crates().isEmpty());
     Result.requireAll(
         Parallel.build(
             parts.settings.jobs(),
             List.copyOf(packages.entrySet()),
-            one -> crates(one.getKey(), one.getValue().crates(), first.pinFile()))
+            one -> crates(one.getKey(), one.getValue(), first.pinFile()))
             .stream());
-    parts
-        .toolchain
-        .pinned()
-        .map(pinned -> parts.toolchain.channel().files(pinned))
-        .ifPresent(all -> all.forEach((name, digest) -> add("toolchain", name, digest)));
     return files;
+  }
+
+  /// The packages of conda-forge, and the tools that repair the wheels of a hermetic lock.
+  private void toolchain(PinnedToolchain shared, BuildLock lock) {
+    Stream.concat(
+            Stream.of(shared),
+            lock.packages().values().stream().map(entry -> shared.with(entry.pins())))
+        .distinct()
+        .forEach(pinned ->
+            parts
+                .toolchain
+                .channel()
+                .files(pinned)
+                .forEach((name, digest) -> add("toolchain", name, digest)));
+    if (shared.spec().isHermetic()) {
+      RepairTools.wheels(parts).forEach(wheel -> add("wheels", wheel.fileName(), wheel.digest()));
+    }
   }
 
   private Result<String> fetch(String subject, Result.Step<String> step)
@@ -115,13 +129,15 @@ final class BundleRun {
     return add("wheels", wheel.fileName(), wheel.digest());
   }
 
-  private Result<Integer> crates(SdistRequest wanted, LockedCrates locked, PinFile lock)
+  private Result<Integer> crates(SdistRequest wanted, LockedPackage entry, PinFile lock)
       throws InterruptedException {
     return Result.of(
         wanted.subject(),
         parts.listener,
         () -> {
-          Map<Crate, Digest> crates = parts.crates.files(parts.sources.get(wanted), locked, lock);
+          Map<Crate, Digest> crates =
+              parts.crates.files(
+                  parts.sources.get(wanted).with(entry.pins()), entry.crates(), lock);
           crates.forEach((crate, file) -> add("crates", crate.fileName(), file));
           return crates.size();
         });

@@ -5,6 +5,7 @@ import java.util.Optional;
 import org.asaman.engine.fetch.SdistRequest;
 import org.asaman.engine.lockfile.BuildLock;
 import org.asaman.engine.lockfile.LockedPackage;
+import org.asaman.engine.toolchain.PackagePins;
 import org.asaman.engine.toolchain.PinnedToolchain;
 import org.asaman.formats.config.Config;
 import org.asaman.formats.problem.PinFile;
@@ -36,7 +37,10 @@ public record Job(
   ///
   /// @param requirements what was installed
   public record Recorded(
-      RequirementSource.Locked requirements, Repair repair, Optional<PinnedToolchain> toolchain) {}
+      RequirementSource.Locked requirements,
+      Repair repair,
+      Optional<PinnedToolchain> toolchain,
+      PackagePins pins) {}
 
   /// The toolchain that its lock or record names.
   public Optional<PinnedToolchain> toolchain() {
@@ -44,6 +48,14 @@ public record Job(
         .flatMap(place -> place.lock().toolchain())
         .or(() -> recorded.flatMap(Recorded::toolchain))
         .or(() -> project.flatMap(sdist -> sdist.tools().lock()).flatMap(BuildLock::toolchain));
+  }
+
+  /// What they name for its hermetic build alone.
+  Optional<PackagePins> pins() {
+    return locked
+        .map(place -> place.entry().pins())
+        .or(() -> recorded.map(Recorded::pins))
+        .or(() -> project.map(sdist -> sdist.built().source().pins()));
   }
 
   /// Whether it builds the wheel of this project folder.

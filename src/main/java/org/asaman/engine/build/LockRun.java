@@ -180,7 +180,7 @@ public final class LockRun {
   /// Asks the package's backend and locks what it needs.
   private LockedPackage lock(Fetched fetched, Optional<Instant> newest)
       throws InterruptedException {
-    SourcePackage source = fetched.source();
+    SourcePackage source = parts.withPins(fetched.source(), Optional.empty());
     Attempts.Attempt attempt = ask(parts, source, parts.resolved(source, newest));
     BuildRequirements resolved = attempt.requirements();
     parts
@@ -210,7 +210,8 @@ public final class LockRun {
             attempt.dynamic(),
             resolved.pins().stream().map(BuildPin::release).toList(),
             source.config().facts(),
-            PackageCrates.locked(attempt.crates(), parts.store));
+            PackageCrates.locked(attempt.crates(), parts.store),
+            source.pins());
     parts.listener.on(new Event.Finished(fetched.wanted().subject(), Event.Outcome.LOCKED, ""));
     return entry;
   }

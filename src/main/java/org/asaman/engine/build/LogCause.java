@@ -94,7 +94,7 @@ record LogCause(String kind, Pattern line, String names) {
   }
 
   /// The lines of a settings file that help, below what is wrong.
-  private static String setting(String line) {
+  static String setting(String line) {
     return "\n[tool.asaman.packages.PACKAGE]\n" + line;
   }
 
@@ -125,7 +125,9 @@ record LogCause(String kind, Pattern line, String names) {
         + " or newer"
         + has.map(version -> ", and " + version + " is installed").orElse("")
         + ": "
-        + (system.isDebian() ? "apt install rustc-web cargo-web, or use rustup" : "use rustup");
+        + (system.equals(SystemPackages.CONDA_FORGE)
+            ? "pin it with asaman lock --upgrade"
+            : system.isDebian() ? "apt install rustc-web cargo-web, or use rustup" : "use rustup");
   }
 
   private static Stream<String> all(List<String> log, Pattern pattern) {

@@ -8,6 +8,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
 import org.asaman.engine.crates.Crate;
 import org.asaman.engine.crates.Crates;
 import org.asaman.engine.crates.LockedCrates;
@@ -29,12 +30,12 @@ final class PackageCrates {
   private static final List<String> CALLERS = List.of("maturin", "setuptools-rust");
 
   private final Store store;
-  private final Crates crates;
+  private final Function<SourcePackage, Crates> crates;
   private final Listener listener;
   private final Map<Crates.Order, Vendored> vendored = new ConcurrentHashMap<>();
   private final Set<String> warned = ConcurrentHashMap.newKeySet();
 
-  PackageCrates(Store store, Crates crates, Listener listener) {
+  PackageCrates(Store store, Function<SourcePackage, Crates> crates, Listener listener) {
     this.store = store;
     this.crates = crates;
     this.listener = listener;
@@ -109,7 +110,7 @@ final class PackageCrates {
     Vendored known = vendored.get(order);
     if (known == null) {
       listener.on(new Event.Phase(source.subject(), "crates"));
-      known = crates.vendor(order);
+      known = crates.apply(source).vendor(order);
       vendored.put(order, known);
     }
     return known;

@@ -79,8 +79,9 @@ final class ProjectBuild {
 
   Job job(ProjectTools tools) throws InterruptedException {
     SdistMaker maker = new SdistMaker(parts);
+    SourcePackage source = parts.withPins(folder, tools.lock().map(lock -> lock.project().pins()));
     BuiltWheel built =
-        maker.make(folder, tools.of(folder, parts), tools.wheels(parts), BuildVariant.NONE);
+        maker.make(source, tools.of(source, parts), tools.wheels(parts), BuildVariant.NONE);
     parts.listener.on(new Event.Waiting(folder.subject()));
     return new Job(
         new SdistRequest.File(
@@ -108,14 +109,12 @@ final class ProjectBuild {
       throw AsamanException.badFile(
           file,
           "does not pin this toolchain",
-          "run asaman lock "
-              + project
-              + " --toolchain "
-              + parts.settings.toolchain().spec().orElseThrow());
+          "run asaman lock " + project + " " + parts.settings.toolchain().options());
     }
     AsOf moment = date.orElse(AsOf.today(Instant.now()));
     if (lock.isFor(parts.interpreter)) {
       parts.listener.on(new Event.Note("using the build tools pinned in " + file));
+      lock.otherPython(parts.interpreter).ifPresent(text -> warn(file + " " + text));
       return new ProjectTools(project, moment, Optional.of(lock));
     }
     if (required || lock.toolchain().isPresent()) {

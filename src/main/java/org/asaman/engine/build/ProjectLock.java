@@ -29,7 +29,7 @@ import org.asaman.formats.requirements.Requirement;
 /// neither, so it holds for later commits.
 record ProjectLock(RunParts parts, Path project) {
   /// What the backend needs for both steps.
-  private record Needs(SourcePackage sdist, List<String> dynamic) {}
+  private record Needs(SourcePackage folder, SourcePackage sdist, List<String> dynamic) {}
 
   BuildLock make(Optional<BuildLock> old) throws InterruptedException {
     ProjectBuild build = new ProjectBuild(parts, project);
@@ -74,8 +74,9 @@ record ProjectLock(RunParts parts, Path project) {
             requires,
             needs.dynamic(),
             List.copyOf(files.keySet()),
-            List.of(),
-            LockedCrates.NONE);
+            parts.toolchain.isHermetic() ? needs.folder().config().libraryFacts() : List.of(),
+            LockedCrates.NONE,
+            needs.folder().pins());
     return LockMaker.make(
             parts.interpreter,
             false,
@@ -89,6 +90,8 @@ record ProjectLock(RunParts parts, Path project) {
   private boolean holds(BuildLock lock, ProjectBuild build, AsOf moment)
       throws InterruptedException {
     if (!lock.isFor(parts.interpreter)
+        || !lock.hermetic()
+            .equals(parts.toolchain.pinned().filter(_ -> parts.toolchain.isHermetic()))
         || (parts.settings.asOf().isPresent()
             && !parts.settings.asOf().equals(lock.project().asOf()))) {
       return false;
@@ -106,10 +109,12 @@ record ProjectLock(RunParts parts, Path project) {
 
   private Needs ask(ProjectBuild build, ProjectTools tools) throws InterruptedException {
     Job job = build.job(tools);
-    SourcePackage sdist = parts.fitting(parts.sources.get(job.wanted()));
+    SourcePackage sdist =
+        parts.withPins(parts.fitting(parts.sources.get(job.wanted())), job.pins());
     Attempts.Attempt wheel = LockRun.ask(parts, sdist, tools.of(sdist, parts));
     parts.listener.on(new Event.Waiting(sdist.subject()));
     return new Needs(
+        job.project().orElseThrow().built().source(),
         sdist,
         Stream.of(job.project().orElseThrow().built().attempt(), wheel)
             .flatMap(attempt -> attempt.dynamic().stream())

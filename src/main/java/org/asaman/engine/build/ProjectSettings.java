@@ -52,6 +52,7 @@ public final class ProjectSettings {
         List.of(),
         directory,
         own.timeout(),
-        own.network());
+        own.network(),
+        own.libraries());
   }
 }

@@ -35,6 +35,12 @@ record ProjectTools(Path project, AsOf moment, Optional<BuildLock> lock) {
           new Problem.StaleLock(
               file, "the project has another build backend or other build requirements", ""));
     }
+    if (lock.get().hermetic().isPresent()
+        && source.isFolder()
+        && !source.config().libraryFacts().equals(entry.settings())) {
+      throw new AsamanException(
+          new Problem.StaleLock(file, "the project has other libraries in its settings", ""));
+    }
     return new RequirementSource.Locked(
         new BuildRequirements(List.of(), lock.get().pins(entry), entry.asOf(), new TreeSet<>()),
         entry.dynamicRequires(),

@@ -62,8 +62,8 @@ public final class Rebuilds {
     return noClock.get();
   }
 
-  public boolean hasTerminals() {
-    return !(parts.executor.get() instanceof LocalExecutor here) || here.hasTerminals();
+  public boolean hasTerminals(BuiltWheel wheel) {
+    return !(parts.executor(wheel.source()) instanceof LocalExecutor here) || here.hasTerminals();
   }
 
   /// The record that the wheel has where it is built here.
@@ -73,7 +73,7 @@ public final class Rebuilds {
 
   /// The record that the wheel has where it is built on other machines.
   public BuildRecord record(BuiltWheel wheel, Cluster cluster) {
-    return parts.record(wheel, () -> cluster.toolchains(parts.expected()));
+    return parts.record(wheel, () -> cluster.toolchains(parts.expected(wheel.source())));
   }
 
   /// Builds a wheel again. A result is remembered under the digest of its action.
@@ -142,8 +142,8 @@ public final class Rebuilds {
               "run asaman stress without --remote"));
     }
 
-    Toolchains there = cluster.toolchains(parts.expected());
-    Executor executor = cluster.executor(parts.expected());
+    Toolchains there = cluster.toolchains(parts.expected(wheel.source()));
+    Executor executor = cluster.executor(parts.expected(wheel.source()));
     parts.attempts.offer(executor, wheel.source(), wheel.attempt().environment());
     ActionResult result =
         executor.execute(parts.actions.with(there, action(wheel, BuildVariant.NONE)), phases);

@@ -18,6 +18,7 @@ import org.asaman.engine.python.Interpreter;
 import org.asaman.engine.store.Store;
 import org.asaman.engine.toolchain.CondaForge;
 import org.asaman.engine.toolchain.PinnedToolchain;
+import org.asaman.formats.buildrecord.BuildRecord;
 import org.asaman.formats.config.PackageConfig;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.requirements.Release;
@@ -48,12 +49,14 @@ public final class RecipeBuilds {
   ///
   /// @param action the digest of the action that gave it
   /// @param crates of Rust, as `NAME VERSION sha256:HASH`
+  /// @param libraries what a hermetic build bundled
   public record Made(
       String fileName,
       Digest wheel,
       List<ToolWheel> installed,
       Digest action,
-      List<String> crates) {}
+      List<String> crates,
+      List<BuildRecord.Graft> libraries) {}
 
   public Interpreter interpreter() {
     return parts.interpreter;
@@ -76,7 +79,18 @@ public final class RecipeBuilds {
 
   /// Builds that use this toolchain. The first one downloads it.
   public RecipeBuilds with(PinnedToolchain toolchain) {
-    return parts.setup.with(toolchain).recipeBuilds(parts.listener);
+    return parts.setup.with(toolchain, parts.listener).recipeBuilds(parts.listener);
+  }
+
+  /// Builds that see only these packages, whatever root was named.
+  public RecipeBuilds hermetic(PinnedToolchain toolchain, long epoch) {
+    Settings settings =
+        parts.settings.withEpoch(epoch).with(parts.settings.toolchain().with(toolchain.spec()));
+    return parts
+        .setup
+        .with(parts.interpreter, settings, parts.setup.root())
+        .with(toolchain, parts.listener)
+        .recipeBuilds(parts.listener);
   }
 
   /// Where a build has its source.
@@ -118,40 +132,64 @@ public final class RecipeBuilds {
   /// Builds; what was built the same way before is not built again.
   public Made build(SourcePackage original, Tools tools, BuildVariant variant)
       throws InterruptedException {
-    return switch (tools) {
-      case Tools.Resolved(List<String> pins, boolean instead, Instant asOf) -> {
-        List<AsOf> moments = List.of(new AsOf(asOf, AsOf.Reason.ASKED));
-        yield build(
-            with(original, pins, instead), new RequirementSource.Resolved(() -> moments), variant);
-      }
-      case Tools.Exact(List<BuildPin> pins, Path from) ->
-          build(
-              with(original, List.of(), true),
-              RequirementSource.Locked.to(pins, List.of(), from, Optional.empty()),
-              variant);
-    };
-  }
-
-  private Made build(SourcePackage source, RequirementSource requirements, BuildVariant variant)
-      throws InterruptedException {
-    Attempts.Attempt attempt = parts.attempts.build(source, requirements, parts.offered, variant);
+    SourcePackage source = with(original, tools);
+    Attempts.Attempt attempt =
+        parts.attempts.build(source, requirements(tools), parts.offered, variant);
     Backend.Built built = parts.logs.built(source, attempt.result());
     Action action = parts.attempts.remember(attempt, built.isForAnyPlatform());
-    Made made =
-        new Made(
-            built.fileName(),
-            built.wheel(),
-            attempt.wheels(),
-            action.digest(),
-            PackageCrates.locked(attempt.crates(), parts.store).crates().stream()
-                .map(Object::toString)
-                .toList());
+    Made made = made(built, attempt, action, List.of());
     return source.buildSystem().canonical()
         ? canonical(
             source,
             made,
             variant.variable("SOURCE_DATE_EPOCH").map(Long::valueOf).orElse(Settings.DEFAULT_EPOCH))
         : made;
+  }
+
+  /// Builds and repairs as `asaman build` does.
+  public Made release(SourcePackage source, Tools tools, Repair repair)
+      throws InterruptedException {
+    BuiltWheel wheel =
+        parts.maker.make(with(source, tools), requirements(tools), parts.offered, repair);
+    return made(
+        new Backend.Built(wheel.fileName(), wheel.digest()),
+        wheel.attempt(),
+        wheel.action(),
+        wheel.repaired().map(Repaired::grafted).orElse(List.of()));
+  }
+
+  private Made made(
+      Backend.Built built,
+      Attempts.Attempt attempt,
+      Action action,
+      List<BuildRecord.Graft> libraries) {
+    return new Made(
+        built.fileName(),
+        built.wheel(),
+        attempt.wheels(),
+        action.digest(),
+        PackageCrates.locked(attempt.crates(), parts.store).crates().stream()
+            .map(Object::toString)
+            .toList(),
+        libraries);
+  }
+
+  private static RequirementSource requirements(Tools tools) {
+    return switch (tools) {
+      case Tools.Resolved resolved ->
+          new RequirementSource.Resolved(
+              () -> List.of(new AsOf(resolved.asOf(), AsOf.Reason.ASKED)));
+      case Tools.Exact(List<BuildPin> pins, Path from) ->
+          RequirementSource.Locked.to(pins, List.of(), from, Optional.empty());
+    };
+  }
+
+  private static SourcePackage with(SourcePackage source, Tools tools) {
+    return switch (tools) {
+      case Tools.Resolved(List<String> pins, boolean instead, Instant _) ->
+          with(source, pins, instead);
+      case Tools.Exact _ -> with(source, List.of(), true);
+    };
   }
 
   /// The source with these pins beside what it asks for, or instead of that.
@@ -167,18 +205,9 @@ public final class RecipeBuilds {
             own.sources(),
             own.directory(),
             own.timeout(),
-            own.network());
-    return new SourcePackage(
-        source.name(),
-        source.version(),
-        source.sdist(),
-        source.tree(),
-        source.requiresPython(),
-        source.buildSystem(),
-        source.cargo(),
-        config,
-        source.lockedTime(),
-        source.kind());
+            own.network(),
+            own.libraries());
+    return source.with(config);
   }
 
   /// The date for build tools that the user named.
@@ -192,6 +221,7 @@ public final class RecipeBuilds {
         new CanonicalForms(parts.store, epoch)
             .of(source, new Backend.Built(made.fileName(), made.wheel()))
             .digest();
-    return new Made(made.fileName(), wheel, made.installed(), made.action(), made.crates());
+    return new Made(
+        made.fileName(), wheel, made.installed(), made.action(), made.crates(), made.libraries());
   }
 }

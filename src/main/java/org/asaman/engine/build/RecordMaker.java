@@ -60,10 +60,10 @@ record RecordMaker(
             crates.madeLocks(),
             new BuildRecord.Python(parts.interpreter.implementation(), parts.interpreter.version()),
             root,
-            made.pure() || root.isPresent() ? List.of() : system(),
+            made.pure() || parts.setup.root().isPresent() ? List.of() : system(),
             parts
                 .toolchain
-                .pinned()
+                .pinned(source)
                 .map(pinned -> new BuildRecord.Compilers(pinned.spec().toString(), pinned.lines())),
             source.config().network(),
             parts.settings.epoch(),

@@ -16,9 +16,11 @@ import org.asaman.engine.environment.ToolWheel;
 import org.asaman.engine.fetch.SdistRequest;
 import org.asaman.engine.index.DistributionFile;
 import org.asaman.engine.index.PackageIndex;
+import org.asaman.engine.toolchain.PackagePins;
 import org.asaman.engine.toolchain.PinnedToolchain;
 import org.asaman.formats.buildrecord.BuildRecord;
 import org.asaman.formats.config.Config;
+import org.asaman.formats.config.PackageConfig;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
@@ -69,7 +71,9 @@ public record RecordedWheel(Path wheel, Digest digest, BuildRecord record, Job j
           wheel, "has the backend's own bytes (--raw)", "rebuild its source with asaman stress");
     }
     BuildRecord.Inputs inputs = record.inputs();
-    if (!inputs.buildSystem().settings().isEmpty()
+    // The pinned packages stand for the setting `libraries`.
+    if (!inputs.buildSystem().settings().stream()
+            .allMatch(fact -> fact.startsWith(PackageConfig.LIBRARIES))
         || !inputs.buildSystem().configSettings().isEmpty()) {
       throw refused(
           wheel,
@@ -156,7 +160,12 @@ public record RecordedWheel(Path wheel, Digest digest, BuildRecord record, Job j
                     .orElse(Repair.NONE),
                 inputs
                     .pinnedToolchain()
-                    .map(pinned -> PinnedToolchain.parse(pinned.spec(), pinned.packages())))));
+                    .map(pinned -> PinnedToolchain.parse(pinned.spec(), pinned.packages())),
+                new PackagePins(
+                    List.of(),
+                    inputs.environment().keySet().stream()
+                        .filter(name -> name.matches(PackagePins.SWITCH))
+                        .toList()))));
   }
 
   private static DistributionFile sdist(BuildRecord.Sdist sdist, BuildRecord.Run run) {

@@ -13,6 +13,11 @@ public record Repair(Optional<String> platform, boolean strip) {
   /// The wheel stays as it was built.
   public static final Repair NONE = new Repair(Optional.empty(), false);
 
+  /// The same, with libraries put into the wheel even if nobody asked for that.
+  Repair grafting() {
+    return new Repair(platform.or(() -> Optional.of(AUTO)), strip);
+  }
+
   public boolean isNone() {
     return equals(NONE);
   }

@@ -24,8 +24,6 @@ import tools.jackson.databind.json.JsonMapper;
 /// Evaluates the actions that look at a wheel or repair it: the wheel, the tools, `repair.py` and
 /// its request below the build path.
 record RepairActions(RunParts parts) {
-  private static final byte[] SCRIPT =
-      Resource.text(RepairActions.class, "repair.py").getBytes(StandardCharsets.UTF_8);
 
   private static final JsonMapper JSON =
       JsonMapper.builder().enable(SerializationFeature.ORDER_MAP_ENTRIES_BY_KEYS).build();
@@ -83,7 +81,10 @@ record RepairActions(RunParts parts) {
     Tree root = new Tree();
     parts.toolchain.installed().ifPresent(tools -> tools.addTo(root, work));
     root.file(work + "/" + wheel.fileName(), wheel.wheel(), false);
-    root.file(work + "/repair.py", parts.store.put(SCRIPT), false);
+    root.file(work + "/repair.py", parts.store.put(script("repair.py")), false);
+    if (parts.toolchain.isHermetic()) {
+      root.file(work + "/portable.py", parts.store.put(script("portable.py")), false);
+    }
     root.file(work + "/request.json", parts.store.put(json), false);
     root.directory(work + "/env", environment.directory());
     SortedMap<String, String> variables = parts.actions.fixed().usual(source, variant);
@@ -99,8 +100,12 @@ record RepairActions(RunParts parts) {
         parts.store.put(command.toBytes()),
         root.store(parts.store),
         parts.actions.salt(parts.toolchains.get()),
-        parts.actions.conditions(variant),
+        parts.actions.conditions(source, variant),
         parts.settings.timeout());
+  }
+
+  private static byte[] script(String name) {
+    return Resource.text(RepairActions.class, name).getBytes(StandardCharsets.UTF_8);
   }
 
   /// A repair that ended as none should.

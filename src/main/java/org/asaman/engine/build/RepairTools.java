@@ -2,25 +2,41 @@ package org.asaman.engine.build;
 
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.asaman.engine.environment.BuildPin;
 import org.asaman.engine.environment.ToolWheel;
 import org.asaman.engine.python.Interpreter;
 import org.asaman.engine.store.Resource;
+import org.asaman.engine.store.Store;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.requirements.Version;
 
 /// The tools that repair wheels: pinned with this program, each file by its hash.
 final class RepairTools {
-  private static final List<BuildPin> PINS =
+  /// @param fileName of its wheel for x86-64
+  private record Tool(BuildPin pin, String fileName) {}
+
+  private static final List<Tool> TOOLS =
       Resource.text(RepairTools.class, "repair-tools.txt")
           .lines()
           .filter(line -> !line.startsWith("#"))
-          .map(BuildPin::parse)
+          .map(line -> line.split(" # ", 2))
+          .map(parts -> new Tool(BuildPin.parse(parts[0]), parts[1]))
           .toList();
+  private static final List<BuildPin> PINS = TOOLS.stream().map(Tool::pin).toList();
   private static final Version OLDEST_PYTHON = Version.parse("3.10");
 
   private RepairTools() {}
+
+  private static Stream<ToolWheel> stored(Tool tool, Store store) {
+    BuildPin pin = tool.pin();
+    return pin.hashes().stream()
+        .flatMap(hash -> store.named(hash.hex()).stream())
+        .map(file ->
+            new ToolWheel(pin.name(), pin.version(), tool.fileName(), file, ToolWheel.Origin.INDEX))
+        .limit(1);
+  }
 
   static List<ToolWheel> wheels(RunParts parts) {
     Interpreter interpreter = parts.interpreter;
@@ -33,8 +49,12 @@ final class RepairTools {
               "is too old for --repair: " + subject + " needs Python " + OLDEST_PYTHON,
               "build without --repair, or with a newer --python"));
     }
+    List<ToolWheel> bundled =
+        offline.isPresent() && parts.toolchain.isHermetic()
+            ? TOOLS.stream().flatMap(tool -> stored(tool, parts.store)).toList()
+            : List.of();
     try {
-      return parts.offered.of(subject, PINS);
+      return bundled.size() == TOOLS.size() ? bundled : parts.offered.of(subject, PINS);
     } catch (AsamanException e) {
       throw offline.isPresent() && !(e.problem() instanceof Problem.HashMismatch)
           ? new AsamanException(

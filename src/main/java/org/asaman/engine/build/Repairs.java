@@ -11,6 +11,7 @@ import org.asaman.engine.event.Event;
 import org.asaman.engine.exec.ActionResult;
 import org.asaman.engine.exec.SystemLibraries;
 import org.asaman.engine.fetch.SourcePackage;
+import org.asaman.engine.process.Site;
 import org.asaman.formats.buildrecord.BuildRecord;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
@@ -21,7 +22,7 @@ import tools.jackson.databind.JsonNode;
 ///
 /// A first action finds the libraries of the system that have to be grafted. They are inputs of the
 /// second one, by their digests and packages, so that no other library is ever taken for them.
-record Repairs(RunParts parts, RepairActions actions, SystemLibraries system) {
+record Repairs(RunParts parts, RepairActions actions) {
 
   private record Library(
       String path, String sha256, List<String> sonames, Optional<BuildRecord.Owner> from) {
@@ -46,7 +47,7 @@ record Repairs(RunParts parts, RepairActions actions, SystemLibraries system) {
 
   /// What the first action found.
   ///
-  /// @param asked the tag to ask for, as auditwheel spells it
+  /// @param asked the tag to ask for, as auditwheel spells it; empty if there is nothing to repair
   private record Look(Optional<String> asked, List<Library> libraries, boolean cached) {}
 
   /// Repairs a wheel in the store.
@@ -68,6 +69,7 @@ record Repairs(RunParts parts, RepairActions actions, SystemLibraries system) {
     Map<String, Object> request = new HashMap<>();
     request.put("goal", "repair");
     request.put("platform", look.asked().orElse(null));
+    request.put("wanted", repair.platform().orElse(null));
     request.put("strip", repair.strip());
     request.put("libraries", look.libraries().stream().map(Library::request).toList());
     RepairActions.Given given =
@@ -98,6 +100,8 @@ record Repairs(RunParts parts, RepairActions actions, SystemLibraries system) {
       Environments.PreparedEnvironment environment)
       throws InterruptedException {
     String platform = repair.platform().orElseThrow();
+    SystemLibraries system =
+        new SystemLibraries(parts.toolchain.root(source).<Site>map(root -> root).orElse(Site.HOST));
     RepairActions.Given given =
         new RepairActions(parts)
             .evaluate(
@@ -107,7 +111,7 @@ record Repairs(RunParts parts, RepairActions actions, SystemLibraries system) {
                 "found.json",
                 environment,
                 BuildVariant.NONE,
-                this::isStillSo);
+                remembered -> isStillSo(remembered, system));
     JsonNode answer = given.answer();
     if (answer.has("refused")) {
       throw new AsamanException(
@@ -136,18 +140,21 @@ record Repairs(RunParts parts, RepairActions actions, SystemLibraries system) {
                           owner.type(), owner.distribution(), owner.name(), owner.version()))));
     }
     return new Look(
-        Optional.of(answer.path("asked").asString("")), List.copyOf(libraries), given.cached());
+        Optional.of(answer.path("asked").asString("")).filter(tag -> !tag.isEmpty()),
+        List.copyOf(libraries),
+        given.cached());
   }
 
   /// Whether the libraries that a remembered answer names would be found again as they were.
-  private boolean isStillSo(ActionResult remembered) {
+  private boolean isStillSo(ActionResult remembered, SystemLibraries system) {
     return Backend.json(remembered, "found.json", parts.store)
         .filter(answer -> !answer.has("refused"))
-        .filter(answer -> answer.path("libraries").valueStream().allMatch(this::isThere))
+        .filter(answer ->
+            answer.path("libraries").valueStream().allMatch(library -> isThere(library, system)))
         .isPresent();
   }
 
-  private boolean isThere(JsonNode library) {
+  private static boolean isThere(JsonNode library, SystemLibraries system) {
     String sha256 = library.path("sha256").asString("");
     return library
         .path("found")

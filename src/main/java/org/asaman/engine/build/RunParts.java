@@ -23,13 +23,14 @@ import org.asaman.engine.event.Listener;
 import org.asaman.engine.exec.Executor;
 import org.asaman.engine.exec.LocalExecutor;
 import org.asaman.engine.exec.RootSystem;
-import org.asaman.engine.exec.SystemLibraries;
 import org.asaman.engine.exec.Toolchains;
 import org.asaman.engine.fetch.SourcePackage;
 import org.asaman.engine.fetch.Sources;
+import org.asaman.engine.hermetic.PinChooser;
 import org.asaman.engine.index.IndexConfiguration;
 import org.asaman.engine.index.IndexOptions;
 import org.asaman.engine.index.Lazy;
+import org.asaman.engine.index.Once;
 import org.asaman.engine.index.PackageIndex;
 import org.asaman.engine.index.PipConfiguration;
 import org.asaman.engine.index.SdistFinder;
@@ -39,6 +40,7 @@ import org.asaman.engine.remote.Cluster;
 import org.asaman.engine.store.HostFiles;
 import org.asaman.engine.store.Store;
 import org.asaman.engine.toolchain.CondaForge;
+import org.asaman.engine.toolchain.PackagePins;
 import org.asaman.engine.toolchain.Rattler;
 import org.asaman.formats.buildrecord.BuildRecord;
 import org.asaman.formats.problem.AsamanException;
@@ -65,7 +67,6 @@ final class RunParts {
   final PackageCrates crates;
   final ActionCache cache;
   final Supplier<Toolchains> toolchains;
-  final Supplier<Executor> executor;
   final RunToolchain toolchain;
   final BuildActions actions;
   final BuildLogs logs;
@@ -74,6 +75,9 @@ final class RunParts {
   final Repairs repairs;
   final WheelMaker maker = new WheelMaker(this);
 
+  private final boolean anew;
+  private final Supplier<Toolchains> ownTools;
+  private final Once<Optional<RootSystem>, LocalExecutor> executors = new Once<>();
   private final Lazy<Optional<BuildRecord.Root>> rootFacts;
   private final Map<SourcePackage.SdistFile, Lazy<Optional<Instant>>> uploads =
       new ConcurrentHashMap<>();
@@ -86,6 +90,7 @@ final class RunParts {
     this.settings = setup.settings();
     this.interpreter = setup.interpreter();
     this.listener = listener;
+    this.anew = anew;
     Optional<RootSystem> root = setup.root();
     Map<String, String> environment = setup.host().environment();
 
@@ -101,45 +106,49 @@ final class RunParts {
     this.resolver = new Resolver(uv, buildIndex, interpreter, Clock.systemUTC(), anew);
     this.environments = new Environments(uv, interpreter);
 
-    Lazy<Toolchains> tools =
+    this.ownTools =
         new Lazy<>(() ->
             root.isPresent()
                 ? Toolchains.NONE
                 : Toolchains.find(environment, HostFiles.remembered(store)));
-    Lazy<LocalExecutor> here = new Lazy<>(() -> executor(tools.get()));
     this.toolchains =
         root.isEmpty() && executesElsewhere()
-            ? new Lazy<>(() -> setup.cluster().orElseThrow().toolchains(expected()))
-            : tools;
-    this.executor = new Lazy<>(() -> executesElsewhere() ? split(here) : here.get());
+            ? new Lazy<>(() -> setup.cluster().orElseThrow().toolchains(expected(root)))
+            : ownTools;
     this.cache = new ActionCache(store, setup.cluster().map(Cluster::results));
-    this.toolchain = new RunToolchain(settings.toolchain(), new Lazy<>(this::condaForge), anew);
+    this.toolchain =
+        new RunToolchain(settings.toolchain(), root, new Lazy<>(this::condaForge), anew);
     this.crates =
         new PackageCrates(
             store,
-            new Crates(
-                store,
-                here,
-                interpreter.binary().toString(),
-                interpreter.libraryPath(),
-                interpreter.fingerprint(),
-                environment,
-                () -> configuration.get().trust().file(environment),
-                setup.offline(),
-                toolchain::rust),
+            source ->
+                new Crates(
+                    store,
+                    () -> here(source),
+                    interpreter.binary().toString(),
+                    interpreter.libraryPath(),
+                    interpreter.fingerprint() + (toolchain.isHermetic() ? source.pins() : ""),
+                    environment,
+                    () -> configuration.get().trust().file(environment),
+                    setup.offline(),
+                    toolchain::rust),
             listener);
     this.actions = new BuildActions(setup, toolchain);
     this.logs =
         new BuildLogs(
             store,
             new Lazy<>(() ->
-                SystemPackages.in(
-                    path -> root.map(system -> system.root().at(path)).orElse(Path.of(path)))),
+                toolchain.isHermetic()
+                    ? SystemPackages.CONDA_FORGE
+                    : SystemPackages.in(
+                        path -> root.map(system -> system.root().at(path)).orElse(Path.of(path)))),
             settings.isolation());
     this.forms = new CanonicalForms(store, settings.epoch());
-    this.repairs =
-        new Repairs(this, new RepairActions(this), new SystemLibraries(interpreter.site()));
-    this.rootFacts = new Lazy<>(() -> root.map(system -> new RootFacts(system.root()).read()));
+    this.repairs = new Repairs(this, new RepairActions(this));
+    this.rootFacts =
+        new Lazy<>(() ->
+            root.filter(_ -> !toolchain.isHermetic())
+                .map(system -> new RootFacts(system.root()).read()));
   }
 
   /// All that decides what a source gives, beside the source.
@@ -171,6 +180,25 @@ final class RunParts {
                   "pass another one with --python"));
         });
     return source;
+  }
+
+  /// The source with the compilers and libraries that it gets for itself, if the run is hermetic.
+  ///
+  /// @param pinned what a lock or a record names; without it they are chosen now
+  SourcePackage withPins(SourcePackage source, Optional<PackagePins> pinned) {
+    if (!toolchain.isHermetic()) {
+      return source;
+    }
+    return source.with(
+        pinned.orElseGet(() ->
+            new PinChooser(
+                    store,
+                    toolchain.channel(),
+                    toolchain.pinned().orElseThrow(),
+                    sdistIndex,
+                    interpreter.markers(),
+                    anew)
+                .of(source)));
   }
 
   /// The wheels of build requirements: as a job's lock names them, or as the index offers them.
@@ -235,10 +263,13 @@ final class RunParts {
     return setup.cluster().map(Cluster::executes).orElse(false);
   }
 
-  /// The cluster evaluates all actions but those that use the network, which no worker is asked
-  /// for: they are evaluated here where that shows the same system, that of a root.
-  private Executor split(Supplier<LocalExecutor> here) {
-    Executor there = setup.cluster().orElseThrow().executor(expected());
+  /// A cluster evaluates all actions but those that use the network, which no worker is asked for:
+  /// they are evaluated here where that shows the same system, that of a root.
+  Executor executor(SourcePackage source) {
+    if (!executesElsewhere()) {
+      return here(source);
+    }
+    Executor there = setup.cluster().orElseThrow().executor(expected(source));
     return (action, phases) -> {
       if (!action.conditions().network()) {
         return there.execute(action, phases);
@@ -249,14 +280,18 @@ final class RunParts {
                 "its settings allow the network (allow-network), and builds on a server have none",
                 "add --root to build it here, or leave out --remote"));
       }
-      return here.get().execute(action, phases);
+      return here(source).execute(action, phases);
     };
   }
 
   /// What workers must have in common with this machine.
-  Cluster.Expected expected() {
+  Cluster.Expected expected(SourcePackage source) {
+    return expected(toolchain.root(source));
+  }
+
+  private Cluster.Expected expected(Optional<RootSystem> root) {
     List<Path> files = new ArrayList<>();
-    if (setup.root().isEmpty()) {
+    if (root.isEmpty()) {
       files.add(interpreter.binary());
       files.addAll(interpreter.libraries());
     }
@@ -264,20 +299,24 @@ final class RunParts {
         interpreter.binary().toString(),
         interpreter.libraryPath(),
         files,
-        setup.root().map(RootSystem::root));
+        root.map(RootSystem::root));
   }
 
-  private LocalExecutor executor(Toolchains toolchains) {
+  private LocalExecutor here(SourcePackage source) {
+    Optional<RootSystem> root = toolchain.root(source);
+    return executors.get(root, () -> start(root));
+  }
+
+  private LocalExecutor start(Optional<RootSystem> system) {
     try {
-      return setup
-          .root()
+      return system
           .map(root -> LocalExecutor.start(store, root))
           .orElseGet(() ->
               LocalExecutor.start(
                   store,
                   setup.sandbox(),
                   interpreter.paths(),
-                  toolchains,
+                  ownTools.get(),
                   setup.host().environment()));
     } catch (AsamanException e) {
       throw new SetupException(e);

@@ -4,12 +4,15 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import org.asaman.engine.environment.AsOf;
 import org.asaman.engine.environment.BuildRequirements;
 import org.asaman.engine.environment.ToolWheels;
 import org.asaman.engine.exec.ActionResult;
+import org.asaman.engine.exec.Folders;
 import org.asaman.engine.fetch.SourcePackage;
+import org.asaman.engine.lockfile.LockFile;
 import org.asaman.engine.source.CanonicalSdist;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
@@ -72,7 +75,8 @@ record SdistMaker(RunParts parts) {
           CanonicalSdist.write(
                   folder.resolve(name),
                   Files.createDirectory(folder.resolve("canonical")),
-                  fileTime(tools))
+                  fileTime(tools),
+                  pins(source))
               .file();
       return new Rebuilds.Rebuilt.Wheel(name, parts.store.putFile(canonical), raw);
     } catch (AsamanException e) {
@@ -84,6 +88,16 @@ record SdistMaker(RunParts parts) {
     } finally {
       parts.store.discard(folder);
     }
+  }
+
+  /// A verifier needs the lock of a hermetic build, and few backends would include it.
+  private Map<String, Path> pins(SourcePackage source) {
+    String directory = source.config().directory();
+    return new Folders(parts.store)
+        .file(source.tree(), (directory.isEmpty() ? "" : directory + "/") + LockFile.OF_PROJECT)
+        .filter(_ -> parts.toolchain.isHermetic())
+        .map(lock -> Map.of(LockFile.OF_PROJECT, parts.store.path(lock)))
+        .orElse(Map.of());
   }
 
   /// Gives it its name in a temporary folder.

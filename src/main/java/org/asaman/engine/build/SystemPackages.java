@@ -24,6 +24,10 @@ record SystemPackages(Optional<Distribution> distribution) {
   private static final Pattern ID =
       Pattern.compile("^(?:ID|ID_LIKE)=[\"']?([^\"'\n]*)", Pattern.MULTILINE);
 
+  /// The names for hermetic builds.
+  static final SystemPackages CONDA_FORGE =
+      new SystemPackages(Optional.of(Distribution.CONDA_FORGE));
+
   /// What a build may miss; its names are in a column of the table.
   enum Kind {
     HEADER("the header ", 3),
@@ -45,7 +49,8 @@ record SystemPackages(Optional<Distribution> distribution) {
   enum Distribution {
     DEBIAN("apt install ", 0, "debian ubuntu"),
     FEDORA("dnf install ", 1, "fedora rhel centos"),
-    ALPINE("apk add ", 2, "alpine");
+    ALPINE("apk add ", 2, "alpine"),
+    CONDA_FORGE("", 7, "");
 
     private final String command;
     private final int column;
@@ -66,7 +71,7 @@ record SystemPackages(Optional<Distribution> distribution) {
             .flatMap(id -> Stream.of(id.group(1).split(" ", -1)))
             .flatMap(id ->
                 Stream.of(Distribution.values())
-                    .filter(one -> List.of(one.ids.split(" ", -1)).contains(id)))
+                    .filter(one -> !id.isEmpty() && List.of(one.ids.split(" ", -1)).contains(id)))
             .findFirst());
   }
 
@@ -93,6 +98,14 @@ record SystemPackages(Optional<Distribution> distribution) {
   /// What to do where something is missing.
   String hint(Kind kind, String name) {
     String what = kind.words + name;
+    if (equals(CONDA_FORGE)) {
+      return "it needs "
+          + what
+          + LogCause.setting(
+              find(Distribution.CONDA_FORGE, kind, name)
+                  .map(found -> "libraries = [\"" + found + "\"]")
+                  .orElse("libraries = [\"...\"]  # the package of conda-forge that has it"));
+    }
     return distribution
         .flatMap(system -> find(system, kind, name).map(found -> system.command + found))
         .map(command -> "it needs " + what + ": " + command)

@@ -52,17 +52,25 @@ record WheelMaker(RunParts parts) {
     Action action = parts.attempts.remember(attempt, form.pure());
     Backend.Built plain =
         new Backend.Built(built.fileName(), parts.settings.raw() ? built.wheel() : form.digest());
+    // No other root or system has the libraries of a hermetic build.
+    boolean hermetic = parts.toolchain.isHermetic();
     Optional<Repaired> repaired =
-        repair.isNone() || built.isForAnyPlatform()
+        (repair.isNone() && !hermetic) || built.isForAnyPlatform()
             ? Optional.empty()
-            : Optional.of(parts.repairs.of(source, plain, repair, BuildVariant.NONE, false));
+            : Optional.of(
+                parts.repairs.of(
+                    source,
+                    plain,
+                    hermetic ? repair.grafting() : repair,
+                    BuildVariant.NONE,
+                    false));
     Backend.Built handedOut = repaired.map(done -> parts.forms.written(source, done)).orElse(plain);
     return new BuiltWheel(
         source,
         handedOut.fileName(),
         handedOut.wheel(),
         built.wheel(),
-        plain,
+        hermetic ? handedOut : plain,
         form.pure(),
         parts.settings.raw() ? List.of() : form.changes(),
         remarks(source, attempt, form),

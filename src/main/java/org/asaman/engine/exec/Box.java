@@ -64,10 +64,9 @@ record Box(
     return words;
   }
 
-  /// The same within limits, and with the conditions that the command is to see.
+  /// The same within limits.
   List<String> words(BoxLimits limits) {
     List<String> words = new ArrayList<>(limits.inside());
-    words.addAll(conditions.words());
     words.addAll(words());
     return words;
   }

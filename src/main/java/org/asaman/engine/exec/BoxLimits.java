@@ -54,9 +54,10 @@ record BoxLimits(long memory, long fileSize, int processes, long output, long lo
   }
 
   /// The words before a command line that limit their number, which the kernel counts for each user
-  /// of a user namespace.
+  /// of a user namespace. Shells do not agree on the option.
   List<String> inside() {
-    return List.of("prlimit", "--nproc=" + processes, "--");
+    String limit = "{ ulimit -u $0 2> /dev/null || ulimit -p $0; } && exec \"$@\"";
+    return List.of("sh", "-c", limit, Integer.toString(processes));
   }
 
   /// Whether all that a process started has more memory than it may, or more processes.

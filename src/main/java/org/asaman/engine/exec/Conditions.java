@@ -86,7 +86,7 @@ public record Conditions(SortedMap<String, String> properties) {
   ///
   /// Hardly anything of it is seen in the build's environment variables: libfaketime is preloaded
   /// by the system's own file, and reads what to do from one.
-  List<Bind> binds(Path folder) throws IOException {
+  List<Bind> binds(Path folder, Optional<Path> ownFakeTime) throws IOException {
     Map<String, String> files = new TreeMap<>();
     String user = userAndNumber()[0];
     int uid = uid();
@@ -98,7 +98,7 @@ public record Conditions(SortedMap<String, String> properties) {
     files.put("/etc/nsswitch.conf", "passwd: files\ngroup: files\nhosts: files dns\n");
     List<Bind> binds = new ArrayList<>();
     if (clock().isPresent()) {
-      binds.add(new Bind(FakeTime.library().orElseThrow(), FAKE_TIME));
+      binds.add(new Bind(ownFakeTime.or(FakeTime::library).orElseThrow(), FAKE_TIME));
       files.put("/etc/ld.so.preload", FAKE_TIME + "\n");
       files.put("/etc/faketimerc", clock().get() + "\n");
     }

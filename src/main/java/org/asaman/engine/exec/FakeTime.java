@@ -19,6 +19,11 @@ public final class FakeTime {
     return library().isPresent() ? Optional.empty() : Optional.of("install libfaketime");
   }
 
+  /// The library that a root of conda's packages has.
+  static Optional<Path> in(RootFolder root) {
+    return Optional.of(root.at("/usr/lib/faketime/" + LIBRARY)).filter(Files::isRegularFile);
+  }
+
   public static Optional<Path> library() {
     return Stream.of("/usr/lib", "/usr/lib64", "/usr/local/lib")
         .map(Path::of)

@@ -3,6 +3,8 @@ package org.asaman.engine.exec;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -73,18 +75,61 @@ public record Folders(Store store) {
     return store.put(new Directory(nodes).toBytes());
   }
 
+  /// Both folders in one. Where both have a file or a link, the upper one counts.
+  public Digest merge(Digest lower, Digest upper) {
+    SortedMap<String, Node> nodes = read(lower);
+    read(upper)
+        .forEach((name, node) ->
+            nodes.put(
+                name,
+                nodes.get(name) instanceof Node.Folder(Digest first)
+                        && node instanceof Node.Folder(Digest second)
+                    ? new Node.Folder(merge(first, second))
+                    : node));
+    return store.put(new Directory(nodes).toBytes());
+  }
+
+  /// The paths of all regular files below a subfolder, which is empty for the top.
+  public List<String> files(Digest folder, String below) {
+    Optional<Node> start =
+        below.isEmpty() ? Optional.of(new Node.Folder(folder)) : at(folder, below);
+    List<String> paths = new ArrayList<>();
+    if (start.orElse(null) instanceof Node.Folder(Digest top)) {
+      read(top)
+          .forEach((name, node) -> {
+            switch (node) {
+              case Node.File _ -> paths.add(name);
+              case Node.Folder(Digest inner) ->
+                  files(inner, "").forEach(path -> paths.add(name + "/" + path));
+              case Node.Link _ -> {}
+            }
+          });
+    }
+    return paths;
+  }
+
   /// Lays a folder out on disk, in a new one.
   ///
   /// Plain files are hard links into the store where the file system has them: what is made here is
   /// to be read, never written.
   public void write(Digest folder, Path target) throws IOException {
+    write(folder, target, store::place);
+  }
+
+  /// Puts a file of the store at a path.
+  public interface Placer {
+    void place(Digest content, Path target, boolean executable) throws IOException;
+  }
+
+  /// The same, with another way to place files.
+  public void write(Digest folder, Path target, Placer files) throws IOException {
     Permissions.folder(target);
     for (var node : read(folder).entrySet()) {
       Path path = target.resolve(node.getKey());
       switch (node.getValue()) {
         case Node.File(Digest content, boolean executable) ->
-            store.place(content, path, executable);
-        case Node.Folder(Digest inner) -> write(inner, path);
+            files.place(content, path, executable);
+        case Node.Folder(Digest inner) -> write(inner, path, files);
         case Node.Link(String to) -> Files.createSymbolicLink(path, Path.of(to));
       }
     }

@@ -11,6 +11,7 @@ import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -25,7 +26,9 @@ import org.asaman.formats.problem.AsamanException;
 /// a root.
 ///
 /// @param network what is shown beside that in a box with a network: names and certificates
-record HostSystem(List<Bind> binds, List<Bind> network, Map<String, String> symlinks) {
+/// @param fakeTime the libfaketime of a root, if it has one
+record HostSystem(
+    List<Bind> binds, List<Bind> network, Map<String, String> symlinks, Optional<Path> fakeTime) {
   private static final List<String> FOLDERS =
       List.of("/usr", "/bin", "/sbin", "/lib", "/lib32", "/lib64", "/libx32");
 
@@ -70,7 +73,8 @@ record HostSystem(List<Bind> binds, List<Bind> network, Map<String, String> syml
     return of(
             FOLDERS.stream().map(Path::of),
             same(Stream.concat(entries(ETC, CONFIGURATION), parts)),
-            same(entries(ETC, NETWORK)))
+            same(entries(ETC, NETWORK)),
+            Optional.empty())
         .withLinks(linked);
   }
 
@@ -81,7 +85,7 @@ record HostSystem(List<Bind> binds, List<Bind> network, Map<String, String> syml
         .filter(link -> !link.equals(Path.of("/tmp"))) // a sandbox has its own
         .filter(link -> binds.stream().noneMatch(bind -> link.startsWith(bind.target())))
         .forEach(link -> all.put(link.toString(), RootFolder.target(link)));
-    return new HostSystem(binds, network, all);
+    return new HostSystem(binds, network, all, fakeTime);
   }
 
   /// The system that a root is; of this machine boxes with a network show where names are asked.
@@ -94,7 +98,8 @@ record HostSystem(List<Bind> binds, List<Bind> network, Map<String, String> syml
             .filter(entry -> !entry.endsWith("etc"))
             .filter(entry -> !RootFolder.NOT_SHOWN.contains(String.valueOf(entry.getFileName()))),
         List.of(new Bind(etc, "/etc")),
-        same(entries(ETC, "resolv.conf")));
+        same(entries(ETC, "resolv.conf")),
+        FakeTime.in(root));
   }
 
   /// Copies a root's own `/etc`, but for an empty file in place of each that boxes have their own
@@ -123,7 +128,8 @@ record HostSystem(List<Bind> binds, List<Bind> network, Map<String, String> syml
   }
 
   /// @param top what is at the top of the system, which may be links
-  private static HostSystem of(Stream<Path> top, List<Bind> others, List<Bind> network) {
+  private static HostSystem of(
+      Stream<Path> top, List<Bind> others, List<Bind> network, Optional<Path> fakeTime) {
     List<Bind> binds = new ArrayList<>();
     Map<String, String> symlinks = new TreeMap<>();
     top.forEach(entry -> {
@@ -135,7 +141,7 @@ record HostSystem(List<Bind> binds, List<Bind> network, Map<String, String> syml
       }
     });
     binds.addAll(others);
-    return new HostSystem(binds, network, symlinks);
+    return new HostSystem(binds, network, symlinks, fakeTime);
   }
 
   /// What a folder has by these names, if it is there.
@@ -163,9 +169,9 @@ record HostSystem(List<Bind> binds, List<Bind> network, Map<String, String> syml
     if (box.conditions().network()) {
       shown.addAll(network);
     }
-    shown.addAll(box.conditions().binds(folder));
+    shown.addAll(box.conditions().binds(folder, fakeTime));
     shown.addAll(box.system());
-    return new HostSystem(shown, List.of(), symlinks);
+    return new HostSystem(shown, List.of(), symlinks, fakeTime);
   }
 
   /// The folders that hold what is bound in; bubblewrap would make them for root alone.

@@ -15,6 +15,7 @@ import java.util.function.BiConsumer;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.asaman.engine.process.SearchPath;
+import org.asaman.engine.python.Interpreter;
 import org.asaman.engine.store.Permissions;
 import org.asaman.engine.store.Resource;
 import org.asaman.formats.problem.AsamanException;
@@ -29,26 +30,23 @@ record Landlock(
     Path python, Path program, Map<String, String> environment, BoxLimits limits, int newest)
     implements Sandbox {
   private static final List<String> PROGRAM =
-      List.of("confine.py", "kernel.py", "restrictions.py", "supervisor.py");
+      List.of("confine.py", "kernel.py", "restrictions.py", "supervisor.py", "emulated_root.py");
 
-  /// Of `/proc`, what tells nothing of other processes. Python fails on a list of types that is
-  /// there and cannot be read.
+  /// Of `/proc`, what tells nothing of other processes.
   private static final List<String> FACTS =
       List.of(
           "/proc/self/maps",
           "/proc/self/status",
           "/proc/self/oom_score_adj",
           "/proc/meminfo",
-          "/proc/sys/vm/overcommit_memory",
-          "/etc/mime.types");
+          "/proc/sys/vm/overcommit_memory");
 
   private static final List<String> PROCESSORS = List.of("/proc/cpuinfo", "/proc/stat");
   private static final List<String> NAMES = List.of("/etc/hosts", "/etc/nsswitch.conf");
 
   /// With the Python that started asaman, or else that on PATH.
   static Optional<Landlock> find(Path program, Map<String, String> environment, BoxLimits limits) {
-    return Optional.ofNullable(System.getProperty("asaman.python"))
-        .map(Path::of)
+    return Interpreter.launcher()
         .or(() -> SearchPath.of(environment).find("python3"))
         .map(python -> new Landlock(python, program, environment, limits, Integer.MAX_VALUE));
   }
@@ -61,6 +59,16 @@ record Landlock(
   @Override
   public boolean hasMounts() {
     return false;
+  }
+
+  @Override
+  public boolean hasNamespaces() {
+    return false;
+  }
+
+  @Override
+  public Sandbox forPinnedRoot() {
+    return new EmulatedRoot(this);
   }
 
   @Override
@@ -77,15 +85,47 @@ record Landlock(
   @Override
   public List<String> commandLine(
       HostSystem system, Box box, Path scratch, UnaryOperator<Path> reached) {
-    Path request = scratch.resolve("request");
+    // Python fails on a list of types that is there and cannot be read.
+    List<String> readable = new ArrayList<>(List.of("/etc/mime.types"));
+    system.binds().stream()
+        .filter(bind -> bind.source().toString().equals(bind.target()))
+        .forEach(bind -> readable.add(bind.target()));
+    readable.addAll(box.conditions().network() ? NAMES : List.of());
+    Map<String, String> variables = new TreeMap<>(box.environment());
+    variables.putAll(gitVariables(box));
+    box.conditions()
+        .clock()
+        .ifPresent(clock ->
+            variables.putAll(
+                Map.of(
+                    "LD_PRELOAD", FakeTime.library().orElseThrow().toString(), "FAKETIME", clock)));
     try {
-      Files.writeString(request, request(system, box));
-      addStandIns(box);
+      Path folder = Path.of(box.workingDirectory());
+      addStandIns(folder);
+      addGit(box);
+      return commandLine(
+          new Order(box.arguments(), variables, folder, readable, Map.of()),
+          box.conditions(),
+          scratch);
     } catch (IOException e) {
       throw AsamanException.badFile(scratch, "cannot be written", e, "");
     }
-    List<String> line = new ArrayList<>(box.conditions().words());
-    line.add("env");
+  }
+
+  /// What the supervisor is to run.
+  ///
+  /// @param folder the only one that can be written
+  /// @param more further entries of the request
+  record Order(
+      List<String> command,
+      Map<String, String> variables,
+      Path folder,
+      List<String> readable,
+      Map<String, Object> more) {}
+
+  List<String> commandLine(Order order, Conditions conditions, Path scratch) throws IOException {
+    Path request = Files.writeString(scratch.resolve("request"), request(order, conditions));
+    List<String> line = new ArrayList<>(List.of("env"));
     // What a Python may need to start, also behind a shim.
     Stream.of("PATH", "HOME", "LD_LIBRARY_PATH")
         .filter(environment::containsKey)
@@ -102,22 +142,10 @@ record Landlock(
 
   /// Entries `key=value` that end with a zero byte. To import `json` would double the time that
   /// Python needs to start.
-  private String request(HostSystem system, Box box) throws IOException {
-    Conditions conditions = box.conditions();
+  private String request(Order order, Conditions conditions) throws IOException {
     List<String> readable = new ArrayList<>(FACTS);
-    system.binds().stream()
-        .filter(bind -> bind.source().toString().equals(bind.target()))
-        .forEach(bind -> readable.add(bind.target()));
+    readable.addAll(order.readable());
     readable.addAll(conditions.processors() == 0 ? PROCESSORS : List.of());
-    readable.addAll(conditions.network() ? NAMES : List.of());
-    Map<String, String> variables = new TreeMap<>(box.environment());
-    variables.putAll(gitVariables(box));
-    conditions
-        .clock()
-        .ifPresent(clock ->
-            variables.putAll(
-                Map.of(
-                    "LD_PRELOAD", FakeTime.library().orElseThrow().toString(), "FAKETIME", clock)));
     StringBuilder request = new StringBuilder();
     BiConsumer<String, Object> add =
         (key, value) -> {
@@ -126,10 +154,11 @@ record Landlock(
           }
           request.append(key + "=" + value + "\0");
         };
-    box.arguments().forEach(word -> add.accept("command", word));
-    variables.forEach((name, value) -> add.accept("variable", name + "=" + value));
+    order.command().forEach(word -> add.accept("command", word));
+    order.variables().forEach((name, value) -> add.accept("variable", name + "=" + value));
     readable.forEach(path -> add.accept("readable", path));
-    add.accept("folder", Path.of(box.workingDirectory()).toRealPath());
+    add.accept("folder", order.folder().toRealPath());
+    order.more().forEach(add);
     add.accept("network", conditions.network());
     add.accept("host_name", conditions.hostName());
     add.accept("processors", conditions.processors());
@@ -152,10 +181,8 @@ record Landlock(
             box.workingDirectory()));
   }
 
-  /// Adds to the build environment a module that each of its Pythons runs at the start, and a git
-  /// that has its variables: setuptools-scm removes them.
-  private static void addStandIns(Box box) throws IOException {
-    Path folder = Path.of(box.workingDirectory());
+  /// Adds to the build environment a module that each of its Pythons runs at the start.
+  static void addStandIns(Path folder) throws IOException {
     Path programs = folder.resolve("env/bin");
     if (!Files.isDirectory(programs, LinkOption.NOFOLLOW_LINKS)) {
       return;
@@ -171,12 +198,19 @@ record Landlock(
       if (Files.isDirectory(packages) && packages.toRealPath().startsWith(folder.toRealPath())) {
         write(
             packages.resolve("_asaman_stand_ins.py"),
-            Resource.text(Landlock.class, "stand_ins.py"));
+            RootFolder.listings() + Resource.text(Landlock.class, "stand_ins.py"));
         write(packages.resolve("_asaman_stand_ins.pth"), "import _asaman_stand_ins\n");
       }
     }
+  }
+
+  /// Adds to the build environment a git that has its variables: setuptools-scm removes them.
+  private static void addGit(Box box) throws IOException {
+    Path programs = Path.of(box.workingDirectory(), "env/bin");
     Optional<Path> git = SearchPath.of(box.environment()).find("git");
-    if (git.isPresent() && !git.get().startsWith(programs)) {
+    if (Files.isDirectory(programs, LinkOption.NOFOLLOW_LINKS)
+        && git.isPresent()
+        && !git.get().startsWith(programs)) {
       StringBuilder script = new StringBuilder("#!/bin/sh\n");
       gitVariables(box)
           .forEach((name, value) -> script.append(name + "=" + Unshare.quote(value) + " "));

@@ -101,7 +101,7 @@ public final class LocalExecutor implements Executor {
 
   /// Whether a build can have a terminal of its own.
   public boolean hasTerminals() {
-    return sandbox.map(one -> one.sandbox().hasMounts()).orElse(true);
+    return sandbox.map(one -> one.sandbox().hasNamespaces()).orElse(true);
   }
 
   @Override

@@ -15,6 +15,7 @@ import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.asaman.engine.store.Resource;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
 
@@ -34,6 +35,9 @@ public record RootFolder(Path folder, Digest digest) {
   /// brings its own.
   public static final String VARIABLES = "etc/asaman/environment";
 
+  /// Where a root of conda's packages lists its libraries, `PATH PACKAGE VERSION` in each line.
+  public static final String LIBRARIES = "etc/asaman/libraries";
+
   /// The folders that programs of the root are looked up in, if it does not say.
   static final String PATH = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin";
 
@@ -43,6 +47,11 @@ public record RootFolder(Path folder, Digest digest) {
   private static final long MOST_VARIABLES = 1L << 20;
 
   private static final Pattern VARIABLE = Pattern.compile("([A-Za-z_][A-Za-z0-9_]*)=(.*)");
+
+  /// A Python module that makes the order of listings independent of the disk.
+  public static String listings() {
+    return Resource.text(RootFolder.class, "listings.py");
+  }
 
   /// The variables that its programs need beside the usual ones.
   public SortedMap<String, String> variables() {

@@ -36,9 +36,9 @@ import org.asaman.formats.problem.Problem;
 public record RootSystem(Store store, RootFolder root, Unprivileged sandbox) implements Site {
   /// What runs a command within its limits and sends out its files, so that it has to be in the
   /// root.
-  private static final List<String> PROGRAMS = List.of("prlimit", "sh", "env", "tar", "cp");
+  private static final List<String> PROGRAMS = List.of("sh", "env", "tar", "cp");
 
-  private static final String HINT = "check that util-linux, coreutils and tar work in it";
+  private static final String HINT = "check that coreutils and tar work in it";
 
   /// Where a program sees what it is shown.
   private static final String SHOWN = "/tmp/shown/";
@@ -80,17 +80,13 @@ public record RootSystem(Store store, RootFolder root, Unprivileged sandbox) imp
         throw AsamanException.badFile(
             name,
             "has no program " + program + ", which every build needs",
-            "install util-linux, coreutils and tar in it");
+            "install coreutils and tar in it");
       }
     }
-    Path folder = store.temporaryFolder("etc");
+    SandboxProbe probe =
+        new SandboxProbe(store, shown(store, root), false, BoxLimits.ofThisMachine(), environment);
     try {
-      HostSystem system = HostSystem.ofRoot(folder.resolve("etc"), root);
-      SandboxProbe probe =
-          new SandboxProbe(store, system, false, BoxLimits.ofThisMachine(), environment);
       return new RootSystem(store, root, probe.choose(choice));
-    } catch (IOException e) {
-      throw AsamanException.badFile(folder, "cannot prepare the sandbox", e, "");
     } catch (AsamanException e) {
       if (!machine(root.program("env").orElseThrow()).equals(machine(Path.of("/proc/self/exe")))) {
         throw AsamanException.badFile(
@@ -99,6 +95,30 @@ public record RootSystem(Store store, RootFolder root, Unprivileged sandbox) imp
       throw e.problem() instanceof Problem.NoSandbox(String what, _)
           ? new AsamanException(new Problem.NoSandbox(name + ": " + what, HINT), e)
           : e;
+    }
+  }
+
+  /// The same for a root of pinned packages, which every sandbox can show.
+  public static RootSystem startPinned(
+      Store store, RootFolder root, SandboxChoice choice, Map<String, String> environment) {
+    SandboxProbe probe =
+        new SandboxProbe(store, shown(store, root), false, BoxLimits.ofThisMachine(), environment);
+    return new RootSystem(store, root, probe.choose(choice, Sandbox::forPinnedRoot));
+  }
+
+  /// Another root of the same kind, in the same sandbox.
+  public RootSystem with(RootFolder other) {
+    return other.equals(root)
+        ? this
+        : new RootSystem(store, other, sandbox.showing(shown(store, other)));
+  }
+
+  private static HostSystem shown(Store store, RootFolder root) {
+    Path folder = store.temporaryFolder("etc");
+    try {
+      return HostSystem.ofRoot(folder.resolve("etc"), root);
+    } catch (IOException e) {
+      throw AsamanException.badFile(folder, "cannot prepare the sandbox", e, "");
     }
   }
 
@@ -113,9 +133,10 @@ public record RootSystem(Store store, RootFolder root, Unprivileged sandbox) imp
     }
   }
 
-  /// Why boxes with the root cannot have another clock: libfaketime is this machine's, and tried.
+  /// Why boxes with the root cannot have another clock: its own libfaketime or this machine's is
+  /// tried.
   public Optional<String> noClock() {
-    Optional<String> missing = FakeTime.missing();
+    Optional<String> missing = FakeTime.missing().filter(_ -> FakeTime.in(root).isEmpty());
     if (missing.isPresent()) {
       return missing;
     }

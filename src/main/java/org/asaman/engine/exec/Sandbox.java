@@ -21,6 +21,16 @@ interface Sandbox {
     return true;
   }
 
+  /// Whether an ordinary user makes it in new namespaces.
+  default boolean hasNamespaces() {
+    return true;
+  }
+
+  /// The form of it that shows pinned packages as the whole system, and trusts none of them.
+  default Sandbox forPinnedRoot() {
+    return this;
+  }
+
   /// Whether the last steps that close the box are made by programs of the system in it. Then that
   /// system must be this machine's.
   default boolean trustsSystem() {

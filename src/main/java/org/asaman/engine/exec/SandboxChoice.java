@@ -33,7 +33,7 @@ public enum SandboxChoice {
                       new Bubblewrap(program, limits, false),
                       new Bubblewrap(program, limits, true)))
               .orElse(List.of());
-      case UNSHARE -> List.of(new Unshare(limits, false), new Unshare(limits, true));
+      case UNSHARE -> List.of(new Unshare(limits, false, true), new Unshare(limits, true, true));
       case LANDLOCK ->
           Landlock.find(folder, environment, limits).stream().map(Sandbox.class::cast).toList();
       case NONE -> List.of();

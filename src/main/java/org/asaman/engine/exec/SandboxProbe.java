@@ -11,6 +11,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.TimeoutException;
+import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
 import org.asaman.engine.process.ChildProcess;
 import org.asaman.engine.process.OperatingSystem;
@@ -36,6 +37,11 @@ record SandboxProbe(
   private static final Duration LIMIT = Duration.ofSeconds(20);
 
   Unprivileged choose(SandboxChoice choice) {
+    return choose(choice, UnaryOperator.identity());
+  }
+
+  /// @param adapted gives the form of each sandbox that is tried
+  Unprivileged choose(SandboxChoice choice, UnaryOperator<Sandbox> adapted) {
     if (OperatingSystem.current() != OperatingSystem.LINUX) {
       throw new AsamanException(
           new Problem.NoSandbox(
@@ -44,6 +50,7 @@ record SandboxProbe(
     }
     List<Sandbox> forms =
         choice.sandboxes(environment, limits, store.temporaryFolder("sandbox")).stream()
+            .map(adapted)
             .filter(form -> trusted || !form.trustsSystem())
             .toList();
     if (forms.isEmpty() && !trusted) {

@@ -14,6 +14,7 @@ import java.util.stream.Stream;
 import org.asaman.engine.process.ChildProcess;
 import org.asaman.engine.process.Site;
 import org.asaman.formats.digest.Digest;
+import org.asaman.formats.problem.AsamanException;
 
 /// The libraries of a system: what is in their files, and which of its packages they come from.
 ///
@@ -31,7 +32,7 @@ public record SystemLibraries(Site site) {
 
   /// A package of a system, as package URLs name it.
   ///
-  /// @param type `deb`, `rpm` or `apk`
+  /// @param type `conda`, `deb`, `rpm` or `apk`
   public record SystemPackage(String type, String distribution, String name, String version) {}
 
   /// What a file of the system holds; empty if it is not there.
@@ -50,7 +51,8 @@ public record SystemLibraries(Site site) {
     return !isPath(path)
         ? Optional.empty()
         : names(path)
-            .flatMap(name -> deb(name).or(() -> rpm(name)).or(() -> apk(name)).stream())
+            .flatMap(name ->
+                conda(name).or(() -> deb(name)).or(() -> rpm(name)).or(() -> apk(name)).stream())
             .findFirst();
   }
 
@@ -75,6 +77,21 @@ public record SystemLibraries(Site site) {
       return site.isHost() ? file.toRealPath() : file;
     } catch (IOException _) {
       return file; // it is not there
+    }
+  }
+
+  private Optional<SystemPackage> conda(String path) {
+    Path list = at("/" + RootFolder.LIBRARIES);
+    try {
+      return !Files.isRegularFile(list) || Files.size(list) > MOST_TEXT
+          ? Optional.empty()
+          : Files.readAllLines(list).stream()
+              .map(line -> line.split(" ", -1))
+              .filter(words -> words.length == 3 && words[0].equals(path))
+              .map(words -> new SystemPackage("conda", "conda-forge", words[1], words[2]))
+              .findFirst();
+    } catch (IOException e) {
+      throw AsamanException.unreadable(list, e);
     }
   }
 

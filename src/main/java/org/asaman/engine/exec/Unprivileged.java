@@ -92,7 +92,8 @@ record Unprivileged(HostSystem host, Sandbox sandbox, BoxLimits limits, boolean 
     Path filter = Files.write(folder.resolve("system-calls"), SystemCalls.filter());
     List<String> line = new ArrayList<>(List.of("setsid", "setpriv", "--pdeathsig=KILL", "--"));
     line.addAll(limits.outside());
-    if (!root || !sandbox.hasMounts()) {
+    line.addAll(box.conditions().words());
+    if (!root || !sandbox.hasNamespaces()) {
       List<String> words = sandbox.commandLine(shown, box, scratch, UnaryOperator.identity());
       line.addAll(List.of("sh", "-c", start(filter) + "exec " + Unshare.quote(words) + "\n"));
       return line;
@@ -111,6 +112,11 @@ record Unprivileged(HostSystem host, Sandbox sandbox, BoxLimits limits, boolean 
             + Unshare.quote(words)
             + "\n");
     return line;
+  }
+
+  /// The same sandbox around another system.
+  Unprivileged showing(HostSystem other) {
+    return new Unprivileged(other, sandbox, limits, root);
   }
 
   ChildProcess process(Box box, Path folder, String input, Duration limit) throws IOException {

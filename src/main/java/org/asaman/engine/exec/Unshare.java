@@ -13,7 +13,10 @@ import org.asaman.engine.exec.Box.Bind;
 ///
 /// A shell in new namespaces mounts the box below `scratch`, makes it the root and starts the
 /// command. It stays as process 1, out of the command's reach, and all ends with it.
-record Unshare(BoxLimits limits, boolean hostProc) implements Sandbox {
+///
+/// @param trustsSystem if not, the shell keeps this machine's programs, and only the build sees the
+///   system of the box
+record Unshare(BoxLimits limits, boolean hostProc, boolean trustsSystem) implements Sandbox {
   /// Nothing else is mounted below it.
   private static final String VIEW = "/dev/pts";
 
@@ -23,8 +26,8 @@ record Unshare(BoxLimits limits, boolean hostProc) implements Sandbox {
   }
 
   @Override
-  public boolean trustsSystem() {
-    return true;
+  public Sandbox forPinnedRoot() {
+    return new Unshare(limits, hostProc, false);
   }
 
   /// It cannot put a filter of system calls on the build alone.
@@ -47,21 +50,15 @@ record Unshare(BoxLimits limits, boolean hostProc) implements Sandbox {
   }
 
   private String script(HostSystem system, Box box, Path scratch, UnaryOperator<Path> reached) {
-    StringBuilder links = new StringBuilder("mkdir -p \"$R\"");
-    system.parents().forEach(parent -> links.append(" \"$R\"").append(quote(parent)));
-    links.append('\n');
-    system
-        .symlinks()
-        .forEach((link, target) ->
-            links.append("ln -s -- " + quote(target) + " \"$R\"" + quote(link) + "\n"));
     return "R=%s W=%s N=%s\n"
             .formatted(
                 quote(scratch.toString()),
                 quote(box.workingDirectory()),
                 quote(box.conditions().hostName()))
+        + "set -eu\nexec %d<&-\n".formatted(Unprivileged.FILTER)
+        + (trustsSystem ? "" : around(reached))
         + begin()
-        + links
-        + bind(system.binds(), reached)
+        + show(system, reached)
         + (hostProc ? "mount --rbind /proc \"$R/proc\"\n" : "mount -t proc proc \"$R/proc\"\n")
         + (Files.exists(KEYS) ? "mount --bind /dev/null \"$R\"" + KEYS + "\n" : "")
         + "mkdir -p \"$R$W\"; chmod 0777 \"$R$W\"\n"
@@ -70,6 +67,24 @@ record Unshare(BoxLimits limits, boolean hostProc) implements Sandbox {
         + "exec sh -c '\"$@\"; exit' sh "
         + quote(words(box))
         + "\n";
+  }
+
+  /// Mounts this machine's programs, and moves on to the place of the build's view.
+  private static String around(UnaryOperator<Path> reached) {
+    return "mount -t tmpfs -o mode=0755 tmpfs \"$R\"\n"
+        + show(HostSystem.of(List.of()), reached)
+        + "mkdir -p \"$R/proc\" \"$R/tmp\" \"$R%1$s\"\nR=$R%1$s\n".formatted(VIEW);
+  }
+
+  private static String show(HostSystem system, UnaryOperator<Path> reached) {
+    StringBuilder links = new StringBuilder("mkdir -p \"$R\"");
+    system.parents().forEach(parent -> links.append(" \"$R\"").append(quote(parent)));
+    links.append('\n');
+    system
+        .symlinks()
+        .forEach((link, target) ->
+            links.append("ln -s -- " + quote(target) + " \"$R\"" + quote(link) + "\n"));
+    return links + bind(system.binds(), reached);
   }
 
   private List<String> words(Box box) {
@@ -101,8 +116,6 @@ record Unshare(BoxLimits limits, boolean hostProc) implements Sandbox {
   /// Makes the root of the box, with devices.
   private String begin() {
     return """
-    set -eu
-    exec %d<&-
     mount -t tmpfs -o mode=0755 tmpfs "$R"
     mkdir "$R/dev" "$R/proc" "$R/tmp"
     mount -t tmpfs -o mode=0755,nosuid tmpfs "$R/dev"
@@ -118,7 +131,7 @@ record Unshare(BoxLimits limits, boolean hostProc) implements Sandbox {
     ln -s /proc/self/fd/2 "$R/dev/stderr"
     mount -t tmpfs -o mode=1777,nosuid,nodev,size=%d tmpfs "$R/tmp"
     """
-        .formatted(Unprivileged.FILTER, limits.sharedMemory(), limits.files());
+        .formatted(limits.sharedMemory(), limits.files());
   }
 
   /// Leaves the host's files for a second view of the mounts, which is the build's root.
@@ -128,13 +141,13 @@ record Unshare(BoxLimits limits, boolean hostProc) implements Sandbox {
   /// so no rights to mount or to configure a network. In the view all is read-only that is not to
   /// be written, whatever brought it along, with the options that it has and an ordinary user may
   /// not drop; a mount that others hide has no path.
-  private static String enter() {
+  private String enter() {
     return """
     (echo "$N" > /proc/sys/kernel/hostname) 2>/dev/null || hostname "$N"
-    cd "$R"
+    %2$s
     pivot_root . tmp
     chroot tmp umount -l /
-    mount --rbind / %1$s
+    %3$s
     while read -r _ _ _ _ point options _; do
       case $point in
         *\\\\*) point=$(printf "$(printf %%s "$point" | sed 's/%%/%%%%/g')x"); point=${point%%x} ;;
@@ -145,7 +158,10 @@ record Unshare(BoxLimits limits, boolean hostProc) implements Sandbox {
       esac
     done < /proc/self/mountinfo
     """
-        .formatted(VIEW);
+        .formatted(
+            VIEW,
+            trustsSystem ? "cd \"$R\"" : "cd \"$R/../..\"; mount --rbind \"$R/proc\" proc",
+            trustsSystem ? "mount --rbind / " + VIEW : "");
   }
 
   static String quote(List<String> words) {

@@ -9,6 +9,7 @@ import org.asaman.engine.index.DistributionFile;
 import org.asaman.engine.index.PackageIndex;
 import org.asaman.engine.source.BuildSystem;
 import org.asaman.engine.source.CargoFiles;
+import org.asaman.engine.toolchain.PackagePins;
 import org.asaman.formats.config.PackageConfig;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.requirements.Hash;
@@ -24,6 +25,7 @@ import org.asaman.formats.requirements.Version;
 /// @param requiresPython the interpreters that it is for, if it says so
 /// @param config what the user's settings and the requirements line change
 /// @param lockedTime the sdist's upload time in the lock file of another program
+/// @param pins what a hermetic build of it gets for itself
 public record SourcePackage(
     ProjectName name,
     Version version,
@@ -34,7 +36,8 @@ public record SourcePackage(
     CargoFiles cargo,
     PackageConfig config,
     Optional<Instant> lockedTime,
-    Kind kind) {
+    Kind kind,
+    PackagePins pins) {
   /// What the source is.
   public enum Kind {
     /// An archive that the user or an index gave.
@@ -64,7 +67,38 @@ public record SourcePackage(
             .filter(file -> file.hash().equals(hash))
             .flatMap(file -> file.uploaded().stream())
             .findFirst(),
-        kind);
+        kind,
+        pins);
+  }
+
+  public SourcePackage with(PackageConfig other) {
+    return new SourcePackage(
+        name,
+        version,
+        sdist,
+        tree,
+        requiresPython,
+        buildSystem,
+        cargo,
+        other,
+        lockedTime,
+        kind,
+        pins);
+  }
+
+  public SourcePackage with(PackagePins other) {
+    return new SourcePackage(
+        name,
+        version,
+        sdist,
+        tree,
+        requiresPython,
+        buildSystem,
+        cargo,
+        config,
+        lockedTime,
+        kind,
+        other);
   }
 
   /// An sdist in the store, and where it came from.
@@ -90,9 +124,13 @@ public record SourcePackage(
 
   /// The build requirements that are known before the backend is asked, as they are written.
   public List<String> requires() {
-    return Stream.concat(
-            config.buildRequires().orElse(buildSystem.requires()).stream(),
-            config.extraBuildRequires().stream())
+    return Stream.of(
+            config.buildRequires().orElse(buildSystem.requires()),
+            config.extraBuildRequires(),
+            heedsBackend() && !isFolder()
+                ? PackagePins.tools(pins.switches(), name)
+                : List.<String>of())
+        .flatMap(List::stream)
         .toList();
   }
 

@@ -25,6 +25,7 @@ import org.asaman.engine.source.SourceTree;
 import org.asaman.engine.source.SourceTree.Entry;
 import org.asaman.engine.store.HostFiles;
 import org.asaman.engine.store.Store;
+import org.asaman.engine.toolchain.PackagePins;
 import org.asaman.formats.config.Config;
 import org.asaman.formats.config.PackageConfig;
 import org.asaman.formats.config.PackageConfig.ExtraSource;
@@ -284,7 +285,8 @@ public record Sources(
         built.cargo(),
         own,
         Optional.empty(),
-        kind);
+        kind,
+        PackagePins.NONE);
   }
 
   /// The name and version of an sdist; all that states them must agree.

@@ -78,6 +78,19 @@ public record BuildLock(
     return requested().getFirst();
   }
 
+  /// What all its builds get, if it is hermetic.
+  public Optional<PinnedToolchain> hermetic() {
+    return toolchain.filter(pinned -> pinned.spec().isHermetic());
+  }
+
+  /// Says so if a lock that is not hermetic was made with another release of this Python.
+  public Optional<String> otherPython(Interpreter used) {
+    return Optional.of(
+            "was made with Python %s, and this is %s: wheels with machine code may get other hashes; asaman lock --hermetic pins Python too"
+                .formatted(interpreter.version(), used.version()))
+        .filter(_ -> hermetic().isEmpty() && !interpreter.version().equals(used.version()));
+  }
+
   public boolean isFor(Interpreter other) {
     return interpreter.fits(LockedInterpreter.of(other));
   }

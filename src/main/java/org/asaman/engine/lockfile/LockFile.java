@@ -6,8 +6,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.Optional;
+import java.util.regex.Pattern;
 import org.asaman.engine.store.Owners;
 import org.asaman.engine.store.WholeFile;
+import org.asaman.engine.toolchain.ToolchainSpec;
 import org.asaman.formats.problem.AsamanException;
 
 /// Where the lock of a requirements file lies: `requirements.build.toml` beside `requirements.txt`,
@@ -17,6 +19,9 @@ public final class LockFile {
 
   /// The lock of a project's own build tools.
   public static final String OF_PROJECT = "pyproject" + SUFFIX;
+
+  private static final Pattern HERMETIC =
+      Pattern.compile("(?m)^ *spec *= *[\"']([\\w.,= ]{0,200}python=[\\w.,= ]{1,200})");
 
   private LockFile() {}
 
@@ -55,6 +60,22 @@ public final class LockFile {
           .contains("\nbuild-deps = \"source\"\n");
     } catch (IOException _) {
       return false; // there is none
+    }
+  }
+
+  /// The toolchain of a lock that says it is hermetic. The rest of it is not read, and may be
+  /// damaged.
+  public static Optional<ToolchainSpec> saysHermetic(Path file) {
+    try {
+      return Files.isRegularFile(file) && Files.size(file) <= LockReader.LIMIT
+          ? HERMETIC
+              .matcher(Files.readString(file, StandardCharsets.ISO_8859_1))
+              .results()
+              .findFirst()
+              .map(line -> ToolchainSpec.parse(line.group(1)))
+          : Optional.empty();
+    } catch (IOException | IllegalArgumentException _) {
+      return Optional.empty(); // reading the whole lock says what is wrong
     }
   }
 

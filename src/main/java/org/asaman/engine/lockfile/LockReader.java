@@ -17,6 +17,7 @@ import org.asaman.engine.environment.ToolWheel;
 import org.asaman.engine.fetch.SourcePackage;
 import org.asaman.engine.index.DistributionFile;
 import org.asaman.engine.toolchain.CondaPackage;
+import org.asaman.engine.toolchain.PackagePins;
 import org.asaman.engine.toolchain.PinnedToolchain;
 import org.asaman.engine.toolchain.ToolchainSpec;
 import org.asaman.formats.requirements.ArchiveName;
@@ -31,7 +32,7 @@ import org.asaman.formats.toml.Table;
 public record LockReader(Path folder, boolean ofProject) {
   private static final String HINT =
       "create the lock file again with asaman lock --upgrade, or restore it from your history";
-  private static final long LIMIT = 64L << 20;
+  static final long LIMIT = 64L << 20;
 
   public static BuildLock read(Path file) {
     return read(file, false);
@@ -75,6 +76,7 @@ public record LockReader(Path folder, boolean ofProject) {
         };
     Table interpreter = root.table("interpreter");
     interpreter.allowOnly("implementation version platform", HINT);
+    Optional<PinnedToolchain> toolchain = root.tableIfAny("toolchain").map(LockReader::toolchain);
     SortedMap<Release, LockedPackage> packages = new TreeMap<>();
     SortedMap<Release, LockedRequirement> requirements = new TreeMap<>();
     for (Table table : root.tables("build-requirements")) {
@@ -84,7 +86,7 @@ public record LockReader(Path folder, boolean ofProject) {
       }
     }
     for (Table table : ofProject ? List.of(root.table("project")) : root.tables("packages")) {
-      LockedPackage locked = lockedPackage(table);
+      LockedPackage locked = lockedPackage(table, toolchain);
       if (packages.putIfAbsent(locked.release(), locked) != null) {
         throw table.refuse("name", locked.release() + " is there twice", HINT);
       }
@@ -113,7 +115,7 @@ public record LockReader(Path folder, boolean ofProject) {
             fromSource,
             packages,
             requirements,
-            root.tableIfAny("toolchain").map(LockReader::toolchain));
+            toolchain);
     if (fromSource) {
       requireChain(root, lock);
     }
@@ -149,10 +151,10 @@ public record LockReader(Path folder, boolean ofProject) {
         table.parsed("name", ProjectName::of), table.parsed("version", Version::parse));
   }
 
-  private LockedPackage lockedPackage(Table table) {
+  private LockedPackage lockedPackage(Table table, Optional<PinnedToolchain> toolchain) {
     table.allowOnly(
         "name version requested sdist build-backend backend-path requires dynamic-requires"
-            + " as-of as-of-reason undated build-requirements settings crates cargo-locks",
+            + " as-of as-of-reason undated build-requirements settings crates cargo-locks toolchain switches",
         HINT);
     Release release = ofProject ? SourcePackage.FOLDER : release(table);
     Optional<DistributionFile> sdist =
@@ -174,7 +176,33 @@ public record LockReader(Path folder, boolean ofProject) {
         table.texts("dynamic-requires"),
         table.parsedAll("build-requirements", Release::parse),
         table.texts("settings"),
-        crates(table));
+        crates(table),
+        pins(table, toolchain));
+  }
+
+  private static PackagePins pins(Table table, Optional<PinnedToolchain> toolchain) {
+    PackagePins pins =
+        new PackagePins(
+            table.parsedAll("toolchain", CondaPackage::parse),
+            table.parsedAll("switches", PackagePins::checked));
+    if (pins.equals(PackagePins.NONE)) {
+      return pins;
+    }
+    String key = pins.packages().isEmpty() ? "switches" : "toolchain";
+    try {
+      var _ =
+          toolchain
+              .filter(shared -> shared.spec().isHermetic())
+              .orElseThrow(() ->
+                  table.refuse(
+                      key,
+                      "'" + key + "' is for hermetic locks, and [toolchain] names no Python",
+                      HINT))
+              .with(pins);
+      return pins;
+    } catch (IllegalArgumentException e) {
+      throw table.refuse(key, String.valueOf(e.getMessage()), HINT);
+    }
   }
 
   private static LockedCrates crates(Table table) {

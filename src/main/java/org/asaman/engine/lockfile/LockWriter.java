@@ -98,6 +98,12 @@ public final class LockWriter {
     if (!locked.crates().madeLocks().isEmpty()) {
       lines("cargo-locks", locked.crates().madeLocks().entrySet(), LockWriter::cargoLock);
     }
+    if (!locked.pins().packages().isEmpty()) {
+      lines("toolchain", locked.pins().packages(), TomlText::string);
+    }
+    if (!locked.pins().switches().isEmpty()) {
+      line("switches", TomlText.array(locked.pins().switches()));
+    }
     if (!locked.settings().isEmpty()) {
       lines("settings", locked.settings(), TomlText::string);
     }

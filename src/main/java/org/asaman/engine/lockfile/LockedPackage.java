@@ -7,6 +7,7 @@ import java.util.SortedSet;
 import org.asaman.engine.crates.LockedCrates;
 import org.asaman.engine.environment.AsOf;
 import org.asaman.engine.index.DistributionFile;
+import org.asaman.engine.toolchain.PackagePins;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
 
@@ -21,6 +22,7 @@ import org.asaman.formats.requirements.Release;
 /// @param dynamicRequires what its backend asked for beside these, as it worded it
 /// @param buildRequirements all that its environment holds, each among the lock's requirements
 /// @param settings the lines of its settings ([org.asaman.formats.config.PackageConfig#facts])
+/// @param pins what it gets for itself in a hermetic lock
 public record LockedPackage(
     Release release,
     Optional<DistributionFile> source,
@@ -33,7 +35,8 @@ public record LockedPackage(
     List<String> dynamicRequires,
     List<Release> buildRequirements,
     List<String> settings,
-    LockedCrates crates) {
+    LockedCrates crates,
+    PackagePins pins) {
 
   public LockedPackage {
     dynamicRequires = dynamicRequires.stream().sorted().toList();
@@ -53,12 +56,14 @@ public record LockedPackage(
         dynamicRequires,
         buildRequirements,
         settings,
-        crates);
+        crates,
+        pins);
   }
 
   boolean needsAnyOf(Collection<ProjectName> names) {
     return names.contains(release.name())
-        || buildRequirements.stream().map(Release::name).anyMatch(names::contains);
+        || buildRequirements.stream().map(Release::name).anyMatch(names::contains)
+        || pins.packages().stream().anyMatch(one -> one.isAmong(names));
   }
 
   public DistributionFile sdist() {

@@ -3,7 +3,9 @@ package org.asaman.engine.python;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.SortedMap;
+import java.util.TreeMap;
 import org.asaman.engine.process.Site;
 import org.asaman.engine.store.HostFiles;
 import org.asaman.formats.wheel.Tag;
@@ -51,6 +53,33 @@ public record Interpreter(
       String pathOrName, Map<String, String> environment, Site site, HostFiles files) {
     String asked = pathOrName.matches("3(\\.\\d+t?)?") ? "python" + pathOrName : pathOrName;
     return new Probe(asked, environment, site, LibraryPath.NONE).run(files);
+  }
+
+  /// The Python that started asaman, if one did.
+  public static Optional<Path> launcher() {
+    return Optional.ofNullable(System.getProperty("asaman.python")).map(Path::of);
+  }
+
+  /// The same program with the markers of another minor version, to read files that are for that.
+  public Interpreter standingFor(String minor) {
+    SortedMap<String, String> others = new TreeMap<>(markers);
+    others.put("python_version", minor);
+    others.put("python_full_version", minor + ".99");
+    return new Interpreter(
+        executable,
+        binary,
+        prefix,
+        basePrefix,
+        installation,
+        sitePackages,
+        cacheTag,
+        platform,
+        libc,
+        libraries,
+        variables,
+        others,
+        fingerprint,
+        site);
   }
 
   /// What every process needs that is this interpreter or starts it.

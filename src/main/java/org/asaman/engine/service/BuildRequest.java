@@ -103,6 +103,17 @@ public record BuildRequest(
         servers);
   }
 
+  /// The same for one requirements file or project folder alone.
+  BuildRequest only(List<Path> files, List<Path> folders) {
+    return new BuildRequest(
+        files, List.of(), folders, noHash, lockedBy, bundle, settings, pythons, sandbox, root,
+        index, servers);
+  }
+
+  BuildRequest with(ToolchainChoice toolchain) {
+    return with(requirements, settings.with(toolchain));
+  }
+
   /// The same for one other interpreter.
   public BuildRequest withPython(Path python) {
     return new BuildRequest(

@@ -2,6 +2,7 @@ package org.asaman.engine.service;
 
 import static org.asaman.formats.problem.AsamanException.refuseIf;
 
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -17,6 +18,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiFunction;
+import java.util.function.Supplier;
 import org.asaman.engine.build.BuildHost;
 import org.asaman.engine.build.BuildSetup;
 import org.asaman.engine.build.EarlierWheels;
@@ -37,8 +39,6 @@ import org.asaman.engine.exec.RootSystem;
 import org.asaman.engine.exec.SandboxCheck;
 import org.asaman.engine.exec.SandboxChoice;
 import org.asaman.engine.exec.Toolchains;
-import org.asaman.engine.fetch.SdistRequest;
-import org.asaman.engine.index.IndexOptions;
 import org.asaman.engine.index.PackageIndex;
 import org.asaman.engine.lockfile.BuildLock;
 import org.asaman.engine.lockfile.LockFile;
@@ -47,12 +47,11 @@ import org.asaman.engine.remote.Cluster;
 import org.asaman.engine.root.Roots;
 import org.asaman.engine.store.HostFiles;
 import org.asaman.engine.store.Store;
-import org.asaman.formats.config.Config;
+import org.asaman.engine.toolchain.ToolchainChoice;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.otherlocks.Selection;
 import org.asaman.formats.problem.AsamanException;
-import org.asaman.formats.problem.Problem;
-import org.asaman.formats.requirements.RequirementsFile;
+import org.asaman.formats.requirements.PipedInput;
 import org.asaman.formats.requirements.Version;
 
 /// Builds wheels from source: the one way into the engine.
@@ -95,13 +94,12 @@ public final class BuildService implements AutoCloseable {
   /// Builds all that is asked for, and brings the wheels with their records into the output folder.
   public BuildResult run(BuildRequest request, Listener said) throws InterruptedException {
     begin(request, said);
-    Optional<RootSystem> root = root(request);
+    lockIfHermetic(request, said);
     List<Turn> turns = new ArrayList<>();
-    for (Interpreter interpreter :
-        root.isPresent() ? interpreters(request, root) : probeHost(request)) {
-      Turn turn = turn(request, root, interpreter, Selection.TO_BUILD);
+    for (Turn turn : turns(request, said)) {
       if (turn.isEmpty()) {
-        said.on(new Event.Note("nothing to build: no line applies to " + interpreter.binary()));
+        said.on(
+            new Event.Note("nothing to build: no line applies to " + turn.interpreter().binary()));
       } else {
         turns.add(turn);
       }
@@ -139,7 +137,7 @@ public final class BuildService implements AutoCloseable {
         if (turns.size() > 1) {
           listener.on(new Event.Note("for " + turn.interpreter().executable() + ":"));
         }
-        BuildSetup setup = turn.setup(request.settings().withJobs(atOnce), servers.one());
+        BuildSetup setup = turn.setup(turn.request().settings().withJobs(atOnce), servers.one());
         results.add(
             new BuildResult.Python(
                 turn.interpreter(), setup.build(jobs.get(results.size()), earlier, listener)));
@@ -171,7 +169,10 @@ public final class BuildService implements AutoCloseable {
       Listener listener)
       throws InterruptedException {
     begin(request, listener);
-    Turn turn = onlyTurn(request);
+    if (place) {
+      lockIfHermetic(request, listener);
+    }
+    Turn turn = onlyTurn(request, listener);
     if (turn.isEmpty() && recorded.isEmpty()) {
       listener.on(
           new Event.Note("nothing to verify: no line applies to " + turn.interpreter().binary()));
@@ -189,7 +190,7 @@ public final class BuildService implements AutoCloseable {
       List<Job> jobs = new ArrayList<>(turn.jobs(listener));
       recorded.forEach(wheel -> jobs.add(wheel.job()));
       Optional<Cluster> first = machines.size() > 1 ? servers.one() : Optional.empty();
-      return turn.setup(request.settings(), first)
+      return turn.setup(first)
           .rebuild(jobs, place, anew, rebuilds -> finish.apply(rebuilds, servers.all()), listener);
     }
   }
@@ -198,29 +199,44 @@ public final class BuildService implements AutoCloseable {
   public BuildLock lock(BuildRequest request, LockChoice choice, Listener listener)
       throws InterruptedException {
     begin(request, listener);
-    Turn turn = onlyTurn(request);
-    Settings settings = request.settings();
-    if (!request.projects().isEmpty()) {
+    requireOnePython(request);
+    Optional<Path> project = request.projects().stream().findFirst();
+    Path file =
+        project
+            .map(LockFile::ofProject)
+            .orElseGet(() -> LockFile.of(request.requirements().getFirst()));
+    Supplier<Optional<BuildLock>> there =
+        () ->
+            project.isPresent()
+                ? LockFile.readProject(project.get())
+                : LockFile.read(request.requirements().getFirst());
+    Turn turn =
+        hermetic(request)
+            .toLock(file, () -> choice.keptToolchain(there))
+            .map(toolchain ->
+                hermeticTurn(request, toolchain, Optional.empty(), choice.isUpgrade(), listener))
+            .orElseGet(() ->
+                plainTurns(
+                        request.with(choice.toolchain(there, request.settings().toolchain())),
+                        Optional.empty())
+                    .getFirst());
+    Settings settings = turn.request().settings();
+    if (project.isPresent()) {
       requireSandbox(request);
-      Path project = request.projects().getFirst();
-      return turn.setup(
-              settings.with(
-                  choice.toolchain(() -> LockFile.readProject(project), settings.toolchain())),
-              Optional.empty())
-          .lock(project, choice.kept(project), listener);
+      return turn.setup(Optional.empty()).lock(project.get(), choice.kept(project.get()), listener);
     }
-    RequirementsInput input = turn.inputs().getFirst();
-    LockRun.Order order = choice.order(input, turn.interpreter(), settings.asOf());
+    LockRun.Order order =
+        choice.order(
+            turn.inputs().getFirst(),
+            turn.interpreter(),
+            settings.asOf(),
+            settings.toolchain().pinned().filter(pinned -> pinned.spec().isHermetic()));
     Optional<ServerChoice.Server> server = request.servers().one(request, turn.inputs());
     if (!order.lines().isEmpty() && server.isEmpty()) {
       requireSandbox(request);
     }
     try (Servers servers = Servers.open(server.stream().toList(), false, host, listener)) {
-      return turn.setup(
-              settings.with(
-                  choice.toolchain(() -> LockFile.read(input.path()), settings.toolchain())),
-              servers.one())
-          .lock(order, choice.isUpgrade(), listener);
+      return turn.setup(servers.one()).lock(order, choice.isUpgrade(), listener);
     }
   }
 
@@ -230,7 +246,7 @@ public final class BuildService implements AutoCloseable {
   public SortedMap<String, Digest> bundle(BuildRequest request, Path output, Listener listener)
       throws InterruptedException {
     begin(request, listener);
-    Turn turn = onlyTurn(request);
+    Turn turn = onlyTurn(request, listener);
     List<Job> jobs = turn.jobs(listener);
     BuildLock lock =
         jobs.stream()
@@ -240,8 +256,7 @@ public final class BuildService implements AutoCloseable {
             .orElseThrow(() ->
                 AsamanException.badFile(
                     request.requirements().getFirst(), "has no line that applies here", ""));
-    SortedMap<String, Digest> files =
-        turn.setup(request.settings(), Optional.empty()).bundle(jobs, listener);
+    SortedMap<String, Digest> files = turn.setup(Optional.empty()).bundle(jobs, listener);
     Bundle.write(output, lock, files, request.settings().epoch(), host.store());
     return files;
   }
@@ -249,7 +264,11 @@ public final class BuildService implements AutoCloseable {
   /// Where a run looks for sdists.
   public PackageIndex index(BuildRequest request, Listener listener) {
     begin(request, listener);
-    return onlyTurn(request).setup(request.settings(), Optional.empty()).sdistIndex(listener);
+    requireOnePython(request);
+    return plainTurns(request, Optional.empty())
+        .getFirst()
+        .setup(Optional.empty())
+        .sdistIndex(listener);
   }
 
   /// What hosted wheels are made again with.
@@ -286,13 +305,13 @@ public final class BuildService implements AutoCloseable {
     Optional<RootSystem> root = root(request);
     VerifyPythons pythons = new VerifyPythons(request, host.environment(), files(), root);
     List<Interpreter> all = allPythons ? pythons.find(listener) : List.of(pythons.target(listener));
-    Turn turn = turn(request, root, all.getFirst(), selection);
+    Turn turn = Turn.of(host, request, root, all.getFirst(), selection, Optional.empty());
     List<ServerChoice.Server> wanted =
         request.servers().equals(ServerChoice.NONE)
             ? List.of()
             : request.servers().one(request, turn.inputs()).stream().toList();
     Servers servers = Servers.open(wanted, false, host, once);
-    BuildSetup setup = turn.setup(request.settings(), servers.one());
+    BuildSetup setup = turn.setup(servers.one());
     return new HostedBuilds(
         turn.inputs(),
         all.stream().map(interpreter -> setup.with(interpreter).recipeBuilds(once)).toList(),
@@ -313,7 +332,7 @@ public final class BuildService implements AutoCloseable {
                           + folder
                           + " and so replace the new cache; if you do not trust them, choose another folder with --cache-dir")));
     }
-    if (request.sandbox() == SandboxChoice.NONE) {
+    if (request.sandbox() == SandboxChoice.NONE && !request.settings().toolchain().hermetic()) {
       listener.on(
           new Event.Warning("without a sandbox, builds can read and change all your files"));
     }
@@ -371,115 +390,91 @@ public final class BuildService implements AutoCloseable {
     return HostFiles.remembered(host.store());
   }
 
-  private Turn onlyTurn(BuildRequest request) {
+  private static void requireOnePython(BuildRequest request) {
     refuseIf(
         request.pythons().size() > 1,
         "--python is given several times, and this takes one",
         "run it for each of them");
+  }
+
+  private Turn onlyTurn(BuildRequest request, Listener listener) {
+    requireOnePython(request);
+    return turns(request, listener).getFirst();
+  }
+
+  /// A turn for each interpreter that is built for.
+  private List<Turn> turns(BuildRequest request, Listener listener) {
+    Optional<BuildLock> bundled = request.bundle().map(file -> Bundle.take(file, host.store()));
+    List<ToolchainChoice> hermetic = hermetic(request).toBuild(bundled);
+    return hermetic.isEmpty()
+        ? plainTurns(request, bundled)
+        : hermetic.stream()
+            .map(toolchain -> hermeticTurn(request, toolchain, bundled, false, listener))
+            .toList();
+  }
+
+  private List<Turn> plainTurns(BuildRequest request, Optional<BuildLock> bundled) {
     Optional<RootSystem> root = root(request);
-    return turn(request, root, interpreters(request, root).getFirst(), Selection.TO_BUILD);
+    return (root.isPresent() ? interpreters(request, root) : probeHost(request))
+        .stream()
+            .map(interpreter ->
+                Turn.of(host, request, root, interpreter, Selection.TO_BUILD, bundled))
+            .toList();
   }
 
-  private Turn turn(
+  /// The files are read twice: they name the index that has conda's client, which gets the Python.
+  private Turn hermeticTurn(
       BuildRequest request,
-      Optional<RootSystem> root,
-      Interpreter interpreter,
-      Selection selection) {
-    return new Turn(
+      ToolchainChoice toolchain,
+      Optional<BuildLock> bundled,
+      boolean anew,
+      Listener listener) {
+    Interpreter helper = hermetic(request).helper(toolchain);
+    requireSandbox(request);
+    BuildSetup pinned =
+        Turn.of(
+                host,
+                request.with(toolchain),
+                Optional.empty(),
+                helper,
+                Selection.TO_BUILD,
+                bundled)
+            .setup(Optional.empty())
+            .pinned(anew, listener);
+    return Turn.of(
         host,
-        request,
-        root,
-        interpreter,
-        RequirementsInput.read(
-            request.requirements(), request.noHash(), interpreter, host.environment(), selection));
+        request.with(pinned.settings().toolchain()),
+        pinned.root(),
+        pinned.interpreter(),
+        Selection.TO_BUILD,
+        bundled);
   }
 
-  /// One interpreter, and what of a request applies to it.
-  private record Turn(
-      BuildHost host,
-      BuildRequest request,
-      Optional<RootSystem> root,
-      Interpreter interpreter,
-      List<RequirementsInput> inputs) {
+  private HermeticChoice hermetic(BuildRequest request) {
+    return new HermeticChoice(
+        request, new OtherPythons(host.environment(), files(), Optional.empty()));
+  }
 
-    boolean isEmpty() {
-      return request.sources().isEmpty()
-          && request.projects().isEmpty()
-          && inputs.stream().allMatch(input -> input.lines().isEmpty());
+  /// Others get the same wheels only with a lock, so a hermetic build writes those that are
+  /// missing.
+  private void lockIfHermetic(BuildRequest request, Listener listener) throws InterruptedException {
+    if (!request.settings().toolchain().hermetic() || request.lockedBy().isPresent()) {
+      return;
     }
-
-    /// All that is to be built: the lines of requirements files, each with its place in the lock
-    /// beside its file, and the sdists that were named.
-    List<Job> jobs(Listener listener) throws InterruptedException {
-      return jobs(List.of(), listener);
-    }
-
-    /// The same, with the sdists that earlier jobs made of project folders.
-    List<Job> jobs(List<Job> earlier, Listener listener) throws InterruptedException {
-      Optional<BuildLock> bundled = request.bundle().map(file -> Bundle.take(file, host.store()));
-      List<Job> jobs = new ArrayList<>();
-      List<Problem> problems = new ArrayList<>();
-      for (RequirementsInput input : inputs) {
-        try {
-          jobs.addAll(new Locks(input, interpreter, request, bundled).jobs(listener));
-        } catch (AsamanException e) {
-          problems.add(e.problem());
-        }
-      }
-      AsamanException.throwIfAny(problems);
-      if (!request.sources().isEmpty()) {
-        Config config = RunInputs.sourceSettings();
-        request
-            .sources()
-            .forEach(
-                file -> jobs.add(new Job(new SdistRequest.File(file, config), Optional.empty())));
-      }
-      for (Path project : request.projects()) {
-        Optional<Job> made = earlier.stream().filter(job -> job.builds(project)).findFirst();
-        jobs.add(
-            setup(request.settings(), Optional.empty())
-                .job(project, request.lockedBy(), made, listener));
-      }
-      return jobs;
-    }
-
-    /// What such a turn gave before; empty where it may give something else each time.
-    Optional<RunMemory> memory(Listener listener) {
-      Settings settings = request.settings();
-      if (root.isPresent()
-          || request.bundle().isPresent()
-          || !request.projects().isEmpty()
-          || !settings.isolation()
-          || settings.layout() != OutputLayout.WHEELS
-          || settings.toolchain().spec().isPresent()
-          || !settings.repair().isNone()) {
-        return Optional.empty();
-      }
-      BuildSetup setup = setup(settings, Optional.empty());
-      RunInputs read =
-          new RunInputs(
-              request, inputs, setup.sdistIndex().findLinks(), HostFiles.remembered(host.store()));
-      Optional<String> before = read.state();
-      return before.map(state -> setup.memory(state, () -> read.state().equals(before), listener));
-    }
-
-    BuildSetup setup(Settings settings, Optional<Cluster> cluster) {
-      List<RequirementsFile> files = inputs.stream().map(RequirementsInput::file).toList();
-      IndexOptions sdists =
-          request
-              .index()
-              .sdists(files, ProjectIndexes.read(request, inputs, host, interpreter.markers()));
-      return new BuildSetup(
-          host,
-          interpreter,
-          settings,
-          request.sandbox(),
-          root,
-          cluster,
-          sdists,
-          request.index().buildRequirements(sdists),
-          request.bundle().map(file -> "in " + file),
-          name -> files.stream().anyMatch(file -> file.options().prereleases(name)));
+    Map<Path, BuildRequest> locks = new LinkedHashMap<>();
+    request.requirements().stream()
+        .filter(file -> PipedInput.text(file).isEmpty())
+        .forEach(file -> locks.put(LockFile.of(file), request.only(List.of(file), List.of())));
+    request
+        .projects()
+        .forEach(folder ->
+            locks.put(LockFile.ofProject(folder), request.only(List.of(), List.of(folder))));
+    locks.keySet().removeIf(Files::exists);
+    for (var lock : locks.entrySet()) {
+      boolean _ = LockFile.write(lock(lock.getValue(), LockChoice.USUAL, listener), lock.getKey());
+      listener.on(
+          new Event.Note(
+              "wrote " + lock.getKey() + "; commit it, so that others get the same wheels"));
     }
   }
 

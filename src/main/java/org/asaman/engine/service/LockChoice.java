@@ -4,6 +4,7 @@ import static org.asaman.formats.problem.AsamanException.refuseIf;
 
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -11,6 +12,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.asaman.engine.build.BuildDeps;
 import org.asaman.engine.build.LockRun;
 import org.asaman.engine.environment.AsOf;
@@ -22,6 +24,7 @@ import org.asaman.engine.lockfile.LockFile;
 import org.asaman.engine.lockfile.LockMaker;
 import org.asaman.engine.lockfile.LockedPackage;
 import org.asaman.engine.python.Interpreter;
+import org.asaman.engine.toolchain.PinnedToolchain;
 import org.asaman.engine.toolchain.ToolchainChoice;
 import org.asaman.formats.config.Config;
 import org.asaman.formats.problem.AsamanException;
@@ -42,6 +45,10 @@ public record LockChoice(
     boolean anew,
     Set<ProjectName> upgrades) {
 
+  /// What `asaman lock` does without options.
+  static final LockChoice USUAL =
+      new LockChoice(Optional.empty(), Set.of(), Set.of(), false, Set.of());
+
   boolean isUpgrade() {
     return anew || !upgrades.isEmpty();
   }
@@ -50,7 +57,12 @@ public record LockChoice(
   /// source stays one, also if it is made anew.
   ///
   /// @param asOf a moment that was asked for: what was resolved as of another is locked anew
-  LockRun.Order order(RequirementsInput input, Interpreter interpreter, Optional<AsOf> asOf) {
+  /// @param hermetic what all builds get, if the new lock is hermetic
+  LockRun.Order order(
+      RequirementsInput input,
+      Interpreter interpreter,
+      Optional<AsOf> asOf,
+      Optional<PinnedToolchain> hermetic) {
     Path file = LockFile.of(input.path());
     Optional<BuildLock> there =
         anew ? readable(() -> LockFile.read(input.path())) : LockFile.read(input.path());
@@ -74,7 +86,9 @@ public record LockChoice(
               input.lines(),
               input.config(),
               interpreter);
-      kept.putAll(LockMaker.kept(lock, check, interpreter, upgrades));
+      if (lock.hermetic().equals(hermetic)) {
+        kept.putAll(LockMaker.kept(lock, check, interpreter, upgrades));
+      }
       asOf.ifPresent(moment ->
           kept.values()
               .removeIf(
@@ -108,11 +122,23 @@ public record LockChoice(
     return readable(there)
         .flatMap(BuildLock::toolchain)
         .filter(old -> asked.allows(Optional.of(old)))
-        .map(old ->
-            anew
-                ? new ToolchainChoice(Optional.of(old.spec()), Optional.empty(), asked.mirror())
-                : asked.with(old))
+        .map(old -> anew ? asked.with(old.spec()) : asked.with(old))
         .orElse(asked);
+  }
+
+  /// The toolchain of the old lock, unless an upgrade names one of its packages. A name that is
+  /// also a project of the lock, such as tzdata, means that project.
+  Optional<PinnedToolchain> keptToolchain(Supplier<Optional<BuildLock>> there) {
+    return readable(there)
+        .filter(_ -> !anew)
+        .flatMap(lock -> {
+          Set<ProjectName> libraries = new HashSet<>(upgrades);
+          Stream.concat(lock.packages().keySet().stream(), lock.requirements().keySet().stream())
+              .map(Release::name)
+              .forEach(libraries::remove);
+          return lock.toolchain()
+              .filter(old -> old.packages().stream().noneMatch(one -> one.isAmong(libraries)));
+        });
   }
 
   /// A lock that is replaced need not be sound.

@@ -77,15 +77,21 @@ record Locks(
     AsamanException.throwIfAny(check.stale());
     requireToolchain(shown, lock.get());
     listener.on(new Event.Note("using the build tools pinned in " + shown));
+    lock.get()
+        .otherPython(interpreter)
+        .ifPresent(text -> listener.on(new Event.Warning(shown + " " + text)));
     return input.lines().stream().map(line -> job(line, lock.get(), check)).toList();
   }
 
   private void requireToolchain(Path shown, BuildLock lock) {
     ToolchainChoice asked = request.settings().toolchain();
     if (!asked.allows(lock.toolchain())) {
-      String spec = asked.spec().orElseThrow().toString();
       throw AsamanException.badFile(
-          shown, "does not pin the toolchain " + spec, "run " + command() + " --toolchain " + spec);
+          shown,
+          asked.hermetic() && lock.hermetic().isEmpty()
+              ? "is not hermetic"
+              : "does not pin the toolchain " + asked.spec().orElseThrow(),
+          "run " + command() + " " + asked.options());
     }
   }
 

@@ -8,6 +8,8 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.asaman.formats.archive.CanonicalTarGz;
@@ -35,15 +37,25 @@ public record CanonicalSdist(Path file, Digest digest, List<String> changes) {
 
   /// Writes the canonical form into a folder of the caller's own, under the sdist's own name.
   public static CanonicalSdist write(Path sdist, Path folder, long epochSecond) {
+    return write(sdist, folder, epochSecond, Map.of());
+  }
+
+  /// The same with more files beside PKG-INFO, by their names.
+  public static CanonicalSdist write(
+      Path sdist, Path folder, long epochSecond, Map<String, Path> added) {
     Path file = folder.resolve(String.valueOf(sdist.getFileName()));
     try {
       Path scratch = Files.createTempDirectory(folder, "members-");
       Members members = new Members(scratch);
       SourceArchive.read(sdist, Limits.DEFAULT, members);
-      if (!members.hasPkgInfo()) {
-        throw new AsamanException(
-            new Problem.BadArchive(sdist.toString(), "", "is not an sdist: it has no PKG-INFO"));
-      }
+      String top =
+          members
+              .top()
+              .orElseThrow(() ->
+                  new AsamanException(
+                      new Problem.BadArchive(
+                          sdist.toString(), "", "is not an sdist: it has no PKG-INFO")));
+      added.forEach((name, content) -> members.add(top + name, new Item.File(content, false)));
       try (OutputStream out = Files.newOutputStream(file)) {
         CanonicalTarGz.write(out, members.items(), scratch.resolve("tar"), epochSecond);
       }
@@ -99,9 +111,12 @@ public record CanonicalSdist(Path file, Digest digest, List<String> changes) {
       order.add(path);
     }
 
-    /// Whether there is the file that makes an archive an sdist.
-    boolean hasPkgInfo() {
-      return items.keySet().stream().anyMatch(path -> path.matches("[^/]+/PKG-INFO"));
+    /// The folder of the file that makes an archive an sdist, with its slash.
+    Optional<String> top() {
+      return items.keySet().stream()
+          .filter(path -> path.matches("[^/]+/PKG-INFO"))
+          .map(path -> path.replaceFirst("PKG-INFO$", ""))
+          .findFirst();
     }
 
     /// The members by name; folders only where nothing is in them.

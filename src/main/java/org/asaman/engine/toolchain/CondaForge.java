@@ -4,21 +4,27 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.LocalDate;
 import java.time.ZoneOffset;
+import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.SequencedMap;
 import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.asaman.engine.event.Event;
 import org.asaman.engine.event.Listener;
+import org.asaman.engine.exec.RootFolder;
 import org.asaman.engine.index.Once;
 import org.asaman.engine.process.OperatingSystem;
 import org.asaman.engine.store.Store;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
+import org.asaman.formats.problem.Wording;
+import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.Version;
 
 /// The toolchains that conda-forge or its mirror offers. Downloads are checked against their
@@ -29,13 +35,14 @@ public final class CondaForge {
   private final Optional<String> offline;
   private final Listener listener;
   private final Once<PinnedToolchain, InstalledToolchain> installed = new Once<>();
+  private final Once<PinnedToolchain, RootFolder> roots = new Once<>();
 
   /// @param offline where everything comes from, if no network is used
   public CondaForge(Store store, Rattler client, Optional<String> offline, Listener listener) {
     if (!isSupported()) {
       throw new AsamanException(
           new Problem.Usage(
-              "pinned toolchains work on x86-64 Linux only",
+              "pinned toolchains and hermetic builds work on x86-64 Linux only",
               "use the compilers of this machine, or --root"));
     }
     this.store = store;
@@ -57,7 +64,7 @@ public final class CondaForge {
     return ask(
         Rattler.Task.VERSIONS,
         names,
-        LocalDate.now(ZoneOffset.UTC).toString(),
+        today(),
         false,
         lines ->
             lines.stream()
@@ -76,12 +83,50 @@ public final class CondaForge {
 
   /// The same; with `refresh` it ignores an earlier choice.
   public PinnedToolchain resolve(ToolchainSpec spec, boolean refresh) {
+    return solve(spec, spec.requirements(), refresh);
+  }
+
+  /// What one hermetic build needs beside the packages of all, with the same Python and glibc.
+  public List<CondaPackage> resolve(
+      PinnedToolchain shared, List<String> requirements, boolean refresh) {
+    List<String> all = new ArrayList<>(shared.spec().requirements());
+    shared.packages().stream()
+        .filter(one ->
+            shared.spec().shared().stream().anyMatch(part -> part.packageName.equals(one.name())))
+        .forEach(one -> all.add(one.requirement()));
+    all.addAll(requirements);
+    return solve(shared.spec(), all, refresh).packages().stream()
+        .filter(one -> !shared.packages().contains(one))
+        .toList();
+  }
+
+  /// Libraries get security fixes, so a choice that includes them holds for a day.
+  private PinnedToolchain solve(ToolchainSpec spec, List<String> requirements, boolean refresh) {
+    List<String> items = new ArrayList<>(requirements);
+    if (spec.isHermetic()) {
+      items.add("__glibc " + spec.versions().get(ToolchainSpec.Component.SYSROOT));
+    }
     return ask(
         Rattler.Task.SOLVE,
-        spec.requirements(),
-        "",
+        items,
+        spec.isHermetic() ? today() : "",
         refresh,
         lines -> new PinnedToolchain(spec, lines.stream().map(CondaPackage::parse).toList()));
+  }
+
+  /// The libraries that conda-forge's own build of a release needs, as requirements. It takes the
+  /// nearest version, and gives nothing for a project that it lacks.
+  public List<String> libraries(Release release) {
+    return ask(
+        Rattler.Task.LIBRARIES,
+        List.of(release.name().value(), release.version().toString()),
+        today(),
+        false,
+        lines -> lines);
+  }
+
+  private static String today() {
+    return LocalDate.now(ZoneOffset.UTC).toString();
   }
 
   /// The files that an offline build needs, by name.
@@ -96,32 +141,84 @@ public final class CondaForge {
   public InstalledToolchain install(PinnedToolchain toolchain) {
     return installed.get(
         toolchain,
-        () -> {
-          PackageTrees trees = new PackageTrees(store, client);
-          Map<CondaPackage, Digest> ready = new HashMap<>();
-          toolchain
-              .packages()
-              .forEach(one -> trees.cached(one).ifPresent(tree -> ready.put(one, tree)));
-          List<CondaPackage> packed =
-              toolchain.packages().stream().filter(one -> !ready.containsKey(one)).toList();
-          download(toolchain.spec(), packed);
-          if (!packed.isEmpty()) {
-            listener.on(
-                new Event.Note(
-                    "unpacking the toolchain " + toolchain.spec() + "; this can take minutes"));
-          }
-          return new InstalledToolchain(
-              store,
-              new ToolchainLayout(store)
-                  .of(
-                      toolchain.packages().stream()
-                          .map(one -> ready.computeIfAbsent(one, trees::unpack))
-                          .toList()));
-        });
+        () ->
+            new InstalledToolchain(
+                store, new ToolchainLayout(store).of(List.copyOf(unpacked(toolchain).values()))));
   }
 
-  private List<CondaPackage> missing(List<CondaPackage> packages) {
-    return packages.stream().filter(one -> !store.has(one.content())).toList();
+  /// The digest of the root that hermetic packages make. The cache keeps it without the packages.
+  public Digest rootDigest(PinnedToolchain toolchain) {
+    return store.cachedDigest(rootKey(toolchain)).orElseGet(() -> root(toolchain).digest());
+  }
+
+  /// The same root, laid out.
+  public RootFolder root(PinnedToolchain toolchain) {
+    return roots.get(
+        toolchain,
+        () ->
+            store
+                .cachedDigest(rootKey(toolchain))
+                .flatMap(digest ->
+                    store
+                        .folder("roots", digest.hash())
+                        .map(folder -> new RootFolder(folder, digest)))
+                .orElseGet(() -> {
+                  RootLayout layout = new RootLayout(store);
+                  RootFolder root =
+                      layout.write(layout.of(unpacked(toolchain), toolchain.spec().python()));
+                  store.cache(rootKey(toolchain), root.digest());
+                  return root;
+                }));
+  }
+
+  private Digest rootKey(PinnedToolchain toolchain) {
+    return Digest.ofUtf8(String.join("\n", "pinned root 1", origin(), toolchain.toString()));
+  }
+
+  private String origin() {
+    return offline.isPresent() ? "a bundle" : client.source();
+  }
+
+  /// One build at a time, as most of their packages are the same.
+  private synchronized SequencedMap<CondaPackage, Digest> unpacked(PinnedToolchain toolchain) {
+    ToolchainSpec spec = toolchain.spec();
+    PackageTrees trees = new PackageTrees(store, client, spec.isHermetic());
+    Map<CondaPackage, Digest> ready = new HashMap<>();
+    toolchain.packages().stream()
+        .filter(one -> isFromChannel(spec, one))
+        .forEach(one -> trees.cached(one).ifPresent(tree -> ready.put(one, tree)));
+    List<CondaPackage> packed =
+        toolchain.packages().stream().filter(one -> !ready.containsKey(one)).toList();
+    download(spec, packed);
+    if (!packed.isEmpty()) {
+      listener.on(
+          new Event.Note(
+              "unpacking "
+                  + shown(spec, packed)
+                  + (spec.isHermetic() ? "" : "; this can take minutes")));
+    }
+    UnpackedSize size = new UnpackedSize();
+    SequencedMap<CondaPackage, Digest> all = new LinkedHashMap<>();
+    toolchain
+        .packages()
+        .forEach(one -> all.put(one, ready.computeIfAbsent(one, _ -> trees.unpack(one, size))));
+    return all;
+  }
+
+  private static String shown(ToolchainSpec spec, List<CondaPackage> packages) {
+    return spec.isHermetic()
+        ? Wording.count(packages.size(), "package") + " of conda-forge"
+        : "the toolchain " + spec;
+  }
+
+  /// Hermetic pins may come from a stranger's source, and name the hash of any file in the cache.
+  /// So a package counts only if the channel gave it under its name.
+  private boolean isFromChannel(ToolchainSpec spec, CondaPackage one) {
+    return !spec.isHermetic() || offline.isPresent() || store.cached(downloadKey(one)).isPresent();
+  }
+
+  private Digest downloadKey(CondaPackage one) {
+    return Digest.ofUtf8(String.join("\n", "conda download 1", client.source(), one.toString()));
   }
 
   private static long size(List<CondaPackage> packages) {
@@ -129,15 +226,18 @@ public final class CondaForge {
   }
 
   private void download(ToolchainSpec spec, List<CondaPackage> packages) {
-    List<CondaPackage> missing = missing(packages);
+    List<CondaPackage> missing =
+        packages.stream()
+            .filter(one -> !store.has(one.content()) || !isFromChannel(spec, one))
+            .toList();
     if (missing.isEmpty()) {
       return;
     }
     requireNetwork(missing.getFirst().fileName());
     listener.on(
         new Event.Note(
-            "downloading the toolchain "
-                + spec
+            "downloading "
+                + shown(spec, missing)
                 + " ("
                 + Math.ceilDiv(size(missing), 1_000_000)
                 + " MB)"));
@@ -160,6 +260,7 @@ public final class CondaForge {
           throw AsamanException.badFile(
               one.fileName(), "does not have the pinned size", "run asaman lock --upgrade");
         }
+        store.cache(downloadKey(one), got);
       }
     } finally {
       store.discard(folder);

@@ -1,9 +1,11 @@
 package org.asaman.engine.toolchain;
 
+import java.util.Collection;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.asaman.formats.digest.Digest;
+import org.asaman.formats.requirements.ProjectName;
 
 /// One file of conda-forge.
 ///
@@ -41,8 +43,23 @@ public record CondaPackage(String path, Digest content) {
     return parts.matches() ? Optional.of(parts.group(2)) : Optional.empty();
   }
 
+  /// Name and version, as they are shown.
+  public String subject() {
+    return name() + version().map(text -> " " + text).orElse("");
+  }
+
+  public boolean isAmong(Collection<ProjectName> names) {
+    return names.stream().anyMatch(name -> name.value().equals(ProjectName.normalise(name())));
+  }
+
+  /// The requirement that only this build meets.
+  String requirement() {
+    return fileName().replaceFirst("^(.+)-([^-]+)-([^-]+)\\.(conda|tar\\.bz2)$", "$1 ==$2 $3");
+  }
+
   boolean is(String name, String version) {
-    return fileName().matches(Pattern.quote(name + "-" + version) + "[.-].*");
+    return name().equals(name)
+        && fileName().matches(Pattern.quote(name + "-" + version) + "[.-].*");
   }
 
   @Override

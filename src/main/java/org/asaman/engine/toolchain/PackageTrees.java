@@ -4,8 +4,9 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.asaman.engine.exec.Tree;
@@ -16,22 +17,35 @@ import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.requirements.PortablePath;
 
 /// Unpacks conda packages into the store, each on its own, so that toolchains share them.
-record PackageTrees(Store store, Rattler client) {
+///
+/// @param forRoot whether they are to lie in `/usr` of a root, or in any folder beside a system
+record PackageTrees(Store store, Rattler client, boolean forRoot) {
   /// Metadata, manuals, locales and compilers of other languages.
   private static final Pattern UNUSED =
       Pattern.compile(
           "(info|share|etc|man)/.*|.*/sysroot/usr/(share|lib64/(locale|gconv))/.*|lib/gcc/.*/plugin/.*|.*/cc1obj(plus)?");
 
+  /// A root needs the data of its programs, and the locale C.UTF-8.
+  private static final Pattern UNUSED_IN_ROOT =
+      Pattern.compile(
+          "(info|man|share/(doc|gtk-doc|info|locale|man))/.*|.*/sysroot/usr/(share/.*|lib64/locale/locale-archive.*)|lib/gcc/.*/plugin/.*|.*/cc1obj(plus)?");
+
+  private static final Pattern BYTECODE =
+      Pattern.compile("(.*/)__pycache__/([^/.]+)\\.[^/]+\\.pyc");
+
   Optional<Digest> cached(CondaPackage one) {
     return store.cachedDigest(key(one)).filter(tree -> Tree.isWhole(tree, store));
   }
 
-  Digest unpack(CondaPackage one) {
+  /// @param size counts what the toolchain has unpacked
+  Digest unpack(CondaPackage one, UnpackedSize size) {
     Path work = store.temporaryFolder("toolchain");
     try {
+      Path files = work.resolve("files");
       store.place(one.content(), work.resolve(one.fileName()), false);
-      var _ = client.run(Rattler.Task.UNPACK, List.of(one.fileName(), "files"), work);
-      Digest tree = read(work.resolve("files"));
+      client.unpack(one.fileName(), files, () -> size.check(one, files));
+      size.add(one, files);
+      Digest tree = read(files);
       store.cache(key(one), tree);
       return tree;
     } catch (IOException e) {
@@ -43,25 +57,45 @@ record PackageTrees(Store store, Rattler client) {
 
   private Digest read(Path folder) throws IOException {
     Tree tree = new Tree();
+    Relocation relocation = forRoot ? Relocation.of(folder) : new Relocation(Map.of());
     try (Stream<Path> files = Files.walk(folder)) {
       for (Path file : files.toList()) {
         String path = PortablePath.between(folder, file);
-        if (UNUSED.matcher(path).matches()) {
+        if ((forRoot ? UNUSED_IN_ROOT : UNUSED).matcher(path).matches()) {
           continue;
         }
         if (Files.isSymbolicLink(file)) {
           tree.symlink(path, Files.readSymbolicLink(file).toString());
         } else if (Files.isRegularFile(file)) {
-          boolean specs =
-              path.startsWith("lib/gcc/") && path.endsWith("/specs") && Files.size(file) < 1 << 20;
-          tree.file(
-              path,
-              specs ? withoutRunPath(file) : store.putFile(file),
-              Permissions.isExecutable(file));
+          tree.file(path, content(path, file, relocation), Permissions.isExecutable(file));
         }
       }
     }
     return tree.store(store);
+  }
+
+  private Digest content(String path, Path file, Relocation relocation) throws IOException {
+    if (relocation.changes(path)) {
+      Permissions.set(file, Permissions.isExecutable(file) ? "rwx------" : "rw-------");
+      Files.write(file, relocation.apply(path, Files.readAllBytes(file)));
+    }
+    if (path.startsWith("lib/gcc/") && path.endsWith("/specs") && Files.size(file) < 1 << 20) {
+      return withoutRunPath(file);
+    }
+    Matcher bytecode = BYTECODE.matcher(path);
+    return forRoot && bytecode.matches()
+        ? timeless(file, relocation.changes(bytecode.group(1) + bytecode.group(2) + ".py"))
+        : store.putFile(file);
+  }
+
+  /// Files of the store have any time, so Python must not compare the bytecode with its module (PEP
+  /// 552). It ignores an empty file.
+  private Digest timeless(Path bytecode, boolean stale) throws IOException {
+    byte[] content = stale ? new byte[0] : Files.readAllBytes(bytecode);
+    if (content.length > 4) {
+      content[4] = 1;
+    }
+    return store.put(content);
   }
 
   /// Conda's GCC makes every library search the conda environment at run time. A wheel must not.
@@ -72,7 +106,8 @@ record PackageTrees(Store store, Rattler client) {
             .getBytes(StandardCharsets.UTF_8));
   }
 
-  private static Digest key(CondaPackage one) {
-    return Digest.ofUtf8("conda package 1\n" + one.content());
+  private Digest key(CondaPackage one) {
+    return Digest.ofUtf8(
+        (forRoot ? "conda package in a root 1\n" : "conda package 1\n") + one.content());
   }
 }

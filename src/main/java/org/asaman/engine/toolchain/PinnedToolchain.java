@@ -2,10 +2,14 @@ package org.asaman.engine.toolchain;
 
 import java.util.Comparator;
 import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /// A toolchain with the hash of every package.
 public record PinnedToolchain(ToolchainSpec spec, List<CondaPackage> packages) {
-  private static final int MOST_PACKAGES = 100;
+  private static final int MOST_PACKAGES = 300;
+  private static final long MOST_BYTES = 4L << 30;
 
   /// @throws IllegalArgumentException if the packages do not meet the spec
   public PinnedToolchain {
@@ -14,18 +18,47 @@ public record PinnedToolchain(ToolchainSpec spec, List<CondaPackage> packages) {
       throw new IllegalArgumentException(
           "the toolchain has more than " + MOST_PACKAGES + " packages");
     }
-    for (var wanted : spec.versions().entrySet()) {
-      if (packages.stream()
-          .noneMatch(one -> one.is(wanted.getKey().packageName, wanted.getValue()))) {
+    if (packages.stream().mapToLong(one -> one.content().size()).sum() > MOST_BYTES) {
+      throw new IllegalArgumentException(
+          "the toolchain has more than " + (MOST_BYTES >> 30) + " GiB");
+    }
+    if (spec.isHermetic()
+        && packages.stream().map(CondaPackage::name).distinct().count() < packages.size()) {
+      throw new IllegalArgumentException("the toolchain has two versions of one package");
+    }
+    for (ToolchainSpec.Component wanted : spec.shared()) {
+      String version = spec.versions().getOrDefault(wanted, "");
+      if (packages.stream().noneMatch(one -> one.is(wanted.packageName, version))) {
         throw new IllegalArgumentException(
-            "the toolchain has no package for " + wanted.getKey() + " " + wanted.getValue());
+            "the toolchain has no package for " + wanted + " " + version);
       }
     }
+  }
+
+  /// The packages of one hermetic build. Its own replace those of the same names.
+  public PinnedToolchain with(PackagePins own) {
+    Set<String> replaced =
+        own.packages().stream().map(CondaPackage::name).collect(Collectors.toSet());
+    return new PinnedToolchain(
+        spec,
+        Stream.concat(
+                packages.stream().filter(one -> !replaced.contains(one.name())),
+                own.packages().stream())
+            .toList());
   }
 
   public static PinnedToolchain parse(String spec, List<String> lines) {
     return new PinnedToolchain(
         ToolchainSpec.parse(spec), lines.stream().map(CondaPackage::parse).toList());
+  }
+
+  /// The full version of a hermetic toolchain's Python.
+  public String python() {
+    return packages.stream()
+        .filter(one -> one.name().equals("python"))
+        .flatMap(one -> one.version().stream())
+        .findFirst()
+        .orElseThrow();
   }
 
   /// The packages as locks and records list them.

@@ -7,6 +7,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -48,10 +49,14 @@ public final class Rattler {
   private final String source;
   private final Lazy<List<String>> command = new Lazy<>(this::command);
 
+  /// Holds the index of the channel, so that a run downloads it once.
+  private final Lazy<Path> indexCache;
+
   /// What `client.py` can do.
   enum Task {
     VERSIONS,
     SOLVE,
+    LIBRARIES,
     DOWNLOAD,
     UNPACK
   }
@@ -65,6 +70,7 @@ public final class Rattler {
       Optional<String> mirror) {
     this.store = store;
     this.index = index;
+    this.indexCache = new Lazy<>(() -> store.temporaryFolder("conda-index"));
     this.interpreter = interpreter;
     this.network = network;
     this.source =
@@ -99,6 +105,22 @@ public final class Rattler {
 
   /// Runs a task in `folder`, and returns the lines of its answer.
   List<String> run(Task task, List<String> items, Path folder) {
+    return run(task, items, folder, () -> {});
+  }
+
+  /// Unpacks an archive into a new folder beside it.
+  ///
+  /// @param check is called again and again, and may throw to end the work
+  void unpack(String archive, Path target, Runnable check) {
+    var _ =
+        run(
+            Task.UNPACK,
+            List.of(archive, target.toString()),
+            Objects.requireNonNull(target.getParent()),
+            check);
+  }
+
+  private List<String> run(Task task, List<String> items, Path folder, Runnable check) {
     SortedMap<String, String> variables =
         new TreeMap<>(
             Map.of("HOME", folder.toString(), "TMPDIR", folder.toString(), "LC_ALL", "C.UTF-8"));
@@ -114,7 +136,9 @@ public final class Rattler {
                     "items",
                     items,
                     "source",
-                    source));
+                    source,
+                    "cache",
+                    indexCache.get().toString()));
     try {
       ChildProcess.Ended ended =
           new ChildProcess(
@@ -123,7 +147,12 @@ public final class Rattler {
                   folder,
                   request,
                   LIMIT)
-              .run();
+              .run(
+                  ChildProcess::text,
+                  _ -> {
+                    check.run();
+                    return false;
+                  });
       if (ended.exitCode() != 0) {
         throw new AsamanException(problem(task, items, ended));
       }
@@ -186,6 +215,7 @@ public final class Rattler {
         .boxed()
         .flatMap(minor -> system.find("python3." + minor).stream())
         .findFirst()
+        .or(Interpreter::launcher)
         .orElseThrow(() ->
             new AsamanException(
                 new Problem.BadTool(

@@ -2,8 +2,6 @@ package org.asaman.engine.toolchain;
 
 import java.nio.charset.StandardCharsets;
 import java.util.List;
-import java.util.SortedMap;
-import org.asaman.engine.exec.Directory;
 import org.asaman.engine.exec.Directory.Node;
 import org.asaman.engine.exec.Folders;
 import org.asaman.engine.exec.Tree;
@@ -16,15 +14,15 @@ record ToolchainLayout(Store store) {
   /// The folder that builds have on their PATH.
   static final String PROGRAMS = "path";
 
-  private static final String TARGET = "x86_64-conda-linux-gnu";
+  static final String TARGET = "x86_64-conda-linux-gnu";
   private static final List<String> PREFIXES =
       List.of("", "x86_64-linux-gnu-", "x86_64-pc-linux-gnu-");
   private static final List<String> COMPILERS = List.of("cc", "gcc", "c++", "g++");
   private static final List<String> RUST = List.of("cargo", "rustc", "rustdoc");
 
   Digest of(List<Digest> packages) {
-    Digest merged = packages.stream().reduce(this::merge).orElseThrow();
     Folders folders = new Folders(store);
+    Digest merged = packages.stream().reduce(folders::merge).orElseThrow();
     Tree added = new Tree();
     if (folders.read(merged).get("bin") instanceof Node.Folder(Digest bin)) {
       for (String name : folders.read(bin).keySet()) {
@@ -46,25 +44,10 @@ record ToolchainLayout(Store store) {
       String header = "/usr/include/x86_64-linux-gnu/python3." + minor + "/pyconfig.h";
       added.file(TARGET + "/sysroot" + header, put("#include \"" + header + "\"\n"), false);
     }
-    return merge(merged, added.store(store));
+    return folders.merge(merged, added.store(store));
   }
 
   private Digest put(String text) {
     return store.put(text.getBytes(StandardCharsets.UTF_8));
-  }
-
-  private Digest merge(Digest lower, Digest upper) {
-    Folders folders = new Folders(store);
-    SortedMap<String, Node> nodes = folders.read(lower);
-    folders
-        .read(upper)
-        .forEach((name, node) ->
-            nodes.put(
-                name,
-                nodes.get(name) instanceof Node.Folder(Digest first)
-                        && node instanceof Node.Folder(Digest second)
-                    ? new Node.Folder(merge(first, second))
-                    : node));
-    return store.put(new Directory(nodes).toBytes());
   }
 }

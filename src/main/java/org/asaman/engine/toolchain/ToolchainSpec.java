@@ -1,5 +1,6 @@
 package org.asaman.engine.toolchain;
 
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
@@ -15,9 +16,14 @@ import java.util.stream.Stream;
 /// The compilers that a user asks for, such as `gcc=14.2,rust=1.89`.
 ///
 /// Every toolchain has GCC for C and C++, a linker and a sysroot. A version is a prefix: `14`
-/// allows 14.2.0.
+/// allows 14.2.0. With a Python it is hermetic: builds then see its packages and nothing else.
 public record ToolchainSpec(SortedMap<Component, String> versions) {
   private static final Pattern VERSION = Pattern.compile("[0-9]{1,4}(\\.[0-9]{1,4}){0,2}");
+
+  /// What sandboxes and `asaman stress` need in a root, and what scripts take for granted.
+  private static final List<String> SHELL =
+      List.of("bash", "coreutils", "findutils", "grep", "libfaketime", "sed", "tar");
+
   public static final ToolchainSpec DEFAULT =
       new ToolchainSpec(new TreeMap<>(Map.of(Component.GCC, "14.2", Component.SYSROOT, "2.28")));
 
@@ -29,7 +35,8 @@ public record ToolchainSpec(SortedMap<Component, String> versions) {
     SYSROOT("sysroot_linux-64"),
     RUST("rust"),
     /// It takes GCC's place as the compiler, and uses its libraries and start-up files.
-    CLANG("clang");
+    CLANG("clang"),
+    PYTHON("python");
     final String packageName;
 
     Component(String packageName) {
@@ -94,11 +101,42 @@ public record ToolchainSpec(SortedMap<Component, String> versions) {
     return versions.containsKey(Component.RUST);
   }
 
-  /// The requirements in conda's syntax.
+  public boolean isHermetic() {
+    return versions.containsKey(Component.PYTHON);
+  }
+
+  /// The minor version of a hermetic toolchain's Python.
+  public String python() {
+    return versions.getOrDefault(Component.PYTHON, "");
+  }
+
+  /// The same compilers, on the system's Python.
+  ToolchainSpec withoutPython() {
+    SortedMap<Component, String> all = new TreeMap<>(versions);
+    all.remove(Component.PYTHON);
+    return new ToolchainSpec(all);
+  }
+
+  /// What every build gets. In a hermetic toolchain, only some packages get compilers.
+  List<Component> shared() {
+    return isHermetic()
+        ? List.of(Component.SYSROOT, Component.PYTHON)
+        : List.copyOf(versions.keySet());
+  }
+
+  /// The requirements of what every build gets, in conda's syntax.
   List<String> requirements() {
-    return versions.entrySet().stream()
-        .map(one -> one.getKey().packageName + " " + one.getValue() + ".*")
-        .toList();
+    List<String> all = new ArrayList<>(shared().stream().map(this::requirement).toList());
+    if (isHermetic()) {
+      all.add("python_abi * *_cp" + python().replace(".", "")); // neither PyPy nor free-threaded
+      all.addAll(SHELL);
+    }
+    return all;
+  }
+
+  public String requirement(Component component) {
+    return component.packageName
+        + (versions.containsKey(component) ? " " + versions.get(component) + ".*" : "");
   }
 
   @Override

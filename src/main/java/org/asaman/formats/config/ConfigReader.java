@@ -46,7 +46,8 @@ public record ConfigReader(Path folder) {
       "index-url exclude-newer source-date-epoch build-deps plat toolchain";
 
   private static final String PATHS = "output root find-links toolchain-mirror";
-  private static final String SWITCHES = "no-index no-hash locked repair strip raw keep-sources";
+  private static final String SWITCHES =
+      "no-index no-hash locked repair strip raw keep-sources hermetic";
 
   private static final String KEYS =
       String.join(
@@ -291,7 +292,7 @@ public record ConfigReader(Path folder) {
     Table table = packages.table(key);
     table.allowOnly(
         "build-requires extra-build-requires environment config-settings patches sources directory"
-            + " timeout allow-network",
+            + " timeout allow-network libraries",
         "");
     return new Config.Entry(which.name(), which.specifier(), settings(table));
   }
@@ -308,7 +309,21 @@ public record ConfigReader(Path folder) {
         table.tables("sources").stream().map(this::source).toList(),
         table.has("directory") ? inside(table, "directory") : "",
         timeout(table),
-        table.isTrue("allow-network"));
+        table.isTrue("allow-network"),
+        table.has("libraries")
+            ? Optional.of(table.parsedAll("libraries", ConfigReader::library))
+            : Optional.empty());
+  }
+
+  /// A name with versions, and no more: conda's syntax could also name a channel or an address.
+  private static String library(String text) {
+    if (text.length() > 200 || !text.matches("!?[a-z0-9][a-z0-9_.+-]*( ?[<>=!][\\w.*,<>=!]+)?")) {
+      throw new IllegalArgumentException(
+          "'"
+              + text
+              + "' is not a package of conda-forge; write a name such as \"libpq\" or \"libpq=17\"");
+    }
+    return text;
   }
 
   /// The texts as they are written, each of which must be a requirement.

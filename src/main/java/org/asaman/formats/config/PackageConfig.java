@@ -27,6 +27,8 @@ import org.asaman.formats.toml.TomlText;
 /// @param extraBuildRequires beside that
 /// @param configSettings for the backend, several values of one key in their order
 /// @param directory the folder of the source that is built, '/'-separated; empty for its top
+/// @param libraries packages of conda-forge that a hermetic build gets; `!NAME` leaves one out, and
+///   an empty list all that asaman finds
 public record PackageConfig(
     Optional<List<String>> buildRequires,
     List<String> extraBuildRequires,
@@ -36,7 +38,8 @@ public record PackageConfig(
     List<ExtraSource> sources,
     String directory,
     Optional<Duration> timeout,
-    boolean network) {
+    boolean network,
+    Optional<List<String>> libraries) {
 
   /// A unified diff that is applied to a source before it is built.
   ///
@@ -59,6 +62,9 @@ public record PackageConfig(
   /// @param unpack whether it is an archive whose top folder becomes the folder `to`
   public record ExtraSource(String to, URI url, List<Hash> hashes, boolean unpack) {}
 
+  /// How the fact of the setting `libraries` begins.
+  public static final String LIBRARIES = "libraries ";
+
   /// Nothing changed.
   public static final PackageConfig NONE = ofConfigSettings(Map.of());
 
@@ -72,7 +78,8 @@ public record PackageConfig(
         List.of(),
         "",
         Optional.empty(),
-        false);
+        false,
+        Optional.empty());
   }
 
   /// These settings with later ones over them: lists and tables grow, single values are replaced.
@@ -86,7 +93,11 @@ public record PackageConfig(
         joined(sources, later.sources),
         later.directory.isEmpty() ? directory : later.directory,
         later.timeout.or(() -> timeout),
-        network || later.network);
+        network || later.network,
+        later
+            .libraries
+            .map(more -> more.isEmpty() ? more : joined(libraries.orElse(List.of()), more))
+            .or(() -> libraries));
   }
 
   /// These settings with what a requirements line hands to the backend over them.
@@ -127,7 +138,12 @@ public record PackageConfig(
     if (network) {
       facts.add("allow-network");
     }
+    facts.addAll(libraryFacts());
     return facts;
+  }
+
+  public List<String> libraryFacts() {
+    return libraries.stream().map(names -> LIBRARIES + TomlText.array(names)).toList();
   }
 
   private static <T> List<T> joined(List<T> first, List<T> second) {

@@ -15,6 +15,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.asaman.engine.toolchain.CondaPackage;
+import org.asaman.formats.buildrecord.BuildRecord;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.requirements.MetadataHeaders;
@@ -59,7 +60,8 @@ final class BillOfMaterials {
       Part wheel,
       Optional<Recipe.ListedFile> source,
       List<Part> tools,
-      List<CondaPackage> toolchain) {
+      List<CondaPackage> toolchain,
+      List<BuildRecord.Graft> bundled) {
     ObjectNode component = component(components, wheel).put("bom-ref", wheel.id());
     source.ifPresent(sdist -> {
       ObjectNode reference = component.putArray("externalReferences").addObject();
@@ -73,7 +75,7 @@ final class BillOfMaterials {
         .file()
         .map(EmbeddedLibrary::in)
         .orElse(List.of())
-        .forEach(library -> embedded(component, library));
+        .forEach(library -> embedded(component, library, bundled));
     wheels.put(wheel, wheel.file().map(BillOfMaterials::requirements).orElse(List.of()));
     if (!tools.isEmpty() || !toolchain.isEmpty()) {
       ObjectNode build = builds.addObject().put("bom-ref", "build of " + wheel.id());
@@ -95,7 +97,8 @@ final class BillOfMaterials {
     hash(component.putArray("hashes"), "SHA-256", one.content().hash());
   }
 
-  private static void embedded(ObjectNode wheel, EmbeddedLibrary library) {
+  private static void embedded(
+      ObjectNode wheel, EmbeddedLibrary library, List<BuildRecord.Graft> bundled) {
     ObjectNode component =
         wheel
             .withArray("components")
@@ -103,6 +106,11 @@ final class BillOfMaterials {
             .put("type", "library")
             .put("name", library.name());
     library.version().ifPresent(version -> component.put("version", version));
+    bundled.stream()
+        .filter(graft -> graft.file().equals(library.path()))
+        .flatMap(graft -> graft.owner().stream())
+        .forEach(
+            owner -> component.put("version", owner.version()).put("purl", Provenance.purl(owner)));
     library.sha256().ifPresent(hex -> hash(component.putArray("hashes"), "SHA-256", hex));
     component
         .putObject("evidence")

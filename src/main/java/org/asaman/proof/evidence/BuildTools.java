@@ -26,7 +26,7 @@ import tools.jackson.databind.JsonNode;
 /// @param packages as package URLs; empty if nothing is known of the build
 public record BuildTools(
     String wheel, String sha256, boolean isPublished, Optional<List<String>> packages) {
-  private static final Pattern PURL = Pattern.compile("pkg:([a-z]+)/([^@]+)@(.+)");
+  private static final Pattern PURL = Pattern.compile("pkg:([a-z]+)/(?:[^@/]*/)?([^@]+)@([^?]+).*");
 
   /// All that the files below a folder say.
   public static List<BuildTools> in(Path folder) {
@@ -88,6 +88,7 @@ public record BuildTools(
     return packages.stream()
         .flatMap(List::stream)
         .flatMap(purl -> matching(purl, wanted).stream())
+        .distinct()
         .toList();
   }
 
@@ -99,7 +100,12 @@ public record BuildTools(
     String version = URLDecoder.decode(parts.group(3), StandardCharsets.UTF_8);
     boolean meant =
         Version.tryParse(version).map(one -> wanted.specifier().contains(one)).orElse(true);
-    String kind = parts.group(1).equals("cargo") ? "crate " : "";
+    String kind =
+        switch (parts.group(1)) {
+          case "pypi" -> "";
+          case "cargo" -> "crate ";
+          default -> "the bundled library ";
+        };
     return meant ? Optional.of(kind + parts.group(2) + " " + version) : Optional.empty();
   }
 }

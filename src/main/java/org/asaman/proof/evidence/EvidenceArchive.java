@@ -19,6 +19,7 @@ import org.asaman.engine.store.Store;
 import org.asaman.engine.store.WholeFile;
 import org.asaman.engine.toolchain.PinnedToolchain;
 import org.asaman.formats.archive.CanonicalZip;
+import org.asaman.formats.buildrecord.BuildRecord;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.requirements.PortablePath;
@@ -77,7 +78,7 @@ public final class EvidenceArchive {
   /// Adds a wheel of which is not known how it was built.
   public void add(Part wheel, String filename) {
     addFile(wheel, filename);
-    bill.add(wheel, Optional.empty(), List.of(), List.of());
+    bill.add(wheel, Optional.empty(), List.of(), List.of(), List.of());
   }
 
   /// Adds a wheel with its source distribution and build tools.
@@ -86,7 +87,8 @@ public final class EvidenceArchive {
       String filename,
       Recipe.ListedFile sdist,
       List<Recipe.Tool> tools,
-      Optional<PinnedToolchain> toolchain) {
+      Optional<PinnedToolchain> toolchain,
+      List<BuildRecord.Graft> bundled) {
     addFile(wheel, filename);
     source
         .file(wheel.name(), sdist.filename(), sdist.sha256(), sdist.url())
@@ -104,7 +106,8 @@ public final class EvidenceArchive {
                     source.file(tool.name(), tool.filename(), tool.sha256(), Optional.empty()),
                     Optional.empty()))
             .toList(),
-        toolchain.map(PinnedToolchain::packages).orElse(List.of()));
+        toolchain.map(PinnedToolchain::packages).orElse(List.of()),
+        bundled);
   }
 
   /// Writes the archive; the same content gives the same bytes.

@@ -95,7 +95,7 @@ public record Provenance(
         .repair()
         .ifPresent(repair -> {
           repair.tools().forEach(tool -> add(files, tool));
-          repair.grafted().forEach(graft -> add(files, graft.path(), "", graft.sha256()));
+          repair.grafted().forEach(graft -> add(files, graft));
         });
     inputs
         .root()
@@ -127,7 +127,8 @@ public record Provenance(
         .tools()
         .forEach(tool ->
             add(files, tool.filename(), purl("pypi", tool.name(), tool.version()), tool.sha256()));
-    recipe.compilation().ifPresent(compilation -> add(files, compilation.pinned()));
+    recipe.toolchain().ifPresent(pinned -> add(files, pinned));
+    rebuilt.libraries().forEach(graft -> add(files, graft));
     rebuilt.crates().forEach(crate -> crate(files, crate));
     recipe
         .root()
@@ -187,6 +188,16 @@ public record Provenance(
 
   private static void add(ArrayNode files, BuildRecord.Requirement tool) {
     add(files, tool.filename(), purl("pypi", tool.name(), tool.version()), tool.sha256());
+  }
+
+  private static void add(ArrayNode files, BuildRecord.Graft library) {
+    add(files, library.path(), library.owner().map(Provenance::purl).orElse(""), library.sha256());
+  }
+
+  static String purl(BuildRecord.Owner owner) {
+    return owner.type().equals("conda")
+        ? purl(owner.type(), owner.name(), owner.version()) + "?channel=" + owner.distribution()
+        : purl(owner.type(), owner.distribution() + "/" + owner.name(), owner.version());
   }
 
   /// @param crate as records name it: `NAME VERSION sha256:HASH`

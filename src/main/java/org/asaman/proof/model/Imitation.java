@@ -13,6 +13,7 @@ import org.asaman.engine.build.RecipeBuilds;
 import org.asaman.engine.build.Settings;
 import org.asaman.engine.fetch.SourcePackage;
 import org.asaman.engine.source.SdistListing;
+import org.asaman.engine.toolchain.PackagePins;
 
 /// How somebody else's build went about its work, as far as it shows in the wheel.
 ///
@@ -51,11 +52,6 @@ public record Imitation(
   public static final String PLATFORM =
       "(manylinux(1|2010|2014|_\\d+_\\d+)|musllinux_\\d+_\\d+)_[a-z0-9_]+";
 
-  /// How build scripts name a variable that asks for extension modules.
-  public static final String SWITCH =
-      "(?!(?:[A-Z0-9_]*_)?(?:NO|DISABLE|SKIP|WITHOUT|PURE)_)[A-Z][A-Z0-9_]*(?:MYPYC|CYTHON|EXTENSION|SPEEDUP)[A-Z0-9_]*"
-          + "|HATCH_BUILD_HOOKS_ENABLE";
-
   /// The path of a module in a wheel.
   public static final String MODULE = "(?:\\w{1,100}/){0,20}\\w{1,100}\\.py";
 
@@ -64,13 +60,29 @@ public record Imitation(
     switches = List.copyOf(switches);
     mypyc = List.copyOf(mypyc);
     mypyc.forEach(path -> Recipe.check(path, MODULE));
-    switches.forEach(name -> Recipe.check(name, SWITCH));
+    switches.forEach(name -> Recipe.check(name, PackagePins.SWITCH));
     options.forEach(option -> Recipe.check(option, OPTION));
     if (canonicalTime.filter(time -> time < 0 || time > Settings.LAST_EPOCH).isPresent()) {
       throw new IllegalArgumentException("no wheel has that time");
     }
     Recipe.check(umask, "0[0-7]{2}");
     platform.ifPresent(tag -> Recipe.check(tag, PLATFORM));
+  }
+
+  /// The build that asaman makes by itself.
+  public static Imitation canonical(long epoch) {
+    return new Imitation(
+        FrontEnd.PEP517,
+        List.of(),
+        Optional.of(epoch),
+        "022",
+        SourceFiles.PLAIN,
+        3,
+        true,
+        List.of(),
+        List.of(),
+        Optional.empty(),
+        Optional.of(epoch));
   }
 
   /// What is called to build a wheel.

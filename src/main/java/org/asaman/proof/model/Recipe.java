@@ -10,7 +10,9 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import org.asaman.engine.environment.BuildPin;
+import org.asaman.engine.environment.ToolWheel;
 import org.asaman.engine.index.DistributionFile;
+import org.asaman.engine.toolchain.PinnedToolchain;
 import org.asaman.formats.buildrecord.BuildRecord;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.requirements.Hash;
@@ -32,6 +34,7 @@ import tools.jackson.databind.node.ObjectNode;
 /// @param root the digest of the root file system that it is built in, if it is not the machine's
 /// @param imitation how the build went about it
 /// @param compilation the publisher's compiler, if `--machine-code` used it
+/// @param hermetic the pins of the source, if it has some; they replace the imitation
 public record Recipe(
     String name,
     String version,
@@ -42,7 +45,8 @@ public record Recipe(
     List<Tool> tools,
     Optional<String> root,
     @JsonUnwrapped Imitation imitation,
-    @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Compilation> compilation) {
+    @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Compilation> compilation,
+    @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<HermeticBuild> hermetic) {
   public static final String SUFFIX = ".recipe.json";
 
   private static final String SCHEMA = "asaman/recipe/1";
@@ -77,6 +81,14 @@ public record Recipe(
       check(sha256, "[0-9a-f]{64}");
     }
 
+    public static Tool of(ToolWheel wheel) {
+      return new Tool(
+          wheel.name().toString(),
+          wheel.version().toString(),
+          wheel.fileName(),
+          wheel.digest().hash());
+    }
+
     public BuildPin pin() {
       List<Hash> hashes = List.of(new Hash("sha256", sha256));
       return new BuildPin(ProjectName.of(name), Version.parse(version), hashes);
@@ -92,6 +104,11 @@ public record Recipe(
   /// The language's version, such as `3.11`.
   public String pythonMinor() {
     return python.replaceFirst("^(\\d+\\.\\d+).*", "$1");
+  }
+
+  /// The packages of conda-forge that it builds with.
+  public Optional<PinnedToolchain> toolchain() {
+    return hermetic.map(HermeticBuild::pinned).or(() -> compilation.map(Compilation::pinned));
   }
 
   public JsonNode json() {
@@ -131,7 +148,7 @@ public record Recipe(
   /// The same build, for another wheel of the release.
   public Recipe withWheel(ListedFile other) {
     return new Recipe(
-        name, version, other, sdist, python, asOf, tools, root, imitation, compilation);
+        name, version, other, sdist, python, asOf, tools, root, imitation, compilation, hermetic);
   }
 
   /// The same build with another compiler. auditwheel must not rewrite what the proof reads.
@@ -146,6 +163,7 @@ public record Recipe(
         tools,
         root,
         imitation.withoutRepair(),
-        Optional.of(other));
+        Optional.of(other),
+        hermetic);
   }
 }

@@ -281,7 +281,7 @@ public record Rebuilder(
       if (!clockStops) {
         variations.remove(Variation.CLOCK);
       }
-      if (!rebuilds.hasTerminals() && variations.remove(Variation.TERMINAL)) {
+      if (!rebuilds.hasTerminals(ready) && variations.remove(Variation.TERMINAL)) {
         notes.add("a terminal was not tested: the Landlock sandbox has none");
       }
       VariedRebuilds varied = new VariedRebuilds(rebuilds, ready, true);

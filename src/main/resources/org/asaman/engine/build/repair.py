@@ -238,9 +238,21 @@ def where_found(trees, soname, path):
     return path
 
 
+def prepared(wheel, platform):
+    """Only hermetic builds have `portable.py`."""
+    if not os.path.exists("portable.py"):
+        return wheel
+    import runpy
+
+    return runpy.run_path("portable.py")["prepare"](wheel, platform)
+
+
 def look(request):
-    found, policy, trees, asked = analyse(request["wheel"], request["platform"])
-    check(request["wheel"], found, policy, trees)
+    wheel = prepared(request["wheel"], request["platform"])
+    if wheel is None:
+        return {"libraries": []}
+    found, policy, trees, asked = analyse(wheel, request["platform"])
+    check(wheel, found, policy, trees)
     given = max(policy, found.overall_policy)
     if libraries_of(found, given):
         refuse_planted(request["wheel"])
@@ -350,7 +362,7 @@ def grafted_files(wheel, libraries):
 
 
 def repair(request, out):
-    wheel = os.path.abspath(request["wheel"])
+    wheel = os.path.abspath(request["wheel"] if request["platform"] is None else prepared(request["wheel"], request["wanted"]))
     answer = {"stripped": [], "grafted": []}
     if request["strip"]:
         folder = os.path.join(os.environ["TMPDIR"], "stripped")

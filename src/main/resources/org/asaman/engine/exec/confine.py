@@ -38,6 +38,9 @@ class Request:
         self.folder, self.host_name, self.network = one["folder"], one["host_name"], one["network"] == "true"
         self.processors, self.processes, self.most_bytes = int(one["processors"]), int(one["processes"]), int(one["most_bytes"])
         self.user, self.newest = int(one["user"]), int(one["newest"])
+        # Where the folder holds a root, the build starts in a folder of that.
+        self.start_in_root, self.user_in_root = one.get("start_in_root", ""), int(one.get("user_in_root", 0))
+        self.root = self.folder + "/root" if self.start_in_root else ""
 
 
 def is_open_to_all(path: str) -> bool:
@@ -88,10 +91,19 @@ def become_build(request: Request, version: int, supervisor: _socket.socket) -> 
     resource.setrlimit(resource.RLIMIT_NPROC, (most if hard < 0 else min(most, hard),) * 2)
     common = os.read(COMMON_FILTER, 1 << 16)
     os.close(COMMON_FILTER)
+    if request.root:
+        import emulated_root  # Landlock will hide its file
     restrictions.restrict_files(version, request.folder, request.readable)
     decided = restrictions.DECIDED + (["sched_getaffinity"] if request.processors > 1 else [])
-    listener = restrictions.restrict_calls(common, request.network, decided)
+    listener = restrictions.restrict_calls(common, request.network, decided, traces=bool(request.root))
     supervisor.sendmsg([b"."], [(_socket.SOL_SOCKET, _socket.SCM_RIGHTS, struct.pack("i", listener))])
+    if request.root:
+        os.close(listener)
+        supervisor.close()
+        emulated_root.enter(request.folder, request.user_in_root)
+        # Rules of its own keep the build away from the tracer. The paths are those of the root by now.
+        restrictions.restrict_files(version, "/tmp", ["/", "/usr", "/../programs", *(path for path in request.readable if path.startswith("/proc/"))])
+        os.chdir(request.start_in_root)
     os.execvpe(request.command[0], request.command, request.environment)
 
 
@@ -189,7 +201,7 @@ def confine(request: Request) -> int:
     try:
         theirs.close()
         for _, _, sent in ours.recvmsg(1, _socket.CMSG_SPACE(4))[1]:
-            supervisor = Supervisor(struct.unpack("i", sent)[0], folder, request.host_name, request.processors)
+            supervisor = Supervisor(struct.unpack("i", sent)[0], folder, request.root, request.host_name, request.processors)
             return supervise(build, supervisor, request.most_bytes, disk_before)
         return 1
     finally:

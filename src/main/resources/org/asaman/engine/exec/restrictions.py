@@ -92,7 +92,7 @@ def rule(name: str, *steps: bytes, otherwise: int) -> bytes:
     return step(IF_EQUAL, NUMBERS[name], 0, len(body) // 8) + body if name in NUMBERS else b""
 
 
-def call_filter(network: bool, decided: list[str]) -> bytes:
+def call_filter(network: bool, decided: list[str], traces: bool) -> bytes:
     """It comes on top of the filter of all sandboxes, which refuses the calls of other architectures."""
     denied = FAIL | errno.EPERM
     # Landlock does not check a file that is opened neither to read nor to write. Before version 3, opening to read may empty it.
@@ -102,7 +102,7 @@ def call_filter(network: bool, decided: list[str]) -> bytes:
         case(NUMBERS["fchmodat2"], FAIL | errno.ENOSYS, IF_AT_LEAST),  # and all newer calls, which nobody has judged
         rule("openat", argument(2, flags), *opening, otherwise=ALLOW),
         rule("open", argument(1, flags), *opening, otherwise=ALLOW),
-        *(rule(name, otherwise=FAIL | errno.ENOSYS) for name in ABSENT),
+        *(rule(name, otherwise=FAIL | errno.ENOSYS) for name in ABSENT if not (traces and name == "ptrace")),
         *(rule(name, otherwise=FAIL | errno.EOPNOTSUPP) for name in UNSUPPORTED),
         *(rule(name, otherwise=FAIL) for name in IGNORED),
         *(rule(name, otherwise=ASK) for name in decided),
@@ -126,7 +126,7 @@ def install(program: bytes, flags: int = 0) -> int:
     return call("seccomp", 1, flags | NO_SLOWER, struct.pack("HP", len(program) // 8, ctypes.addressof(held)))
 
 
-def restrict_calls(common: bytes, network: bool, decided: list[str]) -> int:
+def restrict_calls(common: bytes, network: bool, decided: list[str], traces: bool) -> int:
     """Returns the descriptor on which the kernel asks the supervisor."""
     install(common)
-    return install(call_filter(network, decided), NEW_LISTENER | KILLABLE_WAIT)
+    return install(call_filter(network, decided, traces), NEW_LISTENER | KILLABLE_WAIT)

@@ -5,31 +5,7 @@ import os
 import pwd
 import sys
 
-plain_listdir, plain_scandir, plain_getpwuid = os.listdir, os.scandir, pwd.getpwuid
-
-
-class Listdir:
-    """Lists as a file system in memory does for a source: the last name first. Unlike a function, it never becomes a method."""
-
-    def __call__(self, path: "str | None" = None) -> "list[str]":
-        return sorted(plain_listdir(path), reverse=True)
-
-
-class Scandir:
-    def __init__(self, path: "str | None" = None) -> None:
-        with plain_scandir(path) as entries:
-            self.entries = iter(sorted(entries, key=lambda entry: entry.name, reverse=True))
-
-    def __iter__(self) -> "Scandir":
-        return self
-
-    def __next__(self) -> "os.DirEntry[str]":
-        return next(self.entries)
-
-    def close(self, *_: object) -> None:
-        pass
-
-    __enter__, __exit__ = __iter__, close
+plain_getpwuid = pwd.getpwuid
 
 
 def getpwuid(number: int) -> pwd.struct_passwd:
@@ -65,7 +41,6 @@ class SemLock(_multiprocessing.SemLock):  # type: ignore[misc]
     memory: object
 
 
-vars(os).update(listdir=Listdir(), scandir=Scandir)
 vars(pwd).update(getpwuid=getpwuid)
 vars(_multiprocessing).update(SemLock=SemLock)
 if sys.version_info >= (3, 14):

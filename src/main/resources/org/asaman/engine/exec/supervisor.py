@@ -30,8 +30,8 @@ def mount_of(file: int) -> bytes:
 class Caller:
     """A thread of the build, which waits for an answer."""
 
-    def __init__(self, listener: int, request: int, thread: int, folder: str, mount: bytes) -> None:
-        self.thread, self.folder, self.mount = thread, folder, mount
+    def __init__(self, listener: int, request: int, thread: int, folder: str, root: str, mount: bytes) -> None:
+        self.thread, self.folder, self.root, self.mount = thread, folder, root, mount
         self.memory = os.open(f"/proc/{thread}/mem", os.O_RDWR)
         self.opened = [self.memory]
         try:
@@ -51,6 +51,8 @@ class Caller:
         base = process + ("cwd" if signed(start) == AT_FDCWD else f"fd/{signed(start)}")
         if path.startswith("/proc/self/"):
             path = process + path[len("/proc/self/"):]
+        elif path.startswith("/"):
+            path = self.root + path
         self.opened.append(os.open(os.path.join(base, path) if path else base, os.O_PATH | (0 if follow or not path else os.O_NOFOLLOW)))
         file = self.opened[-1]
         # Another namespace can have a file of the same name.
@@ -60,8 +62,8 @@ class Caller:
 
 
 class Supervisor:
-    def __init__(self, listener: int, folder: str, host_name: str, processors: int) -> None:
-        self.listener, self.folder, self.host_name, self.processors = listener, folder, host_name, processors
+    def __init__(self, listener: int, folder: str, root: str, host_name: str, processors: int) -> None:
+        self.listener, self.folder, self.root, self.host_name, self.processors = listener, folder, root, host_name, processors
         self.mount = mount_of(os.open(folder, os.O_PATH))
         try:
             call("ioctl", listener, SET_FLAGS, SAME_PROCESSOR)  # the caller waits, so its processor is free
@@ -86,7 +88,7 @@ class Supervisor:
         if not hasattr(self, name):
             require_own_process(signed(arguments[0]))
             return 0, 0, CONTINUE
-        caller = Caller(self.listener, request, thread, self.folder, self.mount)
+        caller = Caller(self.listener, request, thread, self.folder, self.root, self.mount)
         try:
             return getattr(self, name)(caller, *arguments) or 0, 0, 0
         finally:

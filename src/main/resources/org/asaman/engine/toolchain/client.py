@@ -30,10 +30,38 @@ async def versions(channel: Any, gateway: Any, names: list[str]) -> set[str]:
     return {f"{one.name.normalized} {one.version}" for part in found for one in part}
 
 
+async def libraries(channel: Any, gateway: Any, release: list[str]) -> set[str]:
+    """What the channel's build of a project depends on, without Python packages. It adds packages that hold the headers."""
+
+    async def builds(*names: str) -> list[Any]:
+        return [one for part in await gateway.query([channel], PLATFORMS, list(names), recursive=False) for one in part] if names else []
+
+    def is_for_python(one: Any) -> bool:
+        return any(needed.split()[0] == "python" for needed in one.depends)
+
+    name, version = release[0], rattler.Version(release[1])
+    plain = name.removesuffix("-binary")
+    for spelling in (name, name.replace("-", "_"), name.replace("-", "."), plain, f"python-{plain}", f"{plain}-python"):
+        found = sorted((one for one in await builds(spelling) if is_for_python(one)), key=lambda one: (one.version, one.build_number))
+        if compiled := [one for one in found if one.subdir != "noarch"]:
+            break
+    else:
+        return set()
+    nearest = ([one for one in compiled if one.version <= version] or compiled[:1])[-1]
+    needs = [needed for needed in nearest.depends if not needed.startswith("_")]
+    names = {needed.split()[0] for needed in needs}
+    others = await builds(*names, *(f"{one}-devel" for one in names))
+    known = {one.name.normalized for one in others} - {one.name.normalized for one in others if is_for_python(one)}
+    return {needed for needed in needs if needed.split()[0] in known} | {f"{one}-devel" for one in names & known if f"{one}-devel" in known}
+
+
 async def solve(channel: Any, gateway: Any, specs: list[str]) -> set[str]:
+    """A requirement of a virtual package, such as `__glibc 2.28`, states what the system has."""
+    stated = dict(spec.split() for spec in specs if spec.startswith("__"))
+    specs = [spec for spec in specs if not spec.startswith("__")]
     system = [
         rattler.GenericVirtualPackage(rattler.PackageName(name), rattler.Version(version), rattler.BuildString("0"))
-        for name, version in SYSTEM.items()
+        for name, version in (SYSTEM | stated).items()
     ]
     found = await rattler.solve([channel], specs, gateway=gateway, platforms=PLATFORMS, virtual_packages=system)
     return {f"{one.subdir}/{one.file_name} {one.size} sha256:{(one.sha256 or b'').hex()}" for one in found}
@@ -46,7 +74,7 @@ async def download(client: Any, url: str, target: str) -> None:
         await archives.download_to_path(client, url, target)
 
 
-async def answer(task: str, items: list[str], source: str) -> set[str]:
+async def answer(task: str, items: list[str], source: str, cache: str) -> set[str]:
     if task == "unpack":
         archives.extract(*items)
         return set()
@@ -55,8 +83,8 @@ async def answer(task: str, items: list[str], source: str) -> set[str]:
     if task == "download":
         await asyncio.gather(*(download(client, channel.base_url + path, str(n)) for n, path in enumerate(items)))
         return set()
-    gateway = rattler.Gateway(cache_dir="index", client=client)
-    return await (solve if task == "solve" else versions)(channel, gateway, items)
+    gateway = rattler.Gateway(cache_dir=cache, client=client)
+    return await {"solve": solve, "versions": versions, "libraries": libraries}[task](channel, gateway, items)
 
 
 def main() -> int:

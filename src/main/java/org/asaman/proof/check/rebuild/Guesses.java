@@ -5,7 +5,6 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
@@ -16,6 +15,7 @@ import org.asaman.engine.build.RecipeBuilds.Tools;
 import org.asaman.engine.build.Settings;
 import org.asaman.engine.environment.PythonReleases;
 import org.asaman.engine.fetch.SourcePackage;
+import org.asaman.engine.toolchain.PackagePins;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Requirement;
@@ -56,9 +56,6 @@ record Guesses(
   /// another way.
   private static final List<String> OLDER_WHEELS =
       List.of("wheel==0.37.1", "wheel==0.34.2", "wheel==0.30.0", "wheel==0.43.0");
-
-  /// What a build script needs that is asked for extension modules, by a word of the variable.
-  private static final Map<String, String> COMPILERS = Map.of("MYPYC", "mypy", "CYTHON", "cython");
 
   /// What tools write where nobody tells them the time: 1980, 2016 and 2020-02-02.
   private static final Set<Long> CONSTANT_TIMES = Set.of(315532800L, 1451606400L, 1580601600L);
@@ -105,7 +102,7 @@ record Guesses(
             !isBuiltWithoutExtensions(),
             List.of(),
             List.of(),
-            platform().filter(_ -> repairs),
+            platform(name).filter(_ -> repairs),
             canonicalTime));
   }
 
@@ -130,7 +127,7 @@ record Guesses(
   }
 
   /// The platform that the wheel was repaired for: the newest of those that it names.
-  private Optional<String> platform() {
+  static Optional<String> platform(WheelName name) {
     return name.tags().stream()
         .map(Tag::platform)
         .filter(platform -> platform.matches(Imitation.PLATFORM))
@@ -291,12 +288,7 @@ record Guesses(
   /// With the extension modules that a build script makes only when it is asked to.
   private Guess withSwitches(Guess guess, List<String> names) {
     List<String> pins = new ArrayList<>(guess.tools().pins());
-    COMPILERS.forEach((word, tool) -> {
-      if (names.stream().anyMatch(name -> name.contains(word))
-          && !tool.equals(source.name().value())) { // which has itself at hand
-        pins.add(tool);
-      }
-    });
+    pins.addAll(PackagePins.tools(names, source.name()));
     Imitation asked = guess.imitation().withExtensions(true, names);
     // The backend's two hooks would run mypyc twice in one process, which mypy's own setup.py does
     // not survive.

@@ -6,6 +6,8 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.Deque;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -16,14 +18,17 @@ import java.util.Set;
 import org.asaman.engine.build.BuildVariant;
 import org.asaman.engine.build.RecipeBuilds;
 import org.asaman.engine.build.RecipeBuilds.Tools;
+import org.asaman.engine.environment.AsOf;
 import org.asaman.engine.environment.BuildPin;
 import org.asaman.engine.event.Event;
 import org.asaman.engine.event.Listener;
 import org.asaman.engine.fetch.SdistRequest;
 import org.asaman.engine.fetch.SourcePackage;
+import org.asaman.engine.hermetic.SourceNeeds;
 import org.asaman.engine.index.DistributionFile;
 import org.asaman.engine.index.Lazy;
 import org.asaman.engine.index.PackageIndex;
+import org.asaman.engine.lockfile.BuildLock;
 import org.asaman.engine.source.SdistListing;
 import org.asaman.engine.store.Store;
 import org.asaman.engine.toolchain.CondaForge;
@@ -45,6 +50,7 @@ import org.asaman.proof.model.Cause;
 import org.asaman.proof.model.Compilation;
 import org.asaman.proof.model.Failure;
 import org.asaman.proof.model.Finding;
+import org.asaman.proof.model.HermeticBuild;
 import org.asaman.proof.model.Imitation;
 import org.asaman.proof.model.Original;
 import org.asaman.proof.model.Publication;
@@ -133,6 +139,9 @@ public record Reproducer(
     RecipeBuilds.Made build(RecipeBuilds builds, Recipe recipe, Path from)
         throws InterruptedException {
       List<BuildPin> pins = recipe.tools().stream().map(Recipe.Tool::pin).toList();
+      if (recipe.hermetic().isPresent()) {
+        return recipe.hermetic().get().build(builds, source, new Tools.Exact(pins, from));
+      }
       return build(
           builds,
           new Tools.Exact(pins, from),
@@ -247,6 +256,12 @@ public record Reproducer(
       Recipe recipe = byRecipe.recipe();
       tries = 1;
       listener.on(new Event.Phase(original.release().subject(), "recipe"));
+      if (recipe.hermetic().isPresent()) {
+        return new Nearest(
+            recipe,
+            task.judge().judge(task.build(pythons.any(), recipe, byRecipe.file())),
+            List.of());
+      }
       RecipeBuilds builds =
           pythons
               .of(recipe.pythonMinor())
@@ -277,13 +292,15 @@ public record Reproducer(
           original instanceof Original.Published listed ? listed.lockedTime() : Optional.empty();
       Optional<Long> canonicalTime =
           CanonicalWheel.timeOf(wheel.file(), wheel.file().resolveSibling("canonical"));
-      SourceHints hints = new SourceHints(store, task.source());
+      SourceNeeds hints = new SourceNeeds(task.source(), store);
+      // Of build tools, only the date is taken. So the lock of a source can add no tool.
+      Optional<BuildLock> lock = canonicalTime.flatMap(_ -> hints.lock());
       BuildDate date =
           BuildDate.of(
               pythons
                   .any()
                   .askedDate()
-                  .or(() -> canonicalTime.flatMap(_ -> hints.lockDate()))
+                  .or(() -> lock.flatMap(found -> found.project().asOf()).map(AsOf::instant))
                   .or(() ->
                       canonicalTime.flatMap(time -> BuildDate.ofRelease(time, task.listing())))
                   .or(() -> uploaded)
@@ -292,6 +309,13 @@ public record Reproducer(
               sdist,
               task.listing());
       buildDate = Optional.of(date);
+      List<HermeticBuild> hermetic =
+          lock.map(found ->
+                  HermeticRelease.candidates(found, wheel.name(), canonicalTime.orElseThrow()))
+              .orElse(List.of());
+      if (!hermetic.isEmpty()) {
+        return nearest(hermetic, task, date.moment());
+      }
       Optional<String> requiresPython = sdist.requiresPython();
       pythons.requireFor(wheel.name());
       List<String> likeliest = pythons.likeliest(date.moment(), requiresPython, wheel.name());
@@ -350,6 +374,39 @@ public record Reproducer(
       }
       siblings.built.add(found);
       return found;
+    }
+
+    /// Tries the builds that the source's own pins allow, until one gives the wheel.
+    private Nearest nearest(List<HermeticBuild> candidates, Task task, Instant asOf)
+        throws InterruptedException {
+      List<Nearest> tried = new ArrayList<>();
+      for (HermeticBuild build : candidates) {
+        listener.on(new Event.Phase(task.source().subject(), "recipe " + ++tries));
+        RecipeBuilds.Made made;
+        try {
+          made =
+              build.build(pythons.any(), task.source(), new Tools.Resolved(List.of(), false, asOf));
+        } catch (AsamanException e) {
+          if (tried.isEmpty() || e.problem().mayPass()) {
+            throw e;
+          }
+          continue; // the wheel names a tag that its build cannot have
+        }
+        Recipe recipe =
+            recipe(
+                task,
+                build.pinned().python(),
+                asOf,
+                made,
+                Imitation.canonical(build.epoch()),
+                Optional.empty(),
+                Optional.of(build));
+        tried.add(new Nearest(recipe, task.judge().judge(made), List.of()));
+        if (tried.getLast().judged().grade() == Grade.IDENTICAL) {
+          break;
+        }
+      }
+      return Collections.min(tried, Comparator.comparing(Nearest::judged, Judged.NEAREST_FIRST));
     }
 
     /// Each release of Cython writes other C. The source must allow the one that the module names.
@@ -464,6 +521,25 @@ public record Reproducer(
 
     private Recipe recipe(
         Task task, Guess guess, RecipeBuilds.Made made, Optional<Compilation> compilation) {
+      String python = pythons.of(guess.python()).orElseThrow().interpreter().version();
+      return recipe(
+          task,
+          python,
+          guess.tools().asOf(),
+          made,
+          guess.imitation(),
+          compilation,
+          Optional.empty());
+    }
+
+    private Recipe recipe(
+        Task task,
+        String python,
+        Instant asOf,
+        RecipeBuilds.Made made,
+        Imitation imitation,
+        Optional<Compilation> compilation,
+        Optional<HermeticBuild> hermetic) {
       SourcePackage source = task.source();
       return new Recipe(
           source.name().toString(),
@@ -471,19 +547,17 @@ public record Reproducer(
           listed(task),
           new Recipe.ListedFile(
               source.sdist().fileName(), source.sdist().digest().hash(), source.sdist().url()),
-          pythons.of(guess.python()).orElseThrow().interpreter().version(),
-          Optional.of(guess.tools().asOf()),
-          made.installed().stream()
-              .map(tool ->
-                  new Recipe.Tool(
-                      tool.name().toString(),
-                      tool.version().toString(),
-                      tool.fileName(),
-                      tool.digest().hash()))
-              .toList(),
-          pythons.any().root().map(root -> root.digest().toString()),
-          guess.imitation(),
-          compilation);
+          python,
+          Optional.of(asOf),
+          made.installed().stream().map(Recipe.Tool::of).toList(),
+          pythons
+              .any()
+              .root()
+              .filter(_ -> hermetic.isEmpty())
+              .map(root -> root.digest().toString()),
+          imitation,
+          compilation,
+          hermetic);
     }
 
     /// What is said of the wheel that was asked about, which may be another than the hosted one.
@@ -498,13 +572,16 @@ public record Reproducer(
         judged = task.judge().of(wheel).judge(judged.made());
       }
       Recipe recipe = result.recipe();
-      if (machineCode && judged.members().stream().anyMatch(Finding::isMachineCode)) {
+      if (machineCode
+          && recipe.hermetic().isEmpty()
+          && judged.members().stream().anyMatch(Finding::isMachineCode)) {
         ProofSearch.Outcome proof = prove(task, wheel, recipe, judged);
         recipe = proof.recipe();
         judged = proof.judged();
         remarks.addFirst(proof.remark());
       }
-      if (!recipe.imitation().mypyc().isEmpty()) {
+      recipe.hermetic().map(HermeticBuild::remark).ifPresent(remarks::add);
+      if (!recipe.imitation().mypyc().isEmpty() || recipe.hermetic().isPresent()) {
         judged = judged.withProofRequired();
       }
       wheel

@@ -110,7 +110,8 @@ record CommitBuild(
         List.of(),
         FilePaths.normal(project.folder()),
         own.timeout(),
-        own.network());
+        own.network(),
+        own.libraries());
   }
 
   private void compare(ReleaseFiles made) {

@@ -1,0 +1,176 @@
+package org.asaman.engine.hermetic;
+
+import java.nio.charset.StandardCharsets;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.asaman.engine.exec.Folders;
+import org.asaman.engine.fetch.SourcePackage;
+import org.asaman.engine.index.Lazy;
+import org.asaman.engine.lockfile.BuildLock;
+import org.asaman.engine.lockfile.LockFile;
+import org.asaman.engine.lockfile.LockReader;
+import org.asaman.engine.source.SdistListing;
+import org.asaman.engine.store.Store;
+import org.asaman.engine.toolchain.PackagePins;
+import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.requirements.ProjectName;
+import org.asaman.formats.requirements.Requirement;
+import org.asaman.formats.toml.Table;
+
+/// What the files of a source say about its build. None of its code runs for this.
+public final class SourceNeeds {
+  private static final long LONGEST_SCRIPT = 4L << 20;
+  private static final int MOST_SWITCHES = 5;
+  private static final Pattern NATIVE = Pattern.compile(".*\\.(c|cc|cpp|cxx|pyx|rs)");
+  private static final Pattern FORTRAN = Pattern.compile("(?i).*\\.(f|f77|f90|f95|f03)");
+
+  /// Folders whose code is no part of a wheel.
+  private static final Pattern NOT_BUILT =
+      Pattern.compile(
+          "(?:^|/)(?:\\.[^/]*|tests?|testing|test cases|docs?|examples?|bench(?:marks?)?)/");
+
+  private static final Pattern WORD = Pattern.compile("[\"']([A-Z][A-Z0-9_]{2,60})[\"']");
+
+  /// The switches that do nothing but turn speed-ups on.
+  private static final Pattern PLAIN_SWITCH =
+      Pattern.compile(
+          ".*(USE|WITH|ENABLE|BUILD)_(MYPYC|CYTHON|SPEEDUPS?|(C_?)?EXTENSIONS?)|HATCH_BUILD_HOOKS_ENABLE");
+
+  /// A dependency of PEP 725, such as `dep:generic/libffi@>=3` or `virtual:compiler/c`.
+  private static final Pattern EXTERNAL =
+      Pattern.compile(
+          "(?:(?:dep|pkg):generic|(?:dep:virtual/|virtual:)(?:compiler|interface))/([a-z0-9][a-z0-9_.+-]*)(?:@[^;]*)?\\s*(?:;(.*))?");
+
+  private final SourcePackage source;
+  private final Store store;
+  private final Lazy<List<String>> built = new Lazy<>(this::builtFiles);
+
+  public SourceNeeds(SourcePackage source, Store store) {
+    this.source = source;
+    this.store = store;
+  }
+
+  /// The variables by which its build script is asked for extension modules.
+  public List<String> switches() {
+    return Stream.concat(
+            WORD.matcher(script())
+                .results()
+                .map(found -> found.group(1))
+                .filter(name -> name.matches(PackagePins.SWITCH)),
+            Stream.of("HATCH_BUILD_HOOKS_ENABLE")
+                .filter(_ -> own("pyproject.toml").contains("hatch-mypyc")))
+        .distinct()
+        .limit(MOST_SWITCHES)
+        .toList();
+  }
+
+  /// The lock of the project's own build tools, if the source has one that can be read.
+  public Optional<BuildLock> lock() {
+    try {
+      return Optional.of(own(LockFile.OF_PROJECT))
+          .filter(text -> !text.isEmpty())
+          .map(LockReader::readProject);
+    } catch (AsamanException _) {
+      return Optional.empty();
+    }
+  }
+
+  List<String> speedUps() {
+    return switches().stream().filter(PLAIN_SWITCH.asMatchPredicate()).toList();
+  }
+
+  boolean hasNativeCode() {
+    return hasFortran()
+        || built.get().stream().anyMatch(NATIVE.asMatchPredicate())
+        || requires("cffi")
+        || requires("cython")
+        || script().contains("mypycify");
+  }
+
+  boolean hasFortran() {
+    return built.get().stream().anyMatch(FORTRAN.asMatchPredicate());
+  }
+
+  boolean hasRust() {
+    return !source.cargo().isEmpty()
+        && (requires("maturin") || requires("rust") || script().contains("setuptools_rust"));
+  }
+
+  boolean locksCrate(String name) {
+    return hasRust()
+        && source.cargo().locks().stream()
+            .anyMatch(path -> text(path).contains("name = \"" + name + "\""));
+  }
+
+  /// Whether `setup.py` names a program that no build requirement brings.
+  boolean calls(String program) {
+    return script().contains(program) && !requires(program);
+  }
+
+  /// The names in `[external]` of `pyproject.toml` that apply; empty without that table.
+  Optional<List<String>> external(Map<String, String> markers) {
+    return pyproject()
+        .tableIfAny("external")
+        .map(table ->
+            Stream.of("build-requires", "host-requires", "build-host-requires")
+                .flatMap(key -> table.parsedAll(key, text -> external(text, markers)).stream())
+                .flatMap(Optional::stream)
+                .toList());
+  }
+
+  private static Optional<String> external(String text, Map<String, String> markers) {
+    return Optional.of(EXTERNAL.matcher(text.strip()))
+        .filter(Matcher::matches)
+        .filter(parts ->
+            parts.group(2) == null
+                || Requirement.parse("any;" + parts.group(2)).appliesTo(markers, Set.of()))
+        .map(parts -> parts.group(1));
+  }
+
+  /// Of a project folder, whose backend has yet to name it.
+  Optional<ProjectName> declaredName() {
+    return pyproject().tableOrEmpty("project").parsedIfAny("name", ProjectName::of);
+  }
+
+  private Table pyproject() {
+    return Table.parse(source.subject() + ": pyproject.toml", own("pyproject.toml"), "");
+  }
+
+  private boolean requires(String word) {
+    return source.requires().stream()
+        .anyMatch(text -> Requirement.parse(text).name().value().contains(word));
+  }
+
+  private String script() {
+    return own("setup.py");
+  }
+
+  private String own(String name) {
+    String directory = source.config().directory();
+    return text(directory.isEmpty() ? name : directory + "/" + name);
+  }
+
+  private String text(String path) {
+    return new Folders(store)
+        .file(source.tree(), path)
+        .filter(file -> file.size() <= LONGEST_SCRIPT)
+        .map(file -> new String(store.read(file), StandardCharsets.UTF_8))
+        .orElse("");
+  }
+
+  private List<String> builtFiles() {
+    Collection<String> all =
+        source.isFolder() || source.config().changesSource()
+            ? new Folders(store).files(source.tree(), source.config().directory())
+            : SdistListing.read(source.sdist().fileName(), source.sdist().digest(), store)
+                .files()
+                .keySet();
+    return all.stream().filter(path -> !NOT_BUILT.matcher(path).find()).toList();
+  }
+}

@@ -1,0 +1,50 @@
+package org.asaman.proof.check.rebuild;
+
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.asaman.engine.build.Repair;
+import org.asaman.engine.build.Settings;
+import org.asaman.engine.lockfile.BuildLock;
+import org.asaman.engine.toolchain.CondaForge;
+import org.asaman.engine.toolchain.PackagePins;
+import org.asaman.engine.toolchain.PinnedToolchain;
+import org.asaman.formats.wheel.WheelName;
+import org.asaman.proof.model.HermeticBuild;
+
+/// Finds out whether a wheel is from `asaman build --release --hermetic`, and how it was built.
+final class HermeticRelease {
+  private HermeticRelease() {}
+
+  /// The builds that may have made it, the likeliest first. They differ only in the repair. There
+  /// are none if the lock of its source is not hermetic, or not for this wheel.
+  ///
+  /// @param time of all files of the wheel, which is canonical
+  static List<HermeticBuild> candidates(BuildLock lock, WheelName wheel, long time) {
+    PackagePins own = lock.project().pins();
+    PinnedToolchain pinned = lock.hermetic().map(shared -> shared.with(own)).orElse(null);
+    if (pinned == null || !CondaForge.isSupported()) {
+      return List.of();
+    }
+    Set<String> abis = Set.of("none", "abi3", "cp" + pinned.spec().python().replace(".", ""));
+    if (!wheel.tags().stream()
+        .allMatch(
+            tag -> abis.contains(tag.abi()) && tag.platform().matches("(many)?linux.*_x86_64"))) {
+      return List.of();
+    }
+    // ZIP has even seconds only, and the time of asaman is odd.
+    long epoch = time + 1 == Settings.DEFAULT_EPOCH ? time + 1 : time;
+    return Stream.concat(Stream.of(Repair.AUTO), Guesses.platform(wheel).stream())
+        .flatMap(platform ->
+            Stream.of(false, true)
+                .map(strip ->
+                    new HermeticBuild(
+                        pinned.spec().toString(),
+                        pinned.lines(),
+                        own.switches(),
+                        platform,
+                        strip,
+                        epoch)))
+        .toList();
+  }
+}
