@@ -42,6 +42,9 @@ def prepare(wheel: str, platform: str) -> "str | None":
         return None
     for module in modules:
         keep_relative_paths(module)
+    # Some packages keep their libraries in a subfolder.
+    subfolders = sorted({str(file.parent) for file in Path("/usr/lib").glob("*/lib*.so.*")})
+    os.environ["AUDITWHEEL_LD_LIBRARY_PATH"] = ":".join(["/usr/lib", *subfolders])
     libraries = {name: library.realpath for module in modules for name, library in lddtree.ldd(module).libraries.items() if library.realpath}
     libraries = {name: file for name, file in libraries.items() if not file.is_relative_to(folder)}
     own = wheel.partition("-")[0] + ".libs"

@@ -64,13 +64,13 @@ def analyse(wheel, platform):
 
     base, asked = without_architecture(platform, Architecture)
     try:
-        architecture = get_wheel_architecture(wheel)
+        architecture = get_wheel_architecture(os.path.basename(wheel))
     except (WheelToolsError, NonPlatformWheelError):
         architecture = asked
     if asked is not None and architecture != asked:
         raise Refused("it is a wheel for %s, not for %s" % (architecture.value, asked.value))
     try:
-        libc = get_wheel_libc(wheel)
+        libc = get_wheel_libc(os.path.basename(wheel))
     except WheelToolsError:
         libc = next((libc for libc in Libc if base.startswith(libc.tag_prefix)), None)
     path = pathlib.Path(wheel)
