@@ -123,7 +123,7 @@ final class RootTest {
 
   @Test
   void noProgramOfItIsStartedWithTheRightsOfRoot() throws IOException {
-    Path first = root.resolve("usr/bin/prlimit");
+    Path first = root.resolve("usr/bin/env");
     byte[] program = Files.readAllBytes(first);
     Files.writeString(
         first, "#!/bin/sh\nread map < /proc/self/uid_map; echo \"map: $map\" >&2; exit 1\n");
@@ -145,11 +145,11 @@ final class RootTest {
       assertThat(error(world, sdist, "--root", folder.resolve("nowhere").toString()))
           .contains("nowhere: not found");
       assertThat(error(world, sdist, "--root", sdist.toString()))
-          .contains("has no program prlimit");
+          .contains("has no program sh");
       assertThat(error(world, sdist, "--root", root.toString(), "--sandbox", "unshare"))
           .contains("--root works only with bubblewrap");
       assertThat(error(world, sdist, "--root", empty.toString()))
-          .contains("has no program prlimit, which every build needs");
+          .contains("has no program sh, which every build needs");
       assertThat(error(world, sdist, "--root", root.toString(), "--python", "python2.7"))
           .contains("python2.7: not found on PATH");
       assertThat(error(world, sdist, "--root", root.toString(), "--sandbox", "none"))

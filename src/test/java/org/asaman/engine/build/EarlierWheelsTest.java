@@ -1,5 +1,6 @@
 package org.asaman.engine.build;
 
+import org.asaman.engine.toolchain.PackagePins;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.file.Path;
@@ -33,7 +34,7 @@ final class EarlierWheelsTest {
         new CargoFiles(List.of(), List.of(), List.of()),
         PackageConfig.NONE,
         Optional.empty(),
-        SourcePackage.Kind.ARCHIVE);
+        SourcePackage.Kind.ARCHIVE, PackagePins.NONE);
   }
 
   private static Outcome.Wheel wheel(String tags) {

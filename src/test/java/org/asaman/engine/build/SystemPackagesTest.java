@@ -8,7 +8,7 @@ import java.util.Locale;
 import org.junit.jupiter.api.Test;
 
 final class SystemPackagesTest {
-  private static final int COLUMNS = 7;
+  private static final int COLUMNS = 8;
 
   @Test
   void theTableIsSortedAndWhole() {
@@ -20,7 +20,7 @@ final class SystemPackagesTest {
 
   @Test
   void nothingIsInTwoPackages() {
-    for (int column = 3; column < COLUMNS; column++) {
+    for (int column = 3; column < COLUMNS - 1; column++) {
       int which = column;
       assertThat(
               SystemPackages.rows().stream()

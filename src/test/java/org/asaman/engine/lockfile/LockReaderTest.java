@@ -1,5 +1,6 @@
 package org.asaman.engine.lockfile;
 
+import org.asaman.engine.toolchain.PackagePins;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
@@ -69,7 +70,7 @@ final class LockReaderTest {
         new LockedCrates(
             List.of(new Crate("itoa", "1.0.1", "ab".repeat(32))),
             new TreeMap<>(
-                Map.of("rust/Cargo.lock", "version = 4\n\n[[package]]\nname = \"p\"\n"))));
+                Map.of("rust/Cargo.lock", "version = 4\n\n[[package]]\nname = \"p\"\n"))), PackagePins.NONE);
   }
 
   private static LockedRequirement needed(String release, String... binary) {
@@ -136,7 +137,7 @@ final class LockReaderTest {
                     List.of(),
                     List.of(),
                     List.of(),
-                    LockedCrates.NONE)),
+                    LockedCrates.NONE, PackagePins.NONE)),
             List.of());
     String text = LockWriter.text(lock, folder);
 

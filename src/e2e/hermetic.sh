@@ -1,0 +1,134 @@
+#!/bin/sh
+# A hermetic lock gives the same wheels in every sandbox, on a second system, from a bundle and on a server.
+# A maintainer's hermetic release matches its source elsewhere.
+
+# shellcheck source=src/e2e/lib.sh
+. "$(dirname -- "$0")/lib.sh"
+# shellcheck source=tools/buildbox.sh
+. "$checkout/tools/buildbox.sh"
+cd "$scratch"
+
+if [ "$(id -u) $(uname -m)" != '0 x86_64' ] || ! command -v mmdebstrap > /dev/null; then
+  skip 'hermetic builds' 'needs x86-64, root and mmdebstrap'
+  exit
+fi
+
+asaman() {
+  "$checkout/asaman" "$@" --cache-dir "$scratch/store"
+}
+
+# refused TEXT COMMAND...: the command fails and prints the text.
+refused() {
+  text=$1
+  shift
+  ! "$@" > "$scratch/refusal" 2>&1 && cat "$scratch/refusal" && grep -q "$text" "$scratch/refusal"
+}
+
+same() {
+  [ "$(cd "$1" && sha256sum ./*.whl)" = "$(cd "$2" && sha256sum ./*.whl)" ]
+}
+
+# The module links OpenSSL and libyaml, and its build writes down what it sees of the system.
+mkdir -p demo/asaman_demo app
+cat > demo/pyproject.toml << 'END'
+[build-system]
+requires = ["setuptools==80.9.0"]
+[project]
+name = "asaman-demo"
+version = "1.0"
+[external]
+host-requires = ["dep:generic/libyaml", "dep:generic/openssl"]
+END
+cat > demo/setup.py << 'END'
+import os, platform, subprocess, sys
+from setuptools import Extension, setup
+shell = subprocess.check_output("id; pwd; realpath /bin/sh; readlink /proc/self/exe; ls /usr/bin | cksum", shell=True)
+seen = sys.version, sys.base_prefix, platform.libc_ver(), os.path.exists("/etc/debian_version"), os.listdir("/usr/lib"), shell
+open("asaman_demo/__init__.py", "w").write(f"SEEN = {seen!r}\n" if os.path.exists("PKG-INFO") else "")
+setup(packages=["asaman_demo"], ext_modules=[Extension("asaman_demo.fast", ["fast.cpp"], libraries=["yaml", "crypto"], runtime_library_dirs=[os.getcwd()])])
+END
+cat > demo/fast.cpp << 'END'
+#include <Python.h>
+#include <iostream>
+#include <openssl/provider.h>
+#include <openssl/x509.h>
+#include <sstream>
+#include <yaml.h>
+static PyModuleDef module = {PyModuleDef_HEAD_INIT, "fast"};
+PyMODINIT_FUNC PyInit_fast() {
+  std::ostringstream text;
+  text << yaml_get_version_string()[0] << ' ' << X509_get_default_cert_dir() << ' ' << 1.5 << ' ' << !!OSSL_PROVIDER_load(0, "legacy");
+  PyObject *made = PyModule_Create(&module);
+  PyModule_AddStringConstant(made, "text", text.str().c_str());
+  return made;
+}
+END
+: > demo/asaman_demo/__init__.py
+git -C demo init -q && git -C demo add . && git -C demo -c user.name=demo -c user.email=demo@example.org commit -qm demo
+
+grep -A 1 '^six==' "$checkout/examples/requirements.txt" > app/requirements.txt
+step 'a pure package is locked' asaman lock app/requirements.txt --hermetic --python 3.11
+check 'without a compiler' sh -c '! grep gcc_impl app/requirements.build.toml'
+step 'and built without the option' asaman build app/requirements.txt -o pure
+for options in '--sandbox none' '--raw' '--root /' '--python 3.12'; do
+  # shellcheck disable=SC2086
+  check "$options is refused" refused 'hermetic' asaman build app/requirements.txt $options
+done
+
+step 'a release is built, with a new lock' asaman build demo --release --hermetic --python 3.11 -o dist
+check 'its source has the pins' sh -c 'tar -xOf dist/*.tar.gz --wildcards "*/pyproject.build.toml" | grep /yaml-'
+check 'its wheel asks for glibc 2.28 at most' sh -c 'ls dist | grep -E "manylinux_2_(17|2[4-8])_x86_64.whl"'
+python3 -m zipfile -e dist/*.whl files
+check "it works in Debian's Python, beside that system's libstdc++, with its certificates" env PYTHONPATH=files /usr/bin/python3 -c \
+  'import ctypes; ctypes.CDLL("libstdc++.so.6"); from asaman_demo.fast import text; assert text == "0 /etc/ssl/certs 1.5 1", text'
+check 'and looks for no library in the folder of its build' sh -c '! readelf -d files/asaman_demo/*.so | grep /tmp'
+check 'affected lists it for OpenSSL' refused 'bundled library openssl 3' "$checkout/asaman" affected openssl dist
+check 'and not the pure wheel' "$checkout/asaman" affected openssl pure
+check 'its record is enough to rebuild it' asaman verify dist --require match
+
+mkdir published && cp dist/*.whl dist/*.tar.gz published
+check 'it matches without its record, and the report shows the pins' \
+  sh -c '"$1" verify published/*.whl --find-links published --require match --strict --cache-dir store --recipes recipes > report 2>&1; code=$?; cat report; grep "yaml 0\." report && exit $code' sh "$checkout/asaman"
+check 'its recipe is followed' asaman verify recipes/*.json --find-links published --require match
+step 'its evidence is written' asaman evidence published/*.whl --find-links published -o evidence.zip
+python3 -m zipfile -e evidence.zip evidence
+check 'and names the bundled library' refused 'bundled library yaml 0\.' "$checkout/asaman" affected yaml evidence
+
+cp dist/*.tar.gz app/demo.tar.gz
+cp app/requirements.build.toml before.toml
+echo "./app/demo.tar.gz --hash=sha256:$(sha256sum < app/demo.tar.gz | cut -c-64)" >> app/requirements.txt
+step 'a native package joins the lock' asaman lock app/requirements.txt
+check 'which loses no line' sh -c '! diff before.toml app/requirements.build.toml | grep "^<"'
+step 'it is built' asaman build app/requirements.txt -o here
+check 'as its maintainer built it' cmp here/asaman_demo*.whl dist/*.whl
+check 'the other wheel stays' cmp here/six*.whl pure/six*.whl
+check 'unshare gives the same bytes, also with another clock' asaman stress app/requirements.txt --sandbox unshare
+
+step 'a bundle is made' asaman bundle app/requirements.txt -o bundle.tar
+mkdir second && cp -r app bundle.tar second
+step 'a bare Debian 13 is made' "$checkout/tools/bare-debian.sh" "$scratch/debian" "$scratch/second" --version
+check 'it builds the bundle as an ordinary user, without namespaces or a network' \
+  unshare --net "$checkout/tools/bare-debian.sh" "$scratch/debian" "$scratch/second" build app/requirements.txt --bundle bundle.tar
+check 'with the same bytes' same here second/wheels
+check 'in Landlock' grep '"sandbox" : "landlock"' second/wheels/asaman_demo*.json
+
+step 'the programs of buildbox are fetched' buildbox_install "$checkout/.tools/buildbox"
+port=$(free_port)
+casd=
+trap 'kill "$casd" 2> /dev/null || :; unmount "$scratch/"; rm -rf "$scratch"' EXIT
+step 'a build server starts' start_casd "$checkout/.tools/buildbox" "$scratch/casd" "$port"
+check 'it gives the same bytes' asaman stress app/requirements.txt --remote "grpc://127.0.0.1:$port"
+
+printf '[packages.asaman-demo]\nlibraries = ["!yaml"]\n' > app/asaman.toml
+check 'other libraries need a new lock' refused 'added libraries' asaman build app/requirements.txt
+step 'which is made' asaman lock app/requirements.txt
+check 'a missing header gives the line to add' refused 'libraries = \["yaml"\]' asaman build app/requirements.txt
+printf '[packages.asaman-demo]\nlibraries = ["no-such-library"]\n' > app/asaman.toml
+check 'an unknown library is refused' refused 'no-such-library' asaman lock app/requirements.txt
+rm app/asaman.toml
+
+# The cache has this file, but conda-forge has it under another name.
+other=$(grep -o '/sed-[^ ]* [^"]*' before.toml | cut -d' ' -f2-)
+sed "s|\(/grep-[^ ]*\) [^\"]*|\1 $other|" before.toml > app/requirements.build.toml
+sed -i '$d' app/requirements.txt
+check 'a pin with the hash of another file is refused' refused 'grep-.*hash mismatch' asaman build app/requirements.txt

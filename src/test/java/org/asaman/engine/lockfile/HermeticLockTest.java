@@ -1,0 +1,52 @@
+package org.asaman.engine.lockfile;
+
+import org.asaman.formats.problem.AsamanException;
+import org.asaman.engine.toolchain.CondaPackage;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+class HermeticLockTest {
+  private static final String LOCK =
+      """
+      lock-version = "1.0"
+      created-by = "asaman"
+      build-deps = "binary"
+      [interpreter]
+      implementation = "cpython"
+      version = "3.11.17"
+      platform = "linux-x86_64"
+      [toolchain]
+      spec = "gcc=14.2,sysroot=2.28,python=3.11"
+      packages = ["linux-64/python-3.11.17-0.conda @", "noarch/sysroot_linux-64-2.28-0.conda @", "linux-64/openssl-3.0-0.conda @"]
+      [project]
+      build-backend = "own"
+      toolchain = ["linux-64/openssl-3.6-0.conda @"]
+      switches = ["DEMO_USE_MYPYC"]
+      """;
+
+  private static BuildLock read(String text) {
+    return LockReader.readProject(text.replace("@", "1 sha256:" + "0".repeat(64)));
+  }
+
+  @Test
+  void thePinsOfAPackageReplaceTheSharedOnesAndAreWrittenAgain() {
+    BuildLock lock = read(LOCK);
+    assertThat(lock.hermetic().orElseThrow().with(lock.project().pins()).packages())
+        .extracting(CondaPackage::subject)
+        .containsExactly("openssl 3.6", "python 3.11.17", "sysroot_linux-64 2.28");
+    assertThat(LockReader.readProject(LockWriter.portable(lock))).isEqualTo(lock);
+  }
+
+  @Test
+  void refusesPinsThatDoNotFit() {
+    Map.of(
+            LOCK.replace("DEMO_USE_MYPYC", "LD_PRELOAD"), "is not a switch",
+            LOCK.replace("linux-64/openssl-3.6", "../other/openssl-3.6"), "must have the form",
+            LOCK.replace("linux-64/openssl-3.6", "linux-64/python-3.12.1"), "no package for python 3.11",
+            LOCK.replace("openssl-3.0", "python-3.11.1"), "two versions",
+            LOCK.replaceAll("(?s)\\[toolchain].*\\[project]", "[project]"), "is for hermetic locks")
+        .forEach((text, why) ->
+            assertThatThrownBy(() -> read(text)).isInstanceOf(AsamanException.class).hasMessageContaining(why));
+  }
+}
