@@ -144,8 +144,7 @@ final class RootTest {
       Path empty = Files.createDirectory(folder.resolve("empty"));
       assertThat(error(world, sdist, "--root", folder.resolve("nowhere").toString()))
           .contains("nowhere: not found");
-      assertThat(error(world, sdist, "--root", sdist.toString()))
-          .contains("has no program sh");
+      assertThat(error(world, sdist, "--root", sdist.toString())).contains("has no program sh");
       assertThat(error(world, sdist, "--root", root.toString(), "--sandbox", "unshare"))
           .contains("--root works only with bubblewrap");
       assertThat(error(world, sdist, "--root", empty.toString()))

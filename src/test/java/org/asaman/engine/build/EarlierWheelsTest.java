@@ -1,6 +1,5 @@
 package org.asaman.engine.build;
 
-import org.asaman.engine.toolchain.PackagePins;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.file.Path;
@@ -12,6 +11,7 @@ import java.util.function.Supplier;
 import org.asaman.engine.fetch.SourcePackage;
 import org.asaman.engine.source.BuildSystem;
 import org.asaman.engine.source.CargoFiles;
+import org.asaman.engine.toolchain.PackagePins;
 import org.asaman.formats.config.PackageConfig;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.requirements.ProjectName;
@@ -34,7 +34,8 @@ final class EarlierWheelsTest {
         new CargoFiles(List.of(), List.of(), List.of()),
         PackageConfig.NONE,
         Optional.empty(),
-        SourcePackage.Kind.ARCHIVE, PackagePins.NONE);
+        SourcePackage.Kind.ARCHIVE,
+        PackagePins.NONE);
   }
 
   private static Outcome.Wheel wheel(String tags) {

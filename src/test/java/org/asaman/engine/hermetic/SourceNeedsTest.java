@@ -1,34 +1,39 @@
 package org.asaman.engine.hermetic;
 
-import java.util.List;
-import java.util.Map;
-import org.asaman.formats.config.PackageConfig;
-import org.asaman.engine.index.PackageIndex;
-import java.nio.file.Path;
-import java.util.SortedMap;
-import org.asaman.engine.source.SourceTree;
-import org.asaman.engine.fetch.Sources;
-import org.asaman.engine.store.Store;
-import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.api.Test;
-import java.util.TreeMap;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import org.asaman.engine.fetch.Sources;
+import org.asaman.engine.index.PackageIndex;
+import org.asaman.engine.source.SourceTree;
+import org.asaman.engine.store.Store;
+import org.asaman.formats.config.PackageConfig;
 import org.asaman.formats.requirements.Version;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
 class SourceNeedsTest {
   @TempDir Path folder;
 
   private SourceNeeds needs(Store store, Map<String, String> files) {
     SortedMap<String, SourceTree.Entry> entries = new TreeMap<>();
-    files.forEach((path, text) -> entries.put(path, new SourceTree.Entry.File(store.put(text.getBytes(UTF_8)), false)));
-    Sources sources = new Sources(store, PackageIndex.none("here"), _ -> false, Version.parse("3.11"));
+    files.forEach((path, text) ->
+        entries.put(path, new SourceTree.Entry.File(store.put(text.getBytes(UTF_8)), false)));
+    Sources sources =
+        new Sources(store, PackageIndex.none("here"), _ -> false, Version.parse("3.11"));
     return new SourceNeeds(sources.get(new SourceTree(entries), folder, PackageConfig.NONE), store);
   }
 
   @Test
   void codeOfTestsAndExamplesNeedsNoCompiler() {
     try (Store store = Store.open(folder.resolve("store"))) {
-      assertThat(needs(store, Map.of("tests/a.c", "", "pkg/examples/b.f90", "")).hasNativeCode()).isFalse();
+      assertThat(needs(store, Map.of("tests/a.c", "", "pkg/examples/b.f90", "")).hasNativeCode())
+          .isFalse();
       assertThat(needs(store, Map.of("pkg/a.pyx", "")).hasNativeCode()).isTrue();
       assertThat(needs(store, Map.of("pkg/a.F90", "")).hasFortran()).isTrue();
     }
@@ -38,7 +43,8 @@ class SourceNeedsTest {
   void turnsOnOnlySwitchesForSpeedUps() {
     try (Store store = Store.open(folder.resolve("store"))) {
       String script = "'A_USE_MYPYC', 'A_NO_EXTENSIONS', 'A_CYTHON_TRACE', 'WITH_CYTHON'";
-      assertThat(needs(store, Map.of("setup.py", script)).speedUps()).containsExactly("A_USE_MYPYC", "WITH_CYTHON");
+      assertThat(needs(store, Map.of("setup.py", script)).speedUps())
+          .containsExactly("A_USE_MYPYC", "WITH_CYTHON");
     }
   }
 
@@ -51,7 +57,9 @@ class SourceNeedsTest {
         host-requires = ["dep:generic/libffi@>=3", "pkg:generic/other; sys_platform == 'win32'", "dep:github/a/b"]
         """;
     try (Store store = Store.open(folder.resolve("store"))) {
-      assertThat(needs(store, Map.of("pyproject.toml", table)).external(Map.of("sys_platform", "linux")))
+      assertThat(
+              needs(store, Map.of("pyproject.toml", table))
+                  .external(Map.of("sys_platform", "linux")))
           .contains(List.of("fortran", "c", "libffi"));
     }
   }

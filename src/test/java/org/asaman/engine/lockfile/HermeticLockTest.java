@@ -1,11 +1,13 @@
 package org.asaman.engine.lockfile;
 
-import org.asaman.formats.problem.AsamanException;
-import org.asaman.engine.toolchain.CondaPackage;
-import java.util.Map;
-import org.junit.jupiter.api.Test;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.util.Map;
+import org.asaman.engine.toolchain.CondaPackage;
+import org.asaman.formats.problem.AsamanException;
+import org.junit.jupiter.api.Test;
+
 class HermeticLockTest {
   private static final String LOCK =
       """
@@ -43,10 +45,13 @@ class HermeticLockTest {
     Map.of(
             LOCK.replace("DEMO_USE_MYPYC", "LD_PRELOAD"), "is not a switch",
             LOCK.replace("linux-64/openssl-3.6", "../other/openssl-3.6"), "must have the form",
-            LOCK.replace("linux-64/openssl-3.6", "linux-64/python-3.12.1"), "no package for python 3.11",
+            LOCK.replace("linux-64/openssl-3.6", "linux-64/python-3.12.1"),
+                "no package for python 3.11",
             LOCK.replace("openssl-3.0", "python-3.11.1"), "two versions",
             LOCK.replaceAll("(?s)\\[toolchain].*\\[project]", "[project]"), "is for hermetic locks")
         .forEach((text, why) ->
-            assertThatThrownBy(() -> read(text)).isInstanceOf(AsamanException.class).hasMessageContaining(why));
+            assertThatThrownBy(() -> read(text))
+                .isInstanceOf(AsamanException.class)
+                .hasMessageContaining(why));
   }
 }

@@ -1,6 +1,5 @@
 package org.asaman.engine.lockfile;
 
-import org.asaman.engine.toolchain.PackagePins;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
@@ -24,6 +23,7 @@ import org.asaman.engine.crates.LockedCrates;
 import org.asaman.engine.environment.AsOf;
 import org.asaman.engine.environment.ToolWheel;
 import org.asaman.engine.index.DistributionFile;
+import org.asaman.engine.toolchain.PackagePins;
 import org.asaman.engine.toolchain.PinnedToolchain;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
@@ -69,8 +69,8 @@ final class LockReaderTest {
         List.of("environment A=\"quoted\"\nand more"),
         new LockedCrates(
             List.of(new Crate("itoa", "1.0.1", "ab".repeat(32))),
-            new TreeMap<>(
-                Map.of("rust/Cargo.lock", "version = 4\n\n[[package]]\nname = \"p\"\n"))), PackagePins.NONE);
+            new TreeMap<>(Map.of("rust/Cargo.lock", "version = 4\n\n[[package]]\nname = \"p\"\n"))),
+        PackagePins.NONE);
   }
 
   private static LockedRequirement needed(String release, String... binary) {
@@ -137,7 +137,8 @@ final class LockReaderTest {
                     List.of(),
                     List.of(),
                     List.of(),
-                    LockedCrates.NONE, PackagePins.NONE)),
+                    LockedCrates.NONE,
+                    PackagePins.NONE)),
             List.of());
     String text = LockWriter.text(lock, folder);
 

@@ -1,13 +1,16 @@
 package org.asaman.engine.toolchain;
 
-import java.io.IOException;
-import java.nio.file.Path;
-import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.api.Test;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.io.IOException;
 import java.io.RandomAccessFile;
+import java.nio.file.Path;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
 class UnpackedSizeTest {
-  private static final CondaPackage ONE = CondaPackage.parse("noarch/a-1-0.conda 1 sha256:" + "0".repeat(64));
+  private static final CondaPackage ONE =
+      CondaPackage.parse("noarch/a-1-0.conda 1 sha256:" + "0".repeat(64));
 
   @TempDir Path folder;
 
@@ -20,7 +23,8 @@ class UnpackedSizeTest {
   @Test
   void refusesOnePackageThatIsTooLarge() throws IOException {
     fill((2L << 30) + 1);
-    assertThatThrownBy(() -> new UnpackedSize().check(ONE, folder)).hasMessageStartingWith("a-1-0.conda: unpacks to too much");
+    assertThatThrownBy(() -> new UnpackedSize().check(ONE, folder))
+        .hasMessageStartingWith("a-1-0.conda: unpacks to too much");
   }
 
   @Test

@@ -62,7 +62,11 @@ final class BadBundles {
         Provenance.of(
             recipe,
             new Rebuilt(
-                WHEEL, kind == Kind.BUILD ? SHA256 : REBUILT, "4".repeat(64), java.util.List.of(), java.util.List.of()),
+                WHEEL,
+                kind == Kind.BUILD ? SHA256 : REBUILT,
+                "4".repeat(64),
+                java.util.List.of(),
+                java.util.List.of()),
             new Provenance.Published(WHEEL, SHA256, Result.MATCH, ""),
             new Author(Optional.of(key), "asaman 1.0", TIME));
     ObjectNode statement = (ObjectNode) JSON.readTree(signed.text());

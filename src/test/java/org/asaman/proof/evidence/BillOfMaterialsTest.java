@@ -27,7 +27,8 @@ final class BillOfMaterialsTest {
         List.of(),
         List.of(
             CondaPackage.parse("linux-64/gcc_impl_linux-64-14.2.0-h0_2.conda 1 sha256:" + hash),
-            CondaPackage.parse("noarch/odd.conda 1 sha256:" + hash)), List.of());
+            CondaPackage.parse("noarch/odd.conda 1 sha256:" + hash)),
+        List.of());
 
     JsonNode used = JsonMapper.shared().readTree(bill.text()).at("/formulation/0/components");
     assertThat(used.findValuesAsString("name")).containsExactly("gcc_impl_linux-64", "odd.conda");
