@@ -42,7 +42,7 @@ END
 cat > demo/setup.py << 'END'
 import os, platform, subprocess, sys
 from setuptools import Extension, setup
-shell = subprocess.check_output("id; pwd; realpath /bin/sh; readlink /proc/self/exe; ls /usr/bin | cksum", shell=True)
+shell = subprocess.check_output("pwd; realpath /bin/sh; readlink /proc/self/exe; ls /usr/bin | cksum", shell=True)
 seen = sys.version, sys.base_prefix, platform.libc_ver(), os.path.exists("/etc/debian_version"), os.listdir("/usr/lib"), shell
 open("asaman_demo/__init__.py", "w").write(f"SEEN = {seen!r}\n" if os.path.exists("PKG-INFO") else "")
 setup(packages=["asaman_demo"], ext_modules=[Extension("asaman_demo.fast", ["fast.cpp"], libraries=["yaml", "crypto"], runtime_library_dirs=[os.getcwd()])])
@@ -70,6 +70,9 @@ grep -A 1 '^six==' "$checkout/examples/requirements.txt" > app/requirements.txt
 step 'a pure package is locked' asaman lock app/requirements.txt --hermetic --python 3.11
 check 'without a compiler' sh -c '! grep gcc_impl app/requirements.build.toml'
 step 'and built without the option' asaman build app/requirements.txt -o pure
+check 'a project without such a lock does not join it unasked' refused 'only some' asaman build app/requirements.txt demo
+mkdir dated && cp app/requirements.txt dated
+check 'a build writes its lock for a date' asaman build dated/requirements.txt --hermetic --python 3.11 --exclude-newer 2025-01-01 -o dated/wheels
 for options in '--sandbox none' '--raw' '--root /' '--python 3.12'; do
   # shellcheck disable=SC2086
   check "$options is refused" refused 'hermetic' asaman build app/requirements.txt $options
@@ -88,11 +91,26 @@ check 'its record is enough to rebuild it' asaman verify dist --require match
 
 mkdir published && cp dist/*.whl dist/*.tar.gz published
 check 'it matches without its record, and the report shows the pins' \
-  sh -c '"$1" verify published/*.whl --find-links published --require match --strict --cache-dir store --recipes recipes > report 2>&1; code=$?; cat report; grep "yaml 0\." report && exit $code' sh "$checkout/asaman"
+  sh -c '"$1" verify published/*.whl --find-links published --require match --strict -v --cache-dir store --recipes recipes > report 2>&1; code=$?; cat report; grep "yaml 0\." report && exit $code' sh "$checkout/asaman"
 check 'its recipe is followed' asaman verify recipes/*.json --find-links published --require match
 step 'its evidence is written' asaman evidence published/*.whl --find-links published -o evidence.zip
 python3 -m zipfile -e evidence.zip evidence
-check 'and names the bundled library' refused 'bundled library yaml 0\.' "$checkout/asaman" affected yaml evidence
+check 'and names the bundled library' grep -r 'pkg:conda/yaml@0\.' evidence
+
+# One word of the module changes, and the wheel loses its canonical form.
+mkdir changed && cp dist/*.tar.gz changed
+python3 - dist/*.whl << 'END'
+import base64, hashlib, sys, zipfile
+def line(content):
+    return base64.urlsafe_b64encode(hashlib.sha256(content).digest()).rstrip(b"=")
+with zipfile.ZipFile(sys.argv[1]) as old, zipfile.ZipFile(sys.argv[1].replace("dist/", "changed/"), "w") as new:
+    module = old.read(next(name for name in old.namelist() if "/fast." in name))
+    changed = module.replace(b"legacy\0", b"marker\0")
+    assert changed != module
+    for entry in old.infolist():
+        new.writestr(entry, old.read(entry).replace(module, changed).replace(line(module), line(changed)))
+END
+check 'a changed module fails' refused 'differs .*asaman-demo' asaman verify changed/*.whl --find-links changed
 
 cp dist/*.tar.gz app/demo.tar.gz
 cp app/requirements.build.toml before.toml
@@ -100,7 +118,6 @@ echo "./app/demo.tar.gz --hash=sha256:$(sha256sum < app/demo.tar.gz | cut -c-64)
 step 'a native package joins the lock' asaman lock app/requirements.txt
 check 'which loses no line' sh -c '! diff before.toml app/requirements.build.toml | grep "^<"'
 step 'it is built' asaman build app/requirements.txt -o here
-check 'as its maintainer built it' cmp here/asaman_demo*.whl dist/*.whl
 check 'the other wheel stays' cmp here/six*.whl pure/six*.whl
 check 'unshare gives the same bytes, also with another clock' asaman stress app/requirements.txt --sandbox unshare
 

@@ -23,6 +23,7 @@ import org.asaman.proof.model.Concern;
 import org.asaman.proof.model.ContentOutcome;
 import org.asaman.proof.model.Publication;
 import org.asaman.proof.model.Publisher;
+import org.asaman.proof.model.Recipe;
 import org.asaman.proof.model.Result;
 import org.asaman.proof.model.VerificationResult;
 import org.asaman.proof.model.Votes;
@@ -49,6 +50,10 @@ record VerifySummary(Verification verification, Consumer<String> out) {
     notes();
     accepted();
     machineCode(wheels);
+    name(
+        "rebuilt with the packages of conda-forge that its source pins (-v lists them): ",
+        wheels.stream()
+            .filter(wheel -> wheel.attempt().recipe().flatMap(Recipe::hermetic).isPresent()));
     openPlans(wheels);
     RepositoryText.summary(verification).forEach(out);
     builders();

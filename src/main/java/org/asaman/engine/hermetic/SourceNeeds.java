@@ -70,13 +70,16 @@ public final class SourceNeeds {
         .toList();
   }
 
-  /// The lock of the project's own build tools, if the source has one that can be read.
+  /// The lock of the project's own build tools, if the source has one that can be read. A wrong
+  /// hermetic lock is refused: without its pins, machine code would pass more easily.
   public Optional<BuildLock> lock() {
+    String text = own(LockFile.OF_PROJECT);
     try {
-      return Optional.of(own(LockFile.OF_PROJECT))
-          .filter(text -> !text.isEmpty())
-          .map(LockReader::readProject);
-    } catch (AsamanException _) {
+      return text.isEmpty() ? Optional.empty() : Optional.of(LockReader.readProject(text));
+    } catch (AsamanException e) {
+      if (LockFile.namesHermetic(text)) {
+        throw e;
+      }
       return Optional.empty();
     }
   }

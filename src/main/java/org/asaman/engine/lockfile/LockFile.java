@@ -79,6 +79,11 @@ public final class LockFile {
     }
   }
 
+  /// Whether the text of a lock names a hermetic toolchain. The rest of it may be wrong.
+  public static boolean namesHermetic(String text) {
+    return HERMETIC.matcher(text).find();
+  }
+
   /// Writes a lock as a whole or not at all; a file with the very same text is left alone.
   ///
   /// @return whether anything changed

@@ -107,7 +107,9 @@ public final class BuildService implements AutoCloseable {
     List<RequirementsInput> inputs =
         turns.stream().flatMap(turn -> turn.inputs().stream()).toList();
     Optional<ServerChoice.Server> server =
-        turns.isEmpty() ? Optional.empty() : request.servers().one(request, inputs);
+        turns.isEmpty()
+            ? Optional.empty()
+            : request.servers().one(turns.getFirst().request(), inputs);
     int atOnce =
         server
             .filter(ServerChoice.Server::executes)
@@ -182,7 +184,8 @@ public final class BuildService implements AutoCloseable {
         place && request.servers().one(request, turn.inputs()).isPresent(),
         "--check cannot be combined with a build server",
         "leave it out, or run asaman stress --remote");
-    List<ServerChoice.Server> machines = place ? List.of() : request.servers().machines(request);
+    List<ServerChoice.Server> machines =
+        place ? List.of() : request.servers().machines(turn.request());
     if (machines.size() < 2) {
       requireSandbox(request);
     }
@@ -469,6 +472,12 @@ public final class BuildService implements AutoCloseable {
         .projects()
         .forEach(folder ->
             locks.put(LockFile.ofProject(folder), request.only(List.of(), List.of(folder))));
+    if (locks.size()
+        < request.requirements().size() + request.projects().size() + request.sources().size()) {
+      listener.on(
+          new Event.Warning(
+              "an sdist or a pipe gets no lock, so others may build other wheels; list it in a requirements file"));
+    }
     locks.keySet().removeIf(Files::exists);
     for (var lock : locks.entrySet()) {
       boolean _ = LockFile.write(lock(lock.getValue(), LockChoice.USUAL, listener), lock.getKey());

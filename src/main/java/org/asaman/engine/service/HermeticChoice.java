@@ -17,6 +17,7 @@ import org.asaman.engine.toolchain.PinnedToolchain;
 import org.asaman.engine.toolchain.ToolchainChoice;
 import org.asaman.engine.toolchain.ToolchainSpec;
 import org.asaman.engine.toolchain.ToolchainSpec.Component;
+import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.requirements.Version;
 
 /// Whether a run is hermetic, and with which Python and packages: its lock decides, or else its
@@ -40,10 +41,22 @@ record HermeticChoice(BuildRequest request, OtherPythons host) {
                 .flatMap(lock -> lock.hermetic().stream())
                 .findFirst();
     if (locked.isEmpty()) {
-      return asked.hermetic() && !hasLock()
+      List<Path> plain =
+          Stream.concat(request.bundle().stream(), lockFiles()).filter(Files::exists).toList();
+      if (asked.hermetic() && !plain.isEmpty()) {
+        throw AsamanException.badFile(
+            plain.getFirst(), "has no hermetic pins", "run asaman lock --hermetic");
+      }
+      return asked.hermetic()
           ? pythons().stream().map(python -> asked.with(spec(asked, python))).toList()
           : List.of();
     }
+    refuseIf(
+        !asked.hermetic()
+            && bundled.isEmpty()
+            && locks().count() < lockFiles().count() + request.sources().size(),
+        "only some of what is named has a hermetic lock",
+        "add --hermetic, or build the rest in another run");
     ToolchainSpec spec = locked.get().spec();
     for (String python : request.pythons().isEmpty() ? List.<String>of() : pythons()) {
       refuseIf(
@@ -111,13 +124,10 @@ record HermeticChoice(BuildRequest request, OtherPythons host) {
             .map(folder -> () -> LockFile.readProject(folder)));
   }
 
-  /// A lock that is not hermetic is refused where it is read, before anything is downloaded.
-  private boolean hasLock() {
-    return request.bundle().isPresent()
-        || Stream.concat(
-                request.requirements().stream().map(LockFile::of),
-                request.projects().stream().map(LockFile::ofProject))
-            .anyMatch(Files::exists);
+  private Stream<Path> lockFiles() {
+    return Stream.concat(
+        request.requirements().stream().map(LockFile::of),
+        request.projects().stream().map(LockFile::ofProject));
   }
 
   /// The minor versions that the request names. They need not be installed.

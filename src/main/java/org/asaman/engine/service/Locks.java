@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import org.asaman.engine.build.Job;
+import org.asaman.engine.environment.AsOf;
 import org.asaman.engine.event.Event;
 import org.asaman.engine.event.Listener;
 import org.asaman.engine.fetch.SdistRequest;
@@ -69,7 +70,7 @@ record Locks(
           "make it with " + command());
     }
     refuseIf(
-        request.settings().asOf().isPresent(),
+        request.settings().asOf().filter(asked -> !isHermeticAsOf(lock.get(), asked)).isPresent(),
         "--exclude-newer has no effect with the lock file " + shown,
         "use it with asaman lock");
     LockCheck check =
@@ -151,5 +152,13 @@ record Locks(
         .bundle()
         .map(bundle -> new PinFile(bundle, PinFile.Kind.BUNDLE))
         .orElse(new PinFile(LockFile.of(input.path()), PinFile.Kind.REQUIREMENTS_LOCK));
+  }
+
+  /// `asaman build --hermetic` writes such a lock, with the same options as it builds with.
+  private static boolean isHermeticAsOf(BuildLock lock, AsOf asked) {
+    return lock.hermetic().isPresent()
+        && lock.packages().values().stream()
+            .flatMap(one -> one.asOf().stream())
+            .allMatch(date -> date.instant().equals(asked.instant()));
   }
 }

@@ -126,7 +126,9 @@ public record ServerChoice(
         "--sandbox none and a server that builds cannot be combined",
         "use one of them");
     refuseIf(
-        request.root().isEmpty() && (!request.settings().isolation() || repairs),
+        request.root().isEmpty()
+            && !request.settings().toolchain().hermetic()
+            && (!request.settings().isolation() || repairs),
         (repairs ? "--repair" : "--no-isolation") + " on a server needs --root",
         "asaman cannot inspect the workers' own system");
   }

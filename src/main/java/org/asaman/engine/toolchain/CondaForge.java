@@ -59,7 +59,10 @@ public final class CondaForge {
   /// The versions on offer, oldest first. The list is cached for a day.
   public List<Version> versions(ToolchainSpec.Component component) {
     List<String> names =
-        Stream.of(ToolchainSpec.Component.values()).map(one -> one.packageName).toList();
+        Stream.of(ToolchainSpec.Component.values())
+            .filter(one -> one != ToolchainSpec.Component.PYTHON)
+            .map(one -> one.packageName)
+            .toList();
     String prefix = component.packageName + " ";
     return ask(
         Rattler.Task.VERSIONS,
@@ -172,7 +175,8 @@ public final class CondaForge {
   }
 
   private Digest rootKey(PinnedToolchain toolchain) {
-    return Digest.ofUtf8(String.join("\n", "pinned root 1", origin(), toolchain.toString()));
+    return Digest.ofUtf8(
+        String.join("\n", "pinned root 1", RootFolder.listings(), origin(), toolchain.toString()));
   }
 
   private String origin() {

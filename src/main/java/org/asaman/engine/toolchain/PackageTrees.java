@@ -1,6 +1,7 @@
 package org.asaman.engine.toolchain;
 
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -32,6 +33,8 @@ record PackageTrees(Store store, Rattler client, boolean forRoot) {
 
   private static final Pattern BYTECODE =
       Pattern.compile("(.*/)__pycache__/([^/.]+)\\.[^/]+\\.pyc");
+
+  private static final long LARGEST_CHANGED = 512L << 20;
 
   Optional<Digest> cached(CondaPackage one) {
     return store.cachedDigest(key(one)).filter(tree -> Tree.isWhole(tree, store));
@@ -70,6 +73,8 @@ record PackageTrees(Store store, Rattler client, boolean forRoot) {
           tree.file(path, content(path, file, relocation), Permissions.isExecutable(file));
         }
       }
+    } catch (UncheckedIOException e) {
+      throw e.getCause();
     }
     return tree.store(store);
   }
@@ -77,7 +82,7 @@ record PackageTrees(Store store, Rattler client, boolean forRoot) {
   private Digest content(String path, Path file, Relocation relocation) throws IOException {
     if (relocation.changes(path)) {
       Permissions.set(file, Permissions.isExecutable(file) ? "rwx------" : "rw-------");
-      Files.write(file, relocation.apply(path, Files.readAllBytes(file)));
+      Files.write(file, relocation.apply(path, whole(file)));
     }
     if (path.startsWith("lib/gcc/") && path.endsWith("/specs") && Files.size(file) < 1 << 20) {
       return withoutRunPath(file);
@@ -88,10 +93,17 @@ record PackageTrees(Store store, Rattler client, boolean forRoot) {
         : store.putFile(file);
   }
 
+  private static byte[] whole(Path file) throws IOException {
+    if (Files.size(file) > LARGEST_CHANGED) {
+      throw new IOException(file.getFileName() + " has more than 512 MiB");
+    }
+    return Files.readAllBytes(file);
+  }
+
   /// Files of the store have any time, so Python must not compare the bytecode with its module (PEP
   /// 552). It ignores an empty file.
   private Digest timeless(Path bytecode, boolean stale) throws IOException {
-    byte[] content = stale ? new byte[0] : Files.readAllBytes(bytecode);
+    byte[] content = stale ? new byte[0] : whole(bytecode);
     if (content.length > 4) {
       content[4] = 1;
     }

@@ -61,6 +61,10 @@ public record ToolchainSpec(SortedMap<Component, String> versions) {
                 + component
                 + "; write numbers, as in gcc=14.2");
       }
+      if (component == Component.PYTHON && !version.matches("3\\.\\d+")) {
+        throw new IllegalArgumentException(
+            "'" + version + "' is not a minor version of Python; write it as in python=3.13");
+      }
     });
   }
 

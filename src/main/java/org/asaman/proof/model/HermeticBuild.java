@@ -26,7 +26,7 @@ public record HermeticBuild(
     boolean strip,
     long epoch) {
   public HermeticBuild {
-    Recipe.check(PinnedToolchain.parse(toolchain, packages).spec().python(), "3\\.\\d+");
+    Recipe.check(PinnedToolchain.parse(toolchain, packages).spec().python(), ".+");
     switches.forEach(PackagePins::checked);
     Recipe.check(platform, Repair.AUTO + "|" + Imitation.PLATFORM);
     if (epoch < 0 || epoch > Settings.LAST_EPOCH) {
@@ -55,6 +55,7 @@ public record HermeticBuild(
         + pinned().packages().stream()
             .map(CondaPackage::subject)
             .sorted()
-            .collect(Collectors.joining(", "));
+            .collect(Collectors.joining(", "))
+        + switches.stream().map(name -> "; " + name + "=1").collect(Collectors.joining());
   }
 }

@@ -1,7 +1,7 @@
 """Shows a folder as the root of a build, where no mounts can be made. For x86-64 only.
 
 A second process traces the build, and puts the folder before each absolute path. This is no protection: Landlock refuses
-whatever lies outside. So a path that slips through fails, and never reaches a file of the machine.
+whatever lies outside. So a relative path that climbs out of the folder opens nothing, but `stat` can still see it.
 """
 
 from __future__ import annotations
@@ -9,7 +9,9 @@ from __future__ import annotations
 import ctypes
 import errno
 import os
+import re
 import struct
+import traceback
 from collections.abc import Callable
 
 import kernel
@@ -37,6 +39,7 @@ PATHS = {
 OWNERS = {STAT: (1, 28), FSTAT: (1, 28), LSTAT: (1, 28), FSTATAT: (2, 28), STATX: (4, 20)}
 IDENTITIES = (102, 104, 107, 108)  # getuid, getgid, geteuid, getegid
 LOADER_HEADER, MOST_SCRIPTS = 3, 4
+OWN_ROOT = re.compile(rb"^/proc/[^/]+/root(/|$)")
 
 Registers = ctypes.c_long * 27
 ptrace = kernel.libc.ptrace
@@ -97,6 +100,8 @@ class Root:
     def outside(self, path: bytes) -> bytes:
         if path == b"/proc/self/maps":
             return b"/dev/null"  # Landlock can allow it to the first process only
+        if path.startswith((b"/proc/", b"/dev/")):
+            path = OWN_ROOT.sub(b"/", os.path.normpath(path) if b"/.." in path else path)
         if not path.startswith(b"/") or path.startswith((b"/proc/", b"/dev/")):
             return path
         return (self.system if path == b"/usr" else self.top) + path
@@ -131,7 +136,7 @@ class Root:
             return file
         if b"\4\0\0\0Go\0\0" in start:
             os.write(2, b"asaman: Go programs have too small stacks for the Landlock sandbox; allow user namespaces\n")
-            raise OSError(errno.EPERM, "a Go program")
+            raise SystemExit  # this ends the build, which might otherwise go on without the program
         facts = os.stat(file)
         key = (file, facts.st_ino, facts.st_ctime_ns, facts.st_size)
         if key not in self.copies:
@@ -177,6 +182,8 @@ class Tracer:
                         resume = UNTIL_RETURN
                 except OSError as error:
                     self.answer(-(error.errno or errno.EFAULT))
+                except (ValueError, struct.error):
+                    self.answer(-errno.ENOEXEC)
                 ptrace(SET_REGISTERS, thread, 0, registers)
             else:
                 self.calls.pop(thread, None)  # it has ended, or runs another program
@@ -271,6 +278,11 @@ def enter(folder: str, user: int) -> None:
                 if ptrace(SEIZE, build, 0, OPTIONS) == 0:
                     os.write(to_build, b".")
                     tracer.run()
+        except ChildProcessError:
+            pass  # the build has ended
+        except Exception:
+            traceback.print_exc()
+            raise
         finally:
             os._exit(0)
     os.close(to_build)

@@ -1,7 +1,9 @@
 package org.asaman.engine.hermetic;
 
+import org.asaman.formats.problem.AsamanException;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.nio.file.Path;
 import java.util.List;
@@ -36,6 +38,15 @@ class SourceNeedsTest {
           .isFalse();
       assertThat(needs(store, Map.of("pkg/a.pyx", "")).hasNativeCode()).isTrue();
       assertThat(needs(store, Map.of("pkg/a.F90", "")).hasFortran()).isTrue();
+    }
+  }
+
+  @Test
+  void refusesAWrongLockOnlyIfItIsHermetic() {
+    try (Store store = Store.open(folder.resolve("store"))) {
+      assertThat(needs(store, Map.of("pyproject.build.toml", "wrong")).lock()).isEmpty();
+      SourceNeeds hermetic = needs(store, Map.of("pyproject.build.toml", "spec = 'python=3.11'"));
+      assertThatThrownBy(hermetic::lock).isInstanceOf(AsamanException.class);
     }
   }
 

@@ -36,6 +36,7 @@ final class EmbeddedLibraryTest {
         new Part("a", "1", "", Optional.of(wheel), Optional.empty()),
         Optional.empty(),
         List.of(),
+        List.of(),
         List.of());
 
     JsonNode libraries = JsonMapper.shared().readTree(bill.text()).at("/components/0/components");

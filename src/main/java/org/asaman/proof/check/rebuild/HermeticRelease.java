@@ -1,6 +1,7 @@
 package org.asaman.proof.check.rebuild;
 
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.asaman.engine.build.Repair;
@@ -19,21 +20,22 @@ final class HermeticRelease {
   /// The builds that may have made it, the likeliest first. They differ only in the repair. There
   /// are none if the lock of its source is not hermetic, or not for this wheel.
   ///
-  /// @param time of all files of the wheel, which is canonical
-  static List<HermeticBuild> candidates(BuildLock lock, WheelName wheel, long time) {
+  /// @param time of all files of the wheel, if it is canonical
+  static List<HermeticBuild> candidates(BuildLock lock, WheelName wheel, Optional<Long> time) {
     PackagePins own = lock.project().pins();
     PinnedToolchain pinned = lock.hermetic().map(shared -> shared.with(own)).orElse(null);
     if (pinned == null || !CondaForge.isSupported()) {
       return List.of();
     }
     Set<String> abis = Set.of("none", "abi3", "cp" + pinned.spec().python().replace(".", ""));
-    if (!wheel.tags().stream()
-        .allMatch(
+    if (wheel.tags().stream()
+        .noneMatch(
             tag -> abis.contains(tag.abi()) && tag.platform().matches("(many)?linux.*_x86_64"))) {
       return List.of();
     }
     // ZIP has even seconds only, and the time of asaman is odd.
-    long epoch = time + 1 == Settings.DEFAULT_EPOCH ? time + 1 : time;
+    long epoch =
+        time.filter(even -> even + 1 != Settings.DEFAULT_EPOCH).orElse(Settings.DEFAULT_EPOCH);
     return Stream.concat(Stream.of(Repair.AUTO), Guesses.platform(wheel).stream())
         .flatMap(platform ->
             Stream.of(false, true)

@@ -163,6 +163,7 @@ public record Reproducer(
     private Optional<Instant> uploaded = Optional.empty();
     private Optional<BuildDate> buildDate = Optional.empty();
     private boolean published = true;
+    private boolean unusedPins;
     private int tries;
 
     /// The Python to install, if the tools of the wheel's time failed and only newer ones are here.
@@ -294,13 +295,17 @@ public record Reproducer(
           CanonicalWheel.timeOf(wheel.file(), wheel.file().resolveSibling("canonical"));
       SourceNeeds hints = new SourceNeeds(task.source(), store);
       // Of build tools, only the date is taken. So the lock of a source can add no tool.
-      Optional<BuildLock> lock = canonicalTime.flatMap(_ -> hints.lock());
+      Optional<BuildLock> lock = hints.lock();
       BuildDate date =
           BuildDate.of(
               pythons
                   .any()
                   .askedDate()
-                  .or(() -> lock.flatMap(found -> found.project().asOf()).map(AsOf::instant))
+                  .or(() ->
+                      lock.filter(
+                              found -> canonicalTime.isPresent() || found.hermetic().isPresent())
+                          .flatMap(found -> found.project().asOf())
+                          .map(AsOf::instant))
                   .or(() ->
                       canonicalTime.flatMap(time -> BuildDate.ofRelease(time, task.listing())))
                   .or(() -> uploaded)
@@ -309,13 +314,14 @@ public record Reproducer(
               sdist,
               task.listing());
       buildDate = Optional.of(date);
+      // The pins count whatever form the wheel has, as its uploader chooses that.
       List<HermeticBuild> hermetic =
-          lock.map(found ->
-                  HermeticRelease.candidates(found, wheel.name(), canonicalTime.orElseThrow()))
+          lock.map(found -> HermeticRelease.candidates(found, wheel.name(), canonicalTime))
               .orElse(List.of());
       if (!hermetic.isEmpty()) {
         return nearest(hermetic, task, date.moment());
       }
+      unusedPins = lock.flatMap(BuildLock::hermetic).isPresent();
       Optional<String> requiresPython = sdist.requiresPython();
       pythons.requireFor(wheel.name());
       List<String> likeliest = pythons.likeliest(date.moment(), requiresPython, wheel.name());
@@ -581,6 +587,9 @@ public record Reproducer(
         remarks.addFirst(proof.remark());
       }
       recipe.hermetic().map(HermeticBuild::remark).ifPresent(remarks::add);
+      if (unusedPins && judged.members().stream().anyMatch(Finding::isMachineCode)) {
+        remarks.add("the hermetic lock of its source is for another Python or platform");
+      }
       if (!recipe.imitation().mypyc().isEmpty() || recipe.hermetic().isPresent()) {
         judged = judged.withProofRequired();
       }

@@ -1,8 +1,10 @@
 package org.asaman.proof.check.source;
 
+import java.nio.charset.StandardCharsets;
 import java.util.HashSet;
 import java.util.Optional;
 import java.util.stream.Stream;
+import org.asaman.engine.lockfile.LockFile;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Wording;
 import org.asaman.formats.toml.Table;
@@ -37,6 +39,7 @@ record SdistComparison(SdistTree sdist, CommitFiles commit, Project trusted, Lef
     sdist.links().forEach(this::checkLink);
     comparePlans(sides, published.plan());
     compareSettings(published);
+    requirePins();
     left.ledger.identify(finding -> sides.identify(finding, sdist, finding.member()));
   }
 
@@ -154,6 +157,20 @@ record SdistComparison(SdistTree sdist, CommitFiles commit, Project trusted, Lef
         .filter(path -> commit.has(path) && !sdist.has(path))
         .filter(path -> !same || trusted.code().files().contains(path) || decides(path))
         .forEach(path -> left.ledger.missing(Rule.ONLY_IN_COMMIT, path));
+  }
+
+  /// Without the commit's hermetic lock, a rebuild would not compare machine code byte for byte.
+  private void requirePins() {
+    String path = LockFile.OF_PROJECT;
+    if (!sdist.has(path)
+        && commit.has(path)
+        && commit
+            .content(path)
+            .map(bytes -> new String(bytes, StandardCharsets.ISO_8859_1))
+            .map(LockFile::namesHermetic)
+            .orElse(true)) {
+      left.ledger.missing(Rule.ONLY_IN_COMMIT, path);
+    }
   }
 
   private boolean decides(String settings) {
