@@ -100,7 +100,8 @@ def cost(asaman: Path, folder: Path) -> None:
     print("| run | seconds | MB from conda-forge |\n| --- | --- | --- |")
     with tempfile.TemporaryDirectory(dir=folder) as cache:
         ours = (asaman, "build", "--hermetic", "--python", "3.11", "--no-hash", "--cache-dir", f"{cache}/asaman")
-        peer = (uv, "pip", "install", "--native-tls", "--python", "/usr/bin/python3", "--no-binary", ":all:", "--target", f"{cache}/target", "--cache-dir", f"{cache}/uv", "-r", "requirements.txt")
+        places = ("--python", "/usr/bin/python3", "--target", f"{cache}/target", "--cache-dir", f"{cache}/uv")
+        peer = (uv, "pip", "install", "--native-tls", "--no-binary", ":all:", "-r", "requirements.txt", *places)
         for name, words in (("first", ours), ("second", ours), ("uv, with this machine's compiler", peer)):
             began = time.monotonic()
             downloads = re.findall(r"conda-forge \((\d+) MB\)", run(*words, cwd=own))

@@ -90,8 +90,11 @@ check 'and not the pure wheel' "$checkout/asaman" affected openssl pure
 check 'its record is enough to rebuild it' asaman verify dist --require match
 
 mkdir published && cp dist/*.whl dist/*.tar.gz published
-check 'it matches without its record, and the report shows the pins' \
-  sh -c '"$1" verify published/*.whl --find-links published --require match --strict -v --cache-dir store --recipes recipes > report 2>&1; code=$?; cat report; grep "yaml 0\." report && exit $code' sh "$checkout/asaman"
+verified() {
+  asaman verify published/*.whl --find-links published --require match --strict -v --recipes recipes > report
+}
+check 'it matches without its record' verified
+check 'and the report shows the pins' grep 'yaml 0\.' report
 check 'its recipe is followed' asaman verify recipes/*.json --find-links published --require match
 step 'its evidence is written' asaman evidence published/*.whl --find-links published -o evidence.zip
 python3 -m zipfile -e evidence.zip evidence

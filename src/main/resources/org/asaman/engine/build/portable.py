@@ -21,11 +21,18 @@ elffile: Any = importlib.import_module("elftools.elf.elffile")
 USUAL_TAG = "manylinux_2_28"
 # auditwheel expects these on every system. GCC's are bundled only if the tag promises too old ones. Each has its kinds of symbols.
 OF_GCC = {"libstdc++.so.6": ("GLIBCXX", "CXXABI"), "libgcc_s.so.1": ("GCC",)}
-ALWAYS = {"libatomic.so.1": ("LIBATOMIC",), "libz.so.1": ("ZLIB",), "libexpat.so.1": (), **{f"lib{name}-2.0.so.0": () for name in ("glib", "gobject", "gthread")}}
+ALWAYS = {
+    "libatomic.so.1": ("LIBATOMIC",),
+    "libz.so.1": ("ZLIB",),
+    "libexpat.so.1": (),
+    **{f"lib{name}-2.0.so.0": () for name in ("glib", "gobject", "gthread")},
+}
 # What libraries load while they run. `Relocation` makes them look beside themselves.
 PLUG_INS = {
     "libcrypto.so": ["/usr/lib/ossl-modules/legacy.so"],
-    "libmariadb.so": [f"/usr/lib/mariadb/plugin/{name}.so" for name in ("caching_sha2_password", "client_ed25519", "mysql_clear_password", "sha256_password")],
+    "libmariadb.so": [
+        f"/usr/lib/mariadb/plugin/{name}.so" for name in ("caching_sha2_password", "client_ed25519", "mysql_clear_password", "sha256_password")
+    ],
 }
 UNIQUE, GLOBAL = 10, 1
 
@@ -90,7 +97,8 @@ def bundle(modules: "list[Path]", libraries: "dict[str, Path]", platform: str, f
     bundled: dict[str, tuple[str, ...]] = dict(ALWAYS)
     for name, kinds in OF_GCC.items():
         users = [*modules, *(library for other, library in libraries.items() if other in bundled or other not in OF_GCC)]
-        needed = {version for _, elf in elfutils.elf_file_filter(users) for library, version in elfutils.elf_find_versioned_symbols(elf) if library == name}
+        symbols = (symbol for _, elf in elfutils.elf_file_filter(users) for symbol in elfutils.elf_find_versioned_symbols(elf))
+        needed = {version for library, version in symbols if library == name}
         if not needed <= {f"{kind}_{number}" for kind in kinds for number in promised[kind]}:
             bundled[name] = kinds
     for policy in every:

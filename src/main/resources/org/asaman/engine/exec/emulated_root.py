@@ -29,7 +29,8 @@ OPEN, STAT, FSTAT, LSTAT, EXECVE, GETCWD, SYMLINK, READLINK, GETDENTS = 2, 4, 5,
 OPENAT, FSTATAT, SYMLINKAT, READLINKAT, EXECVEAT, STATX = 257, 262, 266, 267, 322, 332
 # The arguments that are paths, by the number of the call. The target of a link counts as one.
 PATHS = {
-    **dict.fromkeys((OPEN, STAT, LSTAT, 21, 80, 83, 84, 85, 87, READLINK, 133, 137), (0,)),  # access, chdir, mkdir, rmdir, creat, unlink, mknod, statfs
+    **dict.fromkeys((OPEN, STAT, LSTAT, READLINK), (0,)),
+    **dict.fromkeys((21, 80, 83, 84, 85, 87, 133, 137), (0,)),  # access, chdir, mkdir, rmdir, creat, unlink, mknod, statfs
     **dict.fromkeys((82, 86, SYMLINK), (0, 1)),  # rename, link
     **dict.fromkeys((OPENAT, 258, 259, FSTATAT, 263, READLINKAT, 269, STATX, 439), (1,)),  # mkdirat, mknodat, unlinkat, faccessat, faccessat2
     **dict.fromkeys((264, 265, 316), (1, 3)),  # renameat, linkat, renameat2
@@ -296,5 +297,6 @@ def enter(folder: str, user: int) -> None:
         raise OSError("hermetic builds need ptrace, which this machine forbids")
     traced = (*PATHS, *IDENTITIES, FSTAT, EXECVE, GETCWD, GETDENTS)
     absent = (EXECVEAT, kernel.NUMBERS["ptrace"])
-    cases = [restrictions.case(number, TRACE) for number in traced] + [restrictions.case(number, restrictions.FAIL | errno.ENOSYS) for number in absent]
+    cases = [restrictions.case(number, TRACE) for number in traced]
+    cases += [restrictions.case(number, restrictions.FAIL | errno.ENOSYS) for number in absent]
     restrictions.install(restrictions.step(restrictions.LOAD, 0) + b"".join(cases) + restrictions.step(restrictions.RETURN, restrictions.ALLOW))

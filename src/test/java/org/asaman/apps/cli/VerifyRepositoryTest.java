@@ -79,6 +79,13 @@ final class VerifyRepositoryTest {
   }
 
   @Test
+  void anSdistMustHaveTheHermeticLockOfItsCommit() throws Exception {
+    world.commit(URL, project("1.0", URL).file("pyproject.build.toml", "spec = 'python=3.11'\n"), "v1.0");
+    world.publish(release);
+    assertThat(check(1)).contains("repository-differs", "pyproject.build.toml");
+  }
+
+  @Test
   void generatedPathsAcceptOnlyWhatTheyName() throws Exception {
     world.commit(URL, release, "v1.0");
     world.publish(release.file("backend/table.py", "print('table')\n"));

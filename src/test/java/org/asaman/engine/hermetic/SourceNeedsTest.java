@@ -1,6 +1,5 @@
 package org.asaman.engine.hermetic;
 
-import org.asaman.formats.problem.AsamanException;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -15,6 +14,7 @@ import org.asaman.engine.index.PackageIndex;
 import org.asaman.engine.source.SourceTree;
 import org.asaman.engine.store.Store;
 import org.asaman.formats.config.PackageConfig;
+import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.requirements.Version;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
