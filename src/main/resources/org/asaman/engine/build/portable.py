@@ -97,8 +97,8 @@ def bundle(modules: "list[Path]", libraries: "dict[str, Path]", platform: str, f
     bundled: dict[str, tuple[str, ...]] = dict(ALWAYS)
     for name, kinds in OF_GCC.items():
         users = [*modules, *(library for other, library in libraries.items() if other in bundled or other not in OF_GCC)]
-        symbols = (symbol for _, elf in elfutils.elf_file_filter(users) for symbol in elfutils.elf_find_versioned_symbols(elf))
-        needed = {version for library, version in symbols if library == name}
+        used = (symbol for _, elf in elfutils.elf_file_filter(users) for symbol in elfutils.elf_find_versioned_symbols(elf))
+        needed = {version for library, version in used if library == name}
         if not needed <= {f"{kind}_{number}" for kind in kinds for number in promised[kind]}:
             bundled[name] = kinds
     for policy in every:

@@ -42,6 +42,7 @@ class HintsTest {
           entry("CanonicaliseCommand", "canonicalize"),
           entry("ReleaseText|RepairOptions|RecordedWheel|BuildService", "build"),
           entry("SourceOptions|RepairTools|LogCause|Locks", "build stress"),
+          entry("HermeticChoice|ToolchainOption", "build stress lock"),
           entry("LockRun|LockChoice|Wording", "lock"),
           entry("RequirementsInput|RequirementLine", "build stress lock bundle"),
           entry("engine/remote/\\w+|ServerChoice|RunParts", "build stress lock serve"),

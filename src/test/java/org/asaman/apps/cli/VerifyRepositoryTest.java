@@ -80,7 +80,8 @@ final class VerifyRepositoryTest {
 
   @Test
   void anSdistMustHaveTheHermeticLockOfItsCommit() throws Exception {
-    world.commit(URL, project("1.0", URL).file("pyproject.build.toml", "spec = 'python=3.11'\n"), "v1.0");
+    world.commit(
+        URL, project("1.0", URL).file("pyproject.build.toml", "spec = 'python=3.11'\n"), "v1.0");
     world.publish(release);
     assertThat(check(1)).contains("repository-differs", "pyproject.build.toml");
   }

@@ -29,7 +29,7 @@ class UnpackedSizeTest {
 
   @Test
   void refusesPackagesThatAreTooLargeTogether() throws IOException {
-    fill(2L << 30);
+    fill(2_000_000_000L);
     UnpackedSize size = new UnpackedSize();
     for (int i = 0; i < 4; i++) {
       size.add(ONE, folder);
