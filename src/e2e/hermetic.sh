@@ -40,8 +40,11 @@ version = "1.0"
 host-requires = ["dep:generic/libyaml", "dep:generic/openssl"]
 END
 cat > demo/setup.py << 'END'
-import os, platform, subprocess, sys
+import ctypes, os, platform, subprocess, sys, tempfile
 from setuptools import Extension, setup
+with tempfile.NamedTemporaryFile() as file:  # CMake sets times with these calls
+    assert ctypes.CDLL(None).utime(file.name.encode(), (ctypes.c_long * 2)(1, 2)) == 0 and os.stat(file.name).st_mtime == 2
+    assert ctypes.CDLL(None).utimes(file.name.encode(), (ctypes.c_long * 4)(1, 0, 3, 0)) == 0 and os.stat(file.name).st_mtime == 3
 shell = subprocess.check_output("pwd; realpath /bin/sh; readlink /proc/self/exe; ls /usr/bin | cksum", shell=True)
 seen = sys.version, sys.base_prefix, platform.libc_ver(), os.path.exists("/etc/debian_version"), os.listdir("/usr/lib"), shell
 open("asaman_demo/__init__.py", "w").write(f"SEEN = {seen!r}\n" if os.path.exists("PKG-INFO") else "")

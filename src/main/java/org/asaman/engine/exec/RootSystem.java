@@ -88,7 +88,7 @@ public record RootSystem(Store store, RootFolder root, Unprivileged sandbox) imp
     try {
       return new RootSystem(store, root, probe.choose(choice));
     } catch (AsamanException e) {
-      if (!machine(root.program("env").orElseThrow()).equals(machine(Path.of("/proc/self/exe")))) {
+      if (!machine(root.program("sh").orElseThrow()).equals(machine(Path.of("/proc/self/exe")))) {
         throw AsamanException.badFile(
             name, "is for a different processor", "pass an image for this machine with --root");
       }

@@ -34,6 +34,8 @@ PLUG_INS = {
         f"/usr/lib/mariadb/plugin/{name}.so" for name in ("caching_sha2_password", "client_ed25519", "mysql_clear_password", "sha256_password")
     ],
 }
+# These would look for a server's socket in a folder where any user can make one.
+SOCKETS = {"libpq": b"/tmp\0", "libmariadb": b"/tmp/mysql.sock\0", "libmysqlclient": b"/tmp/mysql.sock\0"}
 UNIQUE, GLOBAL = 10, 1
 
 
@@ -116,6 +118,8 @@ def copy_library(source: Path, target: Path) -> None:
     """Leaves out debug information. Symbols that the loader shares between all copies of libstdc++ would crash its streams."""
     subprocess.run(["strip", "--strip-debug", "-o", target, source], check=True)
     os.chmod(target, 0o755)
+    if place := SOCKETS.get(source.name.partition(".")[0]):
+        Path(target).write_bytes(Path(target).read_bytes().replace(b"\0" + place, b"\0" + place.replace(b"/tmp", b"/run")))
     if source.name.startswith("libstdc++."):
         with open(target, "r+b") as file:
             symbols = elffile.ELFFile(file).get_section_by_name(".dynsym")

@@ -25,13 +25,13 @@ F_SETOWN, F_SETOWN_EX, F_SETLEASE, TIOCSTI, TIOCLINUX = 8, 15, 1024, 0x5412, 0x5
 
 # Without namespaces these reach other processes, the user's files, or files that no filter can name.
 ABSENT = """shmget shmat shmctl semget semop semctl semtimedop msgget msgsnd msgrcv msgctl mq_open mq_unlink
-    inotify_add_watch fanotify_init utime utimes futimesat openat2 quotactl quotactl_fd setns ptrace
+    inotify_add_watch fanotify_init openat2 quotactl quotactl_fd setns ptrace
     pidfd_send_signal process_madvise process_mrelease migrate_pages move_pages ioprio_set""".split()
 # fallocate would fill the disk between two looks at it.
 UNSUPPORTED = ["fallocate", *(name for name in NUMBERS if name.endswith("xattr"))]
 IGNORED = ["chown", "fchown", "lchown", "fchownat"]
 # The supervisor decides these. The first argument of the second group names a process, and 0 means the caller.
-DECIDED = ["chmod", "fchmod", "fchmodat", "utimensat", "truncate", "uname"]
+DECIDED = ["chmod", "fchmod", "fchmodat", "utime", "utimes", "futimesat", "utimensat", "truncate", "uname"]
 ON_PROCESSES = """kill tkill tgkill rt_sigqueueinfo rt_tgsigqueueinfo prlimit64
     sched_setparam sched_setscheduler sched_setaffinity sched_setattr""".split()
 

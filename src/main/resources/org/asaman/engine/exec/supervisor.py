@@ -107,6 +107,19 @@ class Supervisor:
         given = os.pread(caller.memory, 32, times).ljust(32, b"\0") if times else None
         call("utimensat", caller.own_file(start, path, follow=not flags & AT_SYMLINK_NOFOLLOW), b"", given, AT_EMPTY_PATH)
 
+    def futimesat(self, caller: Caller, start: int, path: int, times: int, *_: int) -> None:
+        """Older releases of glibc use this call and the next two."""
+        parts = struct.unpack("4q", os.pread(caller.memory, 32, times).ljust(32, b"\0")) if times else ()
+        given = struct.pack("4q", parts[0], parts[1] % 10**6 * 1000, parts[2], parts[3] % 10**6 * 1000) if parts else None
+        call("utimensat", caller.own_file(start, path), b"", given, AT_EMPTY_PATH)
+
+    def utimes(self, caller: Caller, path: int, times: int, *_: int) -> None:
+        self.futimesat(caller, AT_FDCWD, path, times)
+
+    def utime(self, caller: Caller, path: int, times: int, *_: int) -> None:
+        given = struct.pack("8s8x8s8x", os.pread(caller.memory, 8, times), os.pread(caller.memory, 8, times + 8)) if times else None
+        call("utimensat", caller.own_file(AT_FDCWD, path), b"", given, AT_EMPTY_PATH)
+
     def truncate(self, caller: Caller, path: int, length: int, *_: int) -> None:
         os.truncate(f"/proc/self/fd/{caller.own_file(AT_FDCWD, path)}", length)
 
