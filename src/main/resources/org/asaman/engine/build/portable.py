@@ -34,8 +34,8 @@ PLUG_INS = {
         f"/usr/lib/mariadb/plugin/{name}.so" for name in ("caching_sha2_password", "client_ed25519", "mysql_clear_password", "sha256_password")
     ],
 }
-# These would look for a server's socket in a folder where any user can make one.
-SOCKETS = {"libpq": b"/tmp\0", "libmariadb": b"/tmp/mysql.sock\0", "libmysqlclient": b"/tmp/mysql.sock\0"}
+# These would look for a server's socket in a folder where any user can make one. Compilers put so short a text into the code too.
+SOCKETS = {"libpq": b"/tmp", "libmariadb": b"/tmp/mys", "libmysqlclient": b"/tmp/mys"}
 UNIQUE, GLOBAL = 10, 1
 
 
@@ -119,7 +119,7 @@ def copy_library(source: Path, target: Path) -> None:
     subprocess.run(["strip", "--strip-debug", "-o", target, source], check=True)
     os.chmod(target, 0o755)
     if place := SOCKETS.get(source.name.partition(".")[0]):
-        Path(target).write_bytes(Path(target).read_bytes().replace(b"\0" + place, b"\0" + place.replace(b"/tmp", b"/run")))
+        Path(target).write_bytes(Path(target).read_bytes().replace(place, place.replace(b"/tmp", b"/run")))
     if source.name.startswith("libstdc++."):
         with open(target, "r+b") as file:
             symbols = elffile.ELFFile(file).get_section_by_name(".dynsym")
