@@ -43,6 +43,12 @@ def pillow() -> bool:
 
 
 def psycopg2() -> bool:
+    """Without a host, it must not try a socket in /tmp."""
+    try:
+        load("psycopg2").connect(port=1)
+    except load("psycopg2").OperationalError as error:
+        if '"/run/' not in str(error):
+            return False
     connection = load("psycopg2").connect(host="localhost", port=sys.argv[1], user="postgres", sslmode="verify-full", sslrootcert=sys.argv[2])
     return bool(connection.info.ssl_in_use)
 
