@@ -40,7 +40,7 @@ import org.asaman.proof.model.Votes;
 public record Verifier(BuildService service, VerifyOptions options, Listener listener) {
   /// The version of the rules. Raise it when they get stricter: stored results are then checked
   /// again.
-  public static final int RULES = 6;
+  public static final int RULES = 7;
 
   /// Checks all targets, and has the policy decide on each result.
   public Verification verify(VerifyTargets targets) throws InterruptedException {
