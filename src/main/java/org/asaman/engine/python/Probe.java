@@ -44,6 +44,7 @@ record Probe(String asked, Map<String, String> environment, Site site, LibraryPa
         String.join(
             "\n",
             Resource.text(Probe.class, "describe.py"),
+            site.identity(),
             program.toString(),
             Path.of("").toAbsolutePath().toString(),
             environment.getOrDefault("PYENV_VERSION", ""),
