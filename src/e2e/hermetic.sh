@@ -74,6 +74,12 @@ step 'a pure package is locked' asaman lock app/requirements.txt --hermetic --py
 check 'without a compiler' sh -c '! grep gcc_impl app/requirements.build.toml'
 step 'and built without the option' asaman build app/requirements.txt -o pure
 check 'a project without such a lock does not join it unasked' refused 'only some' asaman build app/requirements.txt demo
+check 'a misspelt upgrade is named' sh -c "'$checkout/asaman' lock app/requirements.txt -U opnssl --cache-dir store 2>&1 | grep 'opnssl: .* nothing of this name'"
+cp -r app other && echo 'absent==1 ; python_version == "3.12"' >> other/requirements.txt
+sed -i 's/^version = "3\.11\./version = "3.12./' other/requirements.build.toml
+check "asaman-generate takes the lock's Python" refused 'wheel of absent' "$checkout/asaman-generate" other/requirements.txt -w pure
+cp app/* other && sed -i '/\/tar-/d' other/requirements.build.toml
+check 'a lock without tar is refused' refused 'lock: has no program tar' asaman build other/requirements.txt
 mkdir dated && cp app/requirements.txt dated
 check 'a build writes its lock for a date' asaman build dated/requirements.txt --hermetic --python 3.11 --exclude-newer 2025-01-01 -o dated/wheels
 for options in '--sandbox none' '--raw' '--root /' '--python 3.12'; do

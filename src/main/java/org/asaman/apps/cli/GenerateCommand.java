@@ -18,9 +18,11 @@ import org.asaman.apps.generate.VerifiedFileCheck;
 import org.asaman.apps.generate.Wheels;
 import org.asaman.engine.event.Event;
 import org.asaman.engine.event.Listener;
-import org.asaman.engine.index.Lazy;
+import org.asaman.engine.index.Once;
 import org.asaman.engine.index.PackageIndex;
+import org.asaman.engine.lockfile.LockFile;
 import org.asaman.engine.python.Interpreter;
+import org.asaman.engine.service.BuildRequest;
 import org.asaman.engine.store.Owners;
 import org.asaman.formats.buildrecord.BuildRecord;
 import org.asaman.formats.config.Config;
@@ -97,13 +99,12 @@ final class GenerateCommand extends ProgramCommand {
   @Option(
       names = "--python",
       paramLabel = "PATH",
-      defaultValue = "python3",
-      description = "Evaluate markers for this interpreter (default: ${DEFAULT-VALUE}).")
-  private String python = "python3";
+      description =
+          "Evaluate markers for this interpreter (default: that of a hermetic lock, or python3).")
+  private Optional<String> python = Optional.empty();
 
-  /// The interpreter is started at most once, and only if a marker must be decided.
-  private final Lazy<Map<String, String>> markers =
-      new Lazy<>(() -> Interpreter.probe(python, console.environment()).markers());
+  /// The interpreter is started only if a marker must be decided.
+  private final Once<Path, Map<String, String>> markers = new Once<>();
 
   @Option(
       names = CHECK,
@@ -193,10 +194,25 @@ final class GenerateCommand extends ProgramCommand {
   private RequirementsFile read(Path requirement) {
     List<Problem> problems = new ArrayList<>();
     RequirementsFile file =
-        new InputReader(console.environment(), markers, Selection.TO_BUILD)
+        new InputReader(console.environment(), () -> markers(requirement), Selection.TO_BUILD)
             .read(requirement, problems);
     AsamanException.throwIfAny(problems);
     return file;
+  }
+
+  private Map<String, String> markers(Path requirement) {
+    return markers.get(
+        requirement,
+        () -> {
+          Interpreter here =
+              Interpreter.probe(python.orElse(BuildRequest.DEFAULT_PYTHON), console.environment());
+          return LockFile.saysHermetic(LockFile.of(requirement))
+              .filter(_ -> python.isEmpty())
+              .flatMap(_ -> LockFile.read(requirement))
+              .map(lock -> here.standingFor(lock.interpreter().version()))
+              .orElse(here)
+              .markers();
+        });
   }
 
   private Wheels wheels(Path requirement) {
@@ -216,7 +232,8 @@ final class GenerateCommand extends ProgramCommand {
                 .noneMatch(line -> line.target().name().filter(name::equals).isPresent()))
         .forEach(name ->
             listener.on(new Event.Warning("--skip " + name + ": no line has this project")));
-    return new Generator(known, skipped, markers, listener).generate(file, target);
+    return new Generator(known, skipped, () -> markers(file.path()), listener)
+        .generate(file, target);
   }
 
   /// @param asked what the file was made of
@@ -240,7 +257,8 @@ final class GenerateCommand extends ProgramCommand {
         new Witnesses(
             trust.withQuorum(count),
             Result.MATCH,
-            PackageIndex.withoutIndex(Path.of(python), console.environment()),
+            PackageIndex.withoutIndex(
+                Path.of(python.orElse(BuildRequest.DEFAULT_PYTHON)), console.environment()),
             _ -> {},
             listener);
     List<Problem> problems = new ArrayList<>();

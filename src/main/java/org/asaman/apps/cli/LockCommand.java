@@ -119,6 +119,11 @@ final class LockCommand extends ProgramCommand {
     BuildLock lock = engine(common, (service, progress) -> service.lock(request, choice, progress));
     boolean changed = LockFile.write(lock, file);
     if (!common.quiet) {
+      choice.upgrades().stream()
+          .filter(name -> !lock.has(name))
+          .forEach(name ->
+              console.note(
+                  "warning: --upgrade " + name + ": " + file + " has nothing of this name"));
       report(lock, file + (changed ? ": " : ": did not change: "));
     }
     return ExitCode.OK;

@@ -16,6 +16,7 @@ import org.asaman.engine.lockfile.BuildLock;
 import org.asaman.engine.lockfile.LockFile;
 import org.asaman.engine.source.SdistListing;
 import org.asaman.engine.store.Owners;
+import org.asaman.formats.config.PackageConfig;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.PinFile;
 import org.asaman.formats.problem.Problem;
@@ -73,6 +74,7 @@ final class ProjectBuild {
     Job job = job(tools);
     if (release) {
       warnOfLocalFiles(job.project().orElseThrow().built());
+      warnOfSettings(parts.sources.get(job.wanted()).config());
     }
     return job;
   }
@@ -150,6 +152,14 @@ final class ProjectBuild {
       warn(folder.subject() + " uses today's build tools; to pin them, run asaman lock " + project);
     }
     return new ProjectTools(project, moment, Optional.empty());
+  }
+
+  private void warnOfSettings(PackageConfig settings) {
+    if (parts.toolchain.isHermetic()
+        && !(settings.environment().isEmpty() && settings.configSettings().isEmpty())) {
+      warn(
+          "asaman verify does not apply your build variables or config-settings, so this release may not match; move them into the build backend's own settings");
+    }
   }
 
   private void warnOfLocalFiles(BuiltWheel sdist) {

@@ -75,14 +75,7 @@ public record RootSystem(Store store, RootFolder root, Unprivileged sandbox) imp
       String name,
       SandboxChoice choice,
       Map<String, String> environment) {
-    for (String program : PROGRAMS) {
-      if (root.program(program).isEmpty()) {
-        throw AsamanException.badFile(
-            name,
-            "has no program " + program + ", which every build needs",
-            "install coreutils and tar in it");
-      }
-    }
+    requirePrograms(root, name, "install coreutils and tar in it");
     SandboxProbe probe =
         new SandboxProbe(store, shown(store, root), false, BoxLimits.ofThisMachine(), environment);
     try {
@@ -98,9 +91,19 @@ public record RootSystem(Store store, RootFolder root, Unprivileged sandbox) imp
     }
   }
 
+  private static void requirePrograms(RootFolder root, String name, String hint) {
+    for (String program : PROGRAMS) {
+      if (root.program(program).isEmpty()) {
+        throw AsamanException.badFile(
+            name, "has no program " + program + ", which every build needs", hint);
+      }
+    }
+  }
+
   /// The same for a root of pinned packages, which every sandbox can show.
   public static RootSystem startPinned(
       Store store, RootFolder root, SandboxChoice choice, Map<String, String> environment) {
+    requirePrograms(root, "the hermetic lock", "renew it with asaman lock --upgrade");
     SandboxProbe probe =
         new SandboxProbe(store, shown(store, root), false, BoxLimits.ofThisMachine(), environment);
     return new RootSystem(store, root, probe.choose(choice, Sandbox::forPinnedRoot));

@@ -18,7 +18,9 @@ import org.asaman.engine.lockfile.LockReader;
 import org.asaman.engine.source.SdistListing;
 import org.asaman.engine.store.Store;
 import org.asaman.engine.toolchain.PackagePins;
+import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.Problem;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Requirement;
 import org.asaman.formats.toml.Table;
@@ -73,6 +75,15 @@ public final class SourceNeeds {
   /// The lock of the project's own build tools, if the source has one that can be read. A wrong
   /// hermetic lock is refused: without its pins, machine code would pass more easily.
   public Optional<BuildLock> lock() {
+    if (file(inProject(LockFile.OF_PROJECT))
+        .filter(file -> file.size() > LONGEST_SCRIPT)
+        .isPresent()) {
+      throw new AsamanException(
+          new Problem.BadArchive(
+              source.sdist().fileName(),
+              LockFile.OF_PROJECT,
+              "is larger than " + (LONGEST_SCRIPT >> 20) + " MiB"));
+    }
     String text = own(LockFile.OF_PROJECT);
     try {
       return text.isEmpty() ? Optional.empty() : Optional.of(LockReader.readProject(text));
@@ -155,13 +166,20 @@ public final class SourceNeeds {
   }
 
   private String own(String name) {
+    return text(inProject(name));
+  }
+
+  private String inProject(String name) {
     String directory = source.config().directory();
-    return text(directory.isEmpty() ? name : directory + "/" + name);
+    return directory.isEmpty() ? name : directory + "/" + name;
+  }
+
+  private Optional<Digest> file(String path) {
+    return new Folders(store).file(source.tree(), path);
   }
 
   private String text(String path) {
-    return new Folders(store)
-        .file(source.tree(), path)
+    return file(path)
         .filter(file -> file.size() <= LONGEST_SCRIPT)
         .map(file -> new String(store.read(file), StandardCharsets.UTF_8))
         .orElse("");

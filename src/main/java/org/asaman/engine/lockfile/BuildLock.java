@@ -94,4 +94,12 @@ public record BuildLock(
   public boolean isFor(Interpreter other) {
     return interpreter.fits(LockedInterpreter.of(other));
   }
+
+  /// Whether it pins a package, a build tool or a library of this name.
+  public boolean has(ProjectName name) {
+    return packages.values().stream().anyMatch(one -> one.needsAnyOf(Set.of(name)))
+        || toolchain.stream()
+            .flatMap(pinned -> pinned.packages().stream())
+            .anyMatch(one -> one.isAmong(Set.of(name)));
+  }
 }

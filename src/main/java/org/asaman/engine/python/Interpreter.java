@@ -60,11 +60,13 @@ public record Interpreter(
     return Optional.ofNullable(System.getProperty("asaman.python")).map(Path::of);
   }
 
-  /// The same program with the markers of another minor version, to read files that are for that.
-  public Interpreter standingFor(String minor) {
+  /// The same program with the markers of another version, to read files that are for that. A minor
+  /// version stands for its last release.
+  public Interpreter standingFor(String version) {
+    String minor = version.replaceFirst("^(\\d+\\.\\d+).*", "$1");
     SortedMap<String, String> others = new TreeMap<>(markers);
     others.put("python_version", minor);
-    others.put("python_full_version", minor + ".99");
+    others.put("python_full_version", minor.equals(version) ? minor + ".99" : version);
     return new Interpreter(
         executable,
         binary,

@@ -39,13 +39,16 @@ record RebuildCheck(
       Optional<Witnesses> witnesses,
       Listener listener) {
     RecipeBuilds first = builds.builds().getFirst();
+    String places =
+        builds.index().places()
+            + options.request().settings().toolchain().mirror().map(" with "::concat).orElse("");
     String conditions =
         List.of(
                     options.program(),
                     builds.builds().stream().map(one -> one.interpreter().fingerprint()).toList(),
                     options.tries(),
                     first.root().map(RootFolder::digest),
-                    builds.index().places())
+                    places)
                 .toString()
             + first.askedDate().map(date -> " as of " + date).orElse("");
     return new RebuildCheck(
@@ -59,11 +62,7 @@ record RebuildCheck(
         new ResultCache(
             hosted.store(),
             options.machineCode() ? conditions + " with machine code" : conditions,
-            List.of(
-                    options.program(),
-                    first.root().map(RootFolder::digest),
-                    builds.index().places())
-                .toString(),
+            List.of(options.program(), first.root().map(RootFolder::digest), places).toString(),
             new Lazy<>(first::toolchain)),
         witnesses,
         options.rebuild(),

@@ -58,7 +58,8 @@ async def libraries(channel: Any, gateway: Any, release: list[str]) -> set[str]:
 async def solve(channel: Any, gateway: Any, specs: list[str]) -> set[str]:
     """A requirement of a virtual package, such as `__glibc 2.28`, states what the system has."""
     stated = dict(spec.split() for spec in specs if spec.startswith("__"))
-    specs = [spec for spec in specs if not spec.startswith("__")]
+    # The channel's own packages have requirements such as `cmdstan 2.37.0`, which the strict reader refuses.
+    specs = [rattler.MatchSpec(spec, strict=False) for spec in specs if not spec.startswith("__")]
     system = [
         rattler.GenericVirtualPackage(rattler.PackageName(name), rattler.Version(version), rattler.BuildString("0"))
         for name, version in (SYSTEM | stated).items()

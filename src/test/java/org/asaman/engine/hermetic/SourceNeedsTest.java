@@ -47,6 +47,8 @@ class SourceNeedsTest {
       assertThat(needs(store, Map.of("pyproject.build.toml", "wrong")).lock()).isEmpty();
       SourceNeeds hermetic = needs(store, Map.of("pyproject.build.toml", "spec = 'python=3.11'"));
       assertThatThrownBy(hermetic::lock).isInstanceOf(AsamanException.class);
+      SourceNeeds padded = needs(store, Map.of("pyproject.build.toml", "#".repeat(5 << 20)));
+      assertThatThrownBy(padded::lock).hasMessageContaining("larger than 4 MiB");
     }
   }
 

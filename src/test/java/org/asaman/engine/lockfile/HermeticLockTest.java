@@ -8,8 +8,8 @@ import org.asaman.engine.toolchain.CondaPackage;
 import org.asaman.formats.problem.AsamanException;
 import org.junit.jupiter.api.Test;
 
-class HermeticLockTest {
-  private static final String LOCK =
+public class HermeticLockTest {
+  public static final String LOCK =
       """
       lock-version = "1.0"
       created-by = "asaman"
@@ -27,7 +27,7 @@ class HermeticLockTest {
       switches = ["DEMO_USE_MYPYC"]
       """;
 
-  private static BuildLock read(String text) {
+  public static BuildLock read(String text) {
     return LockReader.readProject(text.replace("@", "1 sha256:" + "0".repeat(64)));
   }
 

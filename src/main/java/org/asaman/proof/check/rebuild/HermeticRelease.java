@@ -2,7 +2,6 @@ package org.asaman.proof.check.rebuild;
 
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.stream.Stream;
 import org.asaman.engine.build.Repair;
 import org.asaman.engine.build.Settings;
@@ -21,16 +20,18 @@ final class HermeticRelease {
   /// are none if the lock of its source is not hermetic, or not for this wheel.
   ///
   /// @param time of all files of the wheel, if it is canonical
-  static List<HermeticBuild> candidates(BuildLock lock, WheelName wheel, Optional<Long> time) {
+  static List<HermeticBuild> candidates(
+      BuildLock lock, WheelName wheel, boolean hasMachineCode, Optional<Long> time) {
     PackagePins own = lock.project().pins();
     PinnedToolchain pinned = lock.hermetic().map(shared -> shared.with(own)).orElse(null);
     if (pinned == null || !CondaForge.isSupported()) {
       return List.of();
     }
-    Set<String> abis = Set.of("none", "abi3", "cp" + pinned.spec().python().replace(".", ""));
+    // uv ignores a sign and zeros before a number.
+    String abis = "none|abi3|cp3\\+?0*" + pinned.spec().python().substring("3.".length());
+    String platforms = "(many)?linux.*_x86_64" + (hasMachineCode ? "|any" : "");
     if (wheel.tags().stream()
-        .noneMatch(
-            tag -> abis.contains(tag.abi()) && tag.platform().matches("(many)?linux.*_x86_64"))) {
+        .noneMatch(tag -> tag.abi().matches(abis) && tag.platform().matches(platforms))) {
       return List.of();
     }
     // ZIP has even seconds only, and the time of asaman is odd.

@@ -316,7 +316,9 @@ public record Reproducer(
       buildDate = Optional.of(date);
       // The pins count whatever form the wheel has, as its uploader chooses that.
       List<HermeticBuild> hermetic =
-          lock.map(found -> HermeticRelease.candidates(found, wheel.name(), canonicalTime))
+          lock.map(found ->
+                  HermeticRelease.candidates(
+                      found, wheel.name(), wheel.facts().hasMachineCode(), canonicalTime))
               .orElse(List.of());
       if (!hermetic.isEmpty()) {
         return nearest(hermetic, task, date.moment());
