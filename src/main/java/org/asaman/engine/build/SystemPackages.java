@@ -104,7 +104,7 @@ record SystemPackages(Optional<Distribution> distribution) {
           + LogCause.setting(
               find(Distribution.CONDA_FORGE, kind, name)
                   .map(found -> "libraries = [\"" + found + "\"]")
-                  .orElse("libraries = [\"...\"]  # the package of conda-forge that has it"));
+                  .orElse("libraries = [\"...\"]  # the package of conda-forge that has it, unless the sdist lacks a file of its own"));
     }
     return distribution
         .flatMap(system -> find(system, kind, name).map(found -> system.command + found))
