@@ -41,7 +41,10 @@ class SystemPathsTest {
               Map.entry(
                   "environment.UvEnvironment", "where a caller has no PATH, on Linux and macOS"),
               Map.entry("index.PipSettings", "where pip has its files on each system"),
-              Map.entry("index.UvIndexes", "where uv has its system settings, if they are there"),
+              Map.entry(
+                  "verify.OwnWheelsCheck",
+                  "where Debian has the pip for new environments, if it is there"),
+              Map.entry("index.UvFiles", "where uv has its system settings, if they are there"),
               Map.entry("process.HardLimit", "tells the limits on Linux, if it is there"),
               Map.entry("remote.Workers", "files of a worker"),
               Map.entry("service.OtherPythons", "where a root has more of them"),

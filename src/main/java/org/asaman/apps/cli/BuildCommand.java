@@ -2,16 +2,12 @@ package org.asaman.apps.cli;
 
 import static org.asaman.formats.problem.AsamanException.refuseIf;
 
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
-import org.asaman.apps.generate.OutputFormat;
 import org.asaman.engine.build.Outcome;
 import org.asaman.engine.build.OutputLayout;
-import org.asaman.engine.process.OperatingSystem;
 import org.asaman.engine.service.BuildRequest;
 import org.asaman.engine.service.BuildResult;
 import org.asaman.formats.buildrecord.BuildRecord;
@@ -128,7 +124,10 @@ final class BuildCommand extends ProgramCommand {
     int exitCode = new Report(console, common.quiet, json).of(result);
     if (exitCode == ExitCode.OK && !common.quiet && !result.outcomes().isEmpty()) {
       console.line("");
-      (release ? howToUpload(result) : howToInstall(result)).forEach(console::line);
+      (release
+              ? howToUpload(result)
+              : new InstallText(result, request, console.environment()).lines())
+          .forEach(console::line);
     }
     return exitCode;
   }
@@ -158,40 +157,6 @@ final class BuildCommand extends ProgramCommand {
   BuildRequest request() {
     return common.request(
         what, output(), raw, layout(), repair.repair(), remote.choice(console.environment()));
-  }
-
-  /// The hashes in a requirements file are those of the sources: pip needs those of the wheels.
-  private List<String> howToInstall(BuildResult result) {
-    if (what.requirements.isEmpty()) {
-      return result.outcomes().stream()
-          .filter(Outcome.Wheel.class::isInstance)
-          .map(
-              outcome -> "To install it: " + pip() + " install " + ((Outcome.Wheel) outcome).file())
-          .limit(1)
-          .toList();
-    }
-    String folder = output().normalize().toString();
-    List<String> lines = new ArrayList<>(List.of("To install these wheels and nothing else:"));
-    StringBuilder install =
-        new StringBuilder(
-            "  " + pip() + " install --no-index --find-links " + folder + " --require-hashes");
-    for (Path file : what.requirements) {
-      lines.add(
-          "  asaman-generate " + (folder.equals("wheels") ? "" : "-w " + folder + " ") + file);
-      String generated = OutputFormat.REQUIREMENTS.nameFor(String.valueOf(file.getFileName()));
-      install.append(" -r ").append(file.resolveSibling(generated));
-    }
-    lines.add(install.toString());
-    return lines;
-  }
-
-  /// In an active environment without pip, `pip` would install somewhere else.
-  private String pip() {
-    String active = console.environment().getOrDefault("VIRTUAL_ENV", "");
-    return active.isEmpty()
-            || Files.exists(Path.of(active, OperatingSystem.current().script("pip")))
-        ? "pip"
-        : "uv pip";
   }
 
   private Path output() {

@@ -10,6 +10,7 @@ import org.asaman.engine.build.Repair;
 import org.asaman.engine.service.BuildRequest;
 import org.asaman.engine.service.ServerChoice;
 import org.asaman.formats.digest.Digest;
+import org.asaman.formats.problem.Wording;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -40,6 +41,8 @@ final class BundleCommand extends ProgramCommand {
               + " wheels only of those that are not built.")
   BuildDeps buildDeps = BuildDeps.BINARY;
 
+  @Mixin PackageOptions packages = new PackageOptions();
+
   @Mixin ToolchainOption toolchain = new ToolchainOption();
 
   @Mixin CommonOptions common = new CommonOptions();
@@ -53,6 +56,7 @@ final class BundleCommand extends ProgramCommand {
   public Integer call() throws InterruptedException {
     SourceOptions what = new SourceOptions();
     what.toolchain = toolchain;
+    what.packages = packages;
     what.requirements = List.of(requirement.file());
     what.buildDeps = buildDeps;
     what.lockedBy = Optional.of("asaman bundle");
@@ -62,7 +66,12 @@ final class BundleCommand extends ProgramCommand {
     if (!common.quiet) {
       double megabytes = files.values().stream().mapToLong(Digest::size).sum() / 1e6;
       console.line(
-          String.format(Locale.ROOT, "%s: %d files, %.1f MB", output, files.size(), megabytes));
+          String.format(
+              Locale.ROOT,
+              "%s: %s, %.1f MB",
+              output,
+              Wording.count(files.size(), "file"),
+              megabytes));
     }
     return ExitCode.OK;
   }

@@ -267,6 +267,7 @@ final class CommonOptions {
         root,
         new IndexChoice(
             indexUrl, extraIndexUrls, withIndex, trustedHosts, findLinks, noIndex, ownPort),
-        servers);
+        servers,
+        what.packages.of(what.requirements));
   }
 }

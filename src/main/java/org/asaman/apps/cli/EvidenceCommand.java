@@ -100,6 +100,9 @@ final class EvidenceCommand extends VerifyCommand {
                             wheel.artifact().version(),
                             wheel.summary())
                         .stripTrailing()
+                    + (results.isForeign(wheel)
+                        ? " (the published wheel, not built from source)"
+                        : "")
                     + wheel.repository().map(outcome -> " (" + outcome.word() + ")").orElse(""))
             .toList();
     archive.write(output, lines, Settings.DEFAULT_EPOCH);
@@ -178,6 +181,9 @@ final class EvidenceCommand extends VerifyCommand {
           wheel.attempt().rebuilt().map(Rebuilt::libraries).orElse(List.of()));
     } else {
       archive.add(part, filename);
+    }
+    if (results.isForeign(wheel)) {
+      archive.markPublished(part);
     }
   }
 }

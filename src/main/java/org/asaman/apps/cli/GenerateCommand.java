@@ -15,21 +15,24 @@ import org.asaman.apps.generate.Generator;
 import org.asaman.apps.generate.OutputFormat;
 import org.asaman.apps.generate.VerifiedFile;
 import org.asaman.apps.generate.VerifiedFileCheck;
-import org.asaman.apps.generate.Wheels;
 import org.asaman.engine.event.Event;
 import org.asaman.engine.event.Listener;
 import org.asaman.engine.index.Once;
 import org.asaman.engine.index.PackageIndex;
+import org.asaman.engine.installer.InstallerConfig;
+import org.asaman.engine.installer.InstallerReader;
+import org.asaman.engine.lockfile.BuildLock;
 import org.asaman.engine.lockfile.LockFile;
+import org.asaman.engine.lockfile.LockedPackage;
 import org.asaman.engine.python.Interpreter;
 import org.asaman.engine.service.BuildRequest;
+import org.asaman.engine.service.WheelFolder;
 import org.asaman.engine.store.Owners;
 import org.asaman.formats.buildrecord.BuildRecord;
 import org.asaman.formats.config.Config;
 import org.asaman.formats.config.PackageConfig;
 import org.asaman.formats.config.TrustConfig;
 import org.asaman.formats.otherlocks.InputReader;
-import org.asaman.formats.otherlocks.Selection;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.problem.Wording;
@@ -38,10 +41,12 @@ import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.RequirementLine;
 import org.asaman.formats.requirements.RequirementsFile;
+import org.asaman.formats.requirements.ShellWords;
 import org.asaman.proof.evidence.Witnesses;
 import org.asaman.proof.model.Result;
 import org.asaman.proof.model.Votes;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -51,8 +56,8 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "asaman-generate",
     customSynopsis = {
-      "asaman-generate [OPTIONS] REQUIREMENT",
-      "       asaman-generate --check [OPTIONS] REQUIREMENT..."
+      "asaman-generate [OPTIONS] [REQUIREMENT]",
+      "       asaman-generate --check [OPTIONS] [REQUIREMENT...]"
     },
     header = "Write a requirements file with the hashes of the wheels that you built.",
     description =
@@ -65,7 +70,6 @@ import picocli.CommandLine.Spec;
 final class GenerateCommand extends ProgramCommand {
   private static final String NAME = "asaman-generate";
   private static final String CHECK = "--check";
-  private static final Path USUAL_WHEELS = Path.of("./wheels");
 
   private final Listener listener = event -> console.note(Progress.line(event, false));
 
@@ -80,7 +84,7 @@ final class GenerateCommand extends ProgramCommand {
   @Option(
       names = {"-w", "--wheels"},
       paramLabel = "DIR",
-      description = "Look for the wheels here (default: ./wheels).")
+      description = "Look for the wheels here (default: the setting output, or ./wheels).")
   private Optional<Path> wheels = Optional.empty();
 
   @Option(
@@ -123,12 +127,17 @@ final class GenerateCommand extends ProgramCommand {
 
   @Parameters(
       paramLabel = "REQUIREMENT",
-      arity = "1..*",
-      description = "The requirements file that was built; with --check there may be several.")
+      description =
+          "The lock or requirements file that was built (default: the one in this folder); with --check there may be several.")
   private List<Path> requirements = List.of();
+
+  @Mixin private SelectionOptions selection = new SelectionOptions();
 
   @Override
   public Integer call() {
+    if (requirements.isEmpty()) {
+      requirements = List.of(new OneRequirement().file());
+    }
     if (check) {
       checkAll();
       return ExitCode.OK;
@@ -154,18 +163,19 @@ final class GenerateCommand extends ProgramCommand {
         inputs.size() > 1 && output.isPresent(),
         "-o names one file, and several are checked",
         "leave it out");
+    Path usual = usualWheels(inputs.getFirst());
     // A pylock.toml is of no use without the wheels that it names by their paths.
     boolean unseen =
-        wheels.isEmpty() && format == OutputFormat.REQUIREMENTS && Files.notExists(USUAL_WHEELS);
+        wheels.isEmpty() && format == OutputFormat.REQUIREMENTS && Files.notExists(usual);
     refuseIf(
         unseen && quorum.isPresent(),
-        "--quorum needs the wheels, and there are none in " + USUAL_WHEELS,
+        "--quorum needs the wheels, and there are none in " + usual,
         "name their folder with -w");
     if (unseen) {
       listener.on(
           new Event.Warning(
               "hashes are not checked: there are no wheels in "
-                  + USUAL_WHEELS
+                  + usual
                   + "; build them with asaman, or name their folder with -w"));
     }
     List<Problem> problems = new ArrayList<>();
@@ -193,11 +203,15 @@ final class GenerateCommand extends ProgramCommand {
 
   private RequirementsFile read(Path requirement) {
     List<Problem> problems = new ArrayList<>();
-    RequirementsFile file =
-        new InputReader(console.environment(), () -> markers(requirement), Selection.TO_BUILD)
-            .read(requirement, problems);
+    InputReader.Input input =
+        new InputReader(
+                console.environment(),
+                () -> markers(requirement),
+                selection.of(requirements, false))
+            .readWithOmissions(requirement, problems);
     AsamanException.throwIfAny(problems);
-    return file;
+    input.omissions().notes(requirement).forEach(text -> listener.on(new Event.Note(text)));
+    return input.file();
   }
 
   private Map<String, String> markers(Path requirement) {
@@ -215,16 +229,27 @@ final class GenerateCommand extends ProgramCommand {
         });
   }
 
-  private Wheels wheels(Path requirement) {
+  /// Where `asaman build` writes them.
+  private static Path usualWheels(Path requirement) {
+    String option = "--output=";
+    return Path.of(
+        Owners.settings(requirement).options().stream()
+            .filter(word -> word.startsWith(option))
+            .map(word -> word.substring(option.length()))
+            .findFirst()
+            .orElse("./wheels"));
+  }
+
+  private WheelFolder wheels(Path requirement) {
     wheels
         .filter(Files::notExists)
         .ifPresent(folder -> {
           throw AsamanException.badFile(folder, "not found", "name the folder of your wheels");
         });
-    return Wheels.in(wheels.orElse(USUAL_WHEELS), requirement);
+    return WheelFolder.in(wheels.orElseGet(() -> usualWheels(requirement)), requirement);
   }
 
-  private VerifiedFile generate(RequirementsFile file, Path target, Wheels known) {
+  private VerifiedFile generate(RequirementsFile file, Path target, WheelFolder known) {
     Set<ProjectName> skipped = CommonOptions.projects(skip);
     skipped.stream()
         .filter(name ->
@@ -262,17 +287,33 @@ final class GenerateCommand extends ProgramCommand {
             _ -> {},
             listener);
     List<Problem> problems = new ArrayList<>();
+    Optional<BuildLock> lock = LockFile.read(requirement);
+    InstallerConfig installer =
+        new InstallerReader(requirement, asked.lines(), console.environment(), markers(requirement))
+            .read(config, asked.optionLines(), Set.of());
     for (VerifiedFile.Line line : file.lines()) {
+      // Nobody else built a wheel that the project takes as it is published.
+      if (line.published()
+          && (config.onlyBinary().contains(line.release().name())
+              || lock.stream()
+                  .flatMap(all -> all.published().stream())
+                  .anyMatch(wheel -> wheel.version(line.release().name()).isPresent()))) {
+        continue;
+      }
+      List<String> ofInstaller =
+          lock.map(all -> all.packages().get(line.release()))
+              .map(LockedPackage::installer)
+              .orElseGet(() -> installer.of(line.release().name()))
+              .facts();
       List<RequirementLine> own =
           asked.lines().stream().filter(one -> isFor(one, line.release())).toList();
       PackageConfig settings =
           own.stream()
-              .map(RequirementLine::configSettings)
               .reduce(
                   config.of(line.release().name(), line.release().version()),
-                  PackageConfig::withConfigSettings,
+                  PackageConfig::withLine,
                   (_, last) -> last);
-      for (Wheels.Checked wheel : line.wheels()) {
+      for (WheelFolder.Checked wheel : line.wheels()) {
         BuildRecord record = BuildRecord.read(Path.of(wheel.file() + BuildRecord.SUFFIX));
         Hash source = new Hash("sha256", record.inputs().sdist().sha256());
         Votes votes = witnesses.ask(Witnesses.Question.of(record));
@@ -280,7 +321,12 @@ final class GenerateCommand extends ProgramCommand {
         String wrong =
             own.stream().anyMatch(one -> !one.hashes().isEmpty() && !one.hashes().contains(source))
                 ? "was built from a source distribution that " + requirement + " does not list"
-                : !record.inputs().buildSystem().settings().equals(settings.facts())
+                : !record
+                        .inputs()
+                        .buildSystem()
+                        .settings()
+                        .equals(
+                            Stream.concat(settings.facts().stream(), ofInstaller.stream()).toList())
                     ? "was built with other settings than yours"
                     : votes.suffice() ? "" : votes.toString();
         if (!wrong.isEmpty()) {
@@ -308,7 +354,13 @@ final class GenerateCommand extends ProgramCommand {
         target
             + (": " + how + file.lines().size())
             + (file.lines().size() == 1 ? " requirement, " : " requirements, ")
-            + (file.hashes() + (file.hashes() == 1 ? " wheel" : " wheels")));
+            + (file.hashes() + (file.hashes() == 1 ? " wheel" : " wheels"))
+            + (file.published().isEmpty()
+                ? ""
+                : "; not built from source: "
+                    + file.published().stream()
+                        .map(Release::subject)
+                        .collect(Collectors.joining(", "))));
   }
 
   /// What writes the file that is checked.
@@ -317,11 +369,13 @@ final class GenerateCommand extends ProgramCommand {
         spec.commandLine().getParseResult().matchedOptions().stream()
             .filter(option -> !option.longestName().equals(CHECK))
             .flatMap(option ->
-                option.originalStringValues().stream()
-                    .flatMap(value -> Stream.of(option.shortestName(), value)));
+                option.arity().max() == 0
+                    ? Stream.of(option.longestName())
+                    : option.originalStringValues().stream()
+                        .flatMap(value -> Stream.of(option.shortestName(), value)));
     return Stream.of(Stream.of(NAME), options, Stream.of(requirement.toString()))
         .flatMap(words -> words)
-        .map(word -> word.matches("[\\w./:=+@%-]+") ? word : "'" + word.replace("'", "'\\''") + "'")
+        .map(ShellWords::quote)
         .collect(Collectors.joining(" "));
   }
 

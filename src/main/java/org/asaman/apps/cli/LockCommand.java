@@ -80,6 +80,8 @@ final class LockCommand extends ProgramCommand {
       description = "Print which packages need a build tool, as the lock file has it.")
   Optional<String> why = Optional.empty();
 
+  @Mixin PackageOptions packages = new PackageOptions();
+
   @Mixin ToolchainOption toolchain = new ToolchainOption();
 
   @Mixin CommonOptions common = new CommonOptions();
@@ -102,6 +104,7 @@ final class LockCommand extends ProgramCommand {
     }
     SourceOptions what = new SourceOptions();
     what.toolchain = toolchain;
+    what.packages = packages;
     if (project) {
       what.projects.add(requirement);
     } else {
@@ -130,14 +133,17 @@ final class LockCommand extends ProgramCommand {
   }
 
   private void report(BuildLock lock, String start) {
-    int packages = lock.requested().size();
-    int more = lock.packages().size() - packages;
+    int requested = lock.requested().size();
+    int more = lock.packages().size() - requested;
     String chain = " (" + more + " built from source)";
     console.line(
         start
-            + (named.project().isPresent() ? "" : Wording.count(packages, "package") + ", ")
+            + (named.project().isPresent() ? "" : Wording.count(requested, "package") + ", ")
             + Wording.count(lock.requirements().size(), "build tool")
-            + (lock.fromSource() ? chain : ""));
+            + (lock.fromSource() || more > 0 ? chain : "")
+            + (lock.published().isEmpty()
+                ? ""
+                : ", " + Wording.count(lock.published().size(), "published wheel")));
   }
 
   /// `--upgrade FILE` is the file where no other is named.

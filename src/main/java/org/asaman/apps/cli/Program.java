@@ -77,7 +77,6 @@ public final class Program {
           Map.entry("-c", "a line '-c FILE' in the requirements file"),
           Map.entry("--constraint", "a line '-c FILE' in the requirements file"),
           Map.entry("--no-binary", "nothing instead: asaman always builds from source"),
-          Map.entry("--only-binary", "nothing instead: asaman always builds from source"),
           Map.entry("--default-index", "--index-url"),
           Map.entry("--offline", "--bundle with a file of asaman bundle"),
           Map.entry("--generate-hashes", "uv pip compile --generate-hashes, or pip-compile"),
@@ -88,7 +87,7 @@ public final class Program {
           Map.entry("--wheel-dir", "--output"),
           Map.entry("--out-dir", "--output"),
           Map.entry("--config-settings", "'config-settings' in [tool.asaman.packages.NAME]"),
-          Map.entry("--build-constraint", "asaman lock, which pins all build tools"),
+          Map.entry("--build-constraint", "the variable PIP_BUILD_CONSTRAINT"),
           Map.entry("--no-cache", "--cache-dir with a new folder"),
           Map.entry("--no-deps", "nothing instead: asaman builds only what is listed"),
           Map.entry(

@@ -33,7 +33,7 @@ interface Progress extends Listener, AutoCloseable {
   /// The one-line form of an event that stays on the screen; empty for those that only move a row.
   static String line(Event event, boolean verbose) {
     return switch (event) {
-      case Event.Planned _, Event.Waiting _ -> "";
+      case Event.Planned _, Event.Provisional _, Event.Waiting _ -> "";
       case Event.Phase phase -> verbose ? phase.phase() + "  " + phase.subject() : "";
       case Event.Finished finished ->
           switch (finished.outcome()) {

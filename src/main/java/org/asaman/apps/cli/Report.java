@@ -1,6 +1,7 @@
 package org.asaman.apps.cli;
 
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -9,8 +10,10 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import org.asaman.engine.build.Outcome;
 import org.asaman.engine.service.BuildResult;
+import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.problem.Wording;
+import org.asaman.formats.requirements.Release;
 import tools.jackson.databind.SerializationFeature;
 import tools.jackson.databind.json.JsonMapper;
 
@@ -29,6 +32,7 @@ record Report(Console console, boolean quiet, Optional<Path> json) {
     problems.forEach(problem -> console.problem(problem));
     if (!quiet) {
       table(result.pythons());
+      summarize(result.outcomes());
     }
     json.ifPresent(file -> write(result, file));
     for (Problem problem : problems) {
@@ -37,6 +41,29 @@ record Report(Console console, boolean quiet, Optional<Path> json) {
       }
     }
     return problems.isEmpty() ? ExitCode.OK : ExitCode.FAILED;
+  }
+
+  private void summarize(List<Outcome> outcomes) {
+    outcomes.stream()
+        .flatMap(one ->
+            switch (one) {
+              case Outcome.Wheel wheel ->
+                  lacks(wheel)
+                      .map(paths ->
+                          wheel.subject()
+                              + " lacks files of its published wheel: "
+                              + Wording.some(paths, 3))
+                      .stream();
+              case Outcome.Published wheel ->
+                  Stream.of(wheel.subject() + " is the published wheel, not built from source");
+              case Outcome.Failed _ -> Stream.empty();
+            })
+        .distinct()
+        .forEach(console::line);
+  }
+
+  private static Optional<List<String>> lacks(Outcome.Wheel wheel) {
+    return wheel.lacks().filter(paths -> !paths.isEmpty());
   }
 
   /// The interpreters are named where there are several.
@@ -62,7 +89,19 @@ record Report(Console console, boolean quiet, Optional<Path> json) {
               String.valueOf(wheel.file().getFileName()),
               wheel.digest().hash().substring(0, 12),
               LiveProgress.time(wheel.time().toNanos()),
-              wheel.cached() ? "cached" : "built");
+              (wheel.cached() ? "cached" : "built")
+                  + lacks(wheel)
+                      .map(paths -> ", lacks " + Wording.count(paths.size(), "file"))
+                      .orElse(""));
+      case Outcome.Published(Release release, Path file, Digest digest, Duration time) ->
+          List.of(
+              python,
+              release.name().value(),
+              release.version().toString(),
+              String.valueOf(file.getFileName()),
+              digest.hash().substring(0, 12),
+              LiveProgress.time(time.toNanos()),
+              "published");
       case Outcome.Failed failed -> {
         String[] words = failed.subject().split(" ", 2);
         yield List.of(
@@ -95,9 +134,14 @@ record Report(Console console, boolean quiet, Optional<Path> json) {
         entry.put("name", wheel.name());
         entry.put("version", wheel.version());
         entry.put("result", wheel.cached() ? "cached" : "built");
-        entry.put("filename", String.valueOf(wheel.file().getFileName()));
-        entry.put("sha256", wheel.digest().hash());
-        entry.put("size", wheel.digest().size());
+        describe(entry, wheel.file(), wheel.digest());
+        wheel.lacks().ifPresent(paths -> entry.put("lacks", paths));
+      }
+      case Outcome.Published wheel -> {
+        entry.put("name", wheel.release().name().value());
+        entry.put("version", wheel.release().version().toString());
+        entry.put("result", "published");
+        describe(entry, wheel.file(), wheel.digest());
       }
       case Outcome.Failed failed -> {
         entry.put("subject", failed.subject());
@@ -108,5 +152,11 @@ record Report(Console console, boolean quiet, Optional<Path> json) {
     entry.put("python", run.interpreter().version());
     entry.put("seconds", outcome.time().toMillis() / 1000.0);
     return entry;
+  }
+
+  private static void describe(Map<String, Object> entry, Path wheel, Digest digest) {
+    entry.put("filename", String.valueOf(wheel.getFileName()));
+    entry.put("sha256", digest.hash());
+    entry.put("size", digest.size());
   }
 }

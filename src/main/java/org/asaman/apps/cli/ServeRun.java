@@ -123,7 +123,7 @@ final class ServeRun implements Jobs {
         VerifyOptions.ofServer(
             Version.text(),
             options.common.request(what, Repair.NONE, where),
-            options.scope.selection(List.of(), List.of()),
+            options.scope.selection(true, List.of(), List.of()),
             options.machineCode.enabled,
             policy),
         once());
@@ -387,6 +387,7 @@ final class ServeRun implements Jobs {
                         Instant.now())
                     .getFirst());
     return switch (service.run(request, _ -> {}).outcomes().getFirst()) {
+      case Outcome.Published _ -> throw new IllegalStateException("only a source was asked for");
       case Outcome.Wheel wheel -> {
         String subject = source.project() + " " + source.version();
         shown.on(new Event.Finished(subject, Event.Outcome.BUILT, "from source"));

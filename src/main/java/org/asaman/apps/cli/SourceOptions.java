@@ -86,6 +86,8 @@ final class SourceOptions {
   @Option(names = "--skip-build-deps", hidden = true)
   boolean skipBuildDeps;
 
+  @Mixin PackageOptions packages = new PackageOptions();
+
   @Mixin ToolchainOption toolchain = new ToolchainOption();
 
   /// What makes a lock necessary, if anything does.

@@ -12,6 +12,7 @@ import org.asaman.engine.build.Repair;
 import org.asaman.engine.event.Event;
 import org.asaman.engine.service.BuildService;
 import org.asaman.engine.service.ServerChoice;
+import org.asaman.engine.service.WheelFolder;
 import org.asaman.engine.store.Owners;
 import org.asaman.formats.config.AcceptedFile;
 import org.asaman.formats.config.Config;
@@ -102,20 +103,8 @@ class VerifyCommand extends ProgramCommand {
       description = "Fail on notes too, such as a licence text or a header that the source lacks.")
   boolean strict;
 
-  @Option(
-      names = "--group",
-      paramLabel = "NAME",
-      description = "Also verify this dependency group of the lock file.")
-  List<String> groups = List.of();
-
-  @Option(
-      names = "--extra",
-      paramLabel = "NAME",
-      description = "Also verify this extra of the locked project.")
-  List<String> extras = List.of();
-
   @Mixin MachineCodeOption machineCode = new MachineCodeOption();
-  @Mixin LockScopeOptions scope = new LockScopeOptions();
+  @Mixin SelectionOptions selection = new SelectionOptions();
 
   @Mixin AcceptOptions accept = new AcceptOptions();
   @Mixin SinceOption since = new SinceOption();
@@ -157,13 +146,11 @@ class VerifyCommand extends ProgramCommand {
 
   @Option(
       names = "--wheels",
-      paramLabel = "KIND",
-      defaultValue = "best",
-      order = Help.RARE,
+      paramLabel = "DIR|KIND",
       description =
-          "Choose the wheels of each release: best means all that an installer could take here, pure"
-              + " those for every platform, native those for this one (default: ${DEFAULT-VALUE}).")
-  HostedWheels.Kind kind = HostedWheels.Kind.BEST;
+          "Compare a virtual environment with your own wheels in this folder. Or choose the published wheels:"
+              + " best (the default) means all that an installer could take here, pure those for every platform, native those for this one.")
+  String wheels = "best";
 
   @Mixin CommonOptions common = new CommonOptions();
 
@@ -251,10 +238,12 @@ class VerifyCommand extends ProgramCommand {
     if (targets.isEmpty()) {
       named.addProject(Path.of(""));
     }
-    refuseIf(
-        named.files.isEmpty() && !(groups.isEmpty() && extras.isEmpty()),
-        "--group and --extra are for lock files, and none is named",
-        "name one");
+    Optional<HostedWheels.Kind> kind =
+        Stream.of(HostedWheels.Kind.values())
+            .filter(one -> one.name().equalsIgnoreCase(wheels))
+            .findFirst();
+    Optional<WheelFolder> ours =
+        kind.isPresent() ? Optional.empty() : Optional.of(ownWheels(named));
     since.baseline(named, console.environment()).ifPresent(named::since);
     Path project = named.files.isEmpty() ? Path.of("pyproject.toml") : named.files.getFirst();
     Path settings = ProjectFiles.besideSettings(project);
@@ -282,8 +271,8 @@ class VerifyCommand extends ProgramCommand {
         new VerifyOptions(
             Version.text(),
             common.request(what, Repair.NONE, ServerChoice.NONE),
-            scope.selection(groups, extras),
-            kind,
+            selection.of(named.files, true),
+            kind.orElse(HostedWheels.Kind.BEST),
             quick,
             allPlatforms,
             machineCode.enabled,
@@ -302,7 +291,11 @@ class VerifyCommand extends ProgramCommand {
                   || targets.stream().map(Path::of).anyMatch(Files::isDirectory)) {
                 named.files.forEach(file -> progress.on(new Event.Note("verifying " + file)));
               }
-              Verification done = new Verifier(service, options, progress).verify(named);
+              Verifier verifier = new Verifier(service, options, progress);
+              if (ours.isPresent()) {
+                return verifier.compare(named.environments.getFirst(), ours.get());
+              }
+              Verification done = verifier.verify(named);
               finish(
                   service,
                   progress,
@@ -323,8 +316,36 @@ class VerifyCommand extends ProgramCommand {
               named.mayBeElsewhere(settings),
               console);
     }
-    report.print(verification.reviewing(config.verify(), named.files), console, common, files);
+    report.print(
+        ours.isPresent() ? verification : verification.reviewing(config.verify(), named.files),
+        console,
+        common,
+        files);
     return verification.passes() ? ExitCode.OK : ExitCode.FAILED;
+  }
+
+  private WheelFolder ownWheels(VerifyTargets named) {
+    refuseIf(
+        !Files.isDirectory(Path.of(wheels)),
+        "--wheels " + wheels + " is neither a folder nor best, pure or native",
+        "name the folder of your wheels");
+    refuseIf(
+        targets.size() != 1 || named.environments.size() != 1,
+        "--wheels DIR is for one virtual environment",
+        "run asaman verify .venv --wheels " + wheels);
+    refuseIf(
+        rebuild
+            || noRebuild
+            || repository
+            || allPlatforms
+            || machineCode.enabled
+            || accept.enabled
+            || evidence.key.isPresent()
+            || files.html.isPresent()
+            || recipes.isPresent(),
+        "--wheels DIR compares with no source, so it has no rebuild, repository, page or evidence, and nothing to accept",
+        "to check the wheels themselves, name their folder in another run");
+    return WheelFolder.in(Path.of(wheels), named.environments.getFirst().root());
   }
 
   /// What is done with the results while the engine is at hand.

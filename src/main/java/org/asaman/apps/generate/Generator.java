@@ -4,6 +4,7 @@ import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -14,8 +15,11 @@ import java.util.TreeSet;
 import java.util.function.Supplier;
 import org.asaman.engine.event.Event;
 import org.asaman.engine.event.Listener;
+import org.asaman.engine.index.Hashes;
+import org.asaman.engine.service.WheelFolder;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
+import org.asaman.formats.requirements.Hash;
 import org.asaman.formats.requirements.LineOption;
 import org.asaman.formats.requirements.OptionLine;
 import org.asaman.formats.requirements.PortablePath;
@@ -39,7 +43,7 @@ import org.asaman.formats.requirements.Target;
 /// @param skipped projects that the generated file leaves out
 /// @param markers the marker variables of the interpreter; asked only if a marker must be decided
 public record Generator(
-    Wheels wheels,
+    WheelFolder wheels,
     Set<ProjectName> skipped,
     Supplier<Map<String, String>> markers,
     Listener listener) {
@@ -129,9 +133,34 @@ public record Generator(
       return missing(line, selection);
     }
     Release release = new Release(name, selection.version().get());
+    List<WheelFolder.Checked> found = wheels.of(release);
+    boolean published =
+        found.stream().map(wheel -> isPublished(wheel, line)).reduce(false, Boolean::logicalOr);
     return Optional.of(
         new VerifiedFile.Line(
-            release, line.target().extras(), line.target().marker(), wheels.of(release)));
+            release, line.target().extras(), line.target().marker(), found, published));
+  }
+
+  /// Among wheels that asaman built, one without a record must be a published one that the line
+  /// allows.
+  private static boolean isPublished(WheelFolder.Checked wheel, RequirementLine line) {
+    if (!wheel.exists() || line.hashes().isEmpty() || WheelFolder.hasRecord(wheel.file())) {
+      return wheel.foreign();
+    }
+    List<Hash> listed = line.wheelHashes();
+    boolean published =
+        !Collections.disjoint(
+            listed, Hashes.of(wheel.file(), listed.stream().map(Hash::algorithm).toList()));
+    if (wheel.foreign() && !published) {
+      throw new AsamanException(
+          new Problem.BadWheel(
+              wheel.file().toString(),
+              "",
+              "has neither a build record nor a hash of "
+                  + line.origin()
+                  + "; delete it, and run asaman build again"));
+    }
+    return published;
   }
 
   /// Constraints with a marker count where they hold here.

@@ -5,6 +5,8 @@ import java.util.Optional;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.asaman.engine.index.Sdist;
+import org.asaman.engine.service.WheelFolder;
+import org.asaman.formats.requirements.ArchiveName;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.Requirement;
@@ -12,6 +14,7 @@ import org.asaman.formats.requirements.RequirementLine;
 import org.asaman.formats.requirements.SpecifierSet;
 import org.asaman.formats.requirements.Target;
 import org.asaman.formats.requirements.Version;
+import org.asaman.formats.wheel.WheelName;
 
 /// The one project and version that a line stands for among the wheels of a folder.
 ///
@@ -26,7 +29,22 @@ record Selection(ProjectName name, Optional<Version> version, String wanted) {
   /// folder.
   ///
   /// @throws IllegalArgumentException if the line does not say which project it means
-  static Selection of(RequirementLine line, Wheels wheels, boolean prereleases) {
+  static Selection of(RequirementLine line, WheelFolder wheels, boolean prereleases) {
+    if (line.target() instanceof Target.Git git) {
+      return ofCommit(git, wheels);
+    }
+    Optional<Release> wheel =
+        line.target()
+            .fileName()
+            .filter(ArchiveName::isWheel)
+            .map(name -> WheelName.parse(name).release());
+    if (wheel.isPresent()) {
+      ProjectName name = wheel.get().name();
+      return new Selection(
+          name,
+          wheel.map(Release::version).filter(wheels.versions(name)::contains),
+          wheel.get().toString());
+    }
     if (!(line.target() instanceof Target.Named(Requirement requirement))) {
       return ofArchive(line.target().name(), line.target().fileName().orElseThrow(), wheels);
     }
@@ -39,7 +57,23 @@ record Selection(ProjectName name, Optional<Version> version, String wanted) {
         requirement.name().value() + requirement.specifier());
   }
 
-  private static Selection ofArchive(Optional<ProjectName> stated, String fileName, Wheels wheels) {
+  /// Two commits often have one version, so the build record must name this one.
+  private static Selection ofCommit(Target.Git git, WheelFolder wheels) {
+    Optional<Version> built =
+        wheels.versions(git.project()).stream()
+            .filter(git::allows)
+            .filter(version ->
+                wheels.of(new Release(git.project(), version)).stream()
+                    .flatMap(wheel -> wheel.buildRecord().stream())
+                    .allMatch(record ->
+                        record.inputs().sdist().filename().endsWith(git.source().archiveSuffix())))
+            .findFirst();
+    return new Selection(
+        git.project(), built, git.project() + " at commit " + git.source().commit());
+  }
+
+  private static Selection ofArchive(
+      Optional<ProjectName> stated, String fileName, WheelFolder wheels) {
     Optional<Release> sdist =
         stated
             .map(Stream::of)

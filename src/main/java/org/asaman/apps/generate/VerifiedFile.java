@@ -8,6 +8,7 @@ import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
+import org.asaman.engine.service.WheelFolder;
 import org.asaman.formats.otherlocks.InputReader;
 import org.asaman.formats.requirements.Hash;
 import org.asaman.formats.requirements.Marker;
@@ -23,14 +24,17 @@ public record VerifiedFile(List<String> options, SortedSet<Line> lines) {
       InputReader.GENERATED + ": the hashes are those of wheels that were built from source.\n";
 
   /// A requirement pinned to one version with its wheels.
+  ///
+  /// @param published whether a wheel of it was not built by asaman
   public record Line(
       Release release,
       SortedSet<String> extras,
       Optional<Marker> marker,
-      List<Wheels.Checked> wheels) {
+      List<WheelFolder.Checked> wheels,
+      boolean published) {
     SortedSet<Hash> hashes() {
       return wheels.stream()
-          .map(Wheels.Checked::hash)
+          .map(WheelFolder.Checked::hash)
           .collect(Collectors.toCollection(TreeSet::new));
     }
 
@@ -44,13 +48,27 @@ public record VerifiedFile(List<String> options, SortedSet<Line> lines) {
     }
   }
 
+  public List<Release> published() {
+    return lines.stream().filter(Line::published).map(Line::release).distinct().toList();
+  }
+
+  static String comment(Release published) {
+    return "# Except "
+        + published
+        + ": the published wheel, not built from source (only-binary).\n";
+  }
+
+  private String header() {
+    return HEADER + published().stream().map(VerifiedFile::comment).collect(Collectors.joining());
+  }
+
   /// The number of wheels whose hashes are listed.
   public long hashes() {
     return lines.stream().flatMap(line -> line.hashes().stream()).distinct().count();
   }
 
   String toText() {
-    return HEADER
+    return header()
         + options.stream().map(o -> o + "\n").collect(Collectors.joining())
         + lines.stream().map(Line::toText).collect(Collectors.joining());
   }
@@ -60,7 +78,7 @@ public record VerifiedFile(List<String> options, SortedSet<Line> lines) {
   /// @param target where it will lie
   String toPylock(Path target) {
     Path folder = target.toAbsolutePath().normalize().resolveSibling("");
-    StringBuilder text = new StringBuilder(HEADER);
+    StringBuilder text = new StringBuilder(header());
     text.append("lock-version = \"1.0\"\ncreated-by = \"asaman\"\n");
     for (Line line : lines) {
       text.append("\n[[packages]]\n");
@@ -74,7 +92,7 @@ public record VerifiedFile(List<String> options, SortedSet<Line> lines) {
     return text.toString();
   }
 
-  private static String toml(Wheels.Checked wheel, Path folder) {
+  private static String toml(WheelFolder.Checked wheel, Path folder) {
     Path path = wheel.file().toAbsolutePath().normalize();
     Map<String, String> fields = new LinkedHashMap<>();
     fields.put("name", TomlText.string(String.valueOf(path.getFileName())));

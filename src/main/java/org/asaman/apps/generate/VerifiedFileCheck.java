@@ -11,6 +11,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
+import org.asaman.engine.service.WheelFolder;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.problem.Wording;
@@ -40,10 +41,19 @@ public record VerifiedFileCheck(Path file, OutputFormat format, String command) 
   }
 
   /// The wheels that the file itself lists, to check all but their hashes.
-  public Wheels listedWheels() {
+  public WheelFolder listedWheels() {
     try {
-      return Wheels.listedIn(
-          file, format.listed(file, text()), "build it with asaman, then run " + command);
+      WheelFolder wheels = new WheelFolder(file, "build it with asaman, then run " + command);
+      String text = text();
+      for (ListedProject project : format.listed(file, text)) {
+        boolean foreign = text.contains(VerifiedFile.comment(project.release()));
+        project
+            .hashes()
+            .forEach(hash ->
+                wheels.add(
+                    project.release(), () -> new WheelFolder.Checked(file, 0, hash, foreign)));
+      }
+      return wheels;
     } catch (AsamanException e) {
       throw outdated(Wording.lines(e.problem()));
     }

@@ -53,6 +53,9 @@ record CoverageText(Coverage coverage, Consumer<String> out) {
     return switch (reason) {
       case PLATFORM -> wheels + " for other platforms";
       case KIND -> wheels + " excluded by --wheels";
+      case NO_BINARY -> wheels + " excluded by no-binary";
+      case SEED ->
+          String.join(" and ", coverage.names(reason)) + " of the new environment, unchanged";
       case MARKER -> packages + " excluded by markers";
       case GROUP -> packages + " in groups (" + String.join(", ", coverage.skippedGroups()) + ")";
       case EXTRA -> packages + " in extras";

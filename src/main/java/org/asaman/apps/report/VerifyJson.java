@@ -69,6 +69,10 @@ public final class VerifyJson {
     document.put("left-out", verification.coverage().leftOut());
     document.put("skipped-groups", verification.coverage().skippedGroups());
     verification.coverage().since().ifPresent(since -> document.put("since", since));
+    verification
+        .coverage()
+        .wheelFolder()
+        .ifPresent(folder -> document.put("wheel-folder", folder.toString()));
     return ReportJson.text(document);
   }
 

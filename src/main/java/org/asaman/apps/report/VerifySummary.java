@@ -1,5 +1,6 @@
 package org.asaman.apps.report;
 
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
@@ -21,6 +22,7 @@ import org.asaman.proof.model.Artifact;
 import org.asaman.proof.model.Cause;
 import org.asaman.proof.model.Concern;
 import org.asaman.proof.model.ContentOutcome;
+import org.asaman.proof.model.Coverage;
 import org.asaman.proof.model.Publication;
 import org.asaman.proof.model.Publisher;
 import org.asaman.proof.model.Recipe;
@@ -35,6 +37,29 @@ record VerifySummary(Verification verification, Consumer<String> out) {
   private static final int MOST_NEWS = 12;
 
   void print() {
+    verification.coverage().wheelFolder().ifPresentOrElse(this::ofOwnWheels, this::ofSources);
+  }
+
+  private void ofOwnWheels(Path folder) {
+    List<VerificationResult> packages =
+        verification.results().stream().filter(wheel -> !isStray(wheel)).toList();
+    out.accept(
+        verification.with(Decision.Passes.class).size()
+            + " of "
+            + Wording.count(packages.size(), "installed package")
+            + " equal to the wheels in "
+            + folder
+            + ", file by file; no source was compared"
+            + (packages.size() < verification.entries().size()
+                ? "; some files belong to no package"
+                : ""));
+    name(
+        "not built by asaman: ",
+        packages.stream().filter(wheel -> wheel.rebuild().causes().contains(Cause.NO_RECORD)));
+    new CoverageText(verification.coverage(), out).summarize();
+  }
+
+  private void ofSources() {
     List<VerificationResult> wheels =
         verification.entries().stream()
             .filter(entry -> !(entry.decision() instanceof Decision.NotCounted))
@@ -58,9 +83,19 @@ record VerifySummary(Verification verification, Consumer<String> out) {
     RepositoryText.summary(verification).forEach(out);
     builders();
     new CoverageText(verification.coverage(), out).summarize();
-    name(
-        "not counted, as no such wheel is published: ",
-        verification.with(Decision.NotCounted.class).stream());
+    Set<String> noBinary =
+        verification.coverage().leftOut().stream()
+            .filter(one -> one.reason() == Coverage.Reason.NO_BINARY)
+            .map(Coverage.LeftOut::project)
+            .collect(Collectors.toSet());
+    verification.with(Decision.NotCounted.class).stream()
+        .collect(Collectors.partitioningBy(wheel -> noBinary.contains(wheel.artifact().name())))
+        .forEach((built, some) ->
+            name(
+                built
+                    ? "not counted, as your installer builds the sdist: "
+                    : "not counted, as no such wheel is published: ",
+                some.stream()));
     name(
         "not published yet, so compared with the source distribution beside it: ",
         verification.entries().stream()

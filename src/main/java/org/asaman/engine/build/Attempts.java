@@ -113,8 +113,12 @@ record Attempts(RunParts parts) {
     return asks ? List.of("wheel") : List.of();
   }
 
-  /// Resolves and fetches the tools of a package's first attempt.
-  List<ToolWheel> firstTools(SourcePackage source, RequirementSource from, ToolWheels wheels) {
+  /// Resolves and fetches the tools of a package's first attempt, and builds none.
+  List<ToolWheel> firstTools(SourcePackage source, RequirementSource any, ToolWheels wheels) {
+    RequirementSource from =
+        any instanceof RequirementSource.Resolved resolved
+            ? new RequirementSource.Resolved(resolved.choices(), resolved.installer(), false)
+            : any;
     return wheels.of(source.subject(), requirements(source, expected(source, from), from).pins());
   }
 
@@ -208,7 +212,7 @@ record Attempts(RunParts parts) {
       case RequirementSource.Resolved resolved -> {
         List<Requirement> all = new ArrayList<>(parse(source, source.requires()));
         all.addAll(parse(source, dynamic));
-        yield parts.resolver.resolve(source.subject(), all, resolved.choices());
+        yield parts.sourceTools.resolve(source, all, resolved);
       }
     };
   }
@@ -263,7 +267,7 @@ record Attempts(RunParts parts) {
       SourcePackage source, ToolWheels wheels, BuildRequirements requirements) {
     parts.listener.on(new Event.Phase(source.subject(), "environment"));
     return parts.environments.of(
-        source.subject(), wheels.of(source.subject(), requirements.pins()));
+        source.subject(), parts.sourceTools.or(wheels).of(source.subject(), requirements.pins()));
   }
 
   /// Evaluates an action that works on a source.

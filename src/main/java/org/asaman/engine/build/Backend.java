@@ -1,7 +1,5 @@
 package org.asaman.engine.build;
 
-import static java.util.stream.Collectors.joining;
-
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Optional;
@@ -11,6 +9,8 @@ import org.asaman.engine.store.Store;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
+import org.asaman.formats.problem.Wording;
+import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.Requirement;
 import org.asaman.formats.wheel.Tag;
 import org.asaman.formats.wheel.WheelName;
@@ -42,6 +42,15 @@ sealed interface Backend {
   record Requires(List<String> missing) implements Backend {}
 
   record Built(String fileName, Digest wheel) implements Backend {
+    Release release() {
+      try {
+        return WheelName.parse(fileName).release();
+      } catch (IllegalArgumentException e) {
+        throw new AsamanException(
+            new Problem.BadWheel(fileName, "", "is not named like a wheel"), e);
+      }
+    }
+
     boolean isForAnyPlatform() {
       try {
         return WheelName.parse(fileName).tags().stream().allMatch(Tag::isAnyPlatform);
@@ -122,10 +131,7 @@ sealed interface Backend {
 
   /// What it asks for, as messages show it.
   static String shown(List<String> requirements) {
-    String first =
-        requirements.stream().limit(MOST_SHOWN).map(Backend::shown).collect(joining(", "));
-    int left = requirements.size() - MOST_SHOWN;
-    return left > 0 ? first + " and " + left + " more" : first;
+    return Wording.some(requirements.stream().map(Backend::shown).toList(), MOST_SHOWN);
   }
 
   static String shown(String text) {

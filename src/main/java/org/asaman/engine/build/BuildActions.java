@@ -168,7 +168,6 @@ final class BuildActions {
       SourcePackage source, Optional<List<String>> known, boolean onlyAsk, BuildVariant variant) {
     Map<String, Object> settings = new LinkedHashMap<>();
     source
-        .config()
         .configSettings()
         .forEach(
             (key, values) -> settings.put(key, values.size() == 1 ? values.getFirst() : values));

@@ -103,9 +103,14 @@ final class BuildRun<T> {
         task < chain.asked() && !chain.isNeeded(task) ? handler.known(source) : Optional.empty();
     if (known.isPresent()) {
       ended.put(task, new Ended.Known<>(known.get()));
-    } else if (chain.graph(job).isEmpty()) {
+      return;
+    }
+    if (!chain.isForBuild(task)) {
+      preparation.begin(() -> handler.expect(source));
+    }
+    if (chain.graph(job).isEmpty()) {
       preparation.begin(
-          source, () -> requirements(job, source, Optional.empty()), parts.wheels(job));
+          source, () -> parts.requirements(job, source, Optional.empty()), parts.wheels(job));
     }
   }
 
@@ -135,13 +140,13 @@ final class BuildRun<T> {
                 + (binaries.isEmpty() ? "none" : String.join(", ", binaries))));
   }
 
-  private Optional<SourcePackage> fetch(int task) {
+  private Optional<SourcePackage> fetch(int task) throws InterruptedException {
     long began = System.nanoTime();
     Job job = chain.jobs().get(task);
     SdistRequest wanted = job.wanted();
     parts.listener.on(new Event.Phase(wanted.subject(), "fetch"));
     try {
-      SourcePackage source = parts.sources.get(wanted);
+      SourcePackage source = parts.source(job);
       if (job.recorded().isEmpty()) {
         source = parts.fitting(source);
       }
@@ -173,7 +178,8 @@ final class BuildRun<T> {
               ? Repair.NONE
               : job.recorded().map(Job.Recorded::repair).orElse(parts.settings.repair());
       BuiltWheel wheel =
-          parts.maker.make(source, requirements(job, source, newest), wheels(job, source), repair);
+          parts.maker.make(
+              source, parts.requirements(job, source, newest), wheels(job, source), repair);
       if (!forBuild) {
         return new Ended.Built<>(wheel, Optional.of(handler.wheel(wheel)));
       }
@@ -219,25 +225,11 @@ final class BuildRun<T> {
               ToolWheel.Origin origin = graph.origin(source.release(), pin.release());
               if (origin == ToolWheel.Origin.SOURCE
                   && end(chain.task(job, pin.release())) instanceof Ended.Built<T> built) {
-                Backend.Built plain = built.wheel().plain();
-                return new ToolWheel(
-                    pin.name(), pin.version(), plain.fileName(), plain.wheel(), origin);
+                return SourceTools.asTool(built.wheel());
               }
               return index.of(subject, pin).from(origin);
             })
         .orElse(index);
-  }
-
-  private RequirementSource requirements(Job job, SourcePackage source, Optional<Instant> newest) {
-    if (!parts.settings.isolation()) {
-      return new RequirementSource.Installed();
-    }
-    return job.recorded()
-        .<RequirementSource>map(Job.Recorded::requirements)
-        .or(() ->
-            job.locked().map(lock -> RequirementSource.Locked.of(source, lock, parts.interpreter)))
-        .or(() -> job.project().map(sdist -> sdist.tools().of(source, parts)))
-        .orElseGet(() -> parts.resolved(source, newest));
   }
 
   /// What ended one package; an interruption ends all.

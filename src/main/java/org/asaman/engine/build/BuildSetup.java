@@ -15,6 +15,7 @@ import org.asaman.engine.exec.RootSystem;
 import org.asaman.engine.exec.SandboxChoice;
 import org.asaman.engine.index.IndexOptions;
 import org.asaman.engine.index.PackageIndex;
+import org.asaman.engine.installer.InstallerConfig;
 import org.asaman.engine.lockfile.BuildLock;
 import org.asaman.engine.lockfile.LockFile;
 import org.asaman.engine.python.Interpreter;
@@ -57,6 +58,14 @@ public record BuildSetup(
     }
 
     return new BuildRun<>(parts, new PackageBuild(parts, earlier, jobs), jobs).run();
+  }
+
+  /// Brings published wheels into the output folder.
+  public List<Outcome> take(List<PublishedWheels.Request> wanted, Listener listener)
+      throws InterruptedException {
+    return wanted.isEmpty()
+        ? List.of()
+        : new PublishedWheels(new RunParts(this, listener, false)).place(wanted);
   }
 
   /// What a run with this setup gave before.
@@ -107,7 +116,12 @@ public record BuildSetup(
   ///
   /// @param lockedBy the option that requires the project's lock
   /// @param earlier the job of an earlier Python, whose source distribution is used instead
-  public Job job(Path project, Optional<String> lockedBy, Optional<Job> earlier, Listener listener)
+  public Job job(
+      Path project,
+      InstallerConfig installer,
+      Optional<String> lockedBy,
+      Optional<Job> earlier,
+      Listener listener)
       throws InterruptedException {
     Optional<BuildLock> lock =
         settings.isolation() ? LockFile.readProject(project) : Optional.empty();
@@ -116,16 +130,17 @@ public record BuildSetup(
             .filter(pinned -> settings.toolchain().allows(Optional.of(pinned)))
             .map(pinned -> with(pinned, listener))
             .orElse(this);
-    return new ProjectBuild(new RunParts(setup, listener, false), project)
+    return new ProjectBuild(new RunParts(setup, listener, false), project, installer)
         .job(lock, lockedBy, earlier);
   }
 
   /// Pins the build tools of a project's folder.
   ///
   /// @param old is kept if it still holds
-  public BuildLock lock(Path project, Optional<BuildLock> old, Listener listener)
+  public BuildLock lock(
+      Path project, InstallerConfig installer, Optional<BuildLock> old, Listener listener)
       throws InterruptedException {
-    return new ProjectLock(new RunParts(this, listener, true), project).make(old);
+    return new ProjectLock(new RunParts(this, listener, true), project, installer).make(old);
   }
 
   /// What makes wheels of another's again, with this interpreter.
@@ -152,9 +167,10 @@ public record BuildSetup(
   }
 
   /// Fetches all that the builds of a lock need: the files by their names in the bundle.
-  public SortedMap<String, Digest> bundle(List<Job> jobs, Listener listener)
+  public SortedMap<String, Digest> bundle(
+      BuildLock lock, List<Job> jobs, List<PublishedWheels.Request> published, Listener listener)
       throws InterruptedException {
-    return new BundleRun(parts(jobs, listener)).run(jobs);
+    return new BundleRun(parts(jobs, listener)).run(lock, jobs, published);
   }
 
   /// The same with the packages that its settings ask for.

@@ -74,7 +74,11 @@ record BuildVariables(
       variables.put("CXX", "g++");
     }
     source.pins().switches().forEach(name -> variables.put(name, "1"));
-    Map<String, String> own = source.config().environment();
+    if (source.kind() == SourcePackage.Kind.COMMIT) {
+      ProjectSettings.VERSION_VARIABLES.forEach(
+          name -> variables.put(name, source.version().toString()));
+    }
+    Map<String, String> own = source.environment();
     if (own.containsKey("RUSTFLAGS")) {
       variables.put("RUSTFLAGS", String.join(" ", rustFlags(source)));
     }

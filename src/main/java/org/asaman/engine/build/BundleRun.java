@@ -1,7 +1,6 @@
 package org.asaman.engine.build;
 
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -14,7 +13,6 @@ import org.asaman.engine.environment.BuildPin;
 import org.asaman.engine.environment.IndexWheels;
 import org.asaman.engine.environment.ToolWheel;
 import org.asaman.engine.event.Event;
-import org.asaman.engine.fetch.SdistRequest;
 import org.asaman.engine.fetch.SourcePackage;
 import org.asaman.engine.fetch.Sources;
 import org.asaman.engine.lockfile.BuildLock;
@@ -23,7 +21,9 @@ import org.asaman.engine.toolchain.PinnedToolchain;
 import org.asaman.formats.config.Config;
 import org.asaman.formats.config.PackageConfig.ExtraSource;
 import org.asaman.formats.digest.Digest;
+import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.PinFile;
+import org.asaman.formats.problem.Problem;
 
 /// Fetches all that the builds of a lock need: every sdist, the extra sources, and the wheels of
 /// the build requirements; of these only the seeds and those allowed when the rest is to be built.
@@ -38,23 +38,37 @@ final class BundleRun {
   /// The files by their names in the bundle.
   ///
   /// @param jobs all lines of the requirements, at least one, each with its place in one lock
-  SortedMap<String, Digest> run(List<Job> jobs) throws InterruptedException {
+  SortedMap<String, Digest> run(
+      BuildLock lock, List<Job> jobs, List<PublishedWheels.Request> published)
+      throws InterruptedException {
     Job.Locked first = jobs.getFirst().locked().orElseThrow();
-    BuildLock lock = first.lock();
-    Map<SdistRequest, LockedPackage> packages = new LinkedHashMap<>();
-    jobs.forEach(job -> packages.put(job.wanted(), job.locked().orElseThrow().entry()));
+
+    List<Job> packages = new ArrayList<>(jobs);
     Set<BuildPin> pins = new LinkedHashSet<>();
     for (LockedPackage locked : lock.packages().values()) {
       pins.addAll(lock.pins(locked));
-      if (!locked.requested()) {
-        packages.put(Chain.forBuild(first, locked.release()).wanted(), locked);
+      if (jobs.stream().noneMatch(job -> entry(job).release().equals(locked.release()))) {
+        packages.add(Chain.forBuild(jobs.getFirst(), locked.release()));
       }
     }
+    pins.removeIf(pin -> lock.requirement(pin.release()).isSource());
     if (parts.settings.fromSource()) {
       pins.removeIf(pin -> lock.requirement(pin.release()).binary().isEmpty());
     }
     List<Result.Step<Result<String>>> fetches = new ArrayList<>();
-    packages.forEach((wanted, entry) -> sources(wanted, entry, first.config(), fetches));
+    packages.forEach(job -> sources(job, first.config(), fetches));
+    for (PublishedWheels.Request wheel : published) {
+      if (wheel.locked().isEmpty()) {
+        throw new AsamanException(
+            new Problem.StaleLock(
+                first.pinFile(),
+                "the published wheel of " + wheel.subject() + " is not locked",
+                ""));
+      }
+    }
+    new PublishedWheels(parts)
+        .fetchAll(published)
+        .forEach(wheel -> add("wheels", wheel.filename(), wheel.content().orElseThrow()));
     IndexWheels wheels = parts.wheels(jobs.getFirst());
     for (BuildPin pin : pins) {
       fetches.add(() -> fetch(pin.release().subject(), () -> wheel(wheels, pin)));
@@ -62,12 +76,9 @@ final class BundleRun {
     parts.listener.on(new Event.Planned(fetches.size()));
     Result.requireAll(Parallel.fetch(fetches, Result.Step::run).stream());
     parts.toolchain.pinned().ifPresent(shared -> toolchain(shared, lock));
-    packages.values().removeIf(entry -> entry.crates().crates().isEmpty());
+    packages.removeIf(job -> entry(job).crates().crates().isEmpty());
     Result.requireAll(
-        Parallel.build(
-            parts.settings.jobs(),
-            List.copyOf(packages.entrySet()),
-            one -> crates(one.getKey(), one.getValue(), first.pinFile()))
+        Parallel.build(parts.settings.jobs(), packages, job -> crates(job, first.pinFile()))
             .stream());
     return files;
   }
@@ -103,23 +114,20 @@ final class BundleRun {
   }
 
   /// The sdist of a package, and the extra sources that its settings name.
-  private void sources(
-      SdistRequest wanted,
-      LockedPackage entry,
-      Config config,
-      List<Result.Step<Result<String>>> fetches) {
+  private void sources(Job job, Config config, List<Result.Step<Result<String>>> fetches) {
+    LockedPackage entry = entry(job);
     fetches.add(() ->
         fetch(
-            wanted.subject(),
+            job.wanted().subject(),
             () -> {
-              SourcePackage.SdistFile sdist = parts.sources.get(wanted).sdist();
+              SourcePackage.SdistFile sdist = parts.source(job).sdist();
               return add("sdists", sdist.fileName(), sdist.digest());
             }));
     for (ExtraSource source :
         config.of(entry.release().name(), entry.release().version()).sources()) {
       fetches.add(() ->
           fetch(
-              wanted.subject(),
+              job.wanted().subject(),
               () -> add("sources", Sources.fileName(source.url()), parts.sources.get(source))));
     }
   }
@@ -129,15 +137,14 @@ final class BundleRun {
     return add("wheels", wheel.fileName(), wheel.digest());
   }
 
-  private Result<Integer> crates(SdistRequest wanted, LockedPackage entry, PinFile lock)
-      throws InterruptedException {
+  private Result<Integer> crates(Job job, PinFile lock) throws InterruptedException {
+    LockedPackage entry = entry(job);
     return Result.of(
-        wanted.subject(),
+        job.wanted().subject(),
         parts.listener,
         () -> {
           Map<Crate, Digest> crates =
-              parts.crates.files(
-                  parts.sources.get(wanted).with(entry.pins()), entry.crates(), lock);
+              parts.crates.files(parts.source(job).with(entry.pins()), entry.crates(), lock);
           crates.forEach((crate, file) -> add("crates", crate.fileName(), file));
           return crates.size();
         });
@@ -148,5 +155,9 @@ final class BundleRun {
     String path = folder + "/" + digest.hash() + "/" + name;
     files.put(path, digest);
     return path;
+  }
+
+  private static LockedPackage entry(Job job) {
+    return job.locked().orElseThrow().entry();
   }
 }

@@ -51,7 +51,7 @@ record Chain(
         Integer known = tasks.putIfAbsent(new Node(user.file(), release), jobs.size());
         earlier.add(known == null ? jobs.size() : known);
         if (known == null) {
-          jobs.add(forBuild(user, release));
+          jobs.add(forBuild(jobs.get(task), release));
         }
       }
       before.add(earlier);
@@ -60,11 +60,13 @@ record Chain(
   }
 
   /// Builds a build requirement of another job.
-  static Job forBuild(Job.Locked user, Release release) {
+  static Job forBuild(Job job, Release release) {
+    Job.Locked user = job.locked().orElseThrow();
     LockedPackage entry = Optional.ofNullable(user.lock().packages().get(release)).orElseThrow();
     return new Job(
         new SdistRequest.ForBuild(release, List.of(), user.config(), Optional.of(entry.sdist())),
-        Optional.of(new Job.Locked(user.pinFile(), user.lock(), entry, user.config())));
+        Optional.of(new Job.Locked(user.pinFile(), user.lock(), entry, user.config())),
+        job.installer());
   }
 
   /// Whether nobody asked for it.

@@ -10,7 +10,7 @@ import java.nio.file.SimpleFileVisitor;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import org.asaman.engine.checkout.MadeFolders;
+import java.util.function.Predicate;
 import org.asaman.engine.store.Permissions;
 import org.asaman.formats.archive.CanonicalTarGz;
 import org.asaman.formats.archive.CanonicalTarGz.Item;
@@ -18,27 +18,28 @@ import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.requirements.PortablePath;
 
 /// Packs the exported files of a commit, so that they are read with the checks of any archive.
-record CommitArchive(RunParts parts) {
+///
+/// @param leftOut the folders that are not packed
+record CommitArchive(long epoch, Predicate<Path> leftOut) {
 
   Path pack(Path project, Path folder, String name) {
     Path archive = folder.resolve(name);
     try (OutputStream out = new BufferedOutputStream(Files.newOutputStream(archive))) {
-      CanonicalTarGz.write(
-          out, members(project), folder.resolve("members"), parts.settings.epoch());
+      CanonicalTarGz.write(out, members(project), folder.resolve("members"), epoch);
       return archive;
     } catch (IOException e) {
       throw AsamanException.badFile(project, "cannot be read as a project", e, "");
     }
   }
 
-  private static SortedMap<String, Item> members(Path project) throws IOException {
+  private SortedMap<String, Item> members(Path project) throws IOException {
     SortedMap<String, Item> members = new TreeMap<>();
     Files.walkFileTree(
         project,
         new SimpleFileVisitor<>() {
           @Override
           public FileVisitResult preVisitDirectory(Path folder, BasicFileAttributes facts) {
-            return MadeFolders.includes(folder) && !folder.equals(project)
+            return leftOut.test(folder) && !folder.equals(project)
                 ? FileVisitResult.SKIP_SUBTREE
                 : FileVisitResult.CONTINUE;
           }

@@ -3,25 +3,38 @@ package org.asaman.engine.build;
 import java.nio.file.Path;
 import java.util.Optional;
 import org.asaman.engine.fetch.SdistRequest;
+import org.asaman.engine.installer.InstallerConfig;
 import org.asaman.engine.lockfile.BuildLock;
 import org.asaman.engine.lockfile.LockedPackage;
 import org.asaman.engine.toolchain.PackagePins;
 import org.asaman.engine.toolchain.PinnedToolchain;
 import org.asaman.formats.config.Config;
+import org.asaman.formats.config.InstallerSettings;
 import org.asaman.formats.problem.PinFile;
+import org.asaman.formats.requirements.ProjectName;
 
 /// One thing to be built, with its place in a lock or a record if it has one.
 public record Job(
     SdistRequest wanted,
     Optional<Locked> locked,
     Optional<Recorded> recorded,
-    Optional<ProjectSdist> project) {
-  public Job(SdistRequest wanted, Optional<Locked> locked, Optional<Recorded> recorded) {
-    this(wanted, locked, recorded, Optional.empty());
+    Optional<ProjectSdist> project,
+    InstallerConfig installer) {
+  public Job(SdistRequest wanted, Optional<Locked> locked, InstallerConfig installer) {
+    this(wanted, locked, Optional.empty(), Optional.empty(), installer);
   }
 
-  public Job(SdistRequest wanted, Optional<Locked> locked) {
-    this(wanted, locked, Optional.empty());
+  Job(SdistRequest wanted, Recorded recorded) {
+    this(wanted, Optional.empty(), Optional.of(recorded), Optional.empty(), InstallerConfig.NONE);
+  }
+
+  Job(SdistRequest wanted, ProjectSdist project) {
+    this(
+        wanted,
+        Optional.empty(),
+        Optional.empty(),
+        Optional.of(project),
+        project.tools().installer());
   }
 
   /// A package of a lock.
@@ -40,7 +53,8 @@ public record Job(
       RequirementSource.Locked requirements,
       Repair repair,
       Optional<PinnedToolchain> toolchain,
-      PackagePins pins) {}
+      PackagePins pins,
+      InstallerSettings installer) {}
 
   /// The toolchain that its lock or record names.
   public Optional<PinnedToolchain> toolchain() {
@@ -56,6 +70,15 @@ public record Job(
         .map(place -> place.entry().pins())
         .or(() -> recorded.map(Recorded::pins))
         .or(() -> project.map(sdist -> sdist.built().source().pins()));
+  }
+
+  /// The installer's settings for its package. A lock or a record decides, if there is one.
+  InstallerSettings settings(ProjectName name) {
+    return locked
+        .map(place -> place.entry().installer())
+        .or(() -> recorded.map(Recorded::installer))
+        .or(() -> project.map(sdist -> sdist.tools().settings()))
+        .orElseGet(() -> installer.of(name));
   }
 
   /// Whether it builds the wheel of this project folder.

@@ -1,5 +1,7 @@
 package org.asaman.engine.build;
 
+import static org.asaman.formats.problem.AsamanException.refuseIf;
+
 import java.net.URI;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -9,6 +11,7 @@ import java.util.Deque;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
@@ -27,6 +30,7 @@ import org.asaman.engine.fetch.SourcePackage;
 import org.asaman.engine.index.DistributionFile;
 import org.asaman.engine.index.Hashes;
 import org.asaman.engine.index.PackageIndex;
+import org.asaman.engine.installer.InstallerConfig;
 import org.asaman.engine.lockfile.BuildLock;
 import org.asaman.engine.lockfile.LockMaker;
 import org.asaman.engine.lockfile.LockedPackage;
@@ -41,7 +45,7 @@ import org.asaman.formats.requirements.RequirementLine;
 import org.asaman.formats.requirements.Target;
 
 /// Makes the lock of a requirements file: asks every backend, and if the chain is wanted that of
-/// every build requirement, of theirs, and so on. Nothing is built.
+/// every build requirement, of theirs, and so on. Only build tools without a wheel are built.
 public final class LockRun {
   private final RunParts parts;
   private final Order order;
@@ -69,6 +73,8 @@ public final class LockRun {
       List<SdistRequest> lines,
       List<LockedPackage> requested,
       Config config,
+      InstallerConfig installer,
+      List<PublishedWheels.Request> published,
       SortedMap<Release, LockedPackage> kept,
       SortedMap<Release, LockedRequirement> old) {}
 
@@ -83,12 +89,11 @@ public final class LockRun {
       parts.listener.on(
           new Event.Finished(kept.release().subject(), Event.Outcome.CACHED, "locked before"));
     }
+    List<DistributionFile> published = new PublishedWheels(parts).fetchAll(order.published());
     lock(order.lines());
-    if (order.fromSource()) {
-      for (List<SdistRequest> chain = missing(); !chain.isEmpty(); chain = missing()) {
-        parts.listener.on(new Event.Planned(packages.size() + chain.size()));
-        lock(chain);
-      }
+    for (List<SdistRequest> chain = missing(); !chain.isEmpty(); chain = missing()) {
+      parts.listener.on(new Event.Planned(packages.size() + chain.size()));
+      lock(chain);
     }
     SortedMap<Release, LockedRequirement> files = new TreeMap<>(order.old());
     requirements.forEach((release, now) -> files.merge(release, now, LockedRequirement::with));
@@ -99,7 +104,8 @@ public final class LockRun {
             files,
             order.config().seeds(),
             order.config().binaries())
-        .with(toolchain);
+        .with(toolchain)
+        .withPublished(published);
   }
 
   /// The build requirements that have no package yet; those that were locked before are kept.
@@ -109,7 +115,7 @@ public final class LockRun {
     while (!users.isEmpty()) {
       for (Release release : users.remove().buildRequirements()) {
         LockedPackage kept = order.kept().get(release);
-        if (packages.containsKey(release) || order.config().binaries().contains(release.name())) {
+        if (packages.containsKey(release) || !needsPackage(release)) {
           continue;
         }
         if (kept == null) {
@@ -123,17 +129,35 @@ public final class LockRun {
     return List.copyOf(missing.values());
   }
 
+  /// A tool from a folder of the project changes with each commit, so no lock describes its build.
+  private boolean needsPackage(Release tool) {
+    if (!requirement(tool).isSource()) {
+      return order.fromSource() && !order.config().binaries().contains(tool.name());
+    }
+    boolean folder = requirement(tool).isFromProject();
+    refuseIf(
+        folder && order.fromSource(),
+        "--build-deps=source cannot pin the source of " + tool.name(),
+        "leave that option out");
+    return !folder;
+  }
+
+  private LockedRequirement requirement(Release release) {
+    return Objects.requireNonNull(requirements.getOrDefault(release, order.old().get(release)));
+  }
+
   private SdistRequest forBuild(Release release) {
-    LockedRequirement requirement =
-        Optional.ofNullable(requirements.get(release))
-            .or(() -> Optional.ofNullable(order.old().get(release)))
-            .orElseThrow();
+    LockedRequirement requirement = requirement(release);
     List<Hash> hashes =
         requirement.files().stream()
             .filter(file -> !file.isWheel())
             .flatMap((DistributionFile file) -> file.hashes().stream())
             .toList();
-    return new SdistRequest.ForBuild(release, hashes, order.config(), Optional.empty());
+    return new SdistRequest.ForBuild(
+        release,
+        hashes,
+        order.config(),
+        requirement.files().stream().findFirst().filter(_ -> requirement.isSource()));
   }
 
   private void lock(List<SdistRequest> wanted) throws InterruptedException {
@@ -164,7 +188,7 @@ public final class LockRun {
     return new Result<>(result.value(), result.problem().map(wanted::located));
   }
 
-  private Fetched fetch(SdistRequest wanted) {
+  private Fetched fetch(SdistRequest wanted) throws InterruptedException {
     if (wanted instanceof SdistRequest.ForBuild build && build.hashes().isEmpty()) {
       throw new AsamanException(
           new Problem.NotFound(
@@ -172,7 +196,8 @@ public final class LockRun {
               "on the index",
               "use its wheel with --allow-binary " + build.release().name()));
     }
-    SourcePackage source = parts.fitting(parts.sources.get(wanted));
+    SourcePackage source =
+        parts.fitting(parts.source(new Job(wanted, Optional.empty(), order.installer())));
     parts.listener.on(new Event.Waiting(wanted.subject()));
     return new Fetched(wanted, source);
   }
@@ -181,26 +206,29 @@ public final class LockRun {
   private LockedPackage lock(Fetched fetched, Optional<Instant> newest)
       throws InterruptedException {
     SourcePackage source = parts.withPins(fetched.source(), Optional.empty());
-    Attempts.Attempt attempt = ask(parts, source, parts.resolved(source, newest));
+    Attempts.Attempt attempt =
+        ask(parts, source, parts.resolved(source, newest, order.installer()));
     BuildRequirements resolved = attempt.requirements();
     parts
         .dateWarnings(resolved)
         .forEach(
             warning -> parts.listener.on(new Event.Warning(source.subject() + ": " + warning)));
-    for (int i = 0; i < resolved.pins().size(); i++) {
-      BuildPin pin = resolved.pins().get(i);
-      ToolWheel wheel = attempt.wheels().get(i);
+    for (BuildPin pin : resolved.pins()) {
       if (!requirements.containsKey(pin.release())) {
-        requirements.put(
-            pin.release(),
-            new LockedRequirement(
-                pin.release(), files(parts.buildIndex, pin, wheel), Optional.empty()));
+        requirements.put(pin.release(), requirement(parts, source, pin, order.folder()));
       }
     }
     LockedPackage entry =
         new LockedPackage(
             source.release(),
-            Optional.of(sdist(fetched)),
+            Optional.of(
+                sdist(
+                    parts,
+                    source,
+                    fetched.wanted() instanceof SdistRequest.Line line
+                        ? Optional.of(line.line())
+                        : Optional.empty(),
+                    order.folder())),
             !(fetched.wanted() instanceof SdistRequest.ForBuild),
             resolved.asOf(),
             resolved.undated(),
@@ -211,7 +239,8 @@ public final class LockRun {
             resolved.pins().stream().map(BuildPin::release).toList(),
             source.config().facts(),
             PackageCrates.locked(attempt.crates(), parts.store),
-            source.pins());
+            source.pins(),
+            source.installer());
     parts.listener.on(new Event.Finished(fetched.wanted().subject(), Event.Outcome.LOCKED, ""));
     return entry;
   }
@@ -232,13 +261,14 @@ public final class LockRun {
 
   /// The sdist as a lock describes it: its address is public, or a path on this machine; its hash
   /// is by every algorithm that the requirements use.
-  private DistributionFile sdist(Fetched fetched) {
-    SourcePackage.SdistFile file = fetched.source().sdist();
+  private static DistributionFile sdist(
+      RunParts parts, SourcePackage source, Optional<RequirementLine> named, Path folder) {
+    SourcePackage.SdistFile file = source.sdist();
     URI place =
-        file.url()
-            .orElseGet(() -> order.folder().toAbsolutePath().resolve(file.fileName()).toUri());
+        file.url().orElseGet(() -> folder.toAbsolutePath().resolve(file.fileName()).toUri());
     SortedSet<String> algorithms = new TreeSet<>(Set.of("sha256"));
-    if (fetched.wanted() instanceof SdistRequest.Line(RequirementLine line, var _, var _)) {
+    if (named.isPresent()) {
+      RequirementLine line = named.get();
       line.hashes().forEach(hash -> algorithms.add(hash.algorithm()));
       if (line.target() instanceof Target.ArchivePath path) {
         place = path.path().toAbsolutePath().normalize().toUri();
@@ -248,12 +278,37 @@ public final class LockRun {
         file.fileName(),
         place,
         Hashes.of(parts.store.path(file.digest()), algorithms),
-        parts.sources.uploadTime(fetched.source()),
+        parts.sources.uploadTime(source),
         OptionalLong.of(file.digest().size()));
   }
 
+  /// A build tool as a lock describes it: by its sdist alone if it was built here, or else by the
+  /// files that the build constraints allow.
+  static LockedRequirement requirement(
+      RunParts parts, SourcePackage user, BuildPin pin, Path folder) {
+    List<Hash> allowed =
+        user.installer().constraints(parts.interpreter.markers()).stream()
+            .filter(one -> one.requirement().name().equals(pin.name()))
+            .flatMap(one -> one.hashes().stream())
+            .toList();
+    return new LockedRequirement(
+        pin.release(),
+        parts
+            .sourceTools
+            .find(pin)
+            .map(tool ->
+                tool.sdist().map(source -> sdist(parts, source, Optional.empty(), folder)).stream()
+                    .toList())
+            .orElseGet(() ->
+                files(parts.buildIndex, pin, parts.offered.of(user.subject(), pin)).stream()
+                    .filter(file -> file.has(allowed))
+                    .toList()),
+        Optional.empty());
+  }
+
   /// Every file of the version that an index states a hash of, and the one that was installed.
-  static List<DistributionFile> files(PackageIndex index, BuildPin pin, ToolWheel installed) {
+  private static List<DistributionFile> files(
+      PackageIndex index, BuildPin pin, ToolWheel installed) {
     return index.project(pin.name()).stream()
         .flatMap(project -> project.files().stream())
         .filter(file -> file.version(pin.name()).filter(pin.version()::equals).isPresent())

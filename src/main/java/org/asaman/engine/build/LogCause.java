@@ -86,11 +86,15 @@ record LogCause(String kind, Pattern line, String names) {
 
   private static String download(String what) {
     String cause = "the build downloads " + what + ", and builds have no network";
-    return what.contains("://") && !what.matches(".*\\.git/?")
-        ? cause
-            + "\n[[tool.asaman.packages.PACKAGE.sources]]\nto = \"where the build looks for it\""
-            + ("\nurl = \"" + what + "\"\nhashes = { sha256 = \"its hash\" }")
-        : cause + setting("allow-network = true  # nobody checks what it downloads");
+    boolean named = what.contains("://") && !what.matches(".*\\.git/?");
+    return cause
+        + "\n[[tool.asaman.packages.PACKAGE.sources]]\nto = \"where the build looks for it\""
+        + ("\nurl = \""
+            + (named ? what : "the address of its archive")
+            + "\"\nhashes = { sha256 = \"its hash\" }")
+        + (named
+            ? ""
+            : "\n# Or else allow-network = true for the package, and nobody checks what it downloads.");
   }
 
   /// The lines of a settings file that help, below what is wrong.
@@ -127,7 +131,12 @@ record LogCause(String kind, Pattern line, String names) {
         + ": "
         + (system.equals(SystemPackages.CONDA_FORGE)
             ? "pin it with asaman lock --upgrade"
-            : system.isDebian() ? "apt install rustc-web cargo-web, or use rustup" : "use rustup");
+            : "add --toolchain rust="
+                + needed
+                + " to asaman build or asaman lock, "
+                + (system.isDebian()
+                    ? "apt install rustc-web cargo-web, or use rustup"
+                    : "or use rustup"));
   }
 
   private static Stream<String> all(List<String> log, Pattern pattern) {

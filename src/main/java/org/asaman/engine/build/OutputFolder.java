@@ -83,6 +83,13 @@ final class OutputFolder {
     }
   }
 
+  /// Places a wheel that others built. The record of an earlier build would not describe it.
+  Path placeWithoutRecord(String fileName, Digest wheel) {
+    Path file = place(fileName, wheel);
+    delete(folder.resolve(fileName + BuildRecord.SUFFIX));
+    return file;
+  }
+
   private static void delete(Path file) {
     try {
       Files.deleteIfExists(file);

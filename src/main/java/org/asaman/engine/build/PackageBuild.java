@@ -21,12 +21,14 @@ final class PackageBuild implements WheelHandler<Outcome> {
   private final boolean locked;
 
   private final OutputFolder output;
+  private final ReducedWheels reduced;
   private final Supplier<Set<Tag>> tags;
 
   PackageBuild(RunParts parts, EarlierWheels earlier, List<Job> jobs) {
     this.parts = parts;
     this.locked = jobs.stream().allMatch(job -> job.locked().isPresent());
     this.earlier = earlier;
+    this.reduced = new ReducedWheels(parts);
     this.output = new OutputFolder(parts.settings.output(), parts.settings.layout(), parts.store);
     this.tags = new Lazy<>(() -> Set.copyOf(parts.interpreter.tags()));
   }
@@ -50,14 +52,21 @@ final class PackageBuild implements WheelHandler<Outcome> {
               wheel.digest(),
               wheel.record(),
               true,
-              Duration.ZERO);
+              Duration.ZERO,
+              wheel.lacks());
         });
+  }
+
+  @Override
+  public void expect(SourcePackage source) {
+    var _ = reduced.published(source);
   }
 
   @Override
   public Outcome wheel(BuiltWheel made) {
     SourcePackage source = made.source();
     warn(made);
+    Optional<List<String>> lacks = reduced.check(made);
     Digest record = parts.store.put(parts.record(made, parts.toolchains).toBytes());
     output.replacing(made.fileName(), made.digest()).ifPresent(parts.listener::on);
     Path file = output.place(made.fileName(), made.digest(), record);
@@ -74,7 +83,8 @@ final class PackageBuild implements WheelHandler<Outcome> {
             made.digest(),
             record,
             made.cached(),
-            Duration.ofNanos(System.nanoTime() - made.began()));
+            Duration.ofNanos(System.nanoTime() - made.began()),
+            lacks);
     earlier.add(source, wheel);
     return wheel;
   }
@@ -99,7 +109,10 @@ final class PackageBuild implements WheelHandler<Outcome> {
         .filter(_ -> made.source().kind() == SourcePackage.Kind.ARCHIVE)
         .ifPresent(asOf ->
             warnings.add(
-                "its upload date is not known, so it uses the build tools of "
+                (made.source().sdist().uploadTime().isEmpty()
+                        ? "its upload date is not known"
+                        : "your settings fit no earlier date")
+                    + ", so it uses the build tools of "
                     + asOf.instant().toString().substring(0, 10)
                     + (made.source().sdist().url().isPresent()
                         ? "; asaman lock pins them"

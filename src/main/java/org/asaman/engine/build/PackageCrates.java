@@ -75,7 +75,8 @@ final class PackageCrates {
   /// A project's lock holds for later commits, so it leaves crates to Cargo.
   private static String howToPin(SourcePackage source) {
     return switch (source.kind()) {
-      case ARCHIVE -> "pin them with asaman lock and a requirements file";
+      case ARCHIVE, COMMIT, UNVERSIONED_COMMIT ->
+          "pin them with asaman lock and a requirements file";
       case FOLDER -> "to pin them, run cargo generate-lockfile and commit Cargo.lock";
       case PROJECT_SDIST -> "to pin them, include Cargo.lock in your source distribution";
     };

@@ -20,6 +20,9 @@ final class Preparation implements AutoCloseable {
   /// One environment at a time, so that each can use the files and bytecode of the last.
   private final ExecutorService unpacking = Executors.newSingleThreadExecutor();
 
+  private final ExecutorService others =
+      Executors.newFixedThreadPool(4, Thread.ofVirtual().factory());
+
   Preparation(RunParts parts) {
     this.parts = parts;
   }
@@ -37,11 +40,18 @@ final class Preparation implements AutoCloseable {
         });
   }
 
+  /// Begins other work that mostly waits for an index.
+  void begin(Runnable work) {
+    Future<?> _ = others.submit(work);
+  }
+
   @Override
   public void close() {
+    List<Runnable> _ = others.shutdownNow();
     List<Runnable> _ = downloads.shutdownNow();
     List<Runnable> _ = unpacking.shutdownNow();
     downloads.close();
     unpacking.close();
+    others.close();
   }
 }

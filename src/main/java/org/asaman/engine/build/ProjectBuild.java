@@ -6,20 +6,21 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.Collectors;
 import org.asaman.engine.checkout.Checkout;
 import org.asaman.engine.environment.AsOf;
 import org.asaman.engine.event.Event;
 import org.asaman.engine.fetch.SdistRequest;
 import org.asaman.engine.fetch.SourcePackage;
+import org.asaman.engine.installer.InstallerConfig;
 import org.asaman.engine.lockfile.BuildLock;
+import org.asaman.engine.lockfile.LockCheck;
 import org.asaman.engine.lockfile.LockFile;
 import org.asaman.engine.source.SdistListing;
 import org.asaman.engine.store.Owners;
-import org.asaman.formats.config.PackageConfig;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.PinFile;
 import org.asaman.formats.problem.Problem;
+import org.asaman.formats.problem.Wording;
 
 /// Turns a project's folder into a source distribution, and warns of what another clone would build
 /// differently.
@@ -28,11 +29,13 @@ final class ProjectBuild {
 
   private final RunParts parts;
   private final Path project;
+  private final InstallerConfig installer;
   private final Checkout checkout;
   private final SourcePackage folder;
   private final boolean release;
 
-  ProjectBuild(RunParts parts, Path project) {
+  ProjectBuild(RunParts parts, Path project, InstallerConfig installer) {
+    this.installer = installer;
     this.parts = parts;
     this.project = project;
     this.release = parts.settings.layout() == OutputLayout.RELEASE;
@@ -65,23 +68,21 @@ final class ProjectBuild {
     ProjectTools tools =
         lock.map(pinned -> locked(pinned, lockedBy.isPresent())).orElseGet(() -> dated(made));
     if (made.isPresent()) {
-      return new Job(
-          earlier.orElseThrow().wanted(),
-          Optional.empty(),
-          Optional.empty(),
-          Optional.of(new ProjectSdist(made.get().built(), tools)));
+      return new Job(earlier.orElseThrow().wanted(), new ProjectSdist(made.get().built(), tools));
     }
     Job job = job(tools);
     if (release) {
       warnOfLocalFiles(job.project().orElseThrow().built());
-      warnOfSettings(parts.sources.get(job.wanted()).config());
+      warnOfSettings(parts.source(job));
     }
     return job;
   }
 
   Job job(ProjectTools tools) throws InterruptedException {
     SdistMaker maker = new SdistMaker(parts);
-    SourcePackage source = parts.withPins(folder, tools.lock().map(lock -> lock.project().pins()));
+    SourcePackage source =
+        parts.withPins(
+            folder.with(tools.settings()), tools.lock().map(lock -> lock.project().pins()));
     BuiltWheel built =
         maker.make(source, tools.of(source, parts), tools.wheels(parts), BuildVariant.NONE);
     parts.listener.on(new Event.Waiting(folder.subject()));
@@ -90,9 +91,18 @@ final class ProjectBuild {
             maker.place(built, parts.store.temporaryFolder("project")),
             Owners.settings(project.resolve("pyproject.toml")),
             SourcePackage.Kind.PROJECT_SDIST),
-        Optional.empty(),
-        Optional.empty(),
-        Optional.of(new ProjectSdist(built, tools)));
+        new ProjectSdist(built, tools));
+  }
+
+  /// Builds its wheel straight from the folder, as uv does for a build tool.
+  BuiltWheel asTool() throws InterruptedException {
+    ProjectTools tools = dated(Optional.empty());
+    SourcePackage source = parts.withPins(folder.with(tools.settings()), Optional.empty());
+    return parts.maker.makeAtOnce(source, tools.of(source, parts), parts.offered, Repair.NONE);
+  }
+
+  ProjectTools tools(AsOf moment, Optional<BuildLock> lock) {
+    return new ProjectTools(project, moment, lock, installer);
   }
 
   private ProjectTools locked(BuildLock lock, boolean required) {
@@ -117,7 +127,9 @@ final class ProjectBuild {
     if (lock.isFor(parts.interpreter)) {
       parts.listener.on(new Event.Note("using the build tools pinned in " + file));
       lock.otherPython(parts.interpreter).ifPresent(text -> warn(file + " " + text));
-      return new ProjectTools(project, moment, Optional.of(lock));
+      ProjectTools tools = tools(moment, Optional.of(lock));
+      LockCheck.otherSettings(file, lock.project(), tools.currentSettings()).ifPresent(this::warn);
+      return tools;
     }
     if (required || lock.toolchain().isPresent()) {
       throw new AsamanException(
@@ -129,7 +141,7 @@ final class ProjectBuild {
             + " is for "
             + lock.interpreter()
             + "; this Python gets the build tools of its date, without its hashes");
-    return new ProjectTools(project, moment, Optional.empty());
+    return tools(moment, Optional.empty());
   }
 
   private ProjectTools dated(Optional<ProjectSdist> made) {
@@ -144,21 +156,22 @@ final class ProjectBuild {
             .orElse(AsOf.today(Instant.now()));
     // A verifier takes the date from the source distribution, so no wheel gets older tools.
     if (made.isPresent() && !made.get().tools().moment().instant().isBefore(moment.instant())) {
-      return new ProjectTools(project, made.get().tools().moment(), Optional.empty());
+      return tools(made.get().tools().moment(), Optional.empty());
     }
     if (moment.reason() == AsOf.Reason.TODAY
         && parts.settings.isolation()
         && !folder.requires().isEmpty()) {
       warn(folder.subject() + " uses today's build tools; to pin them, run asaman lock " + project);
     }
-    return new ProjectTools(project, moment, Optional.empty());
+    return tools(moment, Optional.empty());
   }
 
-  private void warnOfSettings(PackageConfig settings) {
-    if (parts.toolchain.isHermetic()
-        && !(settings.environment().isEmpty() && settings.configSettings().isEmpty())) {
+  private void warnOfSettings(SourcePackage source) {
+    if (!source.environment().isEmpty()
+        || !source.configSettings().isEmpty()
+        || !source.installer().extraRequires().isEmpty()) {
       warn(
-          "asaman verify does not apply your build variables or config-settings, so this release may not match; move them into the build backend's own settings");
+          "asaman verify does not apply your build variables, config-settings or extra build dependencies, so this release may not match; move them into the build backend's own settings");
     }
   }
 
@@ -178,12 +191,11 @@ final class ProjectBuild {
 
   private void name(String what, List<String> files, String remedy) {
     if (!files.isEmpty()) {
-      int more = files.size() - MOST_NAMED;
+
       warn(
           what
               + ": "
-              + files.stream().limit(MOST_NAMED).collect(Collectors.joining(", "))
-              + (more > 0 ? " and " + more + " more" : "")
+              + Wording.some(files, MOST_NAMED)
               + "; "
               + remedy
               + ", or another clone may give other bytes");

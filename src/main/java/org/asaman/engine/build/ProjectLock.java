@@ -15,6 +15,7 @@ import org.asaman.engine.environment.BuildPin;
 import org.asaman.engine.environment.BuildRequirements;
 import org.asaman.engine.event.Event;
 import org.asaman.engine.fetch.SourcePackage;
+import org.asaman.engine.installer.InstallerConfig;
 import org.asaman.engine.lockfile.BuildLock;
 import org.asaman.engine.lockfile.LockMaker;
 import org.asaman.engine.lockfile.LockedPackage;
@@ -27,34 +28,30 @@ import org.asaman.formats.requirements.Requirement;
 
 /// Pins one set of build tools for a project's source distribution and its wheel. The lock names
 /// neither, so it holds for later commits.
-record ProjectLock(RunParts parts, Path project) {
+record ProjectLock(RunParts parts, Path project, InstallerConfig installer) {
   /// What the backend needs for both steps.
   private record Needs(SourcePackage folder, SourcePackage sdist, List<String> dynamic) {}
 
   BuildLock make(Optional<BuildLock> old) throws InterruptedException {
-    ProjectBuild build = new ProjectBuild(parts, project);
+    ProjectBuild build = new ProjectBuild(parts, project, installer);
     AsOf moment = parts.settings.asOf().orElse(AsOf.today(Instant.now()));
     if (old.isPresent() && holds(old.get(), build, moment)) {
       return old.get().with(parts.toolchain.pinned());
     }
-    Needs needs = ask(build, new ProjectTools(project, moment, Optional.empty()));
-    String subject = needs.sdist().subject();
+    Needs needs = ask(build, build.tools(moment, Optional.empty()));
+
     List<String> requires = ProjectTools.requires(needs.sdist());
     BuildRequirements tools =
-        parts.resolver.resolve(
-            subject,
+        parts.sourceTools.resolve(
+            needs.sdist(),
             Stream.concat(requires.stream(), needs.dynamic().stream())
                 .map(Requirement::parse)
                 .toList(),
-            () -> List.of(moment));
+            new RequirementSource.Resolved(() -> List.of(moment), installer, true));
     parts.dateWarnings(tools).forEach(text -> parts.listener.on(new Event.Warning(text)));
     SortedMap<Release, LockedRequirement> files = new TreeMap<>();
     for (BuildPin pin : tools.pins()) {
-      LockedRequirement now =
-          new LockedRequirement(
-              pin.release(),
-              LockRun.files(parts.buildIndex, pin, parts.offered.of(subject, pin)),
-              Optional.empty());
+      LockedRequirement now = LockRun.requirement(parts, needs.sdist(), pin, project);
       files.put(
           pin.release(),
           old.map(lock -> lock.requirements().get(pin.release()))
@@ -76,7 +73,8 @@ record ProjectLock(RunParts parts, Path project) {
             List.copyOf(files.keySet()),
             parts.toolchain.isHermetic() ? needs.folder().config().libraryFacts() : List.of(),
             LockedCrates.NONE,
-            needs.folder().pins());
+            needs.folder().pins(),
+            needs.sdist().installer());
     return LockMaker.make(
             parts.interpreter,
             false,
@@ -90,6 +88,7 @@ record ProjectLock(RunParts parts, Path project) {
   private boolean holds(BuildLock lock, ProjectBuild build, AsOf moment)
       throws InterruptedException {
     if (!lock.isFor(parts.interpreter)
+        || !lock.project().installer().equals(build.tools(moment, Optional.empty()).settings())
         || !lock.hermetic()
             .equals(parts.toolchain.pinned().filter(_ -> parts.toolchain.isHermetic()))
         || (parts.settings.asOf().isPresent()
@@ -97,7 +96,7 @@ record ProjectLock(RunParts parts, Path project) {
       return false;
     }
     try {
-      Needs _ = ask(build, new ProjectTools(project, moment, Optional.of(lock)));
+      Needs _ = ask(build, build.tools(moment, Optional.of(lock)));
       return true;
     } catch (AsamanException e) {
       if (e.problem() instanceof Problem.StaleLock) {
@@ -109,8 +108,7 @@ record ProjectLock(RunParts parts, Path project) {
 
   private Needs ask(ProjectBuild build, ProjectTools tools) throws InterruptedException {
     Job job = build.job(tools);
-    SourcePackage sdist =
-        parts.withPins(parts.fitting(parts.sources.get(job.wanted())), job.pins());
+    SourcePackage sdist = parts.withPins(parts.fitting(parts.source(job)), job.pins());
     Attempts.Attempt wheel = LockRun.ask(parts, sdist, tools.of(sdist, parts));
     parts.listener.on(new Event.Waiting(sdist.subject()));
     return new Needs(

@@ -9,21 +9,34 @@ import org.asaman.engine.environment.AsOf;
 import org.asaman.engine.environment.BuildRequirements;
 import org.asaman.engine.environment.IndexWheels;
 import org.asaman.engine.fetch.SourcePackage;
+import org.asaman.engine.installer.InstallerConfig;
 import org.asaman.engine.lockfile.BuildLock;
 import org.asaman.engine.lockfile.LockFile;
 import org.asaman.engine.lockfile.LockedPackage;
+import org.asaman.formats.config.InstallerSettings;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.PinFile;
 import org.asaman.formats.problem.Problem;
+import org.asaman.formats.project.LocalProjects;
 
 /// The build tools of a project's folder: those of its lock, or else of a moment.
-record ProjectTools(Path project, AsOf moment, Optional<BuildLock> lock) {
+record ProjectTools(
+    Path project, AsOf moment, Optional<BuildLock> lock, InstallerConfig installer) {
+  /// The installer's settings for the project. Its lock decides, if there is one.
+  InstallerSettings settings() {
+    return lock.map(pinned -> pinned.project().installer()).orElseGet(this::currentSettings);
+  }
+
+  InstallerSettings currentSettings() {
+    return installer.of(LocalProjects.name(project).orElse(SourcePackage.FOLDER.name()));
+  }
+
   RequirementSource of(SourcePackage source, RunParts parts) {
     if (!parts.settings.isolation()) {
       return new RequirementSource.Installed();
     }
     if (lock.isEmpty()) {
-      return new RequirementSource.Resolved(() -> List.of(moment));
+      return new RequirementSource.Resolved(() -> List.of(moment), installer, true);
     }
     LockedPackage entry = lock.get().project();
     PinFile file = new PinFile(LockFile.ofProject(project), PinFile.Kind.PROJECT_LOCK);
@@ -41,11 +54,13 @@ record ProjectTools(Path project, AsOf moment, Optional<BuildLock> lock) {
       throw new AsamanException(
           new Problem.StaleLock(file, "the project has other libraries in its settings", ""));
     }
-    return new RequirementSource.Locked(
-        new BuildRequirements(List.of(), lock.get().pins(entry), entry.asOf(), new TreeSet<>()),
-        entry.dynamicRequires(),
-        file,
-        Optional.empty());
+    BuildRequirements tools =
+        new BuildRequirements(List.of(), lock.get().pins(entry), entry.asOf(), new TreeSet<>());
+    return parts.sourceTools.locked(
+        source,
+        new RequirementSource.Locked(tools, entry.dynamicRequires(), file, Optional.empty()),
+        lock.get(),
+        installer);
   }
 
   /// What the source distribution and the wheel need together.

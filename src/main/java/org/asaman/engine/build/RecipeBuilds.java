@@ -6,9 +6,11 @@ import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
+import org.asaman.engine.checkout.MadeFolders;
 import org.asaman.engine.environment.AsOf;
 import org.asaman.engine.environment.BuildPin;
 import org.asaman.engine.environment.ToolWheel;
+import org.asaman.engine.environment.UvTool;
 import org.asaman.engine.exec.Action;
 import org.asaman.engine.exec.RootFolder;
 import org.asaman.engine.exec.RootSystem;
@@ -106,7 +108,10 @@ public final class RecipeBuilds {
   /// Reads a folder as the source of a release. Temporary files go to `work`.
   public SourcePackage source(Path project, Release release, PackageConfig config, Path work) {
     String name = "repository.tar.gz";
-    return parts.sources.get(new CommitArchive(parts).pack(project, work, name), release, config);
+    return parts.sources.get(
+        new CommitArchive(parts.settings.epoch(), MadeFolders::includes).pack(project, work, name),
+        release,
+        config);
   }
 
   /// Has the backend make a source distribution, and places it in `work`.
@@ -123,6 +128,10 @@ public final class RecipeBuilds {
             parts.offered,
             variant),
         work);
+  }
+
+  public UvTool uv() {
+    return parts.uv;
   }
 
   public Store store() {

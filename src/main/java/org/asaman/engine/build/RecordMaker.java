@@ -7,6 +7,7 @@ import java.util.SortedMap;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.asaman.engine.crates.LockedCrates;
 import org.asaman.engine.environment.AsOf;
 import org.asaman.engine.environment.ToolWheel;
@@ -53,8 +54,9 @@ record RecordMaker(
                 source.buildSystem().backendPath(),
                 source.requires().stream().map(text -> Requirement.parse(text).toString()).toList(),
                 made.attempt().dynamic(),
-                source.config().configSettings(),
-                source.config().facts()),
+                source.configSettings(),
+                Stream.concat(source.config().facts().stream(), source.installer().facts().stream())
+                    .toList()),
             requirements(),
             crates.crates().stream().map(Object::toString).toList(),
             crates.madeLocks(),

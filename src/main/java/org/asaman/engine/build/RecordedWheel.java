@@ -7,6 +7,7 @@ import java.nio.file.Path;
 import java.time.DateTimeException;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import org.asaman.engine.crates.Crate;
@@ -16,14 +17,17 @@ import org.asaman.engine.environment.ToolWheel;
 import org.asaman.engine.fetch.SdistRequest;
 import org.asaman.engine.index.DistributionFile;
 import org.asaman.engine.index.PackageIndex;
+import org.asaman.engine.installer.InstallerReader;
 import org.asaman.engine.toolchain.PackagePins;
 import org.asaman.engine.toolchain.PinnedToolchain;
 import org.asaman.formats.buildrecord.BuildRecord;
 import org.asaman.formats.config.Config;
+import org.asaman.formats.config.InstallerSettings;
 import org.asaman.formats.config.PackageConfig;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
+import org.asaman.formats.requirements.GitSource;
 import org.asaman.formats.requirements.Hash;
 import org.asaman.formats.requirements.Origin;
 import org.asaman.formats.requirements.ProjectName;
@@ -70,23 +74,7 @@ public record RecordedWheel(Path wheel, Digest digest, BuildRecord record, Job j
       throw refused(
           wheel, "has the backend's own bytes (--raw)", "rebuild its source with asaman stress");
     }
-    BuildRecord.Inputs inputs = record.inputs();
-    // The pinned packages stand for the setting `libraries`.
-    if (!inputs.buildSystem().settings().stream()
-            .allMatch(fact -> fact.startsWith(PackageConfig.LIBRARIES))
-        || !inputs.buildSystem().configSettings().isEmpty()) {
-      throw refused(
-          wheel,
-          "was built with extra settings, which its build record cannot repeat",
-          "rebuild it with asaman stress FILE, where the settings are beside FILE");
-    }
-    if (inputs.buildRequirements().stream()
-        .anyMatch(one -> one.from().equals(ToolWheel.Origin.SOURCE.toString()))) {
-      throw refused(
-          file,
-          "has build tools that were built from source",
-          "rebuild it with asaman stress FILE --build-deps=source");
-    }
+
     try {
       return new RecordedWheel(wheel, digest, record, job(file, record));
     } catch (IllegalArgumentException | DateTimeException e) {
@@ -94,6 +82,51 @@ public record RecordedWheel(Path wheel, Digest digest, BuildRecord record, Job j
           new Problem.BadFile(file.toString(), "is not a build record", "build the wheel again"),
           e);
     }
+  }
+
+  /// Why its record is not enough to build it again. A record may be a stranger's, and a variable
+  /// can add code to a build. So those count only if the user's project sets them too.
+  public Optional<Problem> obstacle() {
+    BuildRecord.BuildSystem system = record.inputs().buildSystem();
+    InstallerSettings installer =
+        job.settings(release().name())
+            .only(
+                InstallerSettings.Kind.EXTRA_BUILD_VARIABLES,
+                InstallerSettings.Kind.CONFIG_SETTINGS_PACKAGE);
+    // The pinned packages stand for the setting `libraries`.
+    if (!system.settings().stream()
+            .allMatch(fact ->
+                fact.startsWith(PackageConfig.LIBRARIES)
+                    || InstallerSettings.Kind.of(fact).isPresent())
+        || !system.configSettings().equals(installer.configSettings())
+        || !(installer.all().isEmpty()
+            || installer.all().equals(InstallerReader.forBackend(release().name())))) {
+      return Optional.of(
+          new Problem.BadFile(
+              wheel.toString(),
+              "was built with extra settings, which its build record cannot repeat",
+              (installer.all().isEmpty()
+                      ? ""
+                      : "run this in the project that sets its "
+                          + installer.all().getFirst().kind()
+                          + ", or ")
+                  + "rebuild it with asaman stress FILE, where the settings are beside FILE"));
+    }
+    if (GitSource.isArchive(record.inputs().sdist().filename())) {
+      return Optional.of(
+          new Problem.BadFile(
+              wheel.toString(),
+              "was built from a git commit, which only your lock vouches for",
+              "rebuild it with asaman stress FILE"));
+    }
+    return record.inputs().buildRequirements().stream()
+        .filter(one -> one.from().equals(ToolWheel.Origin.SOURCE.toString()))
+        .findFirst()
+        .map(_ ->
+            new Problem.BadFile(
+                wheel + BuildRecord.SUFFIX,
+                "has build tools that were built from source",
+                "rebuild it with asaman stress FILE, and any --build-deps=source that it had"));
   }
 
   /// Whether the user's index or folders have the sdist that the record names.
@@ -140,32 +173,34 @@ public record RecordedWheel(Path wheel, Digest digest, BuildRecord record, Job j
             new Origin(file.toString(), 0),
             new Target.Named(Requirement.parse(release(record).toString())),
             sdist.hashes(),
-            inputs.buildSystem().configSettings());
+            Map.of());
     return new Job(
         new SdistRequest.Line(line, Config.NONE, Optional.of(sdist)),
-        Optional.empty(),
-        Optional.of(
-            new Job.Recorded(
-                RequirementSource.Locked.to(
-                    inputs.buildRequirements().stream().map(RecordedWheel::pin).toList(),
-                    inputs.buildSystem().dynamicRequires(),
-                    file,
-                    Optional.of(
-                        new LockedCrates(
-                            inputs.crates().stream().map(Crate::parse).toList(),
-                            inputs.cargoLocks()))),
-                inputs
-                    .repair()
-                    .map(repair -> new Repair(repair.asked(), repair.strip()))
-                    .orElse(Repair.NONE),
-                inputs
-                    .pinnedToolchain()
-                    .map(pinned -> PinnedToolchain.parse(pinned.spec(), pinned.packages())),
-                new PackagePins(
-                    List.of(),
-                    inputs.environment().keySet().stream()
-                        .filter(name -> name.matches(PackagePins.SWITCH))
-                        .toList()))));
+        new Job.Recorded(
+            RequirementSource.Locked.to(
+                inputs.buildRequirements().stream().map(RecordedWheel::pin).toList(),
+                inputs.buildSystem().dynamicRequires(),
+                file,
+                Optional.of(
+                    new LockedCrates(
+                        inputs.crates().stream().map(Crate::parse).toList(), inputs.cargoLocks()))),
+            inputs
+                .repair()
+                .map(repair -> new Repair(repair.asked(), repair.strip()))
+                .orElse(Repair.NONE),
+            inputs
+                .pinnedToolchain()
+                .map(pinned -> PinnedToolchain.parse(pinned.spec(), pinned.packages())),
+            new PackagePins(
+                List.of(),
+                inputs.environment().keySet().stream()
+                    .filter(name -> name.matches(PackagePins.SWITCH))
+                    .toList()),
+            new InstallerSettings(
+                inputs.buildSystem().settings().stream()
+                    .filter(fact -> InstallerSettings.Kind.of(fact).isPresent())
+                    .map(InstallerSettings.Setting::parse)
+                    .toList())));
   }
 
   private static DistributionFile sdist(BuildRecord.Sdist sdist, BuildRecord.Run run) {

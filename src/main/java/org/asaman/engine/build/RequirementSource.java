@@ -12,6 +12,7 @@ import org.asaman.engine.environment.AsOf;
 import org.asaman.engine.environment.BuildPin;
 import org.asaman.engine.environment.BuildRequirements;
 import org.asaman.engine.fetch.SourcePackage;
+import org.asaman.engine.installer.InstallerConfig;
 import org.asaman.engine.lockfile.LockedPackage;
 import org.asaman.engine.python.Interpreter;
 import org.asaman.engine.source.BuildSystem;
@@ -27,7 +28,14 @@ sealed interface RequirementSource {
   record Installed() implements RequirementSource {}
 
   /// They are resolved, as of the first of these moments at which that can be done.
-  record Resolved(Supplier<List<AsOf>> choices) implements RequirementSource {}
+  ///
+  /// @param buildsTools whether a tool without a wheel is built from its source
+  record Resolved(Supplier<List<AsOf>> choices, InstallerConfig installer, boolean buildsTools)
+      implements RequirementSource {
+    Resolved(Supplier<List<AsOf>> choices) {
+      this(choices, InstallerConfig.NONE, false);
+    }
+  }
 
   /// They are in a lock or a record, and nothing else is taken.
   ///

@@ -24,6 +24,7 @@ public final class RunMemory implements Listener {
   private final Digest question;
   private final BooleanSupplier unchanged;
   private final Listener listener;
+  private volatile boolean provisional;
   private final List<Line> said = Collections.synchronizedList(new ArrayList<>());
 
   /// @param question names all that decides what the run gives
@@ -33,7 +34,7 @@ public final class RunMemory implements Listener {
     this.unchanged = unchanged;
     this.store = store;
     this.output = output;
-    this.question = Digest.ofUtf8("run 3\n" + output.toAbsolutePath() + "\n" + question);
+    this.question = Digest.ofUtf8("run 4\n" + output.toAbsolutePath() + "\n" + question);
     this.listener = listener;
   }
 
@@ -43,7 +44,13 @@ public final class RunMemory implements Listener {
     }
   }
 
-  private record Wheel(String name, String version, String fileName, Digest wheel, Digest record) {}
+  private record Wheel(
+      String name,
+      String version,
+      String fileName,
+      Digest wheel,
+      Digest record,
+      Optional<List<String>> lacks) {}
 
   private record Answer(List<Line> said, List<Wheel> wheels) {}
 
@@ -52,6 +59,7 @@ public final class RunMemory implements Listener {
     switch (event) {
       case Event.Note(String text) -> said.add(new Line(false, text));
       case Event.Warning(String text) -> said.add(new Line(true, text));
+      case Event.Provisional _ -> provisional = true;
       default -> {}
     }
     listener.on(event);
@@ -85,7 +93,8 @@ public final class RunMemory implements Listener {
                     wheel.wheel(),
                     wheel.record(),
                     true,
-                    Duration.ofNanos(System.nanoTime() - began)));
+                    Duration.ofNanos(System.nanoTime() - began),
+                    wheel.lacks()));
           }
           return outcomes;
         });
@@ -100,9 +109,15 @@ public final class RunMemory implements Listener {
       }
       String fileName = String.valueOf(wheel.file().getFileName());
       wheels.add(
-          new Wheel(wheel.name(), wheel.version(), fileName, wheel.digest(), wheel.record()));
+          new Wheel(
+              wheel.name(),
+              wheel.version(),
+              fileName,
+              wheel.digest(),
+              wheel.record(),
+              wheel.lacks()));
     }
-    if (unchanged.getAsBoolean()) {
+    if (!provisional && unchanged.getAsBoolean()) {
       store.cache(
           question, JsonMapper.shared().writeValueAsBytes(new Answer(List.copyOf(said), wheels)));
     }
@@ -129,7 +144,10 @@ public final class RunMemory implements Listener {
                 wheel.required("version").stringValue(),
                 wheel.required("fileName").stringValue(),
                 digest(wheel.required("wheel")),
-                digest(wheel.required("record"))));
+                digest(wheel.required("record")),
+                Optional.of(wheel.required("lacks"))
+                    .filter(JsonNode::isArray)
+                    .map(paths -> paths.valueStream().map(JsonNode::stringValue).toList())));
       }
       return Optional.of(new Answer(lines, wheels));
     } catch (JacksonException | IllegalArgumentException _) {

@@ -24,6 +24,7 @@ import org.asaman.engine.exec.Executor;
 import org.asaman.engine.exec.LocalExecutor;
 import org.asaman.engine.exec.RootSystem;
 import org.asaman.engine.exec.Toolchains;
+import org.asaman.engine.fetch.SdistRequest;
 import org.asaman.engine.fetch.SourcePackage;
 import org.asaman.engine.fetch.Sources;
 import org.asaman.engine.hermetic.PinChooser;
@@ -34,6 +35,7 @@ import org.asaman.engine.index.Once;
 import org.asaman.engine.index.PackageIndex;
 import org.asaman.engine.index.PipConfiguration;
 import org.asaman.engine.index.SdistFinder;
+import org.asaman.engine.installer.InstallerConfig;
 import org.asaman.engine.python.Interpreter;
 import org.asaman.engine.remote.ActionCache;
 import org.asaman.engine.remote.Cluster;
@@ -46,6 +48,7 @@ import org.asaman.formats.buildrecord.BuildRecord;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.problem.SetupException;
+import org.asaman.formats.requirements.Target;
 import org.asaman.formats.requirements.Version;
 
 /// Everything that the runs of one setup work with, put together; what may turn out not to be
@@ -74,6 +77,7 @@ final class RunParts {
   final Attempts attempts = new Attempts(this);
   final Repairs repairs;
   final WheelMaker maker = new WheelMaker(this);
+  final SourceTools sourceTools = new SourceTools(this);
 
   private final boolean anew;
   private final Supplier<Toolchains> ownTools;
@@ -166,6 +170,35 @@ final class RunParts {
         settings.buildDeps() + (settings.raw() ? " raw" : ""));
   }
 
+  /// Fetches and reads the source of a job, with the installer's settings for it.
+  SourcePackage source(Job job) throws InterruptedException {
+    SourcePackage source =
+        job.wanted() instanceof SdistRequest.Line line
+                && line.line().target() instanceof Target.Git git
+            ? new GitDependency(this, line, git, job.installer()).source()
+            : sources.get(job.wanted());
+    return source.with(job.settings(source.name()));
+  }
+
+  /// Where the build tools of a job come from.
+  RequirementSource requirements(Job job, SourcePackage source, Optional<Instant> newest) {
+    if (!settings.isolation()) {
+      return new RequirementSource.Installed();
+    }
+    return job.recorded()
+        .<RequirementSource>map(Job.Recorded::requirements)
+        .or(() ->
+            job.locked()
+                .map(lock ->
+                    sourceTools.locked(
+                        source,
+                        RequirementSource.Locked.of(source, lock, interpreter),
+                        lock.lock(),
+                        job.installer())))
+        .or(() -> job.project().map(sdist -> sdist.tools().of(source, this)))
+        .orElseGet(() -> resolved(source, newest, job.installer()));
+  }
+
   /// Refuses a source that says it is for other interpreters, as pip does.
   SourcePackage fitting(SourcePackage source) {
     String python = interpreter.version();
@@ -212,9 +245,12 @@ final class RunParts {
   /// Build requirements as of the moment that was asked for, or else of the sdist's upload.
   ///
   /// @param newest the newest upload time of all sdists of the run
-  RequirementSource resolved(SourcePackage source, Optional<Instant> newest) {
+  RequirementSource resolved(
+      SourcePackage source, Optional<Instant> newest, InstallerConfig installer) {
     return new RequirementSource.Resolved(
-        new Lazy<>(() -> settings.asOf().map(List::of).orElseGet(() -> dates(source, newest))));
+        new Lazy<>(() -> settings.asOf().map(List::of).orElseGet(() -> dates(source, newest))),
+        installer,
+        true);
   }
 
   /// The lock's date stands in for the index's. A mirror may lack the tools of that day, so today

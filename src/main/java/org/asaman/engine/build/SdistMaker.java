@@ -121,7 +121,9 @@ record SdistMaker(RunParts parts) {
     return tools
         .asOf()
         .filter(date ->
-            date.reason() == AsOf.Reason.COMMIT || date.reason() == AsOf.Reason.INTERPRETER_RELEASE)
+            date.reason() == AsOf.Reason.COMMIT
+                || date.reason() == AsOf.Reason.INSTALLER
+                || date.reason() == AsOf.Reason.INTERPRETER_RELEASE)
         .map(date -> date.instant().getEpochSecond())
         .orElse(settings.epoch());
   }

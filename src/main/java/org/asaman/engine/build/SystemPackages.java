@@ -104,11 +104,19 @@ record SystemPackages(Optional<Distribution> distribution) {
           + LogCause.setting(
               find(Distribution.CONDA_FORGE, kind, name)
                   .map(found -> "libraries = [\"" + found + "\"]")
-                  .orElse("libraries = [\"...\"]  # the package of conda-forge that has it, unless the sdist lacks a file of its own"));
+                  .orElse(
+                      "libraries = [\"...\"]  # the package of conda-forge that has it, unless the sdist lacks a file of its own"));
     }
     return distribution
         .flatMap(system -> find(system, kind, name).map(found -> system.command + found))
-        .map(command -> "it needs " + what + ": " + command)
+        .map(command ->
+            "it needs "
+                + what
+                + (find(Distribution.CONDA_FORGE, kind, name).isPresent()
+                    ? "; get it with asaman lock --hermetic, or run"
+                    : "")
+                + ": "
+                + command)
         .orElse(
             kind == Kind.PROGRAM
                 ? "install " + what + " so that it is on PATH"

@@ -14,6 +14,9 @@ public interface WheelHandler<T> {
     return Optional.empty();
   }
 
+  /// Gets ready for the wheel of a package, while that is built.
+  default void expect(SourcePackage source) {}
+
   /// Takes a package that there is no wheel of.
   T failed(Outcome.Failed why);
 }

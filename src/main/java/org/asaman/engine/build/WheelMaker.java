@@ -18,18 +18,22 @@ record WheelMaker(RunParts parts) {
   BuiltWheel make(
       SourcePackage source, RequirementSource requirements, ToolWheels wheels, Repair repair)
       throws InterruptedException {
-    long began = System.nanoTime();
     return parts
         .setup
         .host()
-        .alone(
-            source.tree(),
-            () -> {
-              Attempts.Attempt attempt =
-                  parts.attempts.build(source, requirements, wheels, BuildVariant.NONE);
-              return checked(
-                  source, attempt, parts.logs.built(source, attempt.result()), repair, began);
-            });
+        .alone(source.tree(), () -> makeAtOnce(source, requirements, wheels, repair));
+  }
+
+  /// Does not wait for another build of the same source, which may itself wait for this one.
+  BuiltWheel makeAtOnce(
+      SourcePackage source, RequirementSource requirements, ToolWheels wheels, Repair repair)
+      throws InterruptedException {
+    long began = System.nanoTime();
+    Attempts.Attempt attempt =
+        parts.attempts.build(source, requirements, wheels, BuildVariant.NONE);
+    Backend.Built built = parts.logs.built(source, attempt.result());
+    return checked(
+        source.isFolder() ? source.with(built.release()) : source, attempt, built, repair, began);
   }
 
   private BuiltWheel checked(
@@ -92,7 +96,7 @@ record WheelMaker(RunParts parts) {
             form.remarks().stream(),
             Stream.of("has machine code, which asaman makes reproducible only on Linux")
                 .filter(_ -> OperatingSystem.current() == OperatingSystem.MACOS),
-            NativeSwitch.remark(log, source.config().environment()).stream(),
+            NativeSwitch.remark(log, source.environment()).stream(),
             attempt.crates().flatMap(NativeSwitch::remark).stream())
         .flatMap(Function.identity())
         .toList();

@@ -11,6 +11,7 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.asaman.engine.python.Interpreter;
+import org.asaman.formats.config.Cooldown;
 
 /// The moment as of which build requirements are resolved, and why that one.
 ///
@@ -28,6 +29,8 @@ public record AsOf(Instant instant, Reason reason) {
     NEWEST_IN_FILE,
     /// It is the time of the commit that a release is made of.
     COMMIT,
+    /// A cooldown asks for an earlier one, or a build constraint for a later one.
+    INSTALLER,
     /// No index knows the sdist or its upload time: it is the beginning of this day (UTC).
     TODAY;
 
@@ -94,5 +97,17 @@ public record AsOf(Instant instant, Reason reason) {
 
   public static AsOf today(Instant now) {
     return new AsOf(now.truncatedTo(ChronoUnit.DAYS), Reason.TODAY);
+  }
+
+  /// This moment or, if the cooldown forbids that, an earlier one. A date of the user's stays.
+  public AsOf within(Cooldown cooldown, Instant now) {
+    // A release counts from its commit, so that it gets the same tools next week.
+    Instant cutoff = cooldown.cutoff(reason == Reason.COMMIT ? instant : today(now).instant);
+    if (reason == Reason.ASKED || !cutoff.isBefore(instant)) {
+      return this;
+    }
+    return new AsOf(
+        cutoff,
+        reason == Reason.TODAY && cooldown.age().isPresent() ? Reason.TODAY : Reason.INSTALLER);
   }
 }

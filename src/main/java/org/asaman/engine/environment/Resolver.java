@@ -10,12 +10,15 @@ import java.time.InstantSource;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.Deque;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.SortedMap;
 import java.util.SortedSet;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -74,6 +77,15 @@ public final class Resolver {
     }
   }
 
+  /// What uv is asked.
+  ///
+  /// @param cutoffs the tools that have another moment than `asOf`
+  private record Query(
+      List<String> texts,
+      Instant asOf,
+      SortedMap<ProjectName, Instant> cutoffs,
+      ToolLimits limits) {}
+
   private final UvTool uv;
   private final Store store;
   private final PackageIndex index;
@@ -103,6 +115,14 @@ public final class Resolver {
   ///   something to resolve
   public BuildRequirements resolve(
       String subject, List<Requirement> requirements, Supplier<List<AsOf>> choices) {
+    return resolve(subject, requirements, choices, ToolLimits.NONE);
+  }
+
+  public BuildRequirements resolve(
+      String subject,
+      List<Requirement> requirements,
+      Supplier<List<AsOf>> choices,
+      ToolLimits limits) {
     List<Requirement> asked =
         requirements.stream()
             .filter(requirement -> applies(subject, requirement))
@@ -112,14 +132,29 @@ public final class Resolver {
       return BuildRequirements.NONE;
     }
     refuseUrls(subject, asked);
-    List<AsOf> moments = choices.get();
-    for (AsOf asOf : moments) {
-      switch (resolve(asked, asOf.instant())) {
+    List<AsOf> moments = new ArrayList<>(choices.get());
+    for (int i = 0; i < moments.size(); i++) {
+      AsOf asOf = moments.get(i).within(limits.settings().cooldown(), clock.instant());
+      switch (resolve(
+          asked,
+          new Query(
+              texts(asked),
+              asOf.instant(),
+              limits.cutoffs(moments.get(i), clock.instant()),
+              limits))) {
         case Resolution.Resolved(List<BuildPin> pins, SortedSet<ProjectName> undated) -> {
-          return new BuildRequirements(asked, pins, Optional.of(asOf), undated);
+          return new BuildRequirements(
+              asked,
+              pins.stream().map(pin -> limits.narrowed(subject, pin)).toList(),
+              Optional.of(asOf),
+              undated);
         }
         case Resolution.Refused(UvRefusal refusal, boolean atAnyTime) -> {
-          if (atAnyTime || asOf.equals(moments.getLast())) {
+          if (i == 0 && !atAnyTime) {
+            moments.addAll(limits.laterThan(moments.getFirst(), index, clock.instant()));
+            moments.subList(1, moments.size()).sort(Comparator.comparing(AsOf::instant));
+          }
+          if (atAnyTime || i == moments.size() - 1) {
             throw refusal.about(subject);
           }
         }
@@ -153,30 +188,34 @@ public final class Resolver {
     }
   }
 
-  private Resolution resolve(List<Requirement> asked, Instant asOf) {
-    List<String> texts =
-        asked.stream()
-            .map(r ->
-                new Requirement(r.name(), r.extras(), r.specifier(), Optional.empty(), r.url()))
-            .map(Requirement::toString)
-            .distinct()
-            .sorted()
-            .toList();
-    String question = question(texts, asOf);
+  private static List<String> texts(List<Requirement> asked) {
+    return asked.stream()
+        .map(r -> new Requirement(r.name(), r.extras(), r.specifier(), Optional.empty(), r.url()))
+        .map(Requirement::toString)
+        .distinct()
+        .sorted()
+        .toList();
+  }
+
+  private Resolution resolve(List<Requirement> asked, Query query) {
+    String question = question(query);
     return resolutions.get(
         question,
         () -> {
           Optional<Resolution> remembered = anew ? Optional.empty() : remembered(question);
-          return remembered.isPresent() ? remembered.get() : ask(asked, texts, asOf, question);
+          return remembered.isPresent() ? remembered.get() : ask(asked, query, question);
         });
   }
 
   /// Everything that the answer depends on.
-  private String question(List<String> texts, Instant asOf) {
+  private String question(Query query) {
     IndexConfiguration configuration = uv.indexes().get();
     List<String> lines = new ArrayList<>(List.of("resolution 2", "uv " + uv.version()));
-    texts.forEach(text -> lines.add("requirement " + text));
-    lines.add("as-of " + asOf);
+    query.texts().forEach(text -> lines.add("requirement " + text));
+    query.limits().lines().forEach(text -> lines.add("constraint " + text));
+    query.limits().built().forEach(wheel -> lines.add("built " + wheel.pin()));
+    query.cutoffs().forEach((name, time) -> lines.add("cutoff " + name + " " + time));
+    lines.add("as-of " + query.asOf());
     lines.add("platform_release " + interpreter.markers().get("platform_release"));
     lines.add("platform_version " + interpreter.markers().get("platform_version"));
     lines.add(interpreter.fingerprint());
@@ -219,19 +258,24 @@ public final class Resolver {
         .flatMap(Resolution.Resolved::fromBytes);
   }
 
-  private Resolution ask(
-      List<Requirement> asked, List<String> texts, Instant asOf, String question) {
+  private Resolution ask(List<Requirement> asked, Query query, String question) {
+    Instant asOf = query.asOf();
     Resolution first =
-        plain
-            .resolve(asked, asOf)
+        Optional.of(plain)
+            .filter(_ -> query.limits().built().isEmpty())
+            .flatMap(fast -> fast.resolve(asked, asOf))
+            .filter(pins ->
+                pins.stream()
+                    .allMatch(pin ->
+                        query.limits().allows(pin) && !query.cutoffs().containsKey(pin.name())))
             .<Resolution>map(pins -> new Resolution.Resolved(pins, new TreeSet<>()))
-            .orElseGet(() -> compile(texts, asOf, Set.of(), List.of()));
+            .orElseGet(() -> compile(query, Set.of(), List.of()));
     if (!(first instanceof Resolution.Resolved newest)) {
       return first;
     }
     Resolution.Resolved resolved =
         asOf.isBefore(clock.instant().truncatedTo(ChronoUnit.DAYS))
-            ? backdated(newest, texts, asOf)
+            ? backdated(newest, query)
             : newest;
     store.cache(key(question, resolved.undated().isEmpty()), resolved.toBytes());
     return resolved;
@@ -239,8 +283,7 @@ public final class Resolver {
 
   /// Limits each undated project to the version that its archives date before `asOf`. These dates
   /// are guesses, so a limit that contradicts the requirements is dropped.
-  private Resolution.Resolved backdated(
-      Resolution.Resolved newest, List<String> texts, Instant asOf) {
+  private Resolution.Resolved backdated(Resolution.Resolved newest, Query query) {
     ReleaseDates dates = new ReleaseDates(store, index);
     Resolution.Resolved best = newest;
     List<String> limits = new ArrayList<>();
@@ -248,6 +291,7 @@ public final class Resolver {
     Deque<BuildPin> open = new ArrayDeque<>(best.pins());
     while (!open.isEmpty()) {
       BuildPin pin = open.remove();
+      Instant asOf = query.cutoffs().getOrDefault(pin.name(), query.asOf());
       if (!best.undated().contains(pin.name())
           || dates.of(pin.release()).filter(asOf::isBefore).isEmpty()
           || !limited.add(pin.name())) {
@@ -258,7 +302,7 @@ public final class Resolver {
         continue;
       }
       limits.add(pin.name().value() + "<=" + version.get().toString().replaceFirst("\\+.*", ""));
-      switch (compile(texts, asOf, best.undated(), limits)) {
+      switch (compile(query, best.undated(), limits)) {
         case Resolution.Resolved older -> {
           best = older;
           open = new ArrayDeque<>(older.pins());
@@ -274,21 +318,27 @@ public final class Resolver {
     return best;
   }
 
-  private Resolution compile(
-      List<String> texts, Instant asOf, Set<ProjectName> knownUndated, List<String> limits) {
+  private Resolution compile(Query query, Set<ProjectName> knownUndated, List<String> byDate) {
+    List<ToolWheel> built = query.limits().built();
+    List<String> limits = new ArrayList<>(byDate);
+    limits.addAll(query.limits().lines());
+    built.forEach(wheel ->
+        limits.add(
+            wheel.name() + " @ " + store.withName(wheel.digest(), wheel.fileName()).toUri()));
     SortedSet<ProjectName> undated = new TreeSet<>(knownUndated);
     while (true) {
-      List<String> options = options(asOf, undated);
+      List<String> options = options(query, undated);
       if (!limits.isEmpty()) {
         Digest file = store.put(String.join("\n", limits).getBytes(StandardCharsets.UTF_8));
         // uv splits this argument at spaces, which a URI does not have.
         options.addAll(List.of("--constraints", store.path(file).toUri().toString()));
       }
-      ChildProcess.Ended ended = uv.compile(index, interpreter.hostLibraryPath(), options, texts);
+      ChildProcess.Ended ended =
+          uv.compile(index, interpreter.hostLibraryPath(), options, query.texts());
       if (ended.exitCode() == 0) {
         Stream<String> pins =
             ended.output().replace("\\\n", " ").lines().filter(line -> !line.matches("\\s*|#.*"));
-        return new Resolution.Resolved(pins.map(BuildPin::parse).toList(), undated);
+        return new Resolution.Resolved(pins.map(line -> pin(line, built)).toList(), undated);
       }
       UvRefusal refusal = UvRefusal.of(ended);
       if (refusal.isFailure() || !undated.addAll(refusal.undated(index))) {
@@ -297,13 +347,24 @@ public final class Resolver {
     }
   }
 
-  private List<String> options(Instant asOf, SortedSet<ProjectName> undated) {
+  private static BuildPin pin(String line, List<ToolWheel> built) {
+    return built.stream()
+        .filter(wheel -> line.startsWith(wheel.name() + " @ "))
+        .findFirst()
+        .map(ToolWheel::pin)
+        .orElseGet(() -> BuildPin.parse(line));
+  }
+
+  private List<String> options(Query query, SortedSet<ProjectName> undated) {
     List<String> options =
         new ArrayList<>(List.of("-", "--generate-hashes", "--no-header", "--no-annotate"));
     options.addAll(UvTarget.options(interpreter));
-    options.addAll(List.of("--format", "requirements.txt", "--exclude-newer", asOf.toString()));
-    undated.forEach(
-        name -> options.addAll(List.of("--exclude-newer-package", name.value() + "=false")));
+    options.addAll(
+        List.of("--format", "requirements.txt", "--exclude-newer", query.asOf().toString()));
+    SortedMap<ProjectName, Object> cutoffs = new TreeMap<>(query.cutoffs());
+    undated.forEach(name -> cutoffs.put(name, false));
+    cutoffs.forEach(
+        (name, cutoff) -> options.addAll(List.of("--exclude-newer-package", name + "=" + cutoff)));
     return options;
   }
 }

@@ -1,8 +1,10 @@
 package org.asaman.engine.environment;
 
 import java.util.Comparator;
+import java.util.List;
 import java.util.Locale;
 import org.asaman.formats.digest.Digest;
+import org.asaman.formats.requirements.Hash;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Version;
 
@@ -31,5 +33,10 @@ public record ToolWheel(
 
   public ToolWheel from(Origin other) {
     return new ToolWheel(name, version, fileName, digest, other);
+  }
+
+  /// The pin that only this wheel meets.
+  public BuildPin pin() {
+    return new BuildPin(name, version, List.of(new Hash("sha256", digest.hash())));
   }
 }

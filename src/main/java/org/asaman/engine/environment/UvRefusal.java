@@ -11,12 +11,13 @@ import org.asaman.engine.process.ChildProcess;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.requirements.ProjectName;
+import org.asaman.formats.requirements.Requirement;
 
 /// Why uv refused, in its own words, without colours, credentials and what only its own users could
 /// do about it.
 ///
 /// Where uv words something differently, its exit code and the files that it names still decide.
-record UvRefusal(String errors, int exitCode) {
+public record UvRefusal(String errors, int exitCode) {
   /// uv's exit code when it could look at everything and nothing fits; others are failures.
   private static final int NO_SOLUTION = 1;
 
@@ -29,6 +30,9 @@ record UvRefusal(String errors, int exitCode) {
           " Consider (using|adding|passing|setting) .*$| \\(i\\.e\\., with `--no-build`\\)");
   private static final Pattern UNDATED =
       Pattern.compile("^warning: `([A-Za-z0-9._]+)-[^`]*\\.whl` is missing an upload date");
+  private static final Pattern NO_WHEEL =
+      Pattern.compile(
+          " ([a-z0-9](?:[a-z0-9-]*[a-z0-9])?)((?:,?(?:[<>]=?|[=!]=)\\d[\\w.!]*){0,4}) ha(?:s|ve) no (?:usable wheels|wheels with a matching)");
   private static final int MOST_LINES = 20;
 
   /// One sign in uv's words, and what a user can do when it is there; the first that fits counts.
@@ -58,6 +62,24 @@ record UvRefusal(String errors, int exitCode) {
           new Hint(
               "not found in the package registry|not found in the provided package locations",
               "name the index that has it with --with-index URL, or a folder with --find-links DIR"));
+
+  /// The versions of a tool that uv would take, if they had a wheel.
+  public static Optional<Requirement> lacksWheel(Problem.Unresolved problem) {
+    return NO_WHEEL
+        .matcher(text(problem))
+        .results()
+        .findFirst()
+        .map(found -> Requirement.parse(found.group(1) + found.group(2)));
+  }
+
+  /// Whether uv's explanation names a project.
+  public static boolean names(Problem.Unresolved problem, ProjectName project) {
+    return List.of(text(problem).split("[^\\w-]+")).contains(project.value());
+  }
+
+  private static String text(Problem.Unresolved problem) {
+    return String.join(" ", problem.detail()).replaceAll("\\s+", " ");
+  }
 
   static UvRefusal of(ChildProcess.Ended ended) {
     return new UvRefusal(

@@ -138,6 +138,24 @@ public record UvTool(
     }
   }
 
+  /// Whether uv accepts a project's settings. After one wrong value it ignores them all.
+  public boolean readsSettingsBeside(Path file) {
+    ChildProcess process =
+        new ChildProcess(
+            List.of(
+                binary.toString(),
+                "cache",
+                "dir",
+                "--offline",
+                "--cache-dir",
+                store.root().resolve("uv").toAbsolutePath().toString()),
+            Map.of(),
+            file.toAbsolutePath().resolveSibling(""),
+            "",
+            Duration.ofSeconds(30));
+    return !run(process, Site.HOST, List.of()).errors().contains("Failed to parse");
+  }
+
   /// Installs wheel files into an environment, with nothing of uv's own beside them; no network is
   /// used, and no index is known.
   ///

@@ -49,7 +49,7 @@ public final class WheelChoice {
   }
 
   /// Whether the file is a wheel that the interpreter can install.
-  boolean fits(DistributionFile file) {
+  public boolean fits(DistributionFile file) {
     return file.isWheel() && candidate(file).findAny().isPresent();
   }
 

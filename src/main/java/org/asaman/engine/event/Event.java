@@ -27,6 +27,9 @@ public sealed interface Event {
   /// Something that makes a result weaker than it could be.
   record Warning(String text) implements Event {}
 
+  /// The next run may give another result, even if no file that this one names changes.
+  record Provisional() implements Event {}
+
   /// How a subject ended.
   enum Outcome {
     BUILT,

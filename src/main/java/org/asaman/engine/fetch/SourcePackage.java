@@ -4,12 +4,14 @@ import java.net.URI;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.SortedMap;
 import java.util.stream.Stream;
 import org.asaman.engine.index.DistributionFile;
 import org.asaman.engine.index.PackageIndex;
 import org.asaman.engine.source.BuildSystem;
 import org.asaman.engine.source.CargoFiles;
 import org.asaman.engine.toolchain.PackagePins;
+import org.asaman.formats.config.InstallerSettings;
 import org.asaman.formats.config.PackageConfig;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.requirements.Hash;
@@ -26,6 +28,7 @@ import org.asaman.formats.requirements.Version;
 /// @param config what the user's settings and the requirements line change
 /// @param lockedTime the sdist's upload time in the lock file of another program
 /// @param pins what a hermetic build of it gets for itself
+/// @param installer what the project's installer would apply to its build
 public record SourcePackage(
     ProjectName name,
     Version version,
@@ -37,11 +40,16 @@ public record SourcePackage(
     PackageConfig config,
     Optional<Instant> lockedTime,
     Kind kind,
-    PackagePins pins) {
+    PackagePins pins,
+    InstallerSettings installer) {
   /// What the source is.
   public enum Kind {
     /// An archive that the user or an index gave.
     ARCHIVE,
+    /// The archive that asaman made of a locked git commit.
+    COMMIT,
+    /// The same with its history, for a build that finds out its version.
+    UNVERSIONED_COMMIT,
     /// A project's folder.
     FOLDER,
     /// The source distribution that this run made of a project's folder.
@@ -68,7 +76,8 @@ public record SourcePackage(
             .flatMap(file -> file.uploaded().stream())
             .findFirst(),
         kind,
-        pins);
+        pins,
+        installer);
   }
 
   public SourcePackage with(PackageConfig other) {
@@ -83,7 +92,8 @@ public record SourcePackage(
         other,
         lockedTime,
         kind,
-        pins);
+        pins,
+        installer);
   }
 
   public SourcePackage with(PackagePins other) {
@@ -98,7 +108,51 @@ public record SourcePackage(
         config,
         lockedTime,
         kind,
+        other,
+        installer);
+  }
+
+  /// A folder under the name that its backend gave it.
+  public SourcePackage with(Release named) {
+    return new SourcePackage(
+        named.name(),
+        named.version(),
+        sdist,
+        tree,
+        requiresPython,
+        buildSystem,
+        cargo,
+        config,
+        lockedTime,
+        kind,
+        pins,
+        installer);
+  }
+
+  public SourcePackage with(InstallerSettings other) {
+    return new SourcePackage(
+        name,
+        version,
+        sdist,
+        tree,
+        requiresPython,
+        buildSystem,
+        cargo,
+        config,
+        lockedTime,
+        kind,
+        pins,
         other);
+  }
+
+  /// The variables that settings give to its build. Those for asaman win over the installer's.
+  public SortedMap<String, String> environment() {
+    return PackageConfig.merged(installer.variables(), config.environment());
+  }
+
+  /// The same for the settings of its backend.
+  public SortedMap<String, List<String>> configSettings() {
+    return PackageConfig.merged(installer.configSettings(), config.configSettings());
   }
 
   /// An sdist in the store, and where it came from.
@@ -127,6 +181,7 @@ public record SourcePackage(
     return Stream.of(
             config.buildRequires().orElse(buildSystem.requires()),
             config.extraBuildRequires(),
+            installer.extraRequires(),
             heedsBackend() && !isFolder()
                 ? PackagePins.tools(pins.switches(), name)
                 : List.<String>of())
@@ -137,6 +192,10 @@ public record SourcePackage(
   /// Whether what the backend asks for counts.
   public boolean heedsBackend() {
     return config.buildRequires().isEmpty();
+  }
+
+  public boolean isCommit() {
+    return kind == Kind.COMMIT || kind == Kind.UNVERSIONED_COMMIT;
   }
 
   /// Whether this is a project's folder, whose backend has yet to name it.

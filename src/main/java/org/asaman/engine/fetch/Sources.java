@@ -5,7 +5,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
@@ -27,11 +26,13 @@ import org.asaman.engine.store.HostFiles;
 import org.asaman.engine.store.Store;
 import org.asaman.engine.toolchain.PackagePins;
 import org.asaman.formats.config.Config;
+import org.asaman.formats.config.InstallerSettings;
 import org.asaman.formats.config.PackageConfig;
 import org.asaman.formats.config.PackageConfig.ExtraSource;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
+import org.asaman.formats.requirements.ArchiveName;
 import org.asaman.formats.requirements.Hash;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
@@ -52,7 +53,13 @@ public record Sources(
   public SourcePackage get(SdistRequest wanted) {
     return switch (wanted) {
       case SdistRequest.File(Path path, Config config, Kind kind) ->
-          read(kind, local(path, List.of()), Optional.empty(), Optional.empty(), config, Map.of());
+          read(
+              kind,
+              local(path, List.of()),
+              Optional.empty(),
+              Optional.empty(),
+              config,
+              Optional.empty());
       case SdistRequest.Line(
               RequirementLine line,
               Config config,
@@ -62,7 +69,7 @@ public record Sources(
                 ? requirement.specifier().pin()
                 : Optional.empty();
         SdistFile file = known.isPresent() ? known(line, known.get()) : get(line);
-        yield read(Kind.ARCHIVE, file, line.target().name(), pin, config, line.configSettings())
+        yield read(Kind.ARCHIVE, file, line.target().name(), pin, config, Optional.of(line))
             .datedBy(line.files());
       }
       case SdistRequest.ForBuild(
@@ -75,15 +82,19 @@ public record Sources(
             known.isPresent()
                 ? known(known.get(), hashes, name)
                 : fromIndex(release.name(), SpecifierSet.parse("==" + release.version()), hashes);
-        yield read(Kind.ARCHIVE, file, name, Optional.of(release.version()), config, Map.of());
+        yield read(
+            Kind.ARCHIVE, file, name, Optional.of(release.version()), config, Optional.empty());
       }
     };
   }
 
   /// Reads an archive of a repository. Its top folder need not hold a project.
   public SourcePackage get(Path archive, Release release, PackageConfig config) {
-    SdistFile file = local(archive, List.of());
-    return sourcePackage(Kind.ARCHIVE, release, file, unpacked().facts(file, config, ""), config);
+    return get(Kind.ARCHIVE, local(archive, List.of()), release, config);
+  }
+
+  public SourcePackage get(Kind kind, SdistFile file, Release release, PackageConfig config) {
+    return sourcePackage(kind, release, file, unpacked().facts(file, config, ""), config);
   }
 
   /// Takes the files of a checkout as a source.
@@ -190,10 +201,30 @@ public record Sources(
   }
 
   private SdistFile get(RequirementLine line) {
+    if (line.target().fileName().filter(ArchiveName::isWheel).isPresent()
+        || (!line.files().isEmpty()
+            && line.files().stream().noneMatch(file -> ArchiveName.isSdist(file.name())))) {
+      throw new AsamanException(
+          new Problem.NotFound(
+              "source distribution of " + line.target(),
+              "in this file",
+              "it lists only wheels; "
+                  + SdistFinder.takeWheel(line.project().map(ProjectName::value).orElse("NAME"))
+                  + ", or lock an sdist if there is one"
+                  + (line.origin().file().endsWith(".toml")
+                      ? " (pip lock needs --no-binary :all:)"
+                      : "")));
+    }
     return switch (line.target()) {
+      case Target.Git _ -> throw new IllegalArgumentException("a commit is no sdist");
       case Target.Named(Requirement requirement) ->
           fromIndex(requirement.name(), requirement.specifier(), line.hashes());
-      case Target.NoArchive other -> throw new AsamanException(other.refusal(line.origin()));
+      case Target.NoArchive other ->
+          throw new AsamanException(
+              new Problem.NotFound(
+                  "an sdist or a pinned git commit of " + other,
+                  "in this file",
+                  "lock one of these, or build its folder with asaman build FOLDER"));
       case Target.ArchivePath path -> local(path.path(), line.hashes());
       case Target.Url url -> {
         DistributionFile file = DistributionFile.of(url.uri());
@@ -265,10 +296,11 @@ public record Sources(
       Optional<ProjectName> name,
       Optional<Version> version,
       Config config,
-      Map<String, List<String>> settings) {
+      Optional<RequirementLine> line) {
     SourceFacts facts = unpacked().facts(file, PackageConfig.NONE, "");
     Release release = identity(file, facts, name, version);
-    PackageConfig own = config.of(release.name(), release.version()).withConfigSettings(settings);
+    PackageConfig named = config.of(release.name(), release.version());
+    PackageConfig own = line.map(named::withLine).orElse(named);
     SourceFacts built = own.changesSource() ? unpacked().facts(file, own, config.file()) : facts;
     return sourcePackage(kind, release, file, built, own);
   }
@@ -286,7 +318,8 @@ public record Sources(
         own,
         Optional.empty(),
         kind,
-        PackagePins.NONE);
+        PackagePins.NONE,
+        InstallerSettings.NONE);
   }
 
   /// The name and version of an sdist; all that states them must agree.

@@ -14,7 +14,13 @@ import java.util.regex.Pattern;
 /// Decides which addresses from packages and submodules are followed.
 ///
 /// @param added the user's hosts, each as `name` or `name:port`
-public record CodeHosts(Collection<String> added) {
+/// @param besideParent whether a submodule on its parent's server is fetched in the same way, such
+///   as with ssh
+public record CodeHosts(Collection<String> added, boolean besideParent) {
+  public CodeHosts(Collection<String> added) {
+    this(added, false);
+  }
+
   /// A repository is always `owner/name` on these. Others may have nested groups.
   private static final Set<String> FLAT =
       Set.of("github.com", "codeberg.org", "bitbucket.org", "git.sr.ht", "opendev.org");
@@ -27,6 +33,9 @@ public record CodeHosts(Collection<String> added) {
   private static final Pattern ADDRESS =
       Pattern.compile(
           "(?:(?:git\\+)?(?:https?://|git://|ssh://git@)(?:www\\.)?([\\w.-]+(?::\\d+)?)/|git@([\\w.-]+):)([^?#\\s]*)(?:[?#]\\S*)?");
+  private static final Pattern SERVER =
+      Pattern.compile(
+          "(?:(?:https?|ssh|git|file)://(?:\\w[^/@]*@)?|\\w+@)([\\w.-]*(?::\\d+)?)(?:/|:(?![^/]*@))");
   private static final Pattern NAME = Pattern.compile("\\.?[\\w~][\\w.~-]*");
 
   /// The https address of the repository that a link leads into, if its host is known.
@@ -59,7 +68,23 @@ public record CodeHosts(Collection<String> added) {
 
   /// The same for the `url` of a submodule, which may be relative to its parent's address.
   Optional<Remote> submodule(Remote parent, String url) {
+    Matcher server = SERVER.matcher(parent.address());
     try {
+      if (besideParent && server.lookingAt()) {
+        if (url.startsWith("../") || url.startsWith("./")) {
+          String path =
+              URI.create("/" + parent.address().substring(server.end()) + "/")
+                  .resolve(url)
+                  .getRawPath();
+          return Optional.of(new Remote(server.group() + path.substring(1), true));
+        }
+        Matcher other = SERVER.matcher(url);
+        if (other.lookingAt()
+            && !server.group(1).isEmpty()
+            && other.group(1).equals(server.group(1))) {
+          return Optional.of(new Remote(url, true));
+        }
+      }
       Optional<String> absolute =
           url.startsWith("../") || url.startsWith("./")
               ? repository(parent.toString())

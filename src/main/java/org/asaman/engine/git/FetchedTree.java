@@ -191,8 +191,17 @@ final class FetchedTree implements CommitTree {
         .map(folder -> Objects.requireNonNull(byFolder.get(folder)));
   }
 
+  /// Those that were entered so far.
+  List<Submodule> submodules() {
+    return List.copyOf(submodules.values());
+  }
+
   private Clone owner(Entry blob) {
-    return innermost(modules, blob.path()).orElse(root).copy();
+    return owner(blob.path());
+  }
+
+  Clone owner(String path) {
+    return innermost(modules, path).orElse(root).copy();
   }
 
   @Override

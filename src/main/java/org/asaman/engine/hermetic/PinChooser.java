@@ -39,7 +39,8 @@ public record PinChooser(
 
   public PackagePins of(SourcePackage source) {
     SourceNeeds needs = new SourceNeeds(source, store);
-    List<String> tools = new ArrayList<>(source.isFolder() ? List.of("git") : List.of());
+    List<String> tools =
+        new ArrayList<>(source.isFolder() || source.isCommit() ? List.of("git") : List.of());
     Optional<List<String>> setting = source.config().libraries();
     List<String> added =
         setting.orElse(List.of()).stream().filter(text -> !text.startsWith("!")).toList();

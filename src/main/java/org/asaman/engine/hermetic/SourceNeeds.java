@@ -152,7 +152,7 @@ public final class SourceNeeds {
     return pyproject().tableOrEmpty("project").parsedIfAny("name", ProjectName::of);
   }
 
-  private Table pyproject() {
+  public Table pyproject() {
     return Table.parse(source.subject() + ": pyproject.toml", own("pyproject.toml"), "");
   }
 

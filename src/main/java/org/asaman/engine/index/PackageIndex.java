@@ -16,6 +16,7 @@ import java.util.concurrent.ConcurrentMap;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.asaman.engine.store.Store;
+import org.asaman.formats.archive.ZipArchive;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
@@ -243,6 +244,29 @@ public final class PackageIndex {
       transport.get().get(file.url(), download);
       return download.digest();
     }
+  }
+
+  /// The names of the files in a wheel, as far as they can be read. No hash vouches for them.
+  public Optional<List<String>> names(DistributionFile wheel, Store store) {
+    Optional<Digest> had = wheel.sha256().flatMap(store::named);
+    if (had.isPresent()) {
+      return ZipArchive.names(store.path(had.get()));
+    }
+    Path folder = store.temporaryFolder("listing");
+    try {
+      return RemoteListing.names(wheel, transport.get(), folder.resolve("wheel"))
+          .or(() ->
+              wheel.size().isPresent()
+                  ? Optional.empty()
+                  : ZipArchive.names(store.path(download(wheel, List.of(), store))));
+    } finally {
+      store.discard(folder);
+    }
+  }
+
+  /// Whether no index is asked.
+  public boolean isOffline() {
+    return noIndex;
   }
 
   /// Downloads a file of which the hashes are known from elsewhere: from its address, or else from

@@ -23,7 +23,7 @@ import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
 
 /// The settings in pip's files and variables, merged in pip's order. pip need not be installed.
-final class PipSettings {
+public final class PipSettings {
   private static final long MOST_BYTES = 1 << 20;
   private static final String VARIABLES = ":env:";
   private static final Pattern SECTION = Pattern.compile("\\[(.+)].*");
@@ -42,7 +42,7 @@ final class PipSettings {
   private final Map<String, String> environment;
 
   /// @param prefix `sys.prefix` of the interpreter, which may have a file of its own
-  PipSettings(Optional<Path> prefix, Map<String, String> environment) {
+  public PipSettings(Optional<Path> prefix, Map<String, String> environment) {
     this.environment = environment;
     files(prefix).stream()
         .filter(file -> Files.isRegularFile(file) && Files.isReadable(file))
@@ -64,7 +64,7 @@ final class PipSettings {
     return first(name, VARIABLES, "download", "global", "install");
   }
 
-  Optional<String> forInstall(String name) {
+  public Optional<String> forInstall(String name) {
     return first(name, VARIABLES, "install", "global");
   }
 

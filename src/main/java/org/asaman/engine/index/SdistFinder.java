@@ -1,8 +1,10 @@
 package org.asaman.engine.index;
 
+import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.asaman.engine.store.Store;
 import org.asaman.formats.digest.Digest;
@@ -57,20 +59,38 @@ public record SdistFinder(PackageIndex index) {
       Version python,
       List<Hash> hashes) {
     Project found = required(project);
-    List<Sdist> fitting =
-        found.files().stream()
-            .filter(file -> file.yanked().isEmpty())
-            .filter(file -> file.isFor(python))
-            .flatMap(file -> Sdist.of(file, project).stream())
-            .filter(sdist -> sdist.file().mayHave(hashes))
-            .sorted(BEST_FIRST)
-            .toList();
-    List<Version> versions = fitting.stream().map(Sdist::version).toList();
-    Optional<Version> best = specifier.pick(versions, prereleases);
-    return best.stream()
-        .flatMap(version -> ofVersion(fitting, version))
-        .findFirst()
+    List<Sdist> fitting = fitting(found, python, file -> file.mayHave(hashes));
+    return best(fitting, specifier, prereleases)
         .orElseThrow(() -> new AsamanException(whyNone(found, specifier, fitting)));
+  }
+
+  /// The same among the files that were uploaded before a moment.
+  public Optional<Sdist> newest(
+      ProjectName project, SpecifierSet specifier, Version python, Instant before) {
+    return index
+        .project(project)
+        .flatMap(found ->
+            best(
+                fitting(found, python, file -> file.uploadTime().map(before::isAfter).orElse(true)),
+                specifier,
+                false));
+  }
+
+  private static List<Sdist> fitting(
+      Project project, Version python, Predicate<DistributionFile> wanted) {
+    return project.files().stream()
+        .filter(file -> file.yanked().isEmpty() && file.isFor(python))
+        .filter(wanted)
+        .flatMap(file -> Sdist.of(file, project.name()).stream())
+        .sorted(BEST_FIRST)
+        .toList();
+  }
+
+  private static Optional<Sdist> best(
+      List<Sdist> sdists, SpecifierSet specifier, boolean prereleases) {
+    return specifier
+        .pick(sdists.stream().map(Sdist::version).toList(), prereleases)
+        .flatMap(version -> ofVersion(sdists, version).findFirst());
   }
 
   public record Fetched(Sdist sdist, Digest content) {}
@@ -126,6 +146,11 @@ public record SdistFinder(PackageIndex index) {
     }
   }
 
+  /// The advice for a package that cannot be built.
+  public static String takeWheel(String project) {
+    return "take the published wheel with asaman build --only-binary " + project;
+  }
+
   /// Why nothing is taken of a version that has these sdists.
   private static Problem whyNone(
       Project project, Version version, List<Sdist> sdists, List<Hash> listed) {
@@ -141,7 +166,7 @@ public record SdistFinder(PackageIndex index) {
           : new Problem.NotFound(
               "source distribution of " + subject,
               project.from(),
-              "it has only wheels; take it out of the file, and install its wheel yourself");
+              "it has only wheels; " + takeWheel(project.name().value()));
     }
     List<String> listedWheels =
         wheels.stream()
@@ -161,7 +186,8 @@ public record SdistFinder(PackageIndex index) {
                 + some(listedWheels.stream())
                 + "); list the hash of "
                 + first.filename()
-                + " too");
+                + " too, or "
+                + takeWheel(project.name().value()));
   }
 
   private static Problem whyNone(Project project, SpecifierSet specifier, List<Sdist> fitting) {
@@ -171,7 +197,8 @@ public record SdistFinder(PackageIndex index) {
         "a source distribution of " + (project.name().value() + " " + specifier).strip(),
         project.from(),
         fitting.isEmpty()
-            ? "there is none that this interpreter may use"
+            ? "there is none that this interpreter may use; if it has wheels, "
+                + takeWheel(project.name().value())
             : "there are " + some(versions));
   }
 

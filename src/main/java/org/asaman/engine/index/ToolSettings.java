@@ -28,6 +28,13 @@ public record ToolSettings(
   private static final long MOST_BYTES = 8 << 20;
   private static final Pattern VARIABLE = Pattern.compile("\\$\\{(\\w+)}|\\$(\\w+)");
 
+  public static ToolSettings beside(
+      Path input, Map<String, String> environment, Map<String, String> markers) {
+    Path file = input.toAbsolutePath().normalize();
+    return new ToolSettings(
+        Objects.requireNonNullElse(file.getParent(), file), environment, markers);
+  }
+
   /// The indexes of the tool that installs from this file, in the order in which it asks them.
   public static List<IndexSource> indexes(
       Path input,
@@ -35,8 +42,7 @@ public record ToolSettings(
       Map<String, String> markers,
       Supplier<Index> publicIndex) {
     Path file = input.toAbsolutePath().normalize();
-    ToolSettings settings =
-        new ToolSettings(Objects.requireNonNullElse(file.getParent(), file), environment, markers);
+    ToolSettings settings = beside(file, environment, markers);
     Optional<Table> script = InlineScript.ofLock(file).map(found -> found.metadata().at("tool.uv"));
     if (script.isPresent()) {
       return new UvIndexes(settings, false, script).read();
@@ -62,13 +68,13 @@ public record ToolSettings(
         : new UvIndexes(this, true, Optional.empty()).read();
   }
 
-  static Optional<Table> file(Path path) {
+  public static Optional<Table> file(Path path) {
     return Files.isRegularFile(path) && Files.isReadable(path)
         ? Optional.of(Table.readSettings(path, MOST_BYTES))
         : Optional.empty();
   }
 
-  static Table tool(Path project, String name) {
+  public static Table tool(Path project, String name) {
     return file(project.resolve("pyproject.toml"))
         .orElseGet(() -> Table.parse("", "", ""))
         .tableOrEmpty("tool")
@@ -76,7 +82,7 @@ public record ToolSettings(
   }
 
   /// The tables under a key that holds one, several, or a plain version.
-  static List<Table> alternatives(Table table, String key) {
+  public static List<Table> alternatives(Table table, String key) {
     return table.isTable(key)
         ? List.of(table.table(key))
         : table.holdsTables(key) ? table.tables(key) : List.of();
@@ -102,7 +108,7 @@ public record ToolSettings(
   }
 
   /// A marker about extras cannot be decided here, so its pin stays.
-  private boolean applies(Table pin) {
+  public boolean applies(Table pin) {
     return Stream.of("marker", "markers")
         .allMatch(key ->
             pin.parsedIfAny(
@@ -118,7 +124,7 @@ public record ToolSettings(
     return tables.stream().flatMap(table -> table.textIfAny(key).stream()).findFirst();
   }
 
-  Optional<String> variable(String name) {
+  public Optional<String> variable(String name) {
     return Optional.ofNullable(
             environment.get(name.toUpperCase(Locale.ROOT).replaceAll("[^A-Z0-9]", "_")))
         .filter(value -> !value.isBlank());
@@ -132,7 +138,7 @@ public record ToolSettings(
   }
 
   /// Where Poetry and PDM keep the user's settings.
-  Optional<Path> userFolder(String tool) {
+  public Optional<Path> userFolder(String tool) {
     return (OperatingSystem.current() == OperatingSystem.MACOS
             ? variable("HOME").map(home -> Path.of(home, "Library/Application Support"))
             : configHome())

@@ -1,7 +1,5 @@
 package org.asaman.engine.index;
 
-import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -11,8 +9,6 @@ import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.asaman.engine.index.IndexSource.Role;
-import org.asaman.engine.process.OperatingSystem;
-import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.toml.Table;
 
 /// Reads uv's indexes: from variables, then the project's, the user's and the system's settings.
@@ -27,13 +23,18 @@ record UvIndexes(ToolSettings settings, boolean pip, Optional<Table> script) {
     found.addAll(variable("UV_EXTRA_INDEX_URL", Role.EXTRA));
     found.addAll(variable("UV_INDEX_URL", Role.MAIN));
     script.ifPresent(own -> found.addAll(indexes(own)));
-    for (Table file : files()) {
+    UvFiles uv = new UvFiles(settings);
+    for (Table file : uv.files(uv.own())) {
       if (pip) {
         file.tableIfAny("pip").ifPresent(table -> found.addAll(indexes(table)));
       }
       found.addAll(indexes(file));
     }
-    List<Table> projects = script.map(List::of).orElseGet(this::projects);
+    List<Table> projects =
+        script
+            .map(List::of)
+            .orElseGet(() ->
+                uv.projects().stream().map(folder -> ToolSettings.tool(folder, "uv")).toList());
     projects.forEach(project -> indexes(project).forEach(source -> found.add(source.loginOnly())));
     List<Table> pins =
         projects.stream().flatMap(project -> project.tableIfAny("sources").stream()).toList();
@@ -107,102 +108,5 @@ record UvIndexes(ToolSettings settings, boolean pip, Optional<Table> script) {
                 settings.variable("UV_INDEX_" + name + "_USERNAME"),
                 settings.variable("UV_INDEX_" + name + "_PASSWORD"))),
         role);
-  }
-
-  private List<Table> files() {
-    Optional<Path> named = settings.variable("UV_CONFIG_FILE").map(Path::of);
-    if (named.isPresent()
-        || settings
-            .variable("UV_NO_CONFIG")
-            .filter(value -> value.matches("(?i)1|true|yes|on"))
-            .isPresent()) {
-      return named.flatMap(ToolSettings::file).stream().toList();
-    }
-    Path root = root();
-    List<Table> files = new ArrayList<>();
-    files.add(
-        ToolSettings.file(root.resolve("uv.toml")).orElseGet(() -> ToolSettings.tool(root, "uv")));
-    settings
-        .configHome()
-        .flatMap(home -> ToolSettings.file(home.resolve("uv/uv.toml")))
-        .ifPresent(files::add);
-    (OperatingSystem.isWindows()
-            ? settings.variable("SYSTEMDRIVE").map(drive -> drive + "\\ProgramData").stream()
-            : Stream.of(
-                (settings.variable("XDG_CONFIG_DIRS").orElse("/etc/xdg") + ":/etc").split(":")))
-        .flatMap(folder -> ToolSettings.file(Path.of(folder, "uv/uv.toml")).stream())
-        .findFirst()
-        .ifPresent(files::add);
-    return files;
-  }
-
-  /// The root of the workspace that the project belongs to, or else the project.
-  private Path root() {
-    Path project = nearest();
-    for (Path above = project.getParent(); above != null; above = above.getParent()) {
-      if (Files.exists(above.resolve("pyproject.toml"))) {
-        return members(above).contains(project) ? above : project;
-      }
-    }
-    return project;
-  }
-
-  /// The nearest folder that has settings.
-  private Path nearest() {
-    for (Path folder = settings.folder(); folder != null; folder = folder.getParent()) {
-      if (Files.exists(folder.resolve("uv.toml"))
-          || Files.exists(folder.resolve("pyproject.toml"))) {
-        return folder;
-      }
-    }
-    return settings.folder();
-  }
-
-  /// The settings of the project and of the members of its workspace.
-  private List<Table> projects() {
-    Path root = root();
-    return Stream.concat(Stream.of(root), members(root).stream())
-        .map(folder -> ToolSettings.tool(folder, "uv"))
-        .toList();
-  }
-
-  private static List<Path> members(Path root) {
-    List<Path> excluded = folders(root, "exclude");
-    return folders(root, "members").stream().filter(folder -> !excluded.contains(folder)).toList();
-  }
-
-  private static List<Path> folders(Path root, String key) {
-    return ToolSettings.tool(root, "uv")
-        .tableOrEmpty("workspace")
-        .parsedAll(
-            key,
-            pattern -> {
-              List<Path> folders = List.of(root);
-              for (Path part : Path.of(pattern).normalize()) {
-                folders =
-                    folders.stream()
-                        .flatMap(folder -> children(folder, part.toString()).stream())
-                        .toList();
-              }
-              return folders;
-            })
-        .stream()
-        .flatMap(List::stream)
-        .toList();
-  }
-
-  private static List<Path> children(Path folder, String pattern) {
-    if (pattern.equals("..")) {
-      return List.of(folder.resolve(pattern).normalize());
-    }
-    try (Stream<Path> entries = Files.list(folder)) {
-      return entries
-          .filter(Files::isDirectory)
-          .filter(entry -> IndexSource.glob(pattern).matches(entry.getFileName()))
-          .sorted()
-          .toList();
-    } catch (IOException e) {
-      throw AsamanException.unreadable(folder, e);
-    }
   }
 }

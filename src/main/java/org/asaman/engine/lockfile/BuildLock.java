@@ -1,9 +1,12 @@
 package org.asaman.engine.lockfile;
 
+import java.util.Collection;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 import org.asaman.engine.environment.AsOf;
@@ -14,28 +17,65 @@ import org.asaman.engine.python.Interpreter;
 import org.asaman.engine.toolchain.PinnedToolchain;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
+import org.asaman.formats.requirements.RequirementLine;
+import org.asaman.formats.requirements.Target;
 
 /// All inputs of the builds of one requirements file.
 ///
 /// @param fromSource whether every build requirement has a package of its own, to be built from its
 ///   sdist
+/// @param published the wheels that are taken as they are, because of `only-binary`
 public record BuildLock(
     LockedInterpreter interpreter,
     boolean fromSource,
     SortedMap<Release, LockedPackage> packages,
     SortedMap<Release, LockedRequirement> requirements,
-    Optional<PinnedToolchain> toolchain) {
+    Optional<PinnedToolchain> toolchain,
+    List<DistributionFile> published) {
   /// A lock for the compilers of the system.
   public BuildLock(
       LockedInterpreter interpreter,
       boolean fromSource,
       SortedMap<Release, LockedPackage> packages,
       SortedMap<Release, LockedRequirement> requirements) {
-    this(interpreter, fromSource, packages, requirements, Optional.empty());
+    this(interpreter, fromSource, packages, requirements, Optional.empty(), List.of());
   }
 
   public BuildLock with(Optional<PinnedToolchain> other) {
-    return new BuildLock(interpreter, fromSource, packages, requirements, other);
+    return new BuildLock(interpreter, fromSource, packages, requirements, other, published);
+  }
+
+  public BuildLock withPublished(List<DistributionFile> wheels) {
+    return new BuildLock(
+        interpreter,
+        fromSource,
+        packages,
+        requirements,
+        toolchain,
+        wheels.stream()
+            .distinct()
+            .sorted(Comparator.comparing(DistributionFile::filename))
+            .toList());
+  }
+
+  /// The same without the packages that are neither wanted nor needed to build others.
+  public BuildLock only(Collection<Release> wanted) {
+    SortedMap<Release, LockedPackage> kept = new TreeMap<>(packages);
+    kept.keySet()
+        .removeIf(release ->
+            !wanted.contains(release)
+                && !(requirements.containsKey(release)
+                    && (fromSource || requirement(release).isSource())));
+    return new BuildLock(interpreter, fromSource, kept, requirements, toolchain, published);
+  }
+
+  /// The published wheel that it pins for a line.
+  public Optional<DistributionFile> published(RequirementLine line) {
+    return published.stream()
+        .filter(wheel ->
+            !(line.target() instanceof Target.Git)
+                && line.project().flatMap(wheel::version).filter(line.target()::allows).isPresent())
+        .findFirst();
   }
 
   public List<LockedPackage> requested() {
@@ -58,7 +98,9 @@ public record BuildLock(
   public List<BuildPin> pins(LockedPackage locked) {
     return locked.buildRequirements().stream()
         .map(release -> {
-          boolean dated = !locked.undated().contains(release.name());
+          boolean dated =
+              !locked.undated().contains(release.name())
+                  && !locked.installer().cooldowns().containsKey(release.name());
           return requirement(release).pin(locked.asOf().filter(_ -> dated).map(AsOf::instant));
         })
         .toList();
@@ -98,6 +140,7 @@ public record BuildLock(
   /// Whether it pins a package, a build tool or a library of this name.
   public boolean has(ProjectName name) {
     return packages.values().stream().anyMatch(one -> one.needsAnyOf(Set.of(name)))
+        || published.stream().anyMatch(wheel -> wheel.version(name).isPresent())
         || toolchain.stream()
             .flatMap(pinned -> pinned.packages().stream())
             .anyMatch(one -> one.isAmong(Set.of(name)));

@@ -2,6 +2,7 @@ package org.asaman.engine.lockfile;
 
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -9,14 +10,18 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.asaman.engine.index.DistributionFile;
 import org.asaman.engine.index.PackageIndex;
 import org.asaman.engine.python.Interpreter;
 import org.asaman.formats.config.Config;
+import org.asaman.formats.config.InstallerSettings;
+import org.asaman.formats.config.PackageConfig;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.PinFile;
 import org.asaman.formats.problem.Problem;
+import org.asaman.formats.problem.Wording;
 import org.asaman.formats.requirements.Hash;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
@@ -33,10 +38,12 @@ public record LockCheck(
   /// Compares a lock with the lines that apply.
   ///
   /// @param shown the lock's file, for messages
+  /// @param leftOut the releases that the input has, and that this run does not build
   public static LockCheck of(
       PinFile shown,
       BuildLock lock,
       List<RequirementLine> lines,
+      Predicate<Release> leftOut,
       Config config,
       Interpreter interpreter) {
     Map<RequirementLine, LockedPackage> found = new LinkedHashMap<>();
@@ -54,14 +61,15 @@ public record LockCheck(
           .ifPresentOrElse(
               locked -> {
                 found.put(line, locked);
-                compare(locked, config, line.configSettings(), changed, changes);
+                compare(locked, config, Optional.of(line), changed, changes);
               },
               () -> changes.add(whyNot(named, line)));
     }
     for (LockedPackage locked : lock.packages().values()) {
       if (!locked.requested()) {
-        compare(locked, config, Map.of(), changed, changes);
-      } else if (lines.stream().noneMatch(line -> isAbout(locked, line))) {
+        compare(locked, config, Optional.empty(), changed, changes);
+      } else if (!leftOut.test(locked.release())
+          && lines.stream().noneMatch(line -> isAbout(locked, line))) {
         changes.add(locked.release().subject() + " is locked, and no line asks for it");
       }
     }
@@ -90,6 +98,7 @@ public record LockCheck(
     return switch (target) {
       case Target.Named _ -> true;
       case Target.NoArchive _ -> false;
+      case Target.Git git -> sdist.filename().endsWith(git.source().archiveSuffix());
       case Target.Url url -> PackageIndex.place(url.uri()).equals(sdist.url());
       case Target.ArchivePath path -> {
         try {
@@ -114,28 +123,41 @@ public record LockCheck(
 
   /// Notes how the settings of a package differ from those in the lock.
   ///
-  /// @param ofLine what its line sets beside the settings file
+  /// @param line it may add to the settings file
   private static void compare(
       LockedPackage locked,
       Config config,
-      Map<String, List<String>> ofLine,
+      Optional<RequirementLine> line,
       Set<Release> changed,
       List<String> changes) {
     Release release = locked.release();
     List<String> before = locked.settings();
-    List<String> now =
-        config.of(release.name(), release.version()).withConfigSettings(ofLine).facts();
+    PackageConfig named = config.of(release.name(), release.version());
+    List<String> now = line.map(named::withLine).orElse(named).facts();
     if (!before.equals(now)) {
-      List<String> words =
-          Stream.concat(
-                  now.stream().filter(fact -> !before.contains(fact)).map(fact -> "added " + fact),
-                  before.stream().filter(f -> !now.contains(f)).map(f -> "removed " + f))
-              .toList();
       changed.add(release);
-      changes.add(
-          release.subject()
-              + " has different settings: "
-              + (words.isEmpty() ? "in a different order" : String.join(", ", words)));
+      changes.add(release.subject() + " has different settings: " + difference(before, now));
     }
+  }
+
+  private static String difference(List<String> before, List<String> now) {
+    List<String> words =
+        Stream.concat(
+                now.stream().filter(fact -> !before.contains(fact)).map(fact -> "added " + fact),
+                before.stream().filter(fact -> !now.contains(fact)).map(fact -> "removed " + fact))
+            .toList();
+    return words.isEmpty() ? "in a different order" : Wording.some(words, 10);
+  }
+
+  /// The warning for a package that was locked with other settings of the installer.
+  public static Optional<String> otherSettings(
+      Path file, LockedPackage locked, InstallerSettings now) {
+    return locked.installer().equals(now)
+        ? Optional.empty()
+        : Optional.of(
+            file
+                + " decides, though the settings of your installer changed ("
+                + difference(locked.installer().facts(), now.facts())
+                + "); to apply them, run asaman lock");
   }
 }

@@ -20,6 +20,7 @@ import org.asaman.engine.toolchain.CondaPackage;
 import org.asaman.engine.toolchain.PackagePins;
 import org.asaman.engine.toolchain.PinnedToolchain;
 import org.asaman.engine.toolchain.ToolchainSpec;
+import org.asaman.formats.config.InstallerSettings;
 import org.asaman.formats.requirements.ArchiveName;
 import org.asaman.formats.requirements.Hash;
 import org.asaman.formats.requirements.ProjectName;
@@ -65,7 +66,7 @@ public record LockReader(Path folder, boolean ofProject) {
     }
     root.allowOnly(
         "lock-version created-by build-deps interpreter toolchain build-requirements "
-            + (ofProject ? "project" : "packages"),
+            + (ofProject ? "project" : "packages only-binary"),
         HINT);
     boolean fromSource =
         switch (root.text("build-deps")) {
@@ -115,7 +116,8 @@ public record LockReader(Path folder, boolean ofProject) {
             fromSource,
             packages,
             requirements,
-            toolchain);
+            toolchain,
+            root.tables("only-binary").stream().map(one -> file(one, true)).toList());
     if (fromSource) {
       requireChain(root, lock);
     }
@@ -154,7 +156,7 @@ public record LockReader(Path folder, boolean ofProject) {
   private LockedPackage lockedPackage(Table table, Optional<PinnedToolchain> toolchain) {
     table.allowOnly(
         "name version requested sdist build-backend backend-path requires dynamic-requires"
-            + " as-of as-of-reason undated build-requirements settings crates cargo-locks toolchain switches",
+            + " as-of as-of-reason undated build-requirements settings crates cargo-locks toolchain switches installer-settings",
         HINT);
     Release release = ofProject ? SourcePackage.FOLDER : release(table);
     Optional<DistributionFile> sdist =
@@ -177,7 +179,9 @@ public record LockReader(Path folder, boolean ofProject) {
         table.parsedAll("build-requirements", Release::parse),
         table.texts("settings"),
         crates(table),
-        pins(table, toolchain));
+        pins(table, toolchain),
+        new InstallerSettings(
+            table.parsedAll("installer-settings", InstallerSettings.Setting::parse)));
   }
 
   private static PackagePins pins(Table table, Optional<PinnedToolchain> toolchain) {
@@ -221,13 +225,13 @@ public record LockReader(Path folder, boolean ofProject) {
   }
 
   private LockedRequirement requirement(Table table) {
-    table.allowOnly("name version binary sdist wheels", HINT);
+    table.allowOnly("name version binary from-project sdist wheels", HINT);
     List<DistributionFile> files =
         Stream.concat(
                 table.tableIfAny("sdist").stream().map(one -> file(one, false)),
                 table.tables("wheels").stream().map(one -> file(one, true)))
             .toList();
-    if (files.isEmpty()) {
+    if (files.isEmpty() && !table.isTrue("from-project")) {
       throw table.refuse("wheels", release(table) + " has no file", HINT);
     }
     return new LockedRequirement(

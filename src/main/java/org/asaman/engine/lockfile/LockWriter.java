@@ -53,6 +53,9 @@ public final class LockWriter {
     string("lock-version", FORMAT);
     string("created-by", "asaman");
     string("build-deps", lock.fromSource() ? "source" : "binary");
+    if (!lock.published().isEmpty()) {
+      lines("only-binary", lock.published(), this::file);
+    }
     text.append("\n[interpreter]\n");
     string("implementation", lock.interpreter().implementation());
     string("version", lock.interpreter().version());
@@ -107,6 +110,9 @@ public final class LockWriter {
     if (!locked.settings().isEmpty()) {
       lines("settings", locked.settings(), TomlText::string);
     }
+    if (!locked.installer().all().isEmpty()) {
+      lines("installer-settings", locked.installer().all(), TomlText::string);
+    }
   }
 
   private static String cargoLock(Map.Entry<String, String> lock) {
@@ -120,6 +126,9 @@ public final class LockWriter {
     text.append("\n[[build-requirements]]\n");
     string("name", requirement.release().name());
     string("version", requirement.release().version());
+    if (requirement.isFromProject()) {
+      line("from-project", "true");
+    }
     requirement.binary().ifPresent(why -> string("binary", why));
     requirement.files().stream()
         .filter(file -> !file.isWheel())

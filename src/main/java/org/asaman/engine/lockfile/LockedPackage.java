@@ -8,6 +8,7 @@ import org.asaman.engine.crates.LockedCrates;
 import org.asaman.engine.environment.AsOf;
 import org.asaman.engine.index.DistributionFile;
 import org.asaman.engine.toolchain.PackagePins;
+import org.asaman.formats.config.InstallerSettings;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
 
@@ -23,6 +24,7 @@ import org.asaman.formats.requirements.Release;
 /// @param buildRequirements all that its environment holds, each among the lock's requirements
 /// @param settings the lines of its settings ([org.asaman.formats.config.PackageConfig#facts])
 /// @param pins what it gets for itself in a hermetic lock
+/// @param installer the settings of uv or pip that its build gets, whatever the project says now
 public record LockedPackage(
     Release release,
     Optional<DistributionFile> source,
@@ -36,7 +38,8 @@ public record LockedPackage(
     List<Release> buildRequirements,
     List<String> settings,
     LockedCrates crates,
-    PackagePins pins) {
+    PackagePins pins,
+    InstallerSettings installer) {
 
   public LockedPackage {
     dynamicRequires = dynamicRequires.stream().sorted().toList();
@@ -57,7 +60,8 @@ public record LockedPackage(
         buildRequirements,
         settings,
         crates,
-        pins);
+        pins,
+        installer);
   }
 
   boolean needsAnyOf(Collection<ProjectName> names) {

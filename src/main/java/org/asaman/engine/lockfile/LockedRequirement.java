@@ -27,6 +27,16 @@ public record LockedRequirement(
     files = files.stream().sorted(Comparator.comparing(DistributionFile::filename)).toList();
   }
 
+  /// Whether it has no wheel, so that asaman builds one.
+  public boolean isSource() {
+    return files.stream().noneMatch(DistributionFile::isWheel);
+  }
+
+  /// Whether the project has it as a folder or a wheel, so that only its version is pinned.
+  public boolean isFromProject() {
+    return files.isEmpty();
+  }
+
   boolean isAllowed() {
     return binary.equals(Optional.of(ToolWheel.Origin.ALLOWED));
   }
@@ -35,6 +45,10 @@ public record LockedRequirement(
   ///
   /// @param before the moment as of which it was resolved; empty if all files count
   BuildPin pin(Optional<Instant> before) {
+    if (isFromProject()) { // No file of an index may stand for it, and none has this hash.
+      return new BuildPin(
+          release.name(), release.version(), List.of(new Hash("sha256", "0".repeat(64))));
+    }
     return new BuildPin(
         release.name(),
         release.version(),
@@ -56,6 +70,9 @@ public record LockedRequirement(
   ///
   /// @throws AsamanException if one has another hash than it had
   public LockedRequirement with(LockedRequirement now) {
+    if (isSource() || now.isSource()) {
+      return now;
+    }
     SortedMap<String, DistributionFile> all = new TreeMap<>();
     now.files.forEach(file -> all.put(file.filename(), file));
     for (DistributionFile file : files) {

@@ -33,7 +33,8 @@ public record BuildRequest(
     SandboxChoice sandbox,
     Optional<String> root,
     IndexChoice index,
-    ServerChoice servers) {
+    ServerChoice servers,
+    PackageChoice packages) {
 
   /// The interpreter that is taken where none is named.
   public static final String DEFAULT_PYTHON = "python3";
@@ -58,7 +59,8 @@ public record BuildRequest(
         sandbox,
         root,
         index,
-        servers);
+        servers,
+        packages);
   }
 
   /// Builds what a requirements file lists, as `asaman -r FILE -o OUTPUT` does.
@@ -93,21 +95,22 @@ public record BuildRequest(
             List.of(),
             false,
             OptionalInt.empty()),
-        ServerChoice.NONE);
+        ServerChoice.NONE,
+        PackageChoice.DEFAULT);
   }
 
   /// The same for other requirements files and settings.
   public BuildRequest with(List<Path> files, Settings other) {
     return new BuildRequest(
         files, sources, projects, noHash, lockedBy, bundle, other, pythons, sandbox, root, index,
-        servers);
+        servers, packages);
   }
 
   /// The same for one requirements file or project folder alone.
   BuildRequest only(List<Path> files, List<Path> folders) {
     return new BuildRequest(
         files, List.of(), folders, noHash, lockedBy, bundle, settings, pythons, sandbox, root,
-        index, servers);
+        index, servers, packages);
   }
 
   BuildRequest with(ToolchainChoice toolchain) {
@@ -128,7 +131,8 @@ public record BuildRequest(
         sandbox,
         root,
         index,
-        servers);
+        servers,
+        packages);
   }
 
   List<String> pythonsOrDefault() {

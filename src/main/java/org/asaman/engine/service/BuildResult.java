@@ -5,7 +5,7 @@ import org.asaman.engine.build.Outcome;
 import org.asaman.engine.python.Interpreter;
 
 /// What a run gave, for each interpreter that had something to build.
-public record BuildResult(List<Python> pythons) {
+public record BuildResult(List<Python> pythons, List<RequirementsInput> inputs) {
   public BuildResult {
     pythons = List.copyOf(pythons);
   }

@@ -19,6 +19,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiFunction;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.asaman.engine.build.BuildHost;
 import org.asaman.engine.build.BuildSetup;
 import org.asaman.engine.build.EarlierWheels;
@@ -51,7 +52,9 @@ import org.asaman.engine.toolchain.ToolchainChoice;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.otherlocks.Selection;
 import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.Problem;
 import org.asaman.formats.requirements.PipedInput;
+import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.Version;
 
 /// Builds wheels from source: the one way into the engine.
@@ -92,12 +95,14 @@ public final class BuildService implements AutoCloseable {
   }
 
   /// Builds all that is asked for, and brings the wheels with their records into the output folder.
-  public BuildResult run(BuildRequest request, Listener said) throws InterruptedException {
+  public BuildResult run(BuildRequest request, Listener shown) throws InterruptedException {
+    Listener said = once(shown);
     begin(request, said);
     lockIfHermetic(request, said);
     List<Turn> turns = new ArrayList<>();
     for (Turn turn : turns(request, said)) {
       if (turn.isEmpty()) {
+        turn.nameWhatIsLeftOut(said);
         said.on(
             new Event.Note("nothing to build: no line applies to " + turn.interpreter().binary()));
       } else {
@@ -120,18 +125,20 @@ public final class BuildService implements AutoCloseable {
     Optional<List<Outcome>> known = memory.flatMap(RunMemory::find);
     if (known.isPresent()) {
       Interpreter only = turns.getFirst().interpreter();
-      return new BuildResult(List.of(new BuildResult.Python(only, known.get())));
+      return new BuildResult(List.of(new BuildResult.Python(only, known.get())), inputs);
     }
     if (!turns.isEmpty() && server.isEmpty()) {
       requireSandbox(request);
     }
     Listener listener = memory.<Listener>map(heard -> heard).orElse(said);
     try (Servers servers = Servers.open(server.stream().toList(), false, host, listener)) {
-      List<List<Job>> jobs = new ArrayList<>();
+      List<Work> works = new ArrayList<>();
       // The output folder holds one sdist of a project, so all its wheels must come from that one.
       boolean oneSdist = request.settings().layout() != OutputLayout.WHEELS;
       for (Turn turn : turns) {
-        jobs.add(turn.jobs(oneSdist && !jobs.isEmpty() ? jobs.getFirst() : List.of(), listener));
+        works.add(
+            turn.work(
+                oneSdist && !works.isEmpty() ? works.getFirst().jobs() : List.of(), listener));
       }
       List<BuildResult.Python> results = new ArrayList<>();
       EarlierWheels earlier = new EarlierWheels();
@@ -140,13 +147,14 @@ public final class BuildService implements AutoCloseable {
           listener.on(new Event.Note("for " + turn.interpreter().executable() + ":"));
         }
         BuildSetup setup = turn.setup(turn.request().settings().withJobs(atOnce), servers.one());
-        results.add(
-            new BuildResult.Python(
-                turn.interpreter(), setup.build(jobs.get(results.size()), earlier, listener)));
+        Work work = works.get(results.size());
+        List<Outcome> outcomes = new ArrayList<>(setup.build(work.jobs(), earlier, listener));
+        outcomes.addAll(setup.take(work.published(), listener));
+        results.add(new BuildResult.Python(turn.interpreter(), outcomes));
       }
-      BuildResult result = new BuildResult(results);
+      BuildResult result = new BuildResult(results, inputs);
       if (!request.requirements().isEmpty()
-          && result.outcomes().stream().allMatch(Outcome.Wheel.class::isInstance)) {
+          && result.outcomes().stream().noneMatch(Outcome.Failed.class::isInstance)) {
         results.stream()
             .flatMap(MissingDependencies::of)
             .forEach(text -> listener.on(new Event.Warning(text)));
@@ -176,6 +184,7 @@ public final class BuildService implements AutoCloseable {
     }
     Turn turn = onlyTurn(request, listener);
     if (turn.isEmpty() && recorded.isEmpty()) {
+      turn.nameWhatIsLeftOut(listener);
       listener.on(
           new Event.Note("nothing to verify: no line applies to " + turn.interpreter().binary()));
       return List.of();
@@ -190,7 +199,21 @@ public final class BuildService implements AutoCloseable {
       requireSandbox(request);
     }
     try (Servers servers = Servers.open(machines, true, host, listener)) {
-      List<Job> jobs = new ArrayList<>(turn.jobs(listener));
+      Work work = turn.work(listener);
+      work.published()
+          .forEach(wheel ->
+              listener.on(
+                  new Event.Note(wheel.subject() + " is not built, because of only-binary")));
+      List<Outcome> taken =
+          place ? turn.setup(Optional.empty()).take(work.published(), listener) : List.of();
+      AsamanException.throwIfAny(
+          taken.stream()
+              .flatMap(one ->
+                  one instanceof Outcome.Failed failed
+                      ? Stream.of(failed.problem())
+                      : Stream.empty())
+              .toList());
+      List<Job> jobs = new ArrayList<>(work.jobs());
       recorded.forEach(wheel -> jobs.add(wheel.job()));
       Optional<Cluster> first = machines.size() > 1 ? servers.one() : Optional.empty();
       return turn.setup(first)
@@ -226,11 +249,18 @@ public final class BuildService implements AutoCloseable {
     Settings settings = turn.request().settings();
     if (project.isPresent()) {
       requireSandbox(request);
-      return turn.setup(Optional.empty()).lock(project.get(), choice.kept(project.get()), listener);
+      return turn.setup(Optional.empty())
+          .lock(
+              project.get(),
+              turn.installer(project.get(), listener),
+              choice.kept(project.get()),
+              listener);
     }
+    turn.nameWhatIsLeftOut(listener);
     LockRun.Order order =
         choice.order(
             turn.inputs().getFirst(),
+            request.packages(),
             turn.interpreter(),
             settings.asOf(),
             settings.toolchain().pinned().filter(pinned -> pinned.spec().isHermetic()));
@@ -250,16 +280,20 @@ public final class BuildService implements AutoCloseable {
       throws InterruptedException {
     begin(request, listener);
     Turn turn = onlyTurn(request, listener);
-    List<Job> jobs = turn.jobs(listener);
+    Work work = turn.work(listener);
+    List<Job.Locked> entries = work.jobs().stream().flatMap(job -> job.locked().stream()).toList();
+    List<Release> wanted = entries.stream().map(one -> one.entry().release()).toList();
     BuildLock lock =
-        jobs.stream()
+        entries.stream()
             .findFirst()
-            .flatMap(Job::locked)
-            .map(Job.Locked::lock)
+            .map(first -> first.lock().only(wanted))
             .orElseThrow(() ->
                 AsamanException.badFile(
-                    request.requirements().getFirst(), "has no line that applies here", ""));
-    SortedMap<String, Digest> files = turn.setup(Optional.empty()).bundle(jobs, listener);
+                    request.requirements().getFirst(),
+                    "has no line that applies here and is built from source",
+                    ""));
+    SortedMap<String, Digest> files =
+        turn.setup(Optional.empty()).bundle(lock, work.jobs(), work.published(), listener);
     Bundle.write(output, lock, files, request.settings().epoch(), host.store());
     return files;
   }
@@ -298,13 +332,7 @@ public final class BuildService implements AutoCloseable {
       BuildRequest request, Selection selection, boolean allPythons, Listener listener)
       throws InterruptedException {
     begin(request, listener);
-    Set<Event> notes = ConcurrentHashMap.newKeySet();
-    Listener once =
-        event -> {
-          if (!(event instanceof Event.Note) || notes.add(event)) {
-            listener.on(event);
-          }
-        };
+    Listener once = once(listener);
     Optional<RootSystem> root = root(request);
     VerifyPythons pythons = new VerifyPythons(request, host.environment(), files(), root);
     List<Interpreter> all = allPythons ? pythons.find(listener) : List.of(pythons.target(listener));
@@ -320,6 +348,16 @@ public final class BuildService implements AutoCloseable {
         all.stream().map(interpreter -> setup.with(interpreter).recipeBuilds(once)).toList(),
         setup.sdistIndex(once),
         servers);
+  }
+
+  /// Shows each note and warning once.
+  private static Listener once(Listener listener) {
+    Set<Event> seen = ConcurrentHashMap.newKeySet();
+    return event -> {
+      if (!(event instanceof Event.Note || event instanceof Event.Warning) || seen.add(event)) {
+        listener.on(event);
+      }
+    };
   }
 
   /// What every run says first.
@@ -421,7 +459,7 @@ public final class BuildService implements AutoCloseable {
     return (root.isPresent() ? interpreters(request, root) : probeHost(request))
         .stream()
             .map(interpreter ->
-                Turn.of(host, request, root, interpreter, Selection.TO_BUILD, bundled))
+                Turn.of(host, request, root, interpreter, request.packages().selection(), bundled))
             .toList();
   }
 
@@ -440,7 +478,7 @@ public final class BuildService implements AutoCloseable {
                 request.with(toolchain),
                 Optional.empty(),
                 helper,
-                Selection.TO_BUILD,
+                request.packages().selection(),
                 bundled)
             .setup(Optional.empty())
             .pinned(anew, listener);
@@ -449,7 +487,7 @@ public final class BuildService implements AutoCloseable {
         request.with(pinned.settings().toolchain()),
         pinned.root(),
         pinned.interpreter(),
-        Selection.TO_BUILD,
+        request.packages().selection(),
         bundled);
   }
 
@@ -480,11 +518,30 @@ public final class BuildService implements AutoCloseable {
     }
     locks.keySet().removeIf(Files::exists);
     for (var lock : locks.entrySet()) {
-      boolean _ = LockFile.write(lock(lock.getValue(), LockChoice.USUAL, listener), lock.getKey());
+      try {
+        boolean _ =
+            LockFile.write(lock(lock.getValue(), LockChoice.USUAL, listener), lock.getKey());
+      } catch (AsamanException e) {
+        if (!isOfPackages(e.problem())) {
+          throw e;
+        }
+        // The build meets the same failures, and goes on with the other packages.
+        listener.on(
+            new Event.Warning(
+                lock.getKey()
+                    + " is not written, as a package failed; others may build other wheels"));
+        continue;
+      }
       listener.on(
           new Event.Note(
               "wrote " + lock.getKey() + "; commit it, so that others get the same wheels"));
     }
+  }
+
+  private static boolean isOfPackages(Problem problem) {
+    return problem instanceof Problem.Located
+        || (problem instanceof Problem.Several several
+            && several.problems().stream().allMatch(BuildService::isOfPackages));
   }
 
   /// The request with the interpreter that a verification may run, which is never a program of an

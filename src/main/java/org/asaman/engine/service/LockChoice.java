@@ -15,9 +15,11 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.asaman.engine.build.BuildDeps;
 import org.asaman.engine.build.LockRun;
+import org.asaman.engine.build.PublishedWheels;
 import org.asaman.engine.environment.AsOf;
 import org.asaman.engine.environment.ToolWheel;
 import org.asaman.engine.fetch.SdistRequest;
+import org.asaman.engine.installer.InstallerConfig;
 import org.asaman.engine.lockfile.BuildLock;
 import org.asaman.engine.lockfile.LockCheck;
 import org.asaman.engine.lockfile.LockFile;
@@ -60,6 +62,7 @@ public record LockChoice(
   /// @param hermetic what all builds get, if the new lock is hermetic
   LockRun.Order order(
       RequirementsInput input,
+      PackageChoice packages,
       Interpreter interpreter,
       Optional<AsOf> asOf,
       Optional<PinnedToolchain> hermetic) {
@@ -84,6 +87,7 @@ public record LockChoice(
               new PinFile(file, PinFile.Kind.REQUIREMENTS_LOCK),
               lock,
               input.lines(),
+              _ -> false,
               input.config(),
               interpreter);
       if (lock.hermetic().equals(hermetic)) {
@@ -93,14 +97,32 @@ public record LockChoice(
           kept.values()
               .removeIf(
                   locked -> locked.asOf().filter(other -> !other.equals(moment)).isPresent()));
+      InstallerConfig installer = input.installer();
+      kept.values()
+          .removeIf(locked ->
+              !locked.installer().equals(installer.of(locked.release().name()))
+                  || locked.buildRequirements().stream()
+                      .map(Release::name)
+                      .anyMatch(installer.elsewhere().keySet()::contains));
       found = check.found();
     }
     List<SdistRequest> lines = new ArrayList<>();
     List<LockedPackage> requested = new ArrayList<>();
+    List<PublishedWheels.Request> published = new ArrayList<>();
     for (RequirementLine line : input.lines()) {
       Optional<LockedPackage> before =
           Optional.ofNullable(found.get(line)).map(locked -> kept.get(locked.release()));
-      if (before.isPresent()) {
+      if (packages.isBinary(line, config)) {
+        published.add(
+            new PublishedWheels.Request(
+                line,
+                old.filter(lock ->
+                        lock.isFor(interpreter)
+                            && lock.hermetic().equals(hermetic)
+                            && !upgrades.contains(line.project().orElseThrow()))
+                    .flatMap(lock -> lock.published(line))
+                    .filter(wheel -> wheel.mayHave(line.wheelHashes()))));
+      } else if (before.isPresent()) {
         requested.add(before.get());
       } else {
         lines.add(new SdistRequest.Line(line, config, Optional.empty()));
@@ -112,6 +134,8 @@ public record LockChoice(
         lines,
         requested,
         config,
+        input.installer(),
+        published,
         kept,
         old.map(BuildLock::requirements).orElseGet(TreeMap::new));
   }

@@ -4,15 +4,19 @@ import static org.asaman.formats.problem.AsamanException.refuseIf;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 import org.asaman.engine.build.Job;
+import org.asaman.engine.build.PublishedWheels;
 import org.asaman.engine.environment.AsOf;
 import org.asaman.engine.event.Event;
 import org.asaman.engine.event.Listener;
 import org.asaman.engine.fetch.SdistRequest;
+import org.asaman.engine.index.DistributionFile;
 import org.asaman.engine.lockfile.BuildLock;
 import org.asaman.engine.lockfile.LockCheck;
 import org.asaman.engine.lockfile.LockFile;
@@ -37,8 +41,8 @@ record Locks(
     BuildRequest request,
     Optional<BuildLock> bundled) {
 
-  /// A job for each line; says which lock is used.
-  List<Job> jobs(Listener listener) {
+  /// A job or a published wheel for each line; says which lock is used.
+  Work work(Listener listener) {
     Path file = LockFile.of(input.path());
     boolean ignored = !request.settings().isolation();
     Optional<BuildLock> lock = ignored ? Optional.empty() : lock(file);
@@ -46,6 +50,16 @@ record Locks(
       listener.on(new Event.Note(file + " is not used: --no-isolation installs nothing"));
     }
     nameIdle(lock, listener);
+    List<RequirementLine> lines = new ArrayList<>();
+    List<PublishedWheels.Request> published = new ArrayList<>();
+    for (RequirementLine line : input.lines()) {
+      Optional<DistributionFile> wheel = lock.flatMap(one -> one.published(line));
+      if (wheel.isPresent() || request.packages().isBinary(line, input.config())) {
+        published.add(new PublishedWheels.Request(line, wheel));
+      } else {
+        lines.add(line);
+      }
+    }
     if (lock.isEmpty()) {
       if (request.lockedBy().isPresent()) {
         throw AsamanException.badFile(
@@ -53,11 +67,15 @@ record Locks(
             "not found, and " + request.lockedBy().get() + " needs it",
             "make it with " + command());
       }
-      return input.lines().stream()
-          .map(line ->
-              new Job(
-                  new SdistRequest.Line(line, input.config(), Optional.empty()), Optional.empty()))
-          .toList();
+      return new Work(
+          lines.stream()
+              .map(line ->
+                  new Job(
+                      new SdistRequest.Line(line, input.config(), Optional.empty()),
+                      Optional.empty(),
+                      input.installer()))
+              .toList(),
+          published);
     }
     Path shown = pinFile().path();
     if (request.bundle().isPresent()) {
@@ -73,15 +91,26 @@ record Locks(
         request.settings().asOf().filter(asked -> !isHermeticAsOf(lock.get(), asked)).isPresent(),
         "--exclude-newer has no effect with the lock file " + shown,
         "use it with asaman lock");
+    Predicate<Release> leftOut =
+        release ->
+            input.omissions().has(release)
+                || published.stream()
+                    .anyMatch(one -> one.line().project().equals(Optional.of(release.name())));
     LockCheck check =
-        LockCheck.of(pinFile(), lock.get(), input.lines(), input.config(), interpreter);
+        LockCheck.of(pinFile(), lock.get(), lines, leftOut, input.config(), interpreter);
     AsamanException.throwIfAny(check.stale());
     requireToolchain(shown, lock.get());
     listener.on(new Event.Note("using the build tools pinned in " + shown));
     lock.get()
         .otherPython(interpreter)
         .ifPresent(text -> listener.on(new Event.Warning(shown + " " + text)));
-    return input.lines().stream().map(line -> job(line, lock.get(), check)).toList();
+    check.found().values().stream()
+        .flatMap(one ->
+            LockCheck.otherSettings(shown, one, input.installer().of(one.release().name()))
+                .stream())
+        .distinct()
+        .forEach(text -> listener.on(new Event.Warning(text)));
+    return new Work(lines.stream().map(line -> job(line, lock.get(), check)).toList(), published);
   }
 
   private void requireToolchain(Path shown, BuildLock lock) {
@@ -100,7 +129,8 @@ record Locks(
     LockedPackage entry = Optional.ofNullable(check.found().get(line)).orElseThrow();
     return new Job(
         new SdistRequest.Line(line, input.config(), Optional.of(entry.sdist())),
-        Optional.of(new Job.Locked(pinFile(), lock, entry, input.config())));
+        Optional.of(new Job.Locked(pinFile(), lock, entry, input.config())),
+        input.installer());
   }
 
   private Optional<BuildLock> lock(Path file) {
@@ -109,7 +139,8 @@ record Locks(
       return own;
     }
     if (own.isPresent()
-        && !LockWriter.portable(own.get()).equals(LockWriter.portable(bundled.get()))) {
+        && !LockWriter.portable(own.get().only(bundled.get().packages().keySet()))
+            .equals(LockWriter.portable(bundled.get()))) {
       throw new AsamanException(
           new Problem.StaleLock(pinFile(), "it was made with a different " + file, ""));
     }

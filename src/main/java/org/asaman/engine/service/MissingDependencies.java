@@ -11,6 +11,7 @@ import org.asaman.engine.build.Outcome;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Requirement;
 import org.asaman.formats.wheel.WheelMetadata;
+import org.asaman.formats.wheel.WheelName;
 
 /// What wheels need that was not built with them: pip cannot install them alone.
 final class MissingDependencies {
@@ -20,9 +21,10 @@ final class MissingDependencies {
   static Stream<String> of(BuildResult.Python python) {
     Map<ProjectName, Path> built = new TreeMap<>();
     for (Outcome outcome : python.outcomes()) {
-      if (outcome instanceof Outcome.Wheel wheel) {
-        built.put(ProjectName.of(wheel.name()), wheel.file());
-      }
+      outcome
+          .placed()
+          .ifPresent(
+              file -> built.put(WheelName.parse(String.valueOf(file.getFileName())).name(), file));
     }
     return built.entrySet().stream()
         .map(wheel ->

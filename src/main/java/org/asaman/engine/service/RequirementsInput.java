@@ -6,6 +6,8 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import org.asaman.engine.installer.InstallerConfig;
+import org.asaman.engine.installer.InstallerReader;
 import org.asaman.engine.lockfile.LockFile;
 import org.asaman.engine.python.Interpreter;
 import org.asaman.engine.store.Owners;
@@ -23,12 +25,15 @@ import org.asaman.formats.requirements.Target;
 
 /// A requirements file, or the lock file of another program, as far as it applies to an
 /// interpreter, and the settings beside it.
+///
+/// @param installer is read only for builds
 public record RequirementsInput(
     Path path,
     RequirementsFile file,
     List<RequirementLine> lines,
     Config config,
-    Omissions omissions) {
+    Omissions omissions,
+    InstallerConfig installer) {
 
   /// Every file that has a say in what is built, whether it is there or not.
   List<Path> read() {
@@ -105,28 +110,51 @@ public record RequirementsInput(
                 .toList();
         if (!selection.installed()) {
           boolean hashesRequired = !noHash || file.options().requireHashes();
-          long bare = lines.stream().filter(line -> line.hashes().isEmpty()).count();
-          boolean all = hashesRequired && bare > 3;
+          long bare = lines.stream().filter(RequirementLine::lacksHash).count();
+          boolean all = hashesRequired && bare > (InputReader.isLock(path) ? 0 : 3);
           if (all) {
             String name = path.toString().replaceFirst("\\.(in|txt)$", "");
             String from = Files.exists(Path.of(name + ".in")) ? name + ".in" : path.toString();
             problems.add(
                 new Problem.BadFile(
                     path.toString(),
-                    bare + " lines have no hash",
-                    "run uv pip compile --generate-hashes %s -o %s.txt, or pass --no-hash to trust the index"
-                        .formatted(from, name)));
+                    bare + (bare == 1 ? " line has" : " lines have") + " no hash",
+                    (InputReader.isLock(path)
+                            ? "lock from an index that states hashes"
+                            : "run uv pip compile --generate-hashes %s -o %s.txt"
+                                .formatted(from, name))
+                        + ", or pass --no-hash to trust the index"));
           }
           lines.forEach(line -> line.unbuildable(hashesRequired && !all).ifPresent(problems::add));
-          problems.addAll(twice(lines));
+          // Groups and extras that exclude each other may need different versions.
+          if (!selection.isOpen() || !InputReader.isLock(path)) {
+            problems.addAll(twice(lines));
+          }
         }
-        inputs.add(
-            new RequirementsInput(path, file, lines, Owners.settings(path), input.omissions()));
+        Config config = Owners.settings(path);
+        InstallerConfig installer =
+            selection.installed()
+                ? InstallerConfig.NONE
+                : new InstallerReader(path, lines, environment, interpreter.markers())
+                    .read(config, file.optionLines(), input.elsewhere());
+        inputs.add(new RequirementsInput(path, file, lines, config, input.omissions(), installer));
       } catch (AsamanException e) {
         problems.add(e.problem());
       }
     }
     AsamanException.throwIfAny(problems);
-    return inputs;
+    return inputs.stream().map(input -> input.withSourcesOf(inputs)).toList();
+  }
+
+  private RequirementsInput withSourcesOf(List<RequirementsInput> all) {
+    return new RequirementsInput(
+        path,
+        file,
+        lines,
+        config,
+        omissions,
+        all.stream()
+            .map(RequirementsInput::installer)
+            .reduce(installer, InstallerConfig::withSourcesOf));
   }
 }

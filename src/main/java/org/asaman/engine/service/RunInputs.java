@@ -32,6 +32,7 @@ record RunInputs(
     List<String> state = new ArrayList<>();
     state.add("on " + LocalDate.now(ZoneOffset.UTC)); // some answers of an index hold for a day
     state.add("locked by " + request.lockedBy());
+    state.add(request.packages().selection().options() + " " + request.packages().onlyBinary());
     try {
       for (RequirementsInput input : inputs) {
         for (RequirementLine line : input.lines()) {
@@ -41,6 +42,7 @@ record RunInputs(
           state.add(line.target() + " " + line.hashes() + " " + line.configSettings());
         }
         state.addAll(contents(input.read()));
+        state.add(input.installer().state());
       }
       if (!request.sources().isEmpty()) {
         state.add("sdists");

@@ -8,17 +8,20 @@ import org.asaman.engine.build.BuildHost;
 import org.asaman.engine.build.BuildSetup;
 import org.asaman.engine.build.Job;
 import org.asaman.engine.build.OutputLayout;
+import org.asaman.engine.build.PublishedWheels;
 import org.asaman.engine.build.RunMemory;
 import org.asaman.engine.build.Settings;
+import org.asaman.engine.event.Event;
 import org.asaman.engine.event.Listener;
 import org.asaman.engine.exec.RootSystem;
 import org.asaman.engine.fetch.SdistRequest;
 import org.asaman.engine.index.IndexOptions;
+import org.asaman.engine.installer.InstallerConfig;
+import org.asaman.engine.installer.InstallerReader;
 import org.asaman.engine.lockfile.BuildLock;
 import org.asaman.engine.python.Interpreter;
 import org.asaman.engine.remote.Cluster;
 import org.asaman.engine.store.HostFiles;
-import org.asaman.formats.config.Config;
 import org.asaman.formats.otherlocks.Selection;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
@@ -60,35 +63,64 @@ record Turn(
 
   /// All that is to be built: the lines of requirements files, each with its place in the lock
   /// beside its file, and the sdists that were named.
-  List<Job> jobs(Listener listener) throws InterruptedException {
-    return jobs(List.of(), listener);
+  Work work(Listener listener) throws InterruptedException {
+    return work(List.of(), listener);
   }
 
   /// The same, with the sdists that earlier jobs made of project folders.
-  List<Job> jobs(List<Job> earlier, Listener listener) throws InterruptedException {
-
+  Work work(List<Job> earlier, Listener listener) throws InterruptedException {
+    nameWhatIsLeftOut(listener);
     List<Job> jobs = new ArrayList<>();
+    List<PublishedWheels.Request> published = new ArrayList<>();
     List<Problem> problems = new ArrayList<>();
     for (RequirementsInput input : inputs) {
       try {
-        jobs.addAll(new Locks(input, interpreter, request, bundled).jobs(listener));
+        Work own = new Locks(input, interpreter, request, bundled).work(listener);
+        jobs.addAll(own.jobs());
+        published.addAll(own.published());
       } catch (AsamanException e) {
         problems.add(e.problem());
       }
     }
     AsamanException.throwIfAny(problems);
     if (!request.sources().isEmpty()) {
-      Config config = RunInputs.sourceSettings();
+      InstallerConfig installer = installer(Path.of(""), listener);
       request
           .sources()
-          .forEach(
-              file -> jobs.add(new Job(new SdistRequest.File(file, config), Optional.empty())));
+          .forEach(file ->
+              jobs.add(
+                  new Job(
+                      new SdistRequest.File(file, installer.config()),
+                      Optional.empty(),
+                      installer)));
     }
     for (Path project : request.projects()) {
       Optional<Job> made = earlier.stream().filter(job -> job.builds(project)).findFirst();
-      jobs.add(setup(Optional.empty()).job(project, request.lockedBy(), made, listener));
+      jobs.add(
+          setup(Optional.empty())
+              .job(project, installer(project, listener), request.lockedBy(), made, listener));
     }
-    return jobs;
+    return new Work(jobs, published);
+  }
+
+  /// Names the packages and settings of the inputs that this run does not use.
+  void nameWhatIsLeftOut(Listener listener) {
+    for (RequirementsInput input : inputs) {
+      input.omissions().notes(input.path()).forEach(text -> listener.on(new Event.Note(text)));
+      input.installer().warnings().forEach(text -> listener.on(new Event.Warning(text)));
+    }
+    request.packages().onlyBinary().stream()
+        .filter(name -> inputs.stream().allMatch(input -> input.installer().line(name).isEmpty()))
+        .forEach(name ->
+            listener.on(new Event.Warning("--only-binary " + name + ": no line has this project")));
+  }
+
+  /// The installer's settings in a project's folder; warns of those that are not applied.
+  InstallerConfig installer(Path project, Listener listener) {
+    InstallerConfig installer =
+        InstallerReader.ofProject(project, host.environment(), interpreter.markers());
+    installer.warnings().forEach(text -> listener.on(new Event.Warning(text)));
+    return installer;
   }
 
   /// What such a turn gave before; empty where it may give something else each time.
@@ -108,7 +140,9 @@ record Turn(
         new RunInputs(
             request, inputs, setup.sdistIndex().findLinks(), HostFiles.remembered(host.store()));
     Optional<String> before = read.state();
-    return before.map(state -> setup.memory(state, () -> read.state().equals(before), listener));
+    String ofSdists = request.sources().isEmpty() ? "" : installer(Path.of(""), _ -> {}).state();
+    return before.map(
+        state -> setup.memory(state + ofSdists, () -> read.state().equals(before), listener));
   }
 
   BuildSetup setup(Optional<Cluster> cluster) {

@@ -383,4 +383,15 @@ public final class Store implements AutoCloseable {
   public AsamanException failed(IOException e) {
     return AsamanException.badFile(root, "the cache cannot be read or written", e, HINT);
   }
+
+  /// Gives content a file name, in a temporary folder that lasts as long as the run.
+  public Path withName(Digest content, String fileName) {
+    Path file = temporaryFolder("named").resolve(fileName);
+    try {
+      place(content, file, false);
+      return file;
+    } catch (IOException e) {
+      throw failed(e);
+    }
+  }
 }

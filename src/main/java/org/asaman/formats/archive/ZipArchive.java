@@ -10,6 +10,7 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.asaman.formats.problem.AsamanException;
 
 /// The one reader of ZIP archives. Whatever two readers could take differently is refused.
@@ -52,6 +53,20 @@ public final class ZipArchive implements AutoCloseable {
       }
     } catch (IOException e) {
       throw AsamanException.unreadable(file, e);
+    }
+  }
+
+  /// The names of the files that the central directory lists. Nothing is checked, and the rest of
+  /// the archive may be missing.
+  public static Optional<List<String>> names(Path file) {
+    try (java.util.zip.ZipFile zip = new java.util.zip.ZipFile(file.toFile())) {
+      return Optional.of(
+          zip.stream()
+              .filter(entry -> !entry.isDirectory())
+              .map(entry -> entry.getName())
+              .toList());
+    } catch (IOException | IllegalArgumentException _) {
+      return Optional.empty();
     }
   }
 

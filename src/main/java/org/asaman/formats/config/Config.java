@@ -13,12 +13,14 @@ import org.asaman.formats.requirements.Version;
 ///
 /// @param seeds projects that may break a cycle of packages that need each other to be built
 /// @param binaries projects that may be taken as wheels in a chain built from source
+/// @param onlyBinary projects whose published wheels are taken
 /// @param options of the command line that hold unless it says otherwise, as it words them
 public record Config(
     String file,
     List<Entry> entries,
     Set<ProjectName> seeds,
     Set<ProjectName> binaries,
+    Set<ProjectName> onlyBinary,
     VerifyConfig verify,
     Optional<TrustConfig> trust,
     List<String> options,
@@ -28,6 +30,7 @@ public record Config(
       new Config(
           "",
           List.of(),
+          Set.of(),
           Set.of(),
           Set.of(),
           VerifyConfig.NONE,
@@ -52,7 +55,7 @@ public record Config(
   }
 
   public Config with(VerifyConfig other) {
-    return new Config(file, entries, seeds, binaries, other, trust, options, remote);
+    return new Config(file, entries, seeds, binaries, onlyBinary, other, trust, options, remote);
   }
 
   /// These settings with what the command line adds to them.
@@ -62,6 +65,7 @@ public record Config(
         entries,
         union(seeds, moreSeeds),
         union(binaries, moreBinaries),
+        onlyBinary,
         verify,
         trust,
         options,

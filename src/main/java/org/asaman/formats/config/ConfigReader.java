@@ -52,7 +52,7 @@ public record ConfigReader(Path folder) {
   private static final String KEYS =
       String.join(
           " ",
-          "packages seed allow-binary remote verify trust python timeout",
+          "packages seed allow-binary only-binary remote verify trust python timeout",
           TEXTS,
           PATHS,
           SWITCHES);
@@ -129,6 +129,7 @@ public record ConfigReader(Path folder) {
         packages.keys().stream().map(key -> entry(packages, key)).toList(),
         new TreeSet<>(table.parsedAll("seed", ProjectName::of)),
         new TreeSet<>(table.parsedAll("allow-binary", ProjectName::of)),
+        new TreeSet<>(table.parsedAll("only-binary", ProjectName::of)),
         table
             .tableIfAny("verify")
             .map(new VerifyConfigReader(folder)::read)
@@ -336,18 +337,27 @@ public record ConfigReader(Path folder) {
     Table variables = table.tableOrEmpty("environment");
     SortedMap<String, String> environment = texts(table, "environment");
     environment.forEach((name, value) -> {
-      if (!VARIABLE.matcher(name).matches()) {
-        throw variables.refuse(
-            name, "'" + name + "' is not the name of an environment variable", "");
-      }
-      if (FIXED.contains(name)) {
-        throw variables.refuse(name, name + " is the same in every build", "leave it out");
-      }
-      if (value.indexOf('\0') >= 0) {
-        throw variables.refuse(name, "the value of " + name + " holds a NUL", "");
+      try {
+        checkVariable(name, value);
+      } catch (IllegalArgumentException e) {
+        throw variables.refuse(name, String.valueOf(e.getMessage()), "leave it out");
       }
     });
     return environment;
+  }
+
+  /// Throws an IllegalArgumentException for a variable that no setting can give to a build.
+  static void checkVariable(String name, String value) {
+    if (!VARIABLE.matcher(name).matches()) {
+      throw new IllegalArgumentException(
+          "'" + name + "' is not the name of an environment variable");
+    }
+    if (FIXED.contains(name)) {
+      throw new IllegalArgumentException(name + " is the same in every build");
+    }
+    if (value.indexOf('\0') >= 0) {
+      throw new IllegalArgumentException("the value of " + name + " holds a NUL");
+    }
   }
 
   private static SortedMap<String, List<String>> configSettings(Table table) {

@@ -18,6 +18,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.requirements.Hash;
+import org.asaman.formats.requirements.RequirementLine;
+import org.asaman.formats.requirements.Target;
 import org.asaman.formats.toml.TomlText;
 
 /// What the user's settings change in the build of one package; all of it but the time limit is an
@@ -66,9 +68,9 @@ public record PackageConfig(
   public static final String LIBRARIES = "libraries ";
 
   /// Nothing changed.
-  public static final PackageConfig NONE = ofConfigSettings(Map.of());
+  public static final PackageConfig NONE = of(Map.of(), "");
 
-  private static PackageConfig ofConfigSettings(Map<String, List<String>> settings) {
+  private static PackageConfig of(Map<String, List<String>> settings, String directory) {
     return new PackageConfig(
         Optional.empty(),
         List.of(),
@@ -76,7 +78,7 @@ public record PackageConfig(
         new TreeMap<>(settings),
         List.of(),
         List.of(),
-        "",
+        directory,
         Optional.empty(),
         false,
         Optional.empty());
@@ -100,9 +102,12 @@ public record PackageConfig(
             .or(() -> libraries));
   }
 
-  /// These settings with what a requirements line hands to the backend over them.
-  public PackageConfig withConfigSettings(Map<String, List<String>> ofLine) {
-    return with(ofConfigSettings(ofLine));
+  /// These settings with those of a requirements line over them.
+  public PackageConfig withLine(RequirementLine line) {
+    return with(
+        of(
+            line.configSettings(),
+            line.target() instanceof Target.Git git ? git.source().directory() : ""));
   }
 
   /// Whether the source itself is another one than the sdist's.
@@ -150,7 +155,7 @@ public record PackageConfig(
     return Stream.concat(first.stream(), second.stream()).toList();
   }
 
-  private static <T> SortedMap<String, T> merged(Map<String, T> first, Map<String, T> second) {
+  public static <T> SortedMap<String, T> merged(Map<String, T> first, Map<String, T> second) {
     SortedMap<String, T> all = new TreeMap<>(first);
     all.putAll(second);
     return all;

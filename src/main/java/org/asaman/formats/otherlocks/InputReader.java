@@ -9,15 +9,19 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.project.LocalProjects;
 import org.asaman.formats.requirements.PipedInput;
+import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.RequirementLine;
 import org.asaman.formats.requirements.RequirementsFile;
 import org.asaman.formats.requirements.RequirementsReader;
 import org.asaman.formats.requirements.SpecifierSet;
+import org.asaman.formats.requirements.Target;
 
 /// Reads what is to be built: a requirements file, or by its name the lock file of another program.
 ///
@@ -28,7 +32,9 @@ public record InputReader(
   public static final String GENERATED = "# Written by asaman-generate";
 
   /// What is selected of a file, and what is not.
-  public record Input(RequirementsFile file, Omissions omissions) {}
+  ///
+  /// @param elsewhere the projects in it that come from no index, whether or not they are selected
+  public record Input(RequirementsFile file, Omissions omissions, Set<ProjectName> elsewhere) {}
 
   /// Reads a file; what is wrong in single lines is added to `problems`.
   public RequirementsFile read(Path file, List<Problem> problems) {
@@ -43,8 +49,14 @@ public record InputReader(
     RequirementsFile selected =
         lock.map(one -> one.select(selection, problems))
             .orElseGet(() -> requirements(file, problems));
-    if (!selection.installed() || !problems.isEmpty()) {
-      return new Input(selected, Omissions.NONE);
+    Set<ProjectName> elsewhere =
+        lock.map(one -> one.contents().all()).orElse(selected.lines()).stream()
+            .filter(line ->
+                !(line.target() instanceof Target.Named || line.target() instanceof Target.Odd))
+            .flatMap(line -> line.project().stream())
+            .collect(Collectors.toSet());
+    if (!problems.isEmpty() || (lock.isEmpty() && !selection.installed())) {
+      return new Input(selected, Omissions.NONE, elsewhere);
     }
     return new Input(
         selected,
@@ -54,7 +66,8 @@ public record InputReader(
                     selected.lines().stream()
                         .filter(line -> !line.appliesTo(markers.get()))
                         .map(Omissions::subject)
-                        .toList())));
+                        .toList())),
+        elsewhere);
   }
 
   /// A piped lock under its usual name, which tells whose settings apply. Other paths stay.

@@ -13,7 +13,6 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.function.Supplier;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.requirements.ArchiveName;
@@ -28,7 +27,6 @@ import org.asaman.formats.requirements.RequirementLine;
 import org.asaman.formats.requirements.SpecifierSet;
 import org.asaman.formats.requirements.Target;
 import org.asaman.formats.requirements.Version;
-import org.asaman.formats.requirements.Whence;
 import org.asaman.formats.toml.Table;
 
 /// What a lock file pins, as lines of a requirements file.
@@ -36,9 +34,6 @@ final class LockedLines {
   private static final Marker ALWAYS = Marker.parse("'' in os_name");
 
   static final long LIMIT = 64L << 20;
-
-  static final String LOCK_AN_SDIST =
-      "asaman builds only from source: lock a release that has a source distribution";
 
   private LockedLines() {}
 
@@ -138,15 +133,11 @@ final class LockedLines {
   static RequirementLine release(
       Table entry, List<Table> files, Optional<Marker> marker, boolean installed) {
     ProjectName name = entry.parsed("name", ProjectName::of);
-    List<Table> usable =
-        files.stream()
-            .filter(file -> installed || ArchiveName.isSdist(fileNames(file).getFirst()))
-            .toList();
-    if (usable.isEmpty() && !installed) {
-      throw entry.refuse("name", name + " is locked without an sdist", LOCK_AN_SDIST);
-    }
-    return withFiles(
-        entry, name, usable, file -> List.of(file.parsed("hash", Hash::parse)), marker);
+    return withFiles(entry, name, files, LockedLines::hash, marker, installed);
+  }
+
+  private static List<Hash> hash(Table file) {
+    return List.of(file.parsed("hash", Hash::parse));
   }
 
   static RequirementLine from(Optional<LockedIndex> index, RequirementLine line) {
@@ -172,13 +163,15 @@ final class LockedLines {
     return line(table, new Target.Named(requirement), hashes);
   }
 
-  /// The same with the names and upload times of these files.
+  /// The same with the names and upload times of these files. A line to build has the hashes of its
+  /// sdists, if it has any.
   static RequirementLine withFiles(
       Table table,
       ProjectName name,
       List<Table> files,
       Function<Table, List<Hash>> hashes,
-      Optional<Marker> marker) {
+      Optional<Marker> marker,
+      boolean installed) {
     List<LockedFile> names = new ArrayList<>();
     for (Table file : files) {
       for (String fileName : fileNames(file)) {
@@ -187,8 +180,15 @@ final class LockedLines {
             .forEach(hash -> names.add(new LockedFile(fileName, hash, uploaded(file))));
       }
     }
+    List<LockedFile> sdists =
+        names.stream().filter(file -> ArchiveName.isSdist(file.name())).toList();
     RequirementLine line =
-        pinned(table, name, names.stream().map(LockedFile::hash).distinct().toList(), marker);
+        pinned(
+            table,
+            name,
+            (installed || sdists.isEmpty() ? names : sdists)
+                .stream().map(LockedFile::hash).distinct().toList(),
+            marker);
     return new RequirementLine(
         line.origin(), line.target(), line.hashes(), Map.of(), names, Optional.empty());
   }
@@ -213,37 +213,6 @@ final class LockedLines {
     String last = path.substring(path.lastIndexOf('/') + 1);
     return URLDecoder.decode(
         last.replaceAll("%(?!\\p{XDigit}{2})", "%25").replace("+", "%2B"), StandardCharsets.UTF_8);
-  }
-
-  /// A package that comes from no index.
-  static RequirementLine elsewhere(Table table, ProjectName name, Optional<Marker> marker) {
-    return line(
-        table, new Target.Elsewhere(name, versionIfValid(table), marker, whence(table)), List.of());
-  }
-
-  /// The locks of all tools name a place with some of these keys, in the entry or in a table of it.
-  private static Whence whence(Table entry) {
-    List<Table> tables =
-        Stream.concat(
-                Stream.of("source", "vcs", "archive", "directory")
-                    .filter(entry::isTable)
-                    .map(entry::table),
-                Stream.of(entry))
-            .toList();
-    return new Whence(
-        Stream.of(
-                "git",
-                "url",
-                "path",
-                "directory",
-                "editable",
-                "resolved_reference",
-                "commit-id",
-                "revision",
-                "subdirectory")
-            .flatMap(key ->
-                tables.stream().filter(table -> table.isText(key)).map(table -> table.text(key)))
-            .collect(Collectors.joining(" ")));
   }
 
   static RequirementLine line(Table table, Target target, List<Hash> hashes) {

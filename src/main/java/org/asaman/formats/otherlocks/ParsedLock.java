@@ -14,10 +14,12 @@ import java.util.stream.Stream;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.project.InlineScript;
+import org.asaman.formats.project.LocalProjects;
 import org.asaman.formats.requirements.Hash;
 import org.asaman.formats.requirements.LockedFile;
 import org.asaman.formats.requirements.LockedIndex;
 import org.asaman.formats.requirements.PipedInput;
+import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.RequirementLine;
 import org.asaman.formats.requirements.RequirementsFile;
 import org.asaman.formats.requirements.Target;
@@ -105,10 +107,16 @@ record ParsedLock(Path file, LockContents contents, Supplier<Map<String, String>
 
   /// Widens the selection step by step, to see why each other package was left out.
   Omissions omissions(Selection selection, RequirementsFile selected) {
-    Set<String> seen = subjects(selected).collect(Collectors.toCollection(HashSet::new));
+    Set<String> seen =
+        subjects(
+                selection.installed()
+                    ? selected
+                    : select(selection.forInstalled(), new ArrayList<>()))
+            .collect(Collectors.toCollection(HashSet::new));
     List<String> all =
         packages(contents.all()).stream().map(Omissions::subject).distinct().toList();
-    if (seen.containsAll(all)) {
+    List<String> folders = selection.installed() ? List.of() : folders(selection);
+    if (seen.containsAll(all) && folders.isEmpty()) {
       return Omissions.NONE;
     }
     List<String> groups =
@@ -130,13 +138,24 @@ record ParsedLock(Path file, LockContents contents, Supplier<Map<String, String>
             : List.of(),
         byGroup,
         byExtra,
-        all.stream().filter(subject -> !seen.contains(subject)).toList());
+        all.stream().filter(subject -> !seen.contains(subject)).toList(),
+        folders);
+  }
+
+  private List<String> folders(Selection selection) {
+    Optional<ProjectName> locked = LocalProjects.name(file.resolveSibling(""));
+    return contents.select(selection, markers).stream()
+        .map(RequirementLine::target)
+        .filter(target -> target instanceof Target.OwnProject && !target.name().equals(locked))
+        .map(Target::toString)
+        .distinct()
+        .toList();
   }
 
   /// A fault in a part that is not selected does not stop the run.
   private List<String> added(Selection wider, Set<String> seen, List<Problem> problems) {
     try {
-      return subjects(select(wider, problems)).filter(seen::add).toList();
+      return subjects(select(wider.forInstalled(), problems)).filter(seen::add).toList();
     } catch (AsamanException e) {
       problems.add(e.problem());
       return List.of();

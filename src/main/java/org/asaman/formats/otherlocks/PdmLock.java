@@ -141,10 +141,6 @@ record PdmLock(Path file, Table metadata, List<Table> entries) implements LockCo
             entry.text(kind).replace("file:///${PROJECT_ROOT}", "."), entry.isTrue("editable"))) {
       return LockedLines.own(entry);
     }
-    if (installed) {
-      return LockedLines.elsewhere(entry, name, marker);
-    }
-    throw entry.refuse(
-        kind, name + " is locked from " + kind + " instead of an index", LockedLines.LOCK_AN_SDIST);
+    return new DirectEntry(entry, name, marker).line(installed);
   }
 }

@@ -14,6 +14,7 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.requirements.GitSource;
 import org.asaman.formats.requirements.Hash;
 import org.asaman.formats.requirements.LockedIndex;
 import org.asaman.formats.requirements.Marker;
@@ -232,23 +233,33 @@ final class PipfileLock implements LockContents {
     if (source
         .filter(Set.of("file", "path")::contains)
         .flatMap(entry::text)
-        .filter(path -> LockedLines.isOwnFolder(path, editable))
+        .filter(path ->
+            LockedLines.isOwnFolder(path, editable)
+                || (!installed
+                    && !path.contains("://")
+                    && DirectEntry.archive(path, file, name, marker).isEmpty()))
         .isPresent()) {
       return entry.as(new Target.OwnProject(Optional.of(name), marker));
     }
-    return installed
-        ? entry.as(
-            new Target.Elsewhere(
-                name,
-                entry.version(),
-                marker,
-                new Whence(
-                    Stream.of(source.get(), "ref", "subdirectory")
-                        .flatMap(key -> entry.text(key).stream())
-                        .collect(Collectors.joining(" ")))))
-        : entry.odd(
-            name + " is locked from " + source.get() + " instead of an index",
-            LockedLines.LOCK_AN_SDIST);
+    Optional<Target> buildable =
+        installed
+            ? Optional.empty()
+            : entry
+                .text(source.get())
+                .flatMap(place ->
+                    source.get().equals("git")
+                        ? GitSource.of(place, entry.text("ref"), entry.text("subdirectory"))
+                            .map(commit -> new Target.Git(name, entry.version(), marker, commit))
+                        : DirectEntry.archive(place, file, name, marker));
+    if (buildable.isPresent()) {
+      return new RequirementLine(entry.origin(), buildable.get(), entry.hashes(), Map.of());
+    }
+    Whence whence =
+        new Whence(
+            Stream.of(source.get(), "ref", "subdirectory")
+                .flatMap(key -> entry.text(key).stream())
+                .collect(Collectors.joining(" ")));
+    return entry.as(new Target.Elsewhere(name, entry.version(), marker, whence));
   }
 
   /// An entry that names no index comes from the first source.

@@ -156,13 +156,7 @@ record PoetryLock(
       return LockedLines.own(entry);
     }
     if (NOT_FROM_AN_INDEX.contains(type)) {
-      if (installed) {
-        return LockedLines.elsewhere(entry, name, marker);
-      }
-      throw entry.refuse(
-          "source",
-          name + " is locked from a " + type + " instead of an index",
-          LockedLines.LOCK_AN_SDIST);
+      return new DirectEntry(entry, name, marker).line(installed);
     }
     return LockedLines.from(
         LockedIndex.of(source.textIfAny("url"), source.textIfAny("reference")),

@@ -85,35 +85,20 @@ record Pylock(Path folder, Table root) implements LockContents {
         .isPresent()) {
       return LockedLines.own(entry);
     }
-    if (installed && files.isEmpty()) {
-      return LockedLines.elsewhere(entry, name, marker);
-    }
-    if (entry.has("archive")) {
-      return archive(entry.table("archive"), name, marker);
-    }
-    if (!installed) {
-      requireSdist(entry, name);
+    if (files.isEmpty()) {
+      return !installed && entry.has("archive")
+          ? archive(entry.table("archive"), name, marker)
+          : new DirectEntry(entry, name, marker).line(installed);
     }
     return LockedLines.from(
         LockedIndex.of(entry.textIfAny("index"), Optional.empty()),
         LockedLines.withFiles(
-            entry, name, installed ? files : sdist, file -> strongHashes(file, name), marker));
-  }
-
-  private void requireSdist(Table entry, ProjectName name) {
-    if (entry.has("sdist")) {
-      if (hashes(entry.table("sdist")).isEmpty()) {
-        throw entry.refuse("sdist", "the sdist of " + name + " has no hash that is taken", HINT);
-      }
-    } else if (entry.has("wheels") && root.textIfAny("created-by").equals(Optional.of("pip"))) {
-      throw entry.refuse(
-          "name",
-          "pip lock lists only the wheel of " + name + ", even if it has a source distribution",
-          "run pip lock with --no-binary :all:, or use uv pip compile -o pylock.toml");
-    } else {
-      String how = entry.has("wheels") ? " without an sdist" : " as a folder or repository";
-      throw entry.refuse("name", name + " is locked" + how, LockedLines.LOCK_AN_SDIST);
-    }
+            entry,
+            name,
+            files,
+            file -> installed || sdist.contains(file) ? strongHashes(file, name) : hashes(file),
+            marker,
+            installed));
   }
 
   private static List<Hash> strongHashes(Table file, ProjectName name) {

@@ -2,9 +2,11 @@ package org.asaman.formats.otherlocks;
 
 import java.nio.file.Path;
 import java.util.Collection;
+import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.requirements.ProjectName;
 
@@ -32,12 +34,27 @@ public record Selection(
     return new Selection(installed, groups, extras, allGroups || ofGroups, allExtras || ofExtras);
   }
 
-  boolean hasNames() {
+  Selection forInstalled() {
+    return new Selection(true, groups, extras, allGroups, allExtras);
+  }
+
+  /// The options that choose it.
+  public List<String> options() {
+    return Stream.of(
+            groups.stream().sorted().map("--group="::concat),
+            extras.stream().sorted().map("--extra="::concat),
+            Stream.of("--all-groups").filter(_ -> allGroups),
+            Stream.of("--all-extras").filter(_ -> allExtras))
+        .flatMap(words -> words)
+        .toList();
+  }
+
+  public boolean hasNames() {
     return !groups.isEmpty() || !extras.isEmpty();
   }
 
   /// Whether it stands for many installations: any part of what is selected.
-  boolean isOpen() {
+  public boolean isOpen() {
     return allGroups || allExtras;
   }
 

@@ -125,28 +125,24 @@ record UvLock(Table root, List<Table> entries, Set<ProjectName> members) impleme
   private RequirementLine line(Table entry, boolean installed) {
     ProjectName name = entry.parsed("name", ProjectName::of);
     Table source = entry.table("source");
-    // A folder has no wheel to verify, and uv never installs a virtual project.
-    if (isProject(entry) || (isFolder(entry) && (installed || source.has("virtual")))) {
+    // A folder has no wheel to verify, and no hash to build from.
+    if (isFolder(entry)) {
       return LockedLines.own(entry);
     }
     if (!source.has("registry")) {
-      if (installed) {
-        return LockedLines.elsewhere(entry, name, Optional.empty());
-      }
-      throw entry.refuse(
-          "source",
-          name + " is locked from " + String.join(", ", source.keys()) + " instead of an index",
-          LockedLines.LOCK_AN_SDIST);
+      return new DirectEntry(entry, name, Optional.empty()).line(installed);
     }
     List<Table> files = new ArrayList<>(entry.tableIfAny("sdist").stream().toList());
-    if (installed) {
-      files.addAll(entry.tables("wheels"));
-    } else if (files.isEmpty()) {
-      throw entry.refuse("name", name + " is locked without an sdist", LockedLines.LOCK_AN_SDIST);
+    files.addAll(entry.tables("wheels"));
+    if (!installed) {
+      // uv writes no hashes for a flat index. Such a line needs --no-hash.
+      boolean bare = entry.has("sdist") && !entry.table("sdist").has("hash");
+      files.removeIf(file -> bare || !file.has("hash"));
     }
     return LockedLines.from(
         LockedIndex.of(source.textIfAny("registry"), Optional.empty()),
-        LockedLines.withFiles(entry, name, files, file -> hashes(file, name), Optional.empty()));
+        LockedLines.withFiles(
+            entry, name, files, file -> hashes(file, name), Optional.empty(), installed));
   }
 
   private static List<Hash> hashes(Table file, ProjectName name) {

@@ -157,4 +157,11 @@ public final class Wording {
   public static String count(long number, String noun) {
     return number + " " + noun + (number == 1 ? "" : "s");
   }
+
+  /// The first few of a list, and how many more there are.
+  public static String some(List<String> all, int most) {
+    return all.size() > most
+        ? String.join(", ", all.subList(0, most)) + " and " + (all.size() - most) + " more"
+        : String.join(", ", all);
+  }
 }

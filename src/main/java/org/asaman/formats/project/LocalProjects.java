@@ -39,7 +39,7 @@ public final class LocalProjects {
           ? Optional.of(new Target.OwnProject(reference.name(), reference.marker()))
           : Optional.empty();
     }
-    Optional<ProjectName> declared = declared(folder.get(), "name", ProjectName::of);
+    Optional<ProjectName> declared = name(folder.get());
     Optional<ProjectName> name = reference.name().or(() -> declared);
     if ((declared.isEmpty() || declared.equals(name))
         && roots.stream().anyMatch(root -> owns(root, folder.get(), reference.editable()))) {
@@ -99,6 +99,11 @@ public final class LocalProjects {
             path.getFileSystem()
                 .getPathMatcher("glob:" + glob.replaceAll("^\\./|/$", ""))
                 .matches(path));
+  }
+
+  /// The name that the `pyproject.toml` of a folder states.
+  public static Optional<ProjectName> name(Path folder) {
+    return declared(folder, "name", ProjectName::of);
   }
 
   private static <T> Optional<T> declared(Path folder, String key, Function<String, T> parser) {

@@ -87,7 +87,7 @@ public record DirectReference(
         new Whence(place));
   }
 
-  private static String decoded(String text) {
+  static String decoded(String text) {
     return URLDecoder.decode(
         text.replaceAll("%(?!\\p{XDigit}{2})", "%25").replace("+", "%2B"), UTF_8);
   }

@@ -5,6 +5,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /// What the option lines of a requirements file say on all of its requirements; the later line
 /// wins, as in pip.
@@ -64,7 +66,7 @@ public record GlobalOptions(
         values(lines, LineOption.TRUSTED_HOST));
   }
 
-  private static List<String> values(List<OptionLine> lines, LineOption option) {
+  public static List<String> values(List<OptionLine> lines, LineOption option) {
     return lines.stream()
         .flatMap(line -> line.options().stream())
         .filter(use -> use.option() == option)
@@ -88,5 +90,24 @@ public record GlobalOptions(
 
   public boolean prereleases(ProjectName name) {
     return prereleases.getOrDefault(name.value(), prereleases.getOrDefault(ALL, false));
+  }
+
+  /// The normalised names of which neither pip nor uv takes a wheel. In pip the last option wins,
+  /// and in uv `--only-binary` of the same name.
+  public static Predicate<String> noBinary(List<OptionLine> lines) {
+    List<String> wheels =
+        values(lines, LineOption.ONLY_BINARY).stream()
+            .flatMap(names -> Stream.of(names.split(",")))
+            .map(ProjectName::normalise)
+            .toList();
+    Map<String, Boolean> chosen = new TreeMap<>();
+    lines.stream()
+        .flatMap(line -> line.options().stream())
+        .filter(
+            use -> use.option() == LineOption.NO_BINARY || use.option() == LineOption.ONLY_BINARY)
+        .forEach(use -> choose(chosen, use.value(), use.option() == LineOption.NO_BINARY));
+    return name ->
+        !wheels.contains(name)
+            && chosen.getOrDefault(name, chosen.getOrDefault(ALL, false) && !wheels.contains(ALL));
   }
 }

@@ -30,7 +30,7 @@ public record RequirementLine(
       case Target.Named(Requirement named) ->
           !hashes.isEmpty() && named.specifier().pin().isPresent();
       case Target.Url _ -> !hashes.isEmpty();
-      case Target.ArchivePath _ -> true;
+      case Target.ArchivePath _, Target.Git _ -> true;
       case Target.NoArchive _ -> false;
     };
   }
@@ -46,19 +46,40 @@ public record RequirementLine(
     }
   }
 
-  /// Why it cannot be built, if so: it must name an archive that can be, if any, and, unless hashes
-  /// are waived, one version and a hash.
+  /// Whether nothing in it says which bytes are meant, though a hash could.
+  public boolean lacksHash() {
+    return hashes.isEmpty()
+        && !(target instanceof Target.NoArchive || target instanceof Target.Git);
+  }
+
+  /// The project that it names, or else the one in the name of its archive.
+  public Optional<ProjectName> project() {
+    return target
+        .name()
+        .or(() ->
+            target
+                .fileName()
+                .map(name -> name.replaceFirst("-\\d[^-]*(-.*\\.whl)?$", ""))
+                .flatMap(DirectReference::validName));
+  }
+
+  /// The hashes that a wheel of it may have.
+  public List<Hash> wheelHashes() {
+    return files.isEmpty()
+        ? hashes
+        : files.stream()
+            .filter(file -> ArchiveName.isWheel(file.name()))
+            .map(LockedFile::hash)
+            .toList();
+  }
+
+  /// What is wrong with it as a line to build: an archive must be readable, and unless hashes are
+  /// waived, it needs one version and a hash.
   public Optional<Problem> unbuildable(boolean hashesRequired) {
-    if (target instanceof Target.NoArchive other) {
-      return Optional.of(other.refusal(origin));
-    }
     Optional<String> archive = target.fileName();
-    if (archive.filter(ArchiveName::isWheel).isPresent()) {
-      return Optional.of(
-          origin.problem(
-              "'" + archive.get() + "' is already built", "name the project's sdist instead"));
-    }
-    if (archive.isPresent() && !ArchiveName.isSdist(archive.get())) {
+    if (archive.isPresent()
+        && !ArchiveName.isSdist(archive.get())
+        && !ArchiveName.isWheel(archive.get())) {
       return Optional.of(
           origin.problem(
               "'" + archive.get() + "' is not an archive that can be read",
@@ -72,7 +93,7 @@ public record RequirementLine(
               "'" + requirement.name() + "' has no single version",
               "pin it with ==, or use --no-hash"));
     }
-    if (hashesRequired && hashes.isEmpty()) {
+    if (hashesRequired && lacksHash()) {
       return Optional.of(
           origin.problem(
               "'" + target + "' has no hash",

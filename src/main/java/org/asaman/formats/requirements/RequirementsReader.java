@@ -15,6 +15,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -23,8 +24,8 @@ import org.asaman.formats.problem.Problem;
 
 /// Reads requirements files as pip does, and reports all their bad lines at once.
 ///
-/// Stricter than pip on purpose: refused are editables, checkouts from version control, folders and
-/// subdirectories of archives (they cannot be built reproducibly); `-r` and `-c` of an http URL
+/// Stricter than pip on purpose: refused are editables, checkouts without a pinned commit, folders
+/// and subdirectories of archives (they cannot be built reproducibly); `-r` and `-c` of an http URL
 /// (what it says can change); hashes of the wrong length and weak ones in a URL's fragment; text
 /// that is not UTF-8 and declares no other encoding, since pip takes the locale's encoding then;
 /// constraints that are not a name and versions; and what pip passes over in silence: words that
@@ -215,9 +216,18 @@ public record RequirementsReader(
             uses.stream().filter(u -> u.option().isPerRequirement()),
             origin,
             "stands on a line without a requirement");
+        // uv still installs the wheels that a file of constraints excludes.
+        Predicate<LineOption.Use> counts =
+            use ->
+                !constraint
+                    || !installed
+                    || use.option() != LineOption.NO_BINARY
+                    || use.value().equals(":none:");
         optionLines.add(
             new OptionLine(
-                origin, line.written(), uses.stream().map(use -> beside(file, use)).toList()));
+                origin,
+                line.written(),
+                uses.stream().filter(counts).map(use -> beside(file, use)).toList()));
       }
     }
 

@@ -4,7 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /// Splits text into words as a POSIX shell does: quotes and backslashes, nothing else.
-final class ShellWords {
+public final class ShellWords {
   private static final char NONE = 0;
 
   private ShellWords() {}
@@ -47,5 +47,11 @@ final class ShellWords {
       words.add(word.toString());
     }
     return words;
+  }
+
+  /// A word as a user would type it.
+  public static String quote(Object word) {
+    String text = word.toString();
+    return text.matches("[\\w./:=+@%-]+") ? text : "'" + text.replace("'", "'\\''") + "'";
   }
 }

@@ -85,6 +85,31 @@ public sealed interface Target {
     }
   }
 
+  /// A commit to build. In a verification it is [Elsewhere].
+  record Git(
+      ProjectName project, Optional<Version> version, Optional<Marker> marker, GitSource source)
+      implements Target {
+    @Override
+    public Optional<ProjectName> name() {
+      return Optional.of(project);
+    }
+
+    @Override
+    public SortedSet<String> extras() {
+      return new TreeSet<>();
+    }
+
+    @Override
+    public boolean allows(Version other) {
+      return version.map(other::equals).orElse(true);
+    }
+
+    @Override
+    public String toString() {
+      return project + version.map(known -> " " + known).orElse("");
+    }
+  }
+
   /// An entry that leads to no archive that asaman can fetch.
   sealed interface NoArchive extends Target {
     @Override
@@ -95,7 +120,8 @@ public sealed interface Target {
     /// Why it cannot be built.
     default Problem refusal(Origin origin) {
       return origin.problem(
-          "'" + this + "' does not come from an index", "name a source distribution instead");
+          "'" + this + "' is not from an index, a source archive or a pinned git commit",
+          "lock one of these instead, or build its folder with asaman build FOLDER");
     }
   }
 

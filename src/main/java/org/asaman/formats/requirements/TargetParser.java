@@ -113,8 +113,21 @@ record TargetParser(Path workingFolder, Origin origin, List<Hash> hashes) {
       Optional<ProjectName> name, SortedSet<String> extras, String text, Optional<Marker> marker) {
     String scheme = scheme(text);
     if (isVcs(scheme)) {
-      throw origin.refuse(
-          "a checkout from version control cannot be checked against a hash", NAME_A_RELEASE);
+      GitSource source =
+          GitSource.of(text, Optional.empty(), Optional.empty())
+              .filter(_ -> scheme.startsWith("git"))
+              .orElseThrow(() ->
+                  origin.refuse(
+                      "a checkout from version control can change at any time",
+                      "pin a whole git commit (@HASH), or " + NAME_A_RELEASE));
+      return new Target.Git(
+          name.orElseGet(() ->
+              DirectReference.parse(text, false)
+                  .flatMap(DirectReference::name)
+                  .orElseThrow(() -> origin.refuse("names no project", "write NAME @ URL"))),
+          Optional.empty(),
+          marker,
+          source);
     }
     if (!ARCHIVE_SCHEMES.contains(scheme) || scheme.equals("ftp")) {
       throw origin.refuse("only http, https and file URLs are taken", "");

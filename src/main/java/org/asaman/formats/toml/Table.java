@@ -214,7 +214,8 @@ public final class Table {
     return textIfAny(key).map(text -> parse(key, text, parser));
   }
 
-  private <T> T parse(String key, String text, Function<String, T> parser) {
+  /// The same for a text that stands at the key.
+  public <T> T parse(String key, String text, Function<String, T> parser) {
     try {
       return parser.apply(text);
     } catch (IllegalArgumentException e) {
@@ -274,6 +275,10 @@ public final class Table {
 
   public boolean isText(String key) {
     return table.get(List.of(key)) instanceof String;
+  }
+
+  public boolean isBoolean(String key) {
+    return table.get(List.of(key)) instanceof Boolean;
   }
 
   public boolean isTable(String key) {

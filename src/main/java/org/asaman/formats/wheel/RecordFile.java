@@ -1,21 +1,27 @@
 package org.asaman.formats.wheel;
 
+import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Base64;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.regex.Pattern;
+import org.asaman.formats.archive.Limits;
 import org.asaman.formats.digest.Digest;
 
 /// The RECORD of a wheel: every file with its hash and size.
-final class RecordFile {
+public final class RecordFile {
   /// Paths by the bytes of their UTF-8 form, which is the order of code points.
   static final Comparator<String> BYTEWISE =
       (a, b) ->
@@ -44,6 +50,33 @@ final class RecordFile {
       entries.add(new Entry(line, fields.get(0), fields.get(1), fields.get(2)));
     }
     return entries;
+  }
+
+  /// The paths that an installed `.dist-info` lists beside itself; empty if a file lacks its hash.
+  public static Optional<Set<String>> ofUnchanged(Path distInfo) {
+    Path list = distInfo.resolve("RECORD");
+    try {
+      if (!Files.isRegularFile(list) || Files.size(list) > 64 << 20) {
+        return Optional.empty();
+      }
+      Set<String> paths = new HashSet<>();
+      for (Entry entry : parse(Files.readAllBytes(list), Limits.DEFAULT.members())) {
+        Path file = distInfo.resolveSibling(entry.path()).normalize();
+        if (!entry.hash().isEmpty() && file.startsWith(distInfo.resolveSibling("").normalize())) {
+          if (!Files.isRegularFile(file)
+              || !entry
+                  .hash()
+                  .equals(
+                      "sha256=" + base64(HexFormat.of().parseHex(Digest.ofFile(file).hash())))) {
+            return Optional.empty();
+          }
+          paths.add(entry.path());
+        }
+      }
+      return Optional.of(paths);
+    } catch (IOException | IllegalArgumentException _) {
+      return Optional.empty();
+    }
   }
 
   static String path(String distInfo) {

@@ -85,6 +85,17 @@ final class BillOfMaterials {
     }
   }
 
+  void markPublished(Part wheel) {
+    components
+        .valueStream()
+        .filter(one -> one.path("bom-ref").asString("").equals(wheel.id()))
+        .forEach(one ->
+            one.withArray("properties")
+                .addObject()
+                .put("name", "asaman:origin")
+                .put("value", "published"));
+  }
+
   private static void toolchainPackage(ArrayNode list, CondaPackage one) {
     ObjectNode component = list.addObject().put("type", "library").put("name", one.name());
     one.version()

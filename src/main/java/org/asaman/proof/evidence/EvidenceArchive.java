@@ -110,6 +110,11 @@ public final class EvidenceArchive {
         bundled);
   }
 
+  /// Notes that a wheel which was added is not one of the user's builds.
+  public void markPublished(Part wheel) {
+    bill.markPublished(wheel);
+  }
+
   /// Writes the archive; the same content gives the same bytes.
   ///
   /// @param results a line for each wheel

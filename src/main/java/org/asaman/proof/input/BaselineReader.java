@@ -12,12 +12,14 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.asaman.engine.event.Event;
 import org.asaman.engine.event.Listener;
 import org.asaman.engine.index.Index;
 import org.asaman.engine.index.ToolSettings;
+import org.asaman.engine.installer.Installer;
 import org.asaman.engine.python.Interpreter;
 import org.asaman.engine.service.RequirementsInput;
 import org.asaman.engine.store.Owners;
@@ -33,6 +35,7 @@ import org.asaman.formats.project.ProjectFiles;
 import org.asaman.formats.requirements.LineOption;
 import org.asaman.formats.requirements.OptionLine;
 import org.asaman.formats.requirements.PortablePath;
+import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.RequirementLine;
 import org.asaman.proof.model.Dependency;
@@ -116,7 +119,7 @@ public final class BaselineReader {
     }
     direct.addAll(old.lines());
     return compareIndexes(input, indexOptions(old).toList(), indexOptions(input).toList())
-        ? dependencies(old).toList()
+        ? withWheels(old).toList()
         : allNew(input, "the indexes changed");
   }
 
@@ -158,7 +161,7 @@ public final class BaselineReader {
           .forEach(direct::add);
       return settings.affectsAll()
           ? allNew(input, "the settings changed")
-          : dependencies(old).filter(one -> !settings.affects(one.release())).toList();
+          : withWheels(old).filter(one -> !settings.affects(one.release())).toList();
     } catch (AsamanException e) {
       return unreadable(input, earlier, e);
     }
@@ -198,7 +201,8 @@ public final class BaselineReader {
                     OtherPlatforms.lines(input, chosen).stream().filter(this::staysElsewhere))
                 .toList(),
             input.config(),
-            input.omissions())
+            input.omissions(),
+            input.installer())
         : input;
   }
 
@@ -209,6 +213,12 @@ public final class BaselineReader {
 
   private static Stream<Dependency> dependencies(RequirementsInput input) {
     return input.lines().stream().flatMap(line -> Dependency.of(line).stream());
+  }
+
+  /// Under `no-binary`, nobody verified the wheels of a dependency.
+  private static Stream<Dependency> withWheels(RequirementsInput input) {
+    Predicate<ProjectName> noBinary = Installer.noBinary(input.file());
+    return dependencies(input).filter(one -> !noBinary.test(one.release().name()));
   }
 
   /// Notes a change, and returns whether they are the same.

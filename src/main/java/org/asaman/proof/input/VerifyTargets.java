@@ -17,9 +17,11 @@ import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.asaman.engine.build.RecipeBuilds;
 import org.asaman.engine.build.RecordedWheel;
 import org.asaman.engine.event.Event;
 import org.asaman.engine.event.Listener;
+import org.asaman.engine.installer.Installer;
 import org.asaman.engine.service.BuildService;
 import org.asaman.engine.service.NamedFiles;
 import org.asaman.engine.service.RequirementsInput;
@@ -31,6 +33,7 @@ import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.problem.Wording;
 import org.asaman.formats.project.ProjectFiles;
+import org.asaman.formats.requirements.LineOption;
 import org.asaman.formats.requirements.PipedInput;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
@@ -63,6 +66,9 @@ public final class VerifyTargets {
 
   /// Those of the releases that only other systems or Pythons install.
   public final Set<Release> behindMarkers = new HashSet<>();
+
+  /// The projects that the installer builds from source, because of `no-binary`.
+  public final Set<ProjectName> noBinary = new HashSet<>();
 
   /// Wheel files and recipes.
   public final List<Original> originals = new ArrayList<>();
@@ -167,7 +173,7 @@ public final class VerifyTargets {
     } else if (Files.isDirectory(path)) {
       folder(path);
     } else if (word.endsWith(".whl")) {
-      wheel(path);
+      wheel(path, true);
     } else if (PipedInput.isPipe(path)) {
       pipes.add(PipedInput.capture(path, input));
       files.add(pipes.getLast());
@@ -238,7 +244,7 @@ public final class VerifyTargets {
         NamedFiles.inside(folder, WHEEL, "holds no wheel, lock or requirements file")) {
       String name = String.valueOf(file.getFileName());
       if (new Artifact(name, "", name, "").wheel().isPresent()) {
-        wheel(file);
+        wheel(file, false);
       } else {
         unknown.add(
             VerificationResult.unknown(
@@ -269,12 +275,23 @@ public final class VerifyTargets {
     }
   }
 
-  private void wheel(Path path) {
+  /// @param named whether the user named the wheel, and not its folder
+  private void wheel(Path path, boolean named) {
     if (Files.notExists(Path.of(path + BuildRecord.SUFFIX))) {
       originals.add(Original.OnDisk.of(path));
       return;
     }
     RecordedWheel wheel = RecordedWheel.read(path);
+    Optional<Problem> obstacle = wheel.obstacle();
+    if (obstacle.isPresent()) {
+      if (named) {
+        throw new AsamanException(obstacle.get());
+      }
+      unknown.add(
+          VerificationResult.unknown(
+              Artifact.of(wheel.release()), Wording.oneLine(obstacle.get())));
+      return;
+    }
     if (recorded.stream().anyMatch(other -> other.release().equals(wheel.release()))) {
       throw AsamanException.badFile(path, "is of the same version as another", "verify it alone");
     }
@@ -305,9 +322,37 @@ public final class VerifyTargets {
     if (Stream.of(dependencies, originals, recorded, environments).allMatch(List::isEmpty)) {
       InputCoverage.requireContent(inputs);
     }
+    findNoBinary(inputs, builds.builds().getFirst());
     inputs.forEach(input -> addLines(input.lines()));
     dropRepeated();
     warnOfUnreadFiles(inputs, listener);
+  }
+
+  /// A wheel is left out only if no target leads to it.
+  private void findNoBinary(List<RequirementsInput> inputs, RecipeBuilds builds) {
+    Set<ProjectName> withWheels = new HashSet<>();
+    dependencies.forEach(one -> withWheels.add(one.release().name()));
+    for (RequirementsInput input : inputs) {
+      List<ProjectName> names =
+          input.file().lines().stream().flatMap(line -> line.target().name().stream()).toList();
+      List<ProjectName> built = names.stream().filter(Installer.noBinary(input.file())).toList();
+      boolean sure =
+          !built.isEmpty()
+              && (InputReader.isLock(input.path())
+                  ? builds.uv().readsSettingsBeside(input.path())
+                  : inputs.stream()
+                      .filter(other -> !other.path().equals(input.path()))
+                      .noneMatch(VerifyTargets::allowsWheels));
+      names.forEach(name -> (sure && built.contains(name) ? noBinary : withWheels).add(name));
+    }
+    noBinary.removeAll(withWheels);
+  }
+
+  /// pip joins the options of all files that it gets, so one can undo the `--no-binary` of another.
+  private static boolean allowsWheels(RequirementsInput input) {
+    return input.file().optionLines().stream()
+        .flatMap(line -> line.options().stream())
+        .anyMatch(use -> use.option() == LineOption.ONLY_BINARY || use.value().contains(":none:"));
   }
 
   /// Adds the packages whose markers do not hold here.
@@ -376,7 +421,7 @@ public final class VerifyTargets {
               Wording.oneLine(odd.problem()));
       case Target.Elsewhere other ->
           VerificationResult.directReference(other.project(), other.version(), other.whence());
-      case Target.Url _, Target.ArchivePath _, Target.OwnProject _ ->
+      case Target.Url _, Target.ArchivePath _, Target.Git _, Target.OwnProject _ ->
           target
               .name()
               .map(name ->

@@ -70,7 +70,21 @@ public final class WheelSelector {
       List<Original.Published> wheels,
       List<Coverage.LeftOut> leftOut,
       List<MissingFile> missing,
-      Map<String, String> yanked) {}
+      Map<String, String> yanked) {
+    /// The same for an installer that takes no wheel of it.
+    public Selected withoutWheels() {
+      return new Selected(
+          List.of(),
+          Stream.concat(
+                  leftOut.stream(),
+                  wheels.stream()
+                      .map(wheel ->
+                          new Coverage.LeftOut(Coverage.Reason.NO_BINARY, wheel.filename())))
+              .toList(),
+          missing,
+          Map.of());
+    }
+  }
 
   /// Fails if the index contradicts the input, or lacks a release that no lock describes.
   public Selected select(Dependency dependency) {

@@ -27,6 +27,7 @@ public enum Cause {
   QUARANTINED("the index has quarantined the project"),
   DIRECT_REFERENCE("it comes from a repository, a URL or a path"),
   NO_SDIST("there is no source distribution"),
+  NO_RECORD("it has no build record, so asaman did not build it"),
   NO_WHEEL("no such wheel is published: pip builds it from the source distribution"),
   UNREADABLE("the wheel or the source distribution is damaged, or has another hash"),
   NO_ANSWER("an index or a tool did not answer: run it again"),

@@ -1,5 +1,6 @@
 package org.asaman.proof.model;
 
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -9,12 +10,14 @@ import org.asaman.formats.requirements.ProjectName;
 ///
 /// @param python the version of the interpreter that the wheels are for
 /// @param noDependencies whether the input is valid and names no package at all
+/// @param wheelFolder what an environment was compared with, in place of any source
 public record Coverage(
     Optional<String> python,
     List<LeftOut> leftOut,
     List<String> skippedGroups,
     boolean noDependencies,
-    Optional<Since> since) {
+    Optional<Since> since,
+    Optional<Path> wheelFolder) {
   public static final Coverage NONE = new Coverage(Optional.empty(), List.of(), List.of(), false);
 
   public Coverage(
@@ -22,11 +25,11 @@ public record Coverage(
       List<LeftOut> leftOut,
       List<String> skippedGroups,
       boolean noDependencies) {
-    this(python, leftOut, skippedGroups, noDependencies, Optional.empty());
+    this(python, leftOut, skippedGroups, noDependencies, Optional.empty(), Optional.empty());
   }
 
   public Coverage with(Optional<Since> earlier) {
-    return new Coverage(python, leftOut, skippedGroups, noDependencies, earlier);
+    return new Coverage(python, leftOut, skippedGroups, noDependencies, earlier, wheelFolder);
   }
 
   public List<String> names(Reason reason) {
@@ -52,6 +55,10 @@ public record Coverage(
     VARIANT,
     /// A wheel that `--wheels` excludes.
     KIND,
+    /// A wheel that the installer never takes, because of `no-binary`.
+    NO_BINARY,
+    /// pip or setuptools, as a new environment has them.
+    SEED,
     /// A package whose marker excludes this Python or machine.
     MARKER,
     /// A package that only a dependency group needs that is not selected.

@@ -7,11 +7,16 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.asaman.engine.event.Event;
 import org.asaman.engine.event.Listener;
 import org.asaman.engine.python.Interpreter;
+import org.asaman.formats.problem.Wording;
 import org.asaman.formats.requirements.Release;
+import org.asaman.formats.wheel.BundledLibrary;
+import org.asaman.formats.wheel.WheelContents;
 import org.asaman.proof.check.installed.InstalledFiles;
 import org.asaman.proof.input.HostedWheels;
 import org.asaman.proof.input.WheelSelector;
@@ -21,6 +26,7 @@ import org.asaman.proof.model.Original;
 import org.asaman.proof.model.Publication;
 import org.asaman.proof.model.RebuildOutcome;
 import org.asaman.proof.model.ResultText;
+import org.asaman.proof.model.Rule;
 import org.asaman.proof.model.VerificationResult;
 import org.asaman.proof.rules.Excerpts;
 
@@ -40,7 +46,7 @@ record InstalledCheck(
         selected.yanked());
   }
 
-  private Path file(Original.Published wheel) {
+  Path file(Original.Published wheel) {
     return hosted.store().path(hosted.fetch(wheel));
   }
 
@@ -59,23 +65,74 @@ record InstalledCheck(
                       new Original.Published(
                           name.fileName(), artifact.sha256(), Optional.empty()))));
     }
-    Map<Optional<Release>, List<Finding>> changes =
-        environment.changes(files, python).stream()
-            .collect(
-                Collectors.groupingBy(
-                    InstalledFiles.Change::release,
-                    Collectors.mapping(InstalledFiles.Change::finding, Collectors.toList())));
+    Map<Optional<Release>, List<Finding>> changes = changes(files);
+    List<Finding> stray =
+        new ArrayList<>(changes.getOrDefault(Optional.<Release>empty(), List.of()));
     List<VerificationResult> results = new ArrayList<>();
     for (VerificationResult wheel : wheels) {
       Optional<Release> release = wheel.artifact().release();
       results.add(
           release.filter(files::containsKey).isPresent() || wheel.isAltered()
-              ? changed(wheel, changes.getOrDefault(release, List.of()))
+              ? ofAnyWheel(wheel, changes.getOrDefault(release, List.of()), stray)
               : wheel.with(
                   RebuildOutcome.unknown(
                       "has no published wheel to compare its installed files with")));
     }
-    List<Finding> stray = changes.getOrDefault(Optional.<Release>empty(), List.of());
+    return withStrays(results, stray);
+  }
+
+  /// The findings of each release, and of the files that belong to none.
+  Map<Optional<Release>, List<Finding>> changes(Map<Release, Path> wheels) {
+    return environment.changes(wheels, python).stream()
+        .collect(
+            Collectors.groupingBy(
+                InstalledFiles.Change::release,
+                Collectors.mapping(InstalledFiles.Change::finding, Collectors.toList())));
+  }
+
+  /// The user's own build has other metadata and machine code, and may lack files. That fails too,
+  /// but nobody changed it after installation.
+  ///
+  /// @param stray loses the files that such a build explains
+  private VerificationResult ofAnyWheel(
+      VerificationResult wheel, List<Finding> changes, List<Finding> stray) {
+    Optional<Set<String>> installed =
+        wheel
+            .artifact()
+            .release()
+            .filter(_ -> !changes.isEmpty())
+            .flatMap(environment::asInstalled);
+    if (installed.isEmpty()) {
+      return changed(wheel, changes);
+    }
+    Predicate<Finding> ofBuild =
+        one ->
+            one.rule() == Rule.INSTALLED_REMOVED
+                || (installed.get().contains(one.member())
+                    && (Finding.isInfo(one.member())
+                        || WheelContents.isExtension(one.member())
+                        || BundledLibrary.at(one.member()).isPresent()));
+    if (changes.stream().noneMatch(ofBuild)) {
+      return changed(wheel, changes);
+    }
+    stray.removeIf(ofBuild);
+    String files =
+        Wording.some(changes.stream().sorted(Finding.WORST_FIRST).map(Finding::member).toList(), 5);
+    return altered(
+        VerificationResult.unknown(
+            wheel.artifact(),
+            "is installed from another wheel than the published one (see "
+                + files
+                + "); if you built it, add --wheels DIR"));
+  }
+
+  static VerificationResult altered(VerificationResult wheel) {
+    return wheel.with(wheel.publication().with(Publication.Status.ALTERED));
+  }
+
+  /// Adds a result for the files that belong to no package.
+  List<VerificationResult> withStrays(List<VerificationResult> packages, List<Finding> stray) {
+    List<VerificationResult> results = new ArrayList<>(packages);
     if (!stray.isEmpty()) {
       results.add(
           changed(
@@ -93,14 +150,13 @@ record InstalledCheck(
     return results;
   }
 
-  private VerificationResult changed(VerificationResult wheel, List<Finding> changes) {
+  VerificationResult changed(VerificationResult wheel, List<Finding> changes) {
     return changes.isEmpty()
         ? wheel
-        : wheel
-            .with(
+        : altered(
+            wheel.with(
                 wheel
                     .rebuild()
-                    .overruledBy(Excerpts.attachInstalled(changes, environment.packages())))
-            .with(wheel.publication().with(Publication.Status.ALTERED));
+                    .overruledBy(Excerpts.attachInstalled(changes, environment.packages()))));
   }
 }

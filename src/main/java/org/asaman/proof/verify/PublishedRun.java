@@ -101,8 +101,7 @@ final class PublishedRun {
             Parallel.fetch(
                 targets.dependencies,
                 dependency ->
-                    ReleasePlan.of(dependency, selections::select)
-                        .onlyNew(dependency, targets.diff())));
+                    ReleasePlan.of(dependency, this::select).onlyNew(dependency, targets.diff())));
     targets.originals.forEach(wheel -> plans.add(ReleasePlan.of(wheel)));
     leftOut.addAll(targets.leftOut);
     plans.forEach(plan -> leftOut.addAll(plan.leftOut()));
@@ -127,6 +126,14 @@ final class PublishedRun {
     checks.rebuilds().witnesses().filter(_ -> releases > 0).ifPresent(Witnesses::warnOfUseless);
     selections.warning().ifPresent(listener::on);
     return results.stream().map(new SinceAccepted(hosted, options.policy())::applyTo).toList();
+  }
+
+  private WheelSelector.Selected select(Dependency dependency) {
+    WheelSelector.Selected selected = selections.select(dependency);
+    return targets.noBinary.contains(dependency.release().name())
+            && selected.wheels().stream().allMatch(wheel -> wheel.source().isPresent())
+        ? selected.withoutWheels()
+        : selected;
   }
 
   private Optional<Dependency> before(Release release) {
@@ -195,7 +202,7 @@ final class PublishedRun {
   }
 
   /// The one that wheels are installed for: that of the virtual environment, if one is named.
-  private static Interpreter interpreter(
+  static Interpreter interpreter(
       BuildService.HostedBuilds builds, List<InstalledFiles> environments) {
     List<Interpreter> all = builds.builds().stream().map(RecipeBuilds::interpreter).toList();
     if (environments.isEmpty()) {

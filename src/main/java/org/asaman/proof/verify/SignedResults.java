@@ -73,6 +73,11 @@ public record SignedResults(
                 .ifPresent(content -> folder.copy(file.path(), store.path(content))));
   }
 
+  /// Whether it is a published wheel among the user's own.
+  public boolean isForeign(VerificationResult wheel) {
+    return !recorded.isEmpty() && !wheel.artifact().filename().isEmpty() && built(wheel).isEmpty();
+  }
+
   public Optional<RecordedWheel> built(VerificationResult wheel) {
     return recorded.stream()
         .filter(one -> one.digest().hash().equals(wheel.artifact().sha256()))

@@ -11,8 +11,10 @@ import org.asaman.engine.build.Parallel;
 import org.asaman.engine.build.RecordedWheel;
 import org.asaman.engine.event.Listener;
 import org.asaman.engine.index.PackageIndex;
+import org.asaman.engine.python.Interpreter;
 import org.asaman.engine.service.BuildRequest;
 import org.asaman.engine.service.BuildService;
+import org.asaman.engine.service.WheelFolder;
 import org.asaman.engine.store.Store;
 import org.asaman.formats.config.VerifyConfig;
 import org.asaman.formats.digest.Digest;
@@ -21,6 +23,7 @@ import org.asaman.formats.requirements.Hash;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.wheel.Tag;
 import org.asaman.formats.wheel.WheelName;
+import org.asaman.proof.check.installed.InstalledFiles;
 import org.asaman.proof.check.rebuild.Reproducer;
 import org.asaman.proof.compare.CodeReport;
 import org.asaman.proof.evidence.Witnesses;
@@ -94,6 +97,17 @@ public record Verifier(BuildService service, VerifyOptions options, Listener lis
               targets.recorded));
     }
     return options.policy().decide(onceEach(results), coverage);
+  }
+
+  /// Compares an environment with the user's own wheels.
+  public Verification compare(InstalledFiles environment, WheelFolder wheels)
+      throws InterruptedException {
+    try (BuildService.HostedBuilds builds = builds()) {
+      HostedWheels hosted = new HostedWheels(service.store(), builds.index());
+      Interpreter python = PublishedRun.interpreter(builds, List.of(environment));
+      return new OwnWheelsCheck(new InstalledCheck(environment, hosted, python, listener), wheels)
+          .run(options.policy());
+    }
   }
 
   /// A wheel that several targets lead to counts once, unless they give different results.

@@ -62,6 +62,8 @@ const LEFT_OUT = {
   platform: ["wheel", "for other platforms"],
   variant: ["wheel variant", "not verified"],
   kind: ["wheel", "excluded by --wheels"],
+  "no-binary": ["wheel", "excluded by no-binary"],
+  seed: ["package", "that came with the environment"],
   marker: ["package", "excluded by markers"],
   group: ["package", "in groups"],
   extra: ["package", "in extras"],

@@ -35,7 +35,7 @@ class HintsTest {
   private static final List<Map.Entry<String, String>> READERS =
       List.of(
           entry(
-              "LineOption|OwnProcessor|UnifiedDiff|BuildPin|VerifiedFile|ZstdFrames|GitFolder|git/History|Clone|Fetcher|Unshare|Unprivileged|Restrictions|Legacy\\w*|Program",
+              "InstallText|LineOption|OwnProcessor|UnifiedDiff|BuildPin|VerifiedFile|ZstdFrames|GitFolder|git/History|Clone|Fetcher|Unshare|Unprivileged|Restrictions|Legacy\\w*|Program",
               ""),
           entry("apps/generate/\\w+|GenerateCommand", "generate"),
           entry("apps/serve/\\w+|Serve(Run|Command)", "serve"),
@@ -44,11 +44,14 @@ class HintsTest {
           entry("SourceOptions|RepairTools|LogCause|Locks", "build stress"),
           entry("HermeticChoice|ToolchainOption", "build stress lock"),
           entry("LockRun|LockChoice|Wording", "lock"),
-          entry("RequirementsInput|RequirementLine", "build stress lock bundle"),
+          entry(
+              "RequirementsInput|RequirementLine|Turn|engine/installer/\\w+",
+              "build stress lock bundle"),
           entry("engine/remote/\\w+|ServerChoice|RunParts", "build stress lock serve"),
+          entry("SelectionOptions|Omissions", "build stress lock bundle verify generate"),
           entry("EvidenceOptions", "build stress verify"),
           entry("ResultFiles", "stress verify evidence diff"),
-          entry("Verifier|WheelGroup|Cause|AcceptOptions", "verify"),
+          entry("Verifier|InstalledCheck|WheelGroup|Cause|AcceptOptions", "verify"),
           entry(
               "SinceOption|Baseline|InputReader|VerifyOutput|apps/report/\\w+", "verify evidence"),
           entry("MachineCodeOption|InputCoverage", "verify evidence serve"));

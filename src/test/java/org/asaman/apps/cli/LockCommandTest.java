@@ -78,7 +78,7 @@ final class LockCommandTest {
   }
 
   @Test
-  void withALockNoPageOfAnIndexIsAsked() {
+  void withALockAnIndexIsAskedOnlyForThePublishedWheel() {
     world.requirements(demo());
     isFine(world.lock());
     long before = world.index.requests().size();
@@ -86,8 +86,9 @@ final class LockCommandTest {
     isFine(world.buildWithStore("another"));
 
     assertThat(world.index.requests().stream().skip(before))
-        .isNotEmpty()
-        .noneMatch(request -> request.path().endsWith("/"));
+        .map(FakeIndex.Request::path)
+        .filteredOn(path -> path.endsWith("/"))
+        .containsExactly("/simple/demo/");
   }
 
   @Test

@@ -99,8 +99,9 @@ class ProjectIndexesTest {
         "'tool'",
         indexes("format = 'flat'")
             .replace(own.index().toString(), own.url("/all.html").toString()));
+    long asked = own.requestsFor("/simple/tool/");
     assertMatch(lock());
-    assertThat(own.requestsFor("/simple/tool/")).isZero();
+    assertThat(own.requestsFor("/simple/tool/")).isEqualTo(asked);
   }
 
   @Test

@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import org.asaman.engine.event.Event;
+import org.asaman.engine.service.WheelFolder;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Wording;
 import org.asaman.formats.requirements.ProjectName;
@@ -279,7 +280,8 @@ class GeneratorTest {
     Path verified = other.resolve("verified-r.txt");
     Files.writeString(verified, "what was there");
     VerifiedFile file =
-        new Generator(Wheels.in(other.resolve("wheels"), input), Set.of(), Map::of, events::add)
+        new Generator(
+                WheelFolder.in(other.resolve("wheels"), input), Set.of(), Map::of, events::add)
             .generate(Requirements.read(input, Map.of(), other), verified);
     OutputFormat.REQUIREMENTS.write(file, verified);
     OutputFormat.PYLOCK.write(file, other.resolve("pylock.toml"));
@@ -307,7 +309,7 @@ class GeneratorTest {
   private VerifiedFile generate(String... skipped) {
     Set<ProjectName> names = Set.copyOf(List.of(skipped).stream().map(ProjectName::of).toList());
     return new Generator(
-            Wheels.in(folder.resolve("wheels"), folder.resolve("r.txt")),
+            WheelFolder.in(folder.resolve("wheels"), folder.resolve("r.txt")),
             names,
             () -> Map.of("os_name", "posix"),
             events::add)

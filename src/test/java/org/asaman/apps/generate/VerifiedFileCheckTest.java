@@ -11,6 +11,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import org.asaman.engine.service.WheelFolder;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Wording;
 import org.asaman.formats.requirements.RequirementsFile;
@@ -167,11 +168,11 @@ class VerifiedFileCheckTest {
     format.write(generated(folderOfWheels()), target());
   }
 
-  private Wheels folderOfWheels() {
-    return Wheels.in(folder.resolve("wheels"), folder.resolve("r.txt"));
+  private WheelFolder folderOfWheels() {
+    return WheelFolder.in(folder.resolve("wheels"), folder.resolve("r.txt"));
   }
 
-  private VerifiedFile generated(Wheels known) {
+  private VerifiedFile generated(WheelFolder known) {
     RequirementsFile file = Requirements.read(folder.resolve("r.txt"), Map.of(), folder);
     return new Generator(known, Set.of(), () -> Map.of("os_name", "posix"), _ -> {})
         .generate(file, target());

@@ -12,6 +12,7 @@ import org.asaman.engine.event.Listener;
 import org.asaman.engine.exec.SandboxChoice;
 import org.asaman.engine.fetch.SdistRequest;
 import org.asaman.engine.index.IndexOptions;
+import org.asaman.engine.installer.InstallerConfig;
 import org.asaman.engine.python.Interpreter;
 import org.asaman.engine.store.Store;
 import org.asaman.engine.toolchain.ToolchainChoice;
@@ -78,7 +79,8 @@ final class BuildRunTest {
   }
 
   private static Job job(Path sdist) {
-    return new Job(new SdistRequest.File(sdist, Config.NONE), Optional.empty());
+    return new Job(
+        new SdistRequest.File(sdist, Config.NONE), Optional.empty(), InstallerConfig.NONE);
   }
 
   private BuildSetup setup(Store store) {

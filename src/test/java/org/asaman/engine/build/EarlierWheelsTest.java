@@ -12,6 +12,7 @@ import org.asaman.engine.fetch.SourcePackage;
 import org.asaman.engine.source.BuildSystem;
 import org.asaman.engine.source.CargoFiles;
 import org.asaman.engine.toolchain.PackagePins;
+import org.asaman.formats.config.InstallerSettings;
 import org.asaman.formats.config.PackageConfig;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.requirements.ProjectName;
@@ -35,7 +36,8 @@ final class EarlierWheelsTest {
         PackageConfig.NONE,
         Optional.empty(),
         SourcePackage.Kind.ARCHIVE,
-        PackagePins.NONE);
+        PackagePins.NONE,
+        InstallerSettings.NONE);
   }
 
   private static Outcome.Wheel wheel(String tags) {
@@ -46,7 +48,8 @@ final class EarlierWheelsTest {
         Digest.ofUtf8(tags),
         Digest.ofUtf8(tags),
         false,
-        Duration.ZERO);
+        Duration.ZERO,
+        Optional.empty());
   }
 
   private static Supplier<Set<Tag>> tags(String... tags) {

@@ -23,7 +23,9 @@ final class LogExplanationTest {
             DEBIAN,
             Tools.PACKAGE);
     assertThat(explanation.lines()).last().asString().contains("zlib.h");
-    assertThat(explanation.hint()).isEqualTo("it needs the header zlib.h: apt install zlib1g-dev");
+    assertThat(explanation.hint())
+        .isEqualTo(
+            "it needs the header zlib.h; get it with asaman lock --hermetic, or run: apt install zlib1g-dev");
   }
 
   @ParameterizedTest
@@ -44,7 +46,8 @@ final class LogExplanationTest {
             LogExplanation.of(
                     "fatal error: ffi.h: No such file or directory", system, Tools.PACKAGE)
                 .hint())
-        .isEqualTo("it needs the header ffi.h: " + command);
+        .isEqualTo(
+            "it needs the header ffi.h; get it with asaman lock --hermetic, or run: " + command);
   }
 
   @Test
@@ -118,6 +121,17 @@ final class LogExplanationTest {
   }
 
   @Test
+  void apxsIsInApachesDevelopmentPackage() {
+    assertThat(
+            LogExplanation.of(
+                    "RuntimeError: The 'apxs' command appears not to be installed or is not executable.",
+                    SystemPackages.of("ID=debian"),
+                    LogCause.Tools.PACKAGE)
+                .hint())
+        .endsWith("apt install apache2-dev");
+  }
+
+  @Test
   void aRustThatIsTooOldIsToldWithTheVersionThatIsNeeded() {
     String log =
         """
@@ -136,7 +150,7 @@ final class LogExplanationTest {
                     + " while the currently active rustc version is 1.63.0"))
         .startsWith("it needs Rust 1.83 or newer, and 1.63.0 is installed");
     assertThat(hint("error: lock file version 4 requires `-Znext-lockfile-bump`"))
-        .startsWith("it needs Rust 1.85 or newer: ");
+        .startsWith("it needs Rust 1.85 or newer: add --toolchain rust=1.85 ");
   }
 
   @ParameterizedTest

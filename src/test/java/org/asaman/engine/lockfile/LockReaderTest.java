@@ -25,6 +25,7 @@ import org.asaman.engine.environment.ToolWheel;
 import org.asaman.engine.index.DistributionFile;
 import org.asaman.engine.toolchain.PackagePins;
 import org.asaman.engine.toolchain.PinnedToolchain;
+import org.asaman.formats.config.InstallerSettings;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.requirements.Hash;
@@ -70,7 +71,8 @@ final class LockReaderTest {
         new LockedCrates(
             List.of(new Crate("itoa", "1.0.1", "ab".repeat(32))),
             new TreeMap<>(Map.of("rust/Cargo.lock", "version = 4\n\n[[package]]\nname = \"p\"\n"))),
-        PackagePins.NONE);
+        PackagePins.NONE,
+        InstallerSettings.NONE);
   }
 
   private static LockedRequirement needed(String release, String... binary) {
@@ -138,7 +140,8 @@ final class LockReaderTest {
                     List.of(),
                     List.of(),
                     LockedCrates.NONE,
-                    PackagePins.NONE)),
+                    PackagePins.NONE,
+                    InstallerSettings.NONE)),
             List.of());
     String text = LockWriter.text(lock, folder);
 

@@ -255,7 +255,8 @@ final class BuildServiceTest {
             List.of(links),
             true,
             OptionalInt.empty()),
-        ServerChoice.NONE);
+        ServerChoice.NONE,
+        PackageChoice.DEFAULT);
   }
 
   private List<Event> events(BuildRequest request) throws InterruptedException {

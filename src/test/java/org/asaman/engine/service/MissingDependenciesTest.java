@@ -7,6 +7,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import org.asaman.engine.build.Outcome;
 import org.asaman.engine.python.Interpreter;
 import org.asaman.formats.archive.CanonicalZip;
@@ -31,7 +32,8 @@ final class MissingDependenciesTest {
                 name + "-1.0.dist-info/METADATA", false, CanonicalZip.Content.of(content))),
         1_600_000_000);
     Digest digest = Digest.ofFile(file);
-    return new Outcome.Wheel(name, "1.0", file, digest, digest, false, Duration.ZERO);
+    return new Outcome.Wheel(
+        name, "1.0", file, digest, digest, false, Duration.ZERO, Optional.empty());
   }
 
   @Test

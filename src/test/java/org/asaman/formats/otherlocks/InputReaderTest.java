@@ -263,22 +263,15 @@ final class InputReaderTest {
           """
           pylock.toml | lock-version = "2.0" | :1:1: pylock.toml of format 2.0 is not known
           pylock.toml | created-by = "x"     | :1:1: has no 'lock-version'
-          pylock.toml | lock-version = "1.0"\\n[[packages]]\\nname = "a"\\nversion = "1"\\nwheels = []       | :3:1: a is locked without an sdist
-          pylock.toml | lock-version = "1.0"\\n[[packages]]\\nname = "a"\\nvcs = {}                          | :3:1: a is locked as a folder or repository
-          pylock.toml | lock-version = "1.0"\\n[[packages]]\\nname = "a"\\nversion = "1"\\nsdist = {}        | :5:1: the sdist of a has no hash that is taken
+          pylock.toml | lock-version = "1.0"\\n[[packages]]\\nname = "a"\\nversion = "1"\\nsdist = {}        | :5:1: a file of a has no strong hash
           pylock.toml | lock-version = "1.0"\\n[[packages]]\\nname = "a b"                                   | :3:1: 'name': 'a b' is not a project name
           pylock.toml | lock-version = "1.0"\\npackages = 3                                                  | :2:1: 'packages' must be an array of tables
           uv.lock     | version = 2                                                                          | :1:1: uv.lock of format 2 is not known
           uv.lock     | version = 1                                                                          | :1:1: no package is the project that was locked
           uv.lock     | version = 1\\n[[package]]\\nname = "p"\\nsource = { virtual = "." }\\ndependencies = [{ name = "q" }] | :5:19: q is needed, and the lock has no such package
-          uv.lock     | version = 1\\n[[package]]\\nname = "p"\\nsource = { virtual = "." }\\ndependencies = [{ name = "q" }]\\n[[package]]\\nname = "q"\\nversion = "1"\\nsource = { directory = "../q" } | :9:1: q is locked from directory instead of an index
           pylock.toml | lock-version = "1.0"\\n[[packages]]\\nname = "a"\\n[packages.archive]\\nurl = "https:a.tar.gz"\\nhashes = { sha256 = "%s" } | :5:1: 'url': 'https:a.tar.gz' is not an http or https address
-          uv.lock     | version = 1\\n[[package]]\\nname = "p"\\nsource = { virtual = "." }\\ndependencies = [{ name = "q" }]\\n[[package]]\\nname = "q"\\nversion = "1"\\nsource = { git = "x" } | :9:1: q is locked from git instead of an index
-          uv.lock     | version = 1\\n[[package]]\\nname = "p"\\nsource = { virtual = "." }\\ndependencies = [{ name = "q" }]\\n[[package]]\\nname = "q"\\nversion = "1"\\nsource = { registry = "x" } | :7:1: q is locked without an sdist
           poetry.lock | x = 1                                                                                | :1:1: has no 'metadata'
           poetry.lock | [metadata]\\nlock-version = "3.0"                                                    | :2:1: poetry.lock of format 3.0 is not known
-          poetry.lock | [[package]]\\nname = "a"\\nversion = "1"\\nfiles = []\\n[metadata]\\nlock-version = "2.1" | :2:1: a is locked without an sdist
-          poetry.lock | [[package]]\\nname = "a"\\nversion = "1"\\nfiles = []\\n[package.source]\\ntype = "git"\\n[metadata]\\nlock-version = "2.1" | :5:1: a is locked from a git instead of an index
           """)
   void whatCannotBeBuiltIsRefusedWithItsPlace(String name, String text, String says)
       throws IOException {
@@ -299,7 +292,11 @@ final class InputReaderTest {
     for (int end = 0; end < whole.length(); end += 211) {
       Path cut = Files.writeString(folder.resolve(name), whole.substring(0, end));
       try {
-        List<String> _ = applying(cut, Requirements.LINUX);
+        List<Problem> problems = new ArrayList<>();
+        var _ =
+            new InputReader(Map.of(), () -> Requirements.LINUX, Selection.TO_BUILD)
+                .readWithOmissions(cut, problems);
+        AsamanException.throwIfAny(problems);
       } catch (AsamanException e) {
         assertThat(e.getMessage()).startsWith(cut + ":");
       }

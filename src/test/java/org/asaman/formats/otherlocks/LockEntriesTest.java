@@ -15,7 +15,6 @@ import java.util.Set;
 import java.util.TreeSet;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
-import org.asaman.formats.problem.Wording;
 import org.asaman.formats.requirements.LockedFile;
 import org.asaman.formats.requirements.RequirementLine;
 import org.asaman.formats.requirements.Target;
@@ -126,8 +125,9 @@ final class LockEntriesTest {
   void aBuildRefusesOnlyWhatThisSystemNeeds(String name) throws IOException {
     assertThat(read(write(name, LOCKS.get(name)), Selection.TO_BUILD))
         .map(Omissions::subject)
-        .containsExactly("good 1");
-    assertThat(problems).map(problem -> ((Problem.BadPlace) problem).line()).containsExactly(5, 6);
+        // In Poetry's lock, repo is a folder.
+        .isEqualTo(name.equals("poetry.lock") ? List.of("good 1") : List.of("good 1", "repo 2"));
+    assertThat(problems).singleElement().isInstanceOf(Problem.BadPlace.class);
   }
 
   @ParameterizedTest
@@ -154,17 +154,6 @@ final class LockEntriesTest {
       Path cut = write("Pipfile.lock", whole.substring(0, end));
       assertThatThrownBy(() -> read(cut, INSTALLED)).isInstanceOf(AsamanException.class);
     }
-  }
-
-  @Test
-  void aLockOfPipSaysHowToGetSdists() throws IOException {
-    Path lock =
-        write(
-            "pylock.toml",
-            "lock-version='1.0'\ncreated-by='pip'\npackages=[{name='a', wheels=[{}]}]");
-    assertThat(read(lock, Selection.TO_BUILD)).isEmpty();
-    assertThat(Wording.oneLine(problems.getFirst()))
-        .contains("lists only the wheel of a", "--no-binary :all:");
   }
 
   @Test

@@ -67,6 +67,7 @@ record PipAnswers(Path folder) {
     out.put(
         "place",
         switch (target) {
+          case Target.Git git -> throw new AssertionError(git);
           case Target.Named _, Target.NoArchive _ -> null;
           case Target.Url url -> url.uri().toString();
           case Target.ArchivePath archive -> folder.relativize(archive.path()).toString();

@@ -49,7 +49,7 @@ class RequirementsReaderTest {
             "r.txt:2: 'foo=1.0': expected '==' rather than '=' at '=1.0'",
             "other.txt:2: an editable requirement cannot be built reproducibly; name a release"
                 + " (NAME==VERSION) or an archive with its hash",
-            "r.txt:4: a checkout from version control cannot be checked against a hash; name a"
+            "r.txt:4: a checkout from version control can change at any time; pin a whole git commit (@HASH), or name a"
                 + " release (NAME==VERSION) or an archive with its hash",
             "r.txt:5: a requirements file is not read from the network: it can change; download it"
                 + " and name the file",
@@ -213,9 +213,8 @@ class RequirementsReaderTest {
             "r.txt:3: 'foo' has no single version",
             "r.txt:4: 'foo' has no single version",
             "r.txt:5: 'foo-1.0.tar.gz' has no hash",
-            "r.txt:7: 'foo-1.0-py3-none-any.whl' is already built",
             "r.txt:8: 'foo.tar.lz' is not an archive that can be read");
-    assertThat(unbuildable(lines, false)).hasSize(2);
+    assertThat(unbuildable(lines, false)).hasSize(1);
   }
 
   @Test

@@ -5,8 +5,10 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
+import java.nio.file.InvalidPathException;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -15,13 +17,16 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.TimeoutException;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.apache.commons.io.IOUtils;
 import org.asaman.engine.process.ChildProcess;
 import org.asaman.engine.process.OperatingSystem;
 import org.asaman.engine.python.Interpreter;
@@ -38,6 +43,7 @@ import org.asaman.formats.project.LocalProjects;
 import org.asaman.formats.requirements.PortablePath;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.Target;
+import org.asaman.formats.wheel.RecordFile;
 import org.asaman.proof.model.FileRole;
 import org.asaman.proof.model.Finding;
 import org.asaman.proof.model.Rule;
@@ -76,6 +82,13 @@ public record InstalledFiles(Path root, Path packages, String python) {
 
   private static final Pattern BYTECODE =
       Pattern.compile("(.*/|)__pycache__/([^/]+)\\.cpython-3\\d+(?:\\.opt-(\\d))?\\.pyc");
+
+  private static final Pattern OUTSIDE = Pattern.compile("[^/]+\\.data/(scripts|data)/(.+)");
+
+  /// The second form is for paths that are long or have spaces.
+  private static final Pattern SHEBANG =
+      Pattern.compile(
+          "#!(?:/bin/sh\n'{3}exec' (?:'([^'\n]+)'|\"([^\"$`\\\\\n]+)\"|([\\w/.+@-]+)) \"\\$0\" \"\\$@\"\n' '{3}|([^\r\n]+))\r?\n");
 
   /// What pytest writes for itself, with its checks in it.
   private static final Pattern OF_PYTEST =
@@ -215,8 +228,7 @@ public record InstalledFiles(Path root, Path packages, String python) {
         } else if (!owners.containsKey(path)
             && !isOfPytest(path, there.keySet())
             && !others.contains(path)
-            && !(path.matches("_virtualenv\\.(py|pth)")
-                && OF_VIRTUALENV.contains(file.getValue().hash()))
+            && !isOfVirtualenv(path, file.getValue().hash())
             && !isInstallerNote(path)) {
           changes.add(new Change(Optional.empty(), path, Rule.INSTALLED_STRAY));
         }
@@ -290,13 +302,82 @@ public record InstalledFiles(Path root, Path packages, String python) {
     }
   }
 
+  /// Compares the scripts and data files of a wheel, which lie outside the folder of modules.
+  public List<Finding> changesOutside(Path wheel) {
+    List<Finding> findings = new ArrayList<>();
+    try (ZipArchive archive = ZipArchive.open(wheel, Limits.DEFAULT)) {
+      for (ZipMember member : archive.members()) {
+        Matcher place = OUTSIDE.matcher(member.name());
+        if (member.regular() && place.matches()) {
+          boolean script = place.group(1).equals("scripts");
+          Path file =
+              root.resolve(script ? OperatingSystem.current().scripts() : "")
+                  .resolve(place.group(2));
+          if (!Files.isRegularFile(file) || !isInstalled(archive, member, file, script)) {
+            findings.add(
+                Finding.of(
+                    Files.exists(file) ? Rule.INSTALLED_CHANGED : Rule.INSTALLED_REMOVED,
+                    PortablePath.between(packages, file),
+                    Optional.empty()));
+          }
+        }
+      }
+    } catch (IOException e) {
+      throw AsamanException.unreadable(root, e);
+    }
+    return findings;
+  }
+
+  /// Installers put the path of their Python into the first line of a script.
+  private boolean isInstalled(ZipArchive archive, ZipMember member, Path file, boolean script)
+      throws IOException {
+    try (InputStream packed = archive.read(member);
+        InputStream there = Files.newInputStream(file)) {
+      if (!script || Math.max(member.size(), Files.size(file)) > MOST_COMPARED) {
+        return IOUtils.contentEquals(packed, there);
+      }
+      String wanted = new String(packed.readAllBytes(), StandardCharsets.ISO_8859_1);
+      String found = new String(there.readAllBytes(), StandardCharsets.ISO_8859_1);
+      Matcher start = SHEBANG.matcher(found);
+      return wanted.equals(found)
+          || (wanted.startsWith("#!python")
+              && start.lookingAt()
+              && IntStream.rangeClosed(1, start.groupCount())
+                  .mapToObj(start::group)
+                  .filter(Objects::nonNull)
+                  .allMatch(this::isOwnPython)
+              && wanted.substring(wanted.indexOf('\n') + 1).equals(found.substring(start.end())));
+    }
+  }
+
+  private boolean isOwnPython(String bytes) {
+    try {
+      Path program = Path.of(new String(bytes.getBytes(StandardCharsets.ISO_8859_1), UTF_8));
+      return program.isAbsolute()
+          && Files.isSameFile(program, root.resolve(OperatingSystem.current().script("python")));
+    } catch (IOException | InvalidPathException _) {
+      return false;
+    }
+  }
+
+  /// The files that the installer wrote for a release, if all are still as its `RECORD` says.
+  /// Anybody can rewrite that list, so it proves nothing.
+  public Optional<Set<String>> asInstalled(Release release) {
+    return infos().entrySet().stream()
+        .filter(info -> info.getValue().equals(release))
+        .findFirst()
+        .flatMap(info -> RecordFile.ofUnchanged(info.getKey()));
+  }
+
   /// How many files of a wheel are not installed as it has them.
   public long distance(Path wheel) {
     try {
       long others = 0;
       for (Map.Entry<String, Digest> file : contents(wheel).entrySet()) {
         Path installed = packages.resolve(file.getKey());
-        if (!Files.isRegularFile(installed) || !Digest.ofFile(installed).equals(file.getValue())) {
+        if (!WRITTEN.matcher(file.getKey()).matches()
+            && (!Files.isRegularFile(installed)
+                || !Digest.ofFile(installed).equals(file.getValue()))) {
           others++;
         }
       }
@@ -346,11 +427,24 @@ public record InstalledFiles(Path root, Path packages, String python) {
         boolean elsewhere = isFromElsewhere(info.getKey());
         Files.readAllLines(list, UTF_8).stream()
             .map(line -> line.replaceFirst(",[^,]*,\\d*$", ""))
+            .map(this::relative)
             .filter(path -> elsewhere || !FileRole.runsAtStart(path))
             .forEach(files::add);
       }
     }
     return files;
+  }
+
+  /// A `RECORD` may give absolute paths, as Poetry's does for the project itself.
+  private String relative(String recorded) {
+    try {
+      Path file = Path.of(recorded);
+      return file.isAbsolute()
+          ? PortablePath.between(packages.toRealPath(), file.toRealPath())
+          : recorded;
+    } catch (IOException | IllegalArgumentException _) {
+      return recorded;
+    }
   }
 
   /// The bytecode that pytest wrote: nobody else can make the same.
@@ -361,6 +455,12 @@ public record InstalledFiles(Path root, Path packages, String python) {
     } catch (IOException e) {
       throw AsamanException.unreadable(packages, e);
     }
+  }
+
+  /// virtualenv also leaves an empty file for each package that it installs itself.
+  private boolean isOfVirtualenv(String path, String hash) throws IOException {
+    return (path.matches("_virtualenv\\.(py|pth)") && OF_VIRTUALENV.contains(hash))
+        || (path.matches("[^/]+\\.virtualenv") && Files.size(packages.resolve(path)) == 0);
   }
 
   private static boolean isOfPytest(String path, Set<String> there) {

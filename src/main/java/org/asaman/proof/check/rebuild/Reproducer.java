@@ -34,6 +34,7 @@ import org.asaman.engine.store.Store;
 import org.asaman.engine.toolchain.CondaForge;
 import org.asaman.engine.toolchain.ToolchainSpec;
 import org.asaman.formats.config.Config;
+import org.asaman.formats.config.InstallerSettings;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
@@ -294,7 +295,8 @@ public record Reproducer(
       Optional<Long> canonicalTime =
           CanonicalWheel.timeOf(wheel.file(), wheel.file().resolveSibling("canonical"));
       SourceNeeds hints = new SourceNeeds(task.source(), store);
-      // Of build tools, only the date is taken. So the lock of a source can add no tool.
+      // Of build tools, only the date and the constraints are taken. So the lock of a source can
+      // add no tool.
       Optional<BuildLock> lock = hints.lock();
       BuildDate date =
           BuildDate.of(
@@ -321,7 +323,12 @@ public record Reproducer(
                       found, wheel.name(), wheel.facts().hasMachineCode(), canonicalTime))
               .orElse(List.of());
       if (!hermetic.isEmpty()) {
-        return nearest(hermetic, task, date.moment());
+        InstallerSettings limits =
+            lock.orElseThrow()
+                .project()
+                .installer()
+                .only(InstallerSettings.Kind.BUILD_CONSTRAINT_DEPENDENCIES);
+        return nearest(hermetic, task, task.source().with(limits), date.moment());
       }
       unusedPins = lock.flatMap(BuildLock::hermetic).isPresent();
       Optional<String> requiresPython = sdist.requiresPython();
@@ -385,15 +392,15 @@ public record Reproducer(
     }
 
     /// Tries the builds that the source's own pins allow, until one gives the wheel.
-    private Nearest nearest(List<HermeticBuild> candidates, Task task, Instant asOf)
+    private Nearest nearest(
+        List<HermeticBuild> candidates, Task task, SourcePackage source, Instant asOf)
         throws InterruptedException {
       List<Nearest> tried = new ArrayList<>();
       for (HermeticBuild build : candidates) {
         listener.on(new Event.Phase(task.source().subject(), "recipe " + ++tries));
         RecipeBuilds.Made made;
         try {
-          made =
-              build.build(pythons.any(), task.source(), new Tools.Resolved(List.of(), false, asOf));
+          made = build.build(pythons.any(), source, new Tools.Resolved(List.of(), false, asOf));
         } catch (AsamanException e) {
           if (tried.isEmpty() || e.problem().mayPass()) {
             throw e;

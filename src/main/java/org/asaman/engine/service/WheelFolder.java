@@ -1,4 +1,4 @@
-package org.asaman.apps.generate;
+package org.asaman.engine.service;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.NavigableMap;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -30,15 +31,28 @@ import org.asaman.formats.wheel.WheelName;
 /// @param hint what to do about one that is missing
 /// @param byRelease looked into when they are asked for
 /// @param passedOver sentences on files that end in .whl and are not named like wheels
-public record Wheels(
+public record WheelFolder(
     Path place,
     String hint,
     NavigableMap<Release, List<Supplier<Checked>>> byRelease,
     List<String> passedOver) {
   /// A wheel that was found to be what its name says.
-  public record Checked(Path file, long size, Hash hash) {}
+  ///
+  /// @param foreign whether it has no build record, though others there have one
+  public record Checked(Path file, long size, Hash hash, boolean foreign) {
+    /// Whether the wheel is there, and not only listed in a generated file.
+    public boolean exists() {
+      return size > 0;
+    }
 
-  private Wheels(Path place, String hint) {
+    public Optional<BuildRecord> buildRecord() {
+      return Optional.of(file)
+          .filter(WheelFolder::hasRecord)
+          .map(wheel -> BuildRecord.read(record(wheel)));
+    }
+  }
+
+  public WheelFolder(Path place, String hint) {
     this(place, hint, new TreeMap<>(), new ArrayList<>());
   }
 
@@ -46,10 +60,12 @@ public record Wheels(
   /// that is not there holds none.
   ///
   /// @param requirements what the wheels are for: they may belong to its owner too
-  public static Wheels in(Path folder, Path requirements) {
-    Wheels wheels = new Wheels(folder, "build it with asaman, or name the folder with -w");
+  public static WheelFolder in(Path folder, Path requirements) {
+    WheelFolder wheels =
+        new WheelFolder(folder, "build it with asaman, or name the folder with -w");
     List<Path> all = files(folder);
-    List<String> built = all.stream().filter(Wheels::hasRecord).map(Wheels::release).toList();
+    List<String> built =
+        all.stream().filter(WheelFolder::hasRecord).map(WheelFolder::release).toList();
     for (Path file : all) {
       try {
         if (!Files.isRegularFile(file)) {
@@ -60,7 +76,9 @@ public record Wheels(
         }
         WheelName name = WheelName.parse(String.valueOf(file.getFileName()));
         Release release = name.release();
-        wheels.add(release, () -> check(file, requirements, release));
+        wheels.add(
+            release,
+            () -> check(file, requirements, release, !hasRecord(file) && !built.isEmpty()));
       } catch (IllegalArgumentException e) {
         wheels.passedOver.add(file + " is ignored: " + e.getMessage());
       }
@@ -72,7 +90,7 @@ public record Wheels(
     return wheel.resolveSibling(wheel.getFileName() + BuildRecord.SUFFIX);
   }
 
-  private static boolean hasRecord(Path wheel) {
+  public static boolean hasRecord(Path wheel) {
     return Files.isRegularFile(record(wheel));
   }
 
@@ -82,18 +100,7 @@ public record Wheels(
     return name.replaceFirst("^([^-]*-[^-]*)-.*", "$1");
   }
 
-  /// The wheels that a generated file lists, of which only the hashes are known.
-  static Wheels listedIn(Path file, List<ListedProject> projects, String hint) {
-    Wheels wheels = new Wheels(file, hint);
-    for (ListedProject project : projects) {
-      for (Hash hash : project.hashes()) {
-        wheels.add(project.release(), () -> new Checked(file, 0, hash));
-      }
-    }
-    return wheels;
-  }
-
-  private void add(Release release, Supplier<Checked> wheel) {
+  public void add(Release release, Supplier<Checked> wheel) {
     byRelease.computeIfAbsent(release, _ -> new ArrayList<>()).add(wheel);
   }
 
@@ -110,7 +117,7 @@ public record Wheels(
   }
 
   /// A wheel that is what its name says and agrees with itself, and that nobody slipped in.
-  private static Checked check(Path file, Path requirements, Release release) {
+  private static Checked check(Path file, Path requirements, Release release, boolean foreign) {
     Owners.require(file, requirements);
     try (Wheel wheel = Wheel.open(file, Limits.DEFAULT)) {
       wheel.checkRequested(release.name(), release.version());
@@ -122,14 +129,14 @@ public record Wheels(
             "is not the wheel that asaman built (its build record differs)",
             "build it again");
       }
-      return new Checked(file, digest.size(), new Hash("sha256", digest.hash()));
+      return new Checked(file, digest.size(), new Hash("sha256", digest.hash()), foreign);
     } catch (IOException _) {
       throw AsamanException.badFile(file, "cannot be read", "check who may read it");
     }
   }
 
   /// The versions of a project that there are wheels of, in their order.
-  List<Version> versions(ProjectName name) {
+  public List<Version> versions(ProjectName name) {
     return byRelease.keySet().stream()
         .filter(release -> release.name().equals(name))
         .map(Release::version)
@@ -139,7 +146,7 @@ public record Wheels(
   /// The wheels of exactly this version.
   ///
   /// @throws AsamanException if one of them is refused
-  List<Checked> of(Release release) {
+  public List<Checked> of(Release release) {
     return byRelease.getOrDefault(release, List.of()).stream().map(Supplier::get).toList();
   }
 }

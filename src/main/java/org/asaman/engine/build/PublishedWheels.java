@@ -1,0 +1,163 @@
+package org.asaman.engine.build;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+import org.asaman.engine.environment.WheelChoice;
+import org.asaman.engine.fetch.SdistRequest;
+import org.asaman.engine.index.DistributionFile;
+import org.asaman.engine.index.Hashes;
+import org.asaman.engine.index.PackageIndex;
+import org.asaman.formats.config.Config;
+import org.asaman.formats.digest.Digest;
+import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.Problem;
+import org.asaman.formats.requirements.Hash;
+import org.asaman.formats.requirements.LockedFile;
+import org.asaman.formats.requirements.ProjectName;
+import org.asaman.formats.requirements.Release;
+import org.asaman.formats.requirements.Requirement;
+import org.asaman.formats.requirements.RequirementLine;
+import org.asaman.formats.requirements.SpecifierSet;
+import org.asaman.formats.requirements.Target;
+import org.asaman.formats.requirements.Version;
+import org.asaman.formats.wheel.WheelName;
+
+/// Fetches the wheels that `only-binary` asks for, and checks them against the hashes of their
+/// lines.
+public final class PublishedWheels {
+  private final RunParts parts;
+
+  PublishedWheels(RunParts parts) {
+    this.parts = parts;
+  }
+
+  /// A line whose published wheel is taken.
+  ///
+  /// @param locked the wheel, if asaman's lock names it
+  public record Request(RequirementLine line, Optional<DistributionFile> locked) {
+    private SdistRequest asSource() {
+      return new SdistRequest.Line(line, Config.NONE, Optional.empty());
+    }
+
+    public String subject() {
+      return asSource().subject();
+    }
+  }
+
+  /// Brings them into the output folder.
+  List<Outcome> place(List<Request> wanted) throws InterruptedException {
+    OutputFolder output = new OutputFolder(parts.settings.output(), parts.store);
+    return Parallel.fetch(
+        wanted,
+        one -> {
+          long began = System.nanoTime();
+          try {
+            DistributionFile wheel = fetch(one);
+            Digest content = wheel.content().orElseThrow();
+            output.replacing(wheel.filename(), content).ifPresent(parts.listener::on);
+            return new Outcome.Published(
+                WheelName.parse(wheel.filename()).release(),
+                output.placeWithoutRecord(wheel.filename(), content),
+                content,
+                Duration.ofNanos(System.nanoTime() - began));
+          } catch (AsamanException e) {
+            return new Outcome.Failed(
+                one.subject(), e.problem(), Duration.ofNanos(System.nanoTime() - began));
+          }
+        });
+  }
+
+  /// Brings them into the store, and describes them as a lock does.
+  List<DistributionFile> fetchAll(List<Request> wanted) throws InterruptedException {
+    List<Result<DistributionFile>> results =
+        Parallel.fetch(wanted, one -> Result.of(one.subject(), parts.listener, () -> fetch(one)));
+    Result.requireAll(results.stream());
+    return results.stream().flatMap(result -> result.value().stream()).toList();
+  }
+
+  DistributionFile fetch(Request wanted) {
+    RequirementLine line = wanted.line();
+    ProjectName name = line.project().orElseThrow();
+    try {
+      DistributionFile file =
+          choose(line, wanted.locked().map(List::of).orElseGet(() -> offered(line)));
+      Digest content =
+          file.content()
+              .filter(parts.store::has)
+              .orElseGet(() ->
+                  parts.sdistIndex.downloadKnown(
+                      name,
+                      line.target() instanceof Target.Url url ? file.at(url.uri()) : file,
+                      parts.store));
+      Hashes.check(
+          file.filename(),
+          parts.store.path(content),
+          line.files().isEmpty() ? line.hashes() : lockedHashes(line, file));
+      return new DistributionFile(
+          file.filename(),
+          PackageIndex.place(file.url()),
+          List.of(new Hash("sha256", content.hash())),
+          file.uploadTime(),
+          OptionalLong.of(content.size()));
+    } catch (AsamanException e) {
+      throw new AsamanException(wanted.asSource().located(e.problem()), e);
+    }
+  }
+
+  private List<DistributionFile> offered(RequirementLine line) {
+    return switch (line.target()) {
+      case Target.Named(Requirement named) -> {
+        parts.sdistIndex.refuseQuarantined(named.name());
+        yield parts.sdistIndex.project(named.name()).stream()
+            .flatMap(project -> project.files().stream())
+            .filter(file ->
+                named.specifier().pin().isPresent()
+                    || (file.yanked().isEmpty()
+                        && file.isFor(Version.parse(parts.interpreter.version()))))
+            .toList();
+      }
+      case Target.Url url -> List.of(DistributionFile.of(url.uri()));
+      case Target.ArchivePath path -> List.of(DistributionFile.of(path.path().toUri()));
+      case Target.Git _, Target.NoArchive _ -> List.of();
+    };
+  }
+
+  private DistributionFile choose(RequirementLine line, List<DistributionFile> files) {
+    ProjectName name = line.project().orElseThrow();
+    WheelChoice choice = new WheelChoice(parts.interpreter::tags);
+    List<DistributionFile> permitted =
+        files.stream()
+            .filter(choice::fits)
+            .filter(file ->
+                line.files().isEmpty()
+                    ? file.mayHave(line.hashes())
+                    : !lockedHashes(line, file).isEmpty())
+            .toList();
+    List<Version> versions =
+        permitted.stream()
+            .flatMap(file -> file.version(name).stream())
+            .filter(line.target()::allows)
+            .toList();
+    return SpecifierSet.ANY
+        .pick(versions, parts.setup.prereleases().test(name))
+        .flatMap(version -> choice.best(new Release(name, version), permitted))
+        .orElseThrow(() ->
+            new AsamanException(
+                new Problem.NotFound(
+                    "a wheel of "
+                        + line.target()
+                        + " for this Python"
+                        + (line.hashes().isEmpty() ? "" : " with a listed hash"),
+                    parts.sdistIndex.places(),
+                    "check the hashes, or take " + name + " out of only-binary")));
+  }
+
+  private static List<Hash> lockedHashes(RequirementLine line, DistributionFile wheel) {
+    return line.files().stream()
+        .filter(file -> file.name().equals(wheel.filename()))
+        .map(LockedFile::hash)
+        .toList();
+  }
+}

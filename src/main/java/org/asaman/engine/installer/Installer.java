@@ -1,0 +1,50 @@
+package org.asaman.engine.installer;
+
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Predicate;
+import org.asaman.engine.index.ToolSettings;
+import org.asaman.engine.index.UvFiles;
+import org.asaman.formats.otherlocks.InputReader;
+import org.asaman.formats.project.InlineScript;
+import org.asaman.formats.requirements.GlobalOptions;
+import org.asaman.formats.requirements.ProjectName;
+import org.asaman.formats.requirements.RequirementsFile;
+import org.asaman.formats.toml.Table;
+
+/// The program that installs from a file.
+public enum Installer {
+  UV,
+  POETRY,
+  PDM,
+  PIPENV,
+  /// pip, or `uv pip`.
+  PIP;
+
+  public static Installer of(Path input) {
+    return switch (String.valueOf(InputReader.withUsualName(input).getFileName())) {
+      case "uv.lock" -> UV;
+      case "poetry.lock" -> POETRY;
+      case "pdm.lock" -> PDM;
+      case "Pipfile.lock" -> PIPENV;
+      default -> InlineScript.ofLock(input).isPresent() ? UV : PIP;
+    };
+  }
+
+  /// The packages that it builds from source, even if they have a wheel. Only the project's own
+  /// files count, so that every machine gets the same answer.
+  public static Predicate<ProjectName> noBinary(RequirementsFile file) {
+    if (!file.path().endsWith("uv.lock")) {
+      Predicate<String> names = GlobalOptions.noBinary(file.optionLines());
+      return name -> names.test(name.value());
+    }
+    Table uv = new UvFiles(ToolSettings.beside(file.path(), Map.of(), Map.of())).own();
+    List<ProjectName> named = uv.parsedAll("no-binary-package", ProjectName::of);
+    List<ProjectName> neverBuilt = uv.parsedAll("no-build-package", ProjectName::of);
+    // In uv, `no-binary = false` also cancels the list.
+    return name ->
+        !neverBuilt.contains(name)
+            && (uv.has("no-binary") ? uv.isTrue("no-binary") : named.contains(name));
+  }
+}

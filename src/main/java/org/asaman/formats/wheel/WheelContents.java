@@ -1,0 +1,45 @@
+package org.asaman.formats.wheel;
+
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.regex.Pattern;
+
+/// The modules and package data of a wheel, by names that two builds of one release share.
+///
+/// @param files the path of each in the wheel
+public record WheelContents(SortedMap<String, String> files) {
+  /// Metadata, bundled libraries, and what builds leave behind.
+  private static final Pattern IGNORED =
+      Pattern.compile(
+          "[^/]*\\.(dist-info|libs)/.*|(.*/)?(\\.[^/]*|[^/]*\\.egg-info)(/.*)?|.*(\\.(pyc|c|cc|cpp|o)|-nspkg\\.pth|__mypyc\\.[^/]*)|(?!(.*/)?(include|headers)/).*\\.(h|hpp)|(.*/)?py\\.typed|(LICEN[CS]E|README|CHANGE|NOTICE|AUTHORS)[^/]*");
+
+  private static final Pattern DATA = Pattern.compile("^[^/]+\\.data/((purelib|platlib)/)?");
+  private static final Pattern EXTENSION =
+      Pattern.compile("(\\.(abi3t?|cp[\\w-]+|pypy[\\w-]+))?\\.(so|pyd)$");
+
+  public static WheelContents of(List<String> paths) {
+    SortedMap<String, String> files = new TreeMap<>();
+    paths.stream()
+        .filter(path -> path.length() <= 1024 && !IGNORED.matcher(path).matches())
+        .forEach(path ->
+            files.put(
+                EXTENSION.matcher(DATA.matcher(path).replaceFirst("")).replaceFirst(".so"), path));
+    return new WheelContents(files);
+  }
+
+  public static boolean isExtension(String path) {
+    return EXTENSION.matcher(path).find();
+  }
+
+  /// The paths that only the other wheel has, extension modules first.
+  public List<String> lacks(WheelContents other) {
+    return other.files.entrySet().stream()
+        .filter(file -> !files.containsKey(file.getKey()))
+        .map(Map.Entry::getValue)
+        .sorted(Comparator.comparing(path -> !isExtension(path)))
+        .toList();
+  }
+}

@@ -1,0 +1,261 @@
+package org.asaman.proof.verify;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.asaman.engine.build.Settings;
+import org.asaman.engine.event.Event;
+import org.asaman.engine.python.Interpreter;
+import org.asaman.engine.service.WheelFolder;
+import org.asaman.formats.archive.CanonicalZip;
+import org.asaman.formats.archive.ZipArchive;
+import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.Wording;
+import org.asaman.formats.project.ProjectFiles;
+import org.asaman.formats.requirements.ProjectName;
+import org.asaman.formats.requirements.Release;
+import org.asaman.formats.wheel.WheelContents;
+import org.asaman.formats.wheel.WheelName;
+import org.asaman.proof.check.installed.InstalledFiles;
+import org.asaman.proof.input.HostedWheels;
+import org.asaman.proof.input.WheelSelector;
+import org.asaman.proof.model.Artifact;
+import org.asaman.proof.model.Cause;
+import org.asaman.proof.model.Coverage;
+import org.asaman.proof.model.Dependency;
+import org.asaman.proof.model.Finding;
+import org.asaman.proof.model.RebuildOutcome;
+import org.asaman.proof.model.Result;
+import org.asaman.proof.model.VerificationResult;
+
+/// Compares a virtual environment with a folder of the user's wheels, and with no source.
+final class OwnWheelsCheck {
+  /// What `python -m venv` and virtualenv put into a new environment.
+  private static final Set<String> SEEDS = Set.of("pip", "setuptools", "wheel");
+
+  private final InstalledCheck check;
+  private final InstalledFiles environment;
+  private final WheelFolder folder;
+
+  /// The wheel that each package is compared with, and its result unless a file differs.
+  private final Map<Release, Path> wheels = new TreeMap<>();
+
+  private final SortedMap<Release, VerificationResult> results = new TreeMap<>();
+  private final List<Coverage.LeftOut> leftOut = new ArrayList<>();
+
+  OwnWheelsCheck(InstalledCheck check, WheelFolder folder) {
+    this.check = check;
+    this.environment = check.environment();
+    this.folder = folder;
+  }
+
+  Verification run(Policy policy) {
+    List<Release> own = environment.ownProjects();
+    Stream.concat(environment.releases(false).stream(), environment.releases(true).stream())
+        .forEach(release -> identify(release, own.contains(release)));
+    if (results.isEmpty()) {
+      throw AsamanException.badFile(
+          environment.root(),
+          "has none of your packages, so there is nothing to compare",
+          "install the wheels first");
+    }
+    warn();
+    Map<Optional<Release>, List<Finding>> changes = check.changes(wheels);
+    wheels.forEach((release, wheel) -> {
+      List<Finding> findings =
+          new ArrayList<>(changes.getOrDefault(Optional.of(release), List.of()));
+      findings.addAll(environment.changesOutside(wheel));
+      if (!findings.isEmpty()) {
+        results.put(
+            release,
+            check.changed(
+                results.getOrDefault(release, VerificationResult.unknown(Artifact.of(release), "")),
+                findings));
+      } else if (!results.containsKey(release)) {
+        leftOut.add(new Coverage.LeftOut(Coverage.Reason.SEED, release.subject()));
+      }
+    });
+    return policy.decide(
+        check.withStrays(
+            List.copyOf(results.values()),
+            changes.getOrDefault(Optional.<Release>empty(), List.of())),
+        new Coverage(
+            Optional.of(environment.python()),
+            leftOut,
+            List.of(),
+            false,
+            Optional.empty(),
+            Optional.of(folder.place())));
+  }
+
+  /// Finds the wheel that a package was installed from.
+  private void identify(Release release, boolean ownProject) {
+    boolean listed = !folder.versions(release.name()).isEmpty();
+    if (!listed && ownProject) {
+      leftOut.add(new Coverage.LeftOut(Coverage.Reason.OWN_PROJECT, release.subject()));
+    } else if (!listed && SEEDS.contains(release.name().value())) {
+      bundled(release)
+          .or(() -> published(release))
+          .ifPresentOrElse(
+              wheel -> wheels.put(release, wheel),
+              () ->
+                  fail(
+                      release,
+                      Result.UNKNOWN,
+                      "equals no wheel of your Python, and none that your index gave; check the index, or add it to your lock"));
+    } else {
+      identifyAmongOurs(release);
+    }
+  }
+
+  private void identifyAmongOurs(Release release) {
+    Optional<WheelFolder.Checked> ours =
+        folder.of(release).stream()
+            .min(Comparator.comparingLong(wheel -> environment.distance(wheel.file())));
+    boolean same =
+        ours.filter(wheel -> isInstalled(wheel.file()) && !hasMore(release, wheel.file()))
+            .isPresent();
+    Optional<Path> published = same ? Optional.empty() : published(release);
+    published
+        .or(() -> ours.map(WheelFolder.Checked::file))
+        .ifPresent(wheel -> wheels.put(release, wheel));
+    String what = published.isPresent() ? "the published wheel is installed" : "is installed";
+    if (ours.isEmpty()) {
+      fail(
+          release,
+          Result.DIFFERS,
+          what + ", and " + folder.place() + " has no wheel of it; build it, or uninstall it");
+    } else if (published.isPresent()) {
+      fail(
+          release,
+          Result.DIFFERS,
+          what
+              + ", not the one in "
+              + folder.place()
+              + "; install again with the command that asaman build prints");
+    } else {
+      results.put(release, equal(ours.get()));
+    }
+  }
+
+  private void warn() {
+    folder.passedOver().forEach(text -> check.listener().on(new Event.Warning(text)));
+    if (ProjectFiles.start(environment.root().resolve("pyvenv.cfg"), 1 << 16)
+        .matches("(?is).*include-system-site-packages\\s*=\\s*true.*")) {
+      check
+          .listener()
+          .on(
+              new Event.Warning(
+                  environment.root()
+                      + " also imports the packages of its Python, which are not compared"));
+    }
+    Set<ProjectName> installed =
+        results.keySet().stream().map(Release::name).collect(Collectors.toSet());
+    List<String> unused =
+        folder.byRelease().keySet().stream()
+            .filter(release -> !installed.contains(release.name()))
+            .map(Release::subject)
+            .toList();
+    if (!unused.isEmpty()) {
+      check
+          .listener()
+          .on(
+              new Event.Note(
+                  "in " + folder.place() + ", and not installed: " + Wording.some(unused, 10)));
+    }
+  }
+
+  /// Whether the installer wrote modules for a release that the wheel lacks.
+  private boolean hasMore(Release release, Path wheel) {
+    WheelContents installed =
+        WheelContents.of(List.copyOf(environment.asInstalled(release).orElse(Set.of())));
+    return !WheelContents.of(ZipArchive.names(wheel).orElse(List.of())).lacks(installed).isEmpty();
+  }
+
+  private boolean isInstalled(Path wheel) {
+    return environment.distance(wheel) == 0 && environment.changesOutside(wheel).isEmpty();
+  }
+
+  private VerificationResult equal(WheelFolder.Checked wheel) {
+    Artifact artifact =
+        Artifact.of(
+            WheelName.parse(String.valueOf(wheel.file().getFileName())), wheel.hash().hex());
+    List<Cause> causes = WheelFolder.hasRecord(wheel.file()) ? List.of() : List.of(Cause.NO_RECORD);
+    return VerificationResult.of(
+        artifact,
+        new RebuildOutcome(
+            Result.MATCH,
+            "is installed as " + wheel.file() + " has it",
+            false,
+            causes,
+            List.of(),
+            List.of()));
+  }
+
+  private void fail(Release release, Result result, String why) {
+    results.put(
+        release,
+        InstalledCheck.altered(
+            VerificationResult.of(
+                Artifact.of(release),
+                new RebuildOutcome(result, why, false, List.of(), List.of(), List.of()))));
+  }
+
+  /// The wheel that a Python of this machine puts into new environments, if that is installed.
+  /// Debian and Fedora patch theirs.
+  private Optional<Path> bundled(Release release) {
+    Interpreter python = check.python();
+    return Stream.of(
+            python.basePrefix().resolve(python.sitePackages()).resolveSibling("ensurepip/_bundled"),
+            Path.of("/usr/share/python-wheels"))
+        .flatMap(place ->
+            ProjectFiles.matching(place, release.name() + "-" + release.version() + "-*.whl")
+                .stream())
+        .map(this::repacked)
+        .filter(this::isInstalled)
+        .findFirst();
+  }
+
+  /// A patched wheel may have gaps between its files, which asaman's own reader refuses.
+  private Path repacked(Path wheel) {
+    Path copy =
+        check.hosted().store().temporaryFolder("seed").resolve(String.valueOf(wheel.getFileName()));
+    try (java.util.zip.ZipFile zip = new java.util.zip.ZipFile(wheel.toFile())) {
+      CanonicalZip.write(
+          copy,
+          zip.stream()
+              .filter(entry -> !entry.isDirectory())
+              .map(entry ->
+                  new CanonicalZip.Item(entry.getName(), false, () -> zip.getInputStream(entry)))
+              .toList(),
+          Settings.DEFAULT_EPOCH);
+      return copy;
+    } catch (IOException e) {
+      throw AsamanException.unreadable(wheel, e);
+    }
+  }
+
+  /// The published wheel, if that is installed.
+  private Optional<Path> published(Release release) {
+    HostedWheels hosted = check.hosted();
+    try {
+      return new WheelSelector(
+              hosted.store(), hosted.index(), check.python(), HostedWheels.Kind.BEST)
+          .select(Dependency.of(release)).wheels().stream()
+              .map(check::file)
+              .filter(this::isInstalled)
+              .findFirst();
+    } catch (AsamanException _) {
+      return Optional.empty(); // the package fails all the same
+    }
+  }
+}
