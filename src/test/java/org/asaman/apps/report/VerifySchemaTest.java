@@ -32,7 +32,14 @@ class VerifySchemaTest {
 
   @Test
   void describesEveryFieldOfTheReport() {
-    Coverage coverage = Coverage.NONE.with(Optional.of(new Since("main", List.of())));
+    Coverage coverage =
+        new Coverage(
+            Optional.empty(),
+            List.of(),
+            List.of(),
+            false,
+            Optional.of(new Since("main", List.of())),
+            Optional.of(Path.of("wheels")));
     JsonNode report =
         JsonMapper.shared()
             .readTree(VerifyJson.of("asaman", new Verification(List.of(), coverage)));
