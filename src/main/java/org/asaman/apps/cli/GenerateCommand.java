@@ -30,6 +30,7 @@ import org.asaman.engine.service.WheelFolder;
 import org.asaman.engine.store.Owners;
 import org.asaman.formats.buildrecord.BuildRecord;
 import org.asaman.formats.config.Config;
+import org.asaman.formats.config.InstallerSettings;
 import org.asaman.formats.config.PackageConfig;
 import org.asaman.formats.config.TrustConfig;
 import org.asaman.formats.otherlocks.InputReader;
@@ -300,11 +301,10 @@ final class GenerateCommand extends ProgramCommand {
                   .anyMatch(wheel -> wheel.version(line.release().name()).isPresent()))) {
         continue;
       }
-      List<String> ofInstaller =
+      InstallerSettings ofInstaller =
           lock.map(all -> all.packages().get(line.release()))
               .map(LockedPackage::installer)
-              .orElseGet(() -> installer.of(line.release().name()))
-              .facts();
+              .orElseGet(() -> installer.of(line.release().name()));
       List<RequirementLine> own =
           asked.lines().stream().filter(one -> isFor(one, line.release())).toList();
       PackageConfig settings =
@@ -321,12 +321,7 @@ final class GenerateCommand extends ProgramCommand {
         String wrong =
             own.stream().anyMatch(one -> !one.hashes().isEmpty() && !one.hashes().contains(source))
                 ? "was built from a source distribution that " + requirement + " does not list"
-                : !record
-                        .inputs()
-                        .buildSystem()
-                        .settings()
-                        .equals(
-                            Stream.concat(settings.facts().stream(), ofInstaller.stream()).toList())
+                : !record.inputs().buildSystem().settings().equals(settings.factsWith(ofInstaller))
                     ? "was built with other settings than yours"
                     : votes.suffice() ? "" : votes.toString();
         if (!wrong.isEmpty()) {

@@ -25,7 +25,6 @@ import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.ShellWords;
 import org.asaman.formats.requirements.Target;
 import org.asaman.formats.wheel.WheelName;
-import org.asaman.proof.model.Artifact;
 
 /// The commands that install the wheels of a run with the project's tool, in place of any published
 /// ones.
@@ -134,8 +133,7 @@ record InstallText(BuildResult result, BuildRequest request, Map<String, String>
         ours.stream().map(name -> WheelName.parse(name).release()).collect(Collectors.toSet());
     return ProjectFiles.matching(folder(), "*.whl").stream()
         .filter(file ->
-            new Artifact("", "", String.valueOf(file.getFileName()), "")
-                .wheel()
+            WheelName.tryParse(String.valueOf(file.getFileName()))
                 .filter(name ->
                     !ours.contains(name.fileName())
                         && releases.contains(name.release())

@@ -5,7 +5,6 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.asaman.apps.report.ReportJson;
 import org.asaman.formats.problem.Wording;
@@ -79,8 +78,7 @@ record VerdictReport(Console console, boolean quiet, ResultFiles files, List<Pat
   }
 
   private static String some(List<String> all) {
-    String first = all.stream().limit(MOST).collect(Collectors.joining(", "));
-    return all.size() > MOST ? first + " and " + (all.size() - MOST) + " more" : first;
+    return Wording.some(all, MOST);
   }
 
   /// What changes the wheel, with asaman and without it.

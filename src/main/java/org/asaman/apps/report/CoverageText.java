@@ -3,6 +3,7 @@ package org.asaman.apps.report;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
+import org.asaman.formats.problem.Wording;
 import org.asaman.proof.model.Coverage;
 
 /// Says which Python a verification was for, and what it left out.
@@ -44,7 +45,7 @@ record CoverageText(Coverage coverage, Consumer<String> out) {
 
   private String first(Coverage.Reason reason) {
     List<String> names = coverage.names(reason);
-    return names.getFirst() + (names.size() > 1 ? " and " + (names.size() - 1) + " more" : "");
+    return Wording.some(names, 1);
   }
 
   private String counted(Coverage.Reason reason, int count) {

@@ -67,7 +67,9 @@ record GitDependency(
         cached.isPresent()
             ? cached.get()
             : pack(Optional.of(version.isPresent() ? version.get() : askVersion()));
-    parts.store.cache(key, JsonMapper.shared().writeValueAsBytes(packed));
+    if (cached.isEmpty()) {
+      parts.store.cache(key, JsonMapper.shared().writeValueAsBytes(packed));
+    }
     wanted
         .known()
         .ifPresent(file ->

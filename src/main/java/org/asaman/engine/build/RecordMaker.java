@@ -7,7 +7,6 @@ import java.util.SortedMap;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.asaman.engine.crates.LockedCrates;
 import org.asaman.engine.environment.AsOf;
 import org.asaman.engine.environment.ToolWheel;
@@ -55,8 +54,7 @@ record RecordMaker(
                 source.requires().stream().map(text -> Requirement.parse(text).toString()).toList(),
                 made.attempt().dynamic(),
                 source.configSettings(),
-                Stream.concat(source.config().facts().stream(), source.installer().facts().stream())
-                    .toList()),
+                source.config().factsWith(source.installer())),
             requirements(),
             crates.crates().stream().map(Object::toString).toList(),
             crates.madeLocks(),

@@ -10,6 +10,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.BiFunction;
+import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -170,9 +171,10 @@ public final class InstallerReader {
             Stream.of(text.split("\\s+"))
                 .forEach(pair -> add(shared, where, Kind.CONFIG_SETTINGS_PACKAGE, pair)));
     pip.forInstall("no-binary").ifPresent(names -> noBinary(names, where));
+    Predicate<String> fromSource = GlobalOptions.noBinary(options);
     GlobalOptions.values(options, LineOption.NO_BINARY).stream()
         .flatMap(names -> Stream.of(names.split(",")))
-        .filter(name -> GlobalOptions.noBinary(options).test(ProjectName.normalise(name)))
+        .filter(name -> fromSource.test(ProjectName.normalise(name)))
         .forEach(name -> noBinary(name, input.toString()));
     unapplied.ofPip(pip, options);
   }

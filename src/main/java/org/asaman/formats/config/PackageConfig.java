@@ -160,4 +160,9 @@ public record PackageConfig(
     all.putAll(second);
     return all;
   }
+
+  /// The settings as a build record lists them: these, then the installer's.
+  public List<String> factsWith(InstallerSettings installer) {
+    return Stream.concat(facts().stream(), installer.facts().stream()).toList();
+  }
 }

@@ -59,4 +59,13 @@ public record WheelName(
   public String toString() {
     return fileName;
   }
+
+  /// Empty if the file is not named like a wheel.
+  public static Optional<WheelName> tryParse(String fileName) {
+    try {
+      return Optional.of(parse(fileName));
+    } catch (IllegalArgumentException _) {
+      return Optional.empty();
+    }
+  }
 }

@@ -283,11 +283,7 @@ public record HostedWheels(Store store, PackageIndex index) {
 
   /// Empty for what is no wheel.
   private static Optional<WheelName> name(DistributionFile file) {
-    try {
-      return Optional.of(WheelName.parse(file.filename()));
-    } catch (IllegalArgumentException _) {
-      return Optional.empty();
-    }
+    return WheelName.tryParse(file.filename());
   }
 
   static boolean isPure(DistributionFile file) {

@@ -6,6 +6,7 @@ import java.util.stream.Stream;
 import org.asaman.formats.requirements.Hash;
 import org.asaman.formats.requirements.LockedIndex;
 import org.asaman.formats.requirements.Release;
+import org.asaman.formats.wheel.WheelName;
 import org.asaman.proof.model.Artifact;
 import org.asaman.proof.model.Cause;
 import org.asaman.proof.model.RebuildOutcome;
@@ -20,7 +21,7 @@ import org.asaman.proof.model.VerificationResult;
 /// @param origin the index that the lock names, unless it is a configured one
 public record MissingFile(String filename, List<Hash> hashes, Optional<LockedIndex> origin) {
   static boolean isValidName(String filename) {
-    return !filename.endsWith(".whl") || new Artifact("", "", filename, "").wheel().isPresent();
+    return !filename.endsWith(".whl") || WheelName.tryParse(filename).isPresent();
   }
 
   public VerificationResult resultOf(Release release) {

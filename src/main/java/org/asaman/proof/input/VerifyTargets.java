@@ -41,6 +41,7 @@ import org.asaman.formats.requirements.Requirement;
 import org.asaman.formats.requirements.RequirementLine;
 import org.asaman.formats.requirements.Target;
 import org.asaman.formats.requirements.Whence;
+import org.asaman.formats.wheel.WheelName;
 import org.asaman.proof.check.installed.InstalledFiles;
 import org.asaman.proof.model.Artifact;
 import org.asaman.proof.model.Coverage;
@@ -243,7 +244,7 @@ public final class VerifyTargets {
     for (Path file :
         NamedFiles.inside(folder, WHEEL, "holds no wheel, lock or requirements file")) {
       String name = String.valueOf(file.getFileName());
-      if (new Artifact(name, "", name, "").wheel().isPresent()) {
+      if (WheelName.tryParse(name).isPresent()) {
         wheel(file, false);
       } else {
         unknown.add(

@@ -35,11 +35,7 @@ public record Artifact(String name, String version, String filename, String sha2
   }
 
   public Optional<WheelName> wheel() {
-    try {
-      return Optional.of(WheelName.parse(filename));
-    } catch (IllegalArgumentException _) {
-      return Optional.empty();
-    }
+    return WheelName.tryParse(filename);
   }
 
   public static boolean isSdist(String filename) {

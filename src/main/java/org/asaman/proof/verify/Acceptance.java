@@ -11,7 +11,6 @@ import org.asaman.formats.config.Accepted;
 import org.asaman.formats.config.Accepted.Check;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.wheel.WheelName;
-import org.asaman.proof.model.Artifact;
 import org.asaman.proof.model.Cause;
 import org.asaman.proof.model.Coverage;
 import org.asaman.proof.model.RebuildOutcome;
@@ -113,8 +112,7 @@ public record Acceptance(Policy policy, Verification run, boolean quick) {
                       .filter(outcome -> outcome.obstacles().isEmpty())
                       .isPresent();
           case UPDATE ->
-              !new Artifact("", "", decision.seenIn(), "")
-                  .wheel()
+              !WheelName.tryParse(decision.seenIn())
                   .map(WheelName::release)
                   .equals(wheel.artifact().release());
         };

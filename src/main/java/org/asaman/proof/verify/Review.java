@@ -13,7 +13,6 @@ import org.asaman.formats.config.PathPattern;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Version;
 import org.asaman.formats.wheel.WheelName;
-import org.asaman.proof.model.Artifact;
 import org.asaman.proof.model.Finding;
 import org.asaman.proof.model.VerificationResult;
 
@@ -52,8 +51,7 @@ public record Review(List<Objection> open, Map<Objection, Accepted> accepted) {
 
   /// Whether a release has had a source distribution since the one that was accepted without.
   private static boolean hasLostSdist(VerificationResult wheel, Accepted decision) {
-    Optional<Version> accepted =
-        new Artifact("", "", decision.seenIn(), "").wheel().map(WheelName::version);
+    Optional<Version> accepted = WheelName.tryParse(decision.seenIn()).map(WheelName::version);
     return decision.subject() instanceof Accepted.Cause cause
         && cause.id().equals(Accepted.Cause.NO_SDIST)
         && wheel
