@@ -4,16 +4,13 @@
 # shellcheck source=src/e2e/lib.sh
 . "$(dirname -- "$0")/lib.sh"
 cd "$scratch"
-asaman() {
-  "${ASAMAN:-$checkout/asaman}" "$@" --cache-dir "${CACHE:-$scratch/cache}"
-}
 
 # verify CODE ARGUMENT...: it ends with this exit code.
 verify() {
   expected=$1
   shift
   code=0
-  asaman verify asaman-packer==1.0 --extra-index-url "file://$scratch/index" --json report.json "$@" > output 2>&1 || code=$?
+  cached_asaman verify asaman-packer==1.0 --extra-index-url "file://$scratch/index" --json report.json "$@" > output 2>&1 || code=$?
   cat output
   [ "$code" = "$expected" ]
 }
@@ -55,7 +52,7 @@ PyMODINIT_FUNC PyInit__pack(void) { return PyModuleDef_Init(&module); }
 END
 tar -czf index/asaman-packer/asaman_packer-1.0.tar.gz asaman_packer-1.0
 step 'Clang builds a wheel, and auditwheel repairs it' \
-  asaman build index/asaman-packer/*.tar.gz --toolchain gcc=14.2,clang=18.1 --repair
+  cached_asaman build index/asaman-packer/*.tar.gz --toolchain gcc=14.2,clang=18.1 --repair
 
 publish libbz2 bzip2 bzip2
 check 'it differs' verify 1 --machine-code

@@ -52,6 +52,11 @@ check() {
   fi
 }
 
+# cached_asaman ARGUMENT...: the program, with a cache of this test's own.
+cached_asaman() {
+  "${ASAMAN:-$checkout/asaman}" "$@" --cache-dir "${CACHE:-$scratch/cache}"
+}
+
 # as_nobody COMMAND...: as an ordinary user without a home of its own, whoever runs the tests.
 as_nobody() {
   as_user 65534 "$@"

@@ -4,9 +4,6 @@
 # shellcheck source=src/e2e/lib.sh
 . "$(dirname -- "$0")/lib.sh"
 cd "$scratch"
-asaman() {
-  "${ASAMAN:-$checkout/asaman}" "$@" --cache-dir "${CACHE:-$scratch/cache}"
-}
 
 # publish WORD: setuptools builds the wheel, and the module has this word while mypyc reads it.
 publish() {
@@ -15,7 +12,7 @@ publish() {
   sed -i 's/"hatchling"/"setuptools", "mypy"/; s/hatchling.build/setuptools.build_meta/' "$1"/*/pyproject.toml
   sed -i "s/marker/$1/" "$1"/*/setup.py
   tar -C "$1" -czf "$1/asaman_typed-1.0.tar.gz" asaman_typed-1.0
-  asaman build "$1"/*.tar.gz --toolchain gcc=14.2 || return
+  cached_asaman build "$1"/*.tar.gz --toolchain gcc=14.2 || return
   cp wheels/*.whl index/asaman-typed
 }
 
@@ -24,7 +21,7 @@ verify() {
   output=$1
   shift
   (cd index/asaman-typed && sha256sum asaman* | sed 's|\(.*\)  \(.*\)|<a href="\2#sha256=\1">\2</a>|' > index.html)
-  asaman verify asaman-typed==1.0 --extra-index-url "file://$scratch/index" "$@" > "$output" 2>&1 || :
+  cached_asaman verify asaman-typed==1.0 --extra-index-url "file://$scratch/index" "$@" > "$output" 2>&1 || :
 }
 
 mkdir -p asaman_typed-1.0/asaman_typed index/asaman-typed
@@ -81,6 +78,6 @@ verify switched.txt
 check 'a script with a switch runs mypyc once' grep '^compiled  *asaman.typed' switched.txt
 
 # Its source asks for no machine code, and mypyc orders a set by chance.
-asaman verify tomli==2.2.1 --wheels native --machine-code -v > output 2>&1 || :
+cached_asaman verify tomli==2.2.1 --wheels native --machine-code -v > output 2>&1 || :
 check 'mypyc compiles the modules that a published library names' grep '321 of 321 functions are equal' output
 check 'such a wheel differs unless it is proven' grep '^differs  *tomli' output

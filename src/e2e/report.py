@@ -305,6 +305,11 @@ def check_verdicts(filled, data):
     report(shares == ["99.9 %", "0.1 %", "100 %"], "a share is never rounded to all or nothing")
 
 
+def only(data, wheels):
+    """A report of these wheels alone, all of which pass."""
+    return {**data, "wheels": wheels, "verdict": "pass", "failures": [], "counts": {"wheels": len(wheels), "failing": 0, "results": {}}}
+
+
 def check_survey(filled, data):
     filled.open(data)
     filled.says("the window has a title", "title", f"4 of 200 wheels need a look · {data['title']}")
@@ -322,10 +327,10 @@ def check_survey(filled, data):
                    "requests_toolbelt-1.0.0-py2.py3-none-any.whl … requests-toolbelt-1.0.0.tar.gz … 14 recipes tried in 2.5 s")
     grave = filled.page.ask("[...document.querySelectorAll('.finding')].map(finding => finding.matches('.grave'))")
     report(grave == [True, False, False], "grave findings stand out")
-    filled.open({**data, "wheels": [wheel for wheel in data["wheels"] if wheel["result"] == "match"]})
+    filled.open(only(data, [wheel for wheel in data["wheels"] if wheel["result"] == "match"]))
     filled.says("wheels without grave findings are said to be fine", "#overview", "0 of 189 wheels … No wheel adds files, code")
     wheel = {**data["wheels"][0], "detail": [f"Note {n}." for n in range(900)]}
-    filled.open({**data, "wheels": [wheel]})
+    filled.open(only(data, [wheel]))
     filled.package("a long list is cut", f"{wheel['name']}-{wheel['version']}", "Note 49.850 more")
     filled.page.ask("document.querySelector('.package details').open = true")
     report(filled.page.await_true("document.querySelector('.package').textContent.includes('Note 549.350 more')"),
@@ -347,8 +352,8 @@ def make_quick(folder):
 def check_quick(filled, data):
     filled.open(data)
     filled.says("a quick run opens with what fails, and says what it did not check", "#overview",
-                f"1 of 4 wheels needs a look … For Python {data['python']} … 4 wheels compared without a rebuild … "
-                "Machine code in 1 wheel is not checked … 1 package excluded by markers … wcwidth 0.2.14 ! unexplained … "
+                "1 of 4 wheels needs a look … 2 of 4 wheels traced … 1 wheel holds machine code … "
+                f"for Python {data['python']} … 1 package excluded by markers … wcwidth 0.2.14 ! unexplained … "
                 "requirements.txt:4 … table_vs15.py … VS15_WIDE_TO_NARROW = { … Traced2 … "
                 "Exceptions used … click-plugins … We read it. … Left out … Packages")
     check_fit(filled.page, None, "a quick run")
@@ -367,7 +372,7 @@ def check_quick(filled, data):
     check_fit(filled.page, None, "a file")
 
     change = {"kind": "require", "file": "asaman.toml", "subject": "", "before": "match", "after": "unknown"}
-    filled.open({**data, "wheels": [], "since": {"reference": "main", "settings": [change]}})
+    filled.open({**only(data, []), "since": {"reference": "main", "settings": [change]}})
     filled.says("loosened settings are shown without any new wheel", "#overview",
                 "No new wheels … since main … Settings to review … require … match → unknown in asaman.toml")
 
@@ -394,7 +399,7 @@ def check_repository(filled, data):
     repository = data["wheels"][0]["repository"]
     filled.open(data)
     filled.says("a traced wheel needs a look if its repository differs", "#overview",
-                "1 of 1 wheel needs a look … verified for 0 of 1 wheel … traced … repository differs")
+                "1 of 1 wheel needs a look … 0 of 1 release verified … traced … repository differs")
     check_fit(filled.page, None, "a run with repositories")
     filled.package("its page has the commit, the line and a way forward", "six-1.16.0",
                    f"Repository … the settings … {repository['commit']} … main … import functools … --accept")
@@ -454,7 +459,8 @@ def check_hostile(filled, data):
     if "wheels" in data:
         wheel = max(data["wheels"], key=lambda wheel: len(json.dumps(wheel)))
         documents = [{**data, "title": HOSTILE[3], "program": HOSTILE[0], "causes": {text: text for text in HOSTILE},
-                      "wheels": [poisoned(wheel, text) for text in HOSTILE]}]
+                      "wheels": [poisoned(wheel, text) for text in HOSTILE], "summary": HOSTILE,
+                      "failures": [poisoned(group, text) for group in data.get("failures", [])[:1] for text in HOSTILE]}]
     else:
         documents = [{**poisoned(data, text), "schema": data["schema"]} for text in HOSTILE]
     texts, names = [], set()

@@ -2,6 +2,7 @@ package org.asaman;
 
 import static com.tngtech.archunit.base.DescribedPredicate.describe;
 import static com.tngtech.archunit.lang.conditions.ArchConditions.accessTargetWhere;
+import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.methods;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.Architectures.layeredArchitecture;
 import static com.tngtech.archunit.library.GeneralCodingRules.ACCESS_STANDARD_STREAMS;
@@ -12,6 +13,8 @@ import com.tngtech.archunit.core.domain.JavaAccess;
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
+import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.jar.JarOutputStream;
 import java.util.stream.Collectors;
@@ -21,9 +24,13 @@ import java.util.zip.DeflaterOutputStream;
 import java.util.zip.GZIPOutputStream;
 import java.util.zip.ZipOutputStream;
 import org.asaman.apps.cli.Main;
+import org.asaman.formats.config.ResultWord;
 import org.asaman.formats.config.VerifyConfig;
 import org.asaman.formats.requirements.Release;
 import org.asaman.proof.model.Result;
+import org.asaman.proof.model.VerificationResult;
+import org.asaman.proof.policy.Decision;
+import org.asaman.proof.policy.Policy;
 import org.junit.jupiter.api.Test;
 import tools.jackson.databind.JsonNode;
 
@@ -121,7 +128,7 @@ class ArchitectureTest {
     noClasses()
         .that()
         .haveNameMatching(
-            ".*\\.(cli\\.(?!Legacy).*|serve\\.(Workers|Judge)|verify\\.(Verifier|Policy))")
+            ".*\\.(cli\\.(?!Legacy).*|serve\\.(Workers|UnprovenFiles)|verify\\.Verifier|policy\\..*)")
         .should()
         .dependOnClassesThat()
         .areAssignableTo(JsonNode.class)
@@ -136,8 +143,67 @@ class ArchitectureTest {
         .should()
         .callMethod(Result.class, "compareTo", Enum.class)
         .orShould()
-        .callMethod(VerifyConfig.class, "exception", Release.class, String.class, String.class)
+        .callMethod(VerifyConfig.class, "exception", Release.class, ResultWord.class, String.class)
+        .orShould()
+        .callMethod(Result.class, "isAsGoodAs", Result.class)
         .check(CLASSES);
+  }
+
+  @Test
+  void onlyThePolicyMakesDecisions() {
+    assertThat(CLASSES.get(Decision.class).getConstructorCallsToSelf())
+        .isNotEmpty()
+        .allMatch(call -> call.getOriginOwner().isEquivalentTo(Policy.class));
+  }
+
+  @Test
+  void theModelAndThePolicyKnowNoEngineAndNoCheck() {
+    noClasses()
+        .that()
+        .resideInAnyPackage("..proof.model", "..proof.policy")
+        .should()
+        .dependOnClassesThat()
+        .resideInAnyPackage(
+            "..engine..", "..proof.compare", "..proof.check..", "..proof.rules", "..proof.verify")
+        .check(CLASSES);
+  }
+
+  @Test
+  void onlyTheSequenceStartsACheck() {
+    methods()
+        .that()
+        .haveFullNameMatching(
+            ".*\\.(QuickCheck\\.check|RebuildCheck\\.(check|known)|BuildRecordCheck\\.rebuild|SourceCheck\\.of(Wheel|Source))\\(.+\\)")
+        .should()
+        .onlyBeCalled()
+        .byClassesThat()
+        .haveSimpleName("CheckSequence")
+        .check(CLASSES);
+  }
+
+  /// The JSON also holds each stored result, so it reads more.
+  @Test
+  void formatsOnlyPrintTheReport() {
+    noClasses()
+        .that()
+        .haveNameMatching(".*\\.report\\.Verify(Text|Markdown|Sarif).*")
+        .should()
+        .dependOnClassesThat()
+        .resideInAPackage("..proof.policy")
+        .orShould()
+        .dependOnClassesThat()
+        .belongToAnyOf(VerificationResult.class)
+        .check(CLASSES);
+  }
+
+  @Test
+  void noClassOfResultsSharesItsName() {
+    Map<String, List<JavaClass>> byName =
+        CLASSES.stream()
+            .filter(JavaClass::isTopLevelClass)
+            .collect(Collectors.groupingBy(JavaClass::getSimpleName));
+    assertThat(byName.values().stream().filter(same -> same.size() > 1).flatMap(List::stream))
+        .noneMatch(one -> one.getPackageName().matches(".*\\.(model|policy|verify|report)"));
   }
 
   @Test

@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.stream.Stream;
+import org.asaman.apps.report.Report;
 import org.asaman.apps.report.VerifyText;
 import org.asaman.formats.config.Accepted;
 import org.asaman.formats.config.PathPattern;
@@ -15,9 +16,8 @@ import org.asaman.formats.config.VerifyConfig;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Wording;
 import org.asaman.formats.requirements.ProjectName;
+import org.asaman.proof.policy.Objection;
 import org.asaman.proof.tree.FilePaths;
-import org.asaman.proof.verify.Objection;
-import org.asaman.proof.verify.Verification;
 
 /// Shows the findings of one package after another, and asks what to do with them.
 final class AcceptDialog {
@@ -36,7 +36,7 @@ final class AcceptDialog {
   }
 
   /// Returns the user's decisions; none for a package that is skipped.
-  List<Accepted> ask(ProjectName name, Verification release, List<Objection> objections) {
+  List<Accepted> ask(ProjectName name, Report release, List<Objection> objections) {
     List<Objection> open = new ArrayList<>(objections);
     List<Accepted> decided = new ArrayList<>();
     console.note("");

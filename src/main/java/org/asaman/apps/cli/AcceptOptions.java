@@ -13,7 +13,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
-import org.asaman.apps.report.VerifyText;
+import org.asaman.apps.report.Report;
 import org.asaman.engine.store.WholeFile;
 import org.asaman.formats.config.Accepted;
 import org.asaman.formats.config.AcceptedFile;
@@ -21,10 +21,10 @@ import org.asaman.formats.config.VerifyConfig;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Wording;
 import org.asaman.formats.requirements.ProjectName;
-import org.asaman.proof.verify.Acceptance;
-import org.asaman.proof.verify.Objection;
-import org.asaman.proof.verify.Policy;
-import org.asaman.proof.verify.Verification;
+import org.asaman.proof.policy.Acceptance;
+import org.asaman.proof.policy.Objection;
+import org.asaman.proof.policy.Policy;
+import org.asaman.proof.policy.Verification;
 import picocli.CommandLine.Option;
 
 /// `--accept`: writes the project's decisions on what a run found.
@@ -63,10 +63,10 @@ final class AcceptOptions {
         new AcceptDialog(console, new BufferedReader(new InputStreamReader(System.in, UTF_8)));
     List<Accepted> all = new ArrayList<>();
     Set<ProjectName> undecided = new HashSet<>();
-    for (Verification release : VerifyText.byPackage(acceptance.withoutCache())) {
-      List<Objection> open = Acceptance.open(release.entries());
+    for (Report release : Report.of(acceptance.withoutCache()).byPackage()) {
+      List<Objection> open = Acceptance.open(release.run().entries());
       if (!open.isEmpty() && !dialog.hasEnded()) {
-        ProjectName name = ProjectName.of(release.results().getFirst().artifact().name());
+        ProjectName name = ProjectName.of(release.run().results().getFirst().artifact().name());
         List<Accepted> added =
             reason
                 .map(text -> open.stream().map(one -> one.accept(name, text)).toList())

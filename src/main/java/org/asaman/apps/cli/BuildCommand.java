@@ -121,7 +121,7 @@ final class BuildCommand extends ProgramCommand {
     }
     BuildResult result = engine(common, (service, progress) -> service.run(request, progress));
     key.ifPresent(_ -> sign(result, EvidenceOptions.author(key)));
-    int exitCode = new Report(console, common.quiet, json).of(result);
+    int exitCode = new BuildReport(console, common.quiet, json).of(result);
     if (exitCode == ExitCode.OK && !common.quiet && !result.outcomes().isEmpty()) {
       console.line("");
       (release

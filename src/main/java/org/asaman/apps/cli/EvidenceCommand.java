@@ -7,6 +7,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import org.asaman.apps.report.Report;
 import org.asaman.apps.report.VerifyJson;
 import org.asaman.engine.build.RecordedWheel;
 import org.asaman.engine.build.Repair;
@@ -24,11 +25,11 @@ import org.asaman.formats.requirements.Hash;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.proof.evidence.EvidenceArchive;
 import org.asaman.proof.evidence.Part;
-import org.asaman.proof.model.Rebuilt;
-import org.asaman.proof.model.Recipe;
 import org.asaman.proof.model.VerificationResult;
+import org.asaman.proof.policy.Verification;
+import org.asaman.proof.recipe.Rebuilt;
+import org.asaman.proof.recipe.Recipe;
 import org.asaman.proof.verify.SignedResults;
-import org.asaman.proof.verify.Verification;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
@@ -89,7 +90,7 @@ final class EvidenceCommand extends VerifyCommand {
     results.wheels().stream()
         .filter(wheel -> wheel.artifact().release().isPresent()) // a folder is no package
         .forEach(wheel -> add(archive, wheel, results, download));
-    archive.add("verification.json", VerifyJson.of(Version.text(), verification));
+    archive.add("verification.json", VerifyJson.of(Version.text(), Report.of(verification)));
     List<String> lines =
         results.wheels().stream()
             .map(wheel ->

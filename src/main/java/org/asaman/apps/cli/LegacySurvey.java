@@ -12,6 +12,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import org.asaman.apps.report.Page;
+import org.asaman.apps.report.Report;
+import org.asaman.apps.report.VerifyJson;
 import org.asaman.engine.build.Repair;
 import org.asaman.engine.index.DistributionFile;
 import org.asaman.engine.index.PackageIndex;
@@ -23,6 +25,8 @@ import org.asaman.formats.requirements.Origin;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
 import org.asaman.proof.input.HostedWheels;
+import org.asaman.proof.model.Coverage;
+import org.asaman.proof.policy.Verification;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -81,13 +85,9 @@ final class LegacySurvey extends LegacyVerification {
     if (kind.isEmpty()) {
       arguments.add("--wheels=pure");
     }
+    Report empty = Report.of(new Verification(List.of(), Coverage.NONE));
     ObjectNode report =
-        JsonMapper.shared()
-            .createObjectNode()
-            .put("schema", "asaman/verify/1")
-            .put("program", Version.text());
-    report.putArray("wheels");
-    report.putObject("causes");
+        (ObjectNode) JsonMapper.shared().readTree(VerifyJson.of(Version.text(), empty));
     if (!plan.wheels().isEmpty()) {
       Verified verified = verify(arguments, output.resolve("recipes"));
       if (verified.report().isEmpty()) {

@@ -3,7 +3,7 @@ package org.asaman.apps.cli;
 import static org.asaman.formats.problem.AsamanException.refuseIf;
 
 import org.asaman.proof.model.Result;
-import org.asaman.proof.verify.Policy;
+import org.asaman.proof.policy.Policy;
 import picocli.CommandLine.Option;
 
 /// `--machine-code`, for the commands that verify published wheels.

@@ -13,7 +13,7 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
-import org.asaman.apps.serve.Policy;
+import org.asaman.apps.serve.ServePolicy;
 import org.asaman.apps.serve.Wheels;
 import org.asaman.engine.store.Owners;
 import org.asaman.formats.digest.Digest;
@@ -69,7 +69,7 @@ final class ServeCommand extends ProgramCommand {
           "What to do with a wheel that is not proven to match its source. warn: serve it, and flag"
               + " it on the pages. avoid: have installers take it only if it is pinned. strict:"
               + " refuse it (default: ${DEFAULT-VALUE}).")
-  Policy policy = Policy.WARN;
+  ServePolicy policy = ServePolicy.WARN;
 
   @Option(
       names = "--repository",

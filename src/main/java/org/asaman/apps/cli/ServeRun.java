@@ -11,9 +11,11 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.asaman.apps.report.Report;
 import org.asaman.apps.report.VerifyText;
 import org.asaman.apps.serve.IndexServer;
 import org.asaman.apps.serve.Jobs;
+import org.asaman.apps.serve.ServePolicy;
 import org.asaman.apps.serve.Wheel;
 import org.asaman.apps.serve.Wheels;
 import org.asaman.engine.build.Outcome;
@@ -28,6 +30,7 @@ import org.asaman.engine.service.BuildService;
 import org.asaman.engine.service.ServerChoice;
 import org.asaman.engine.store.Owners;
 import org.asaman.engine.store.Store;
+import org.asaman.formats.config.VerifySwitch;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.evidence.SigningKey;
 import org.asaman.formats.otherlocks.InputReader;
@@ -49,7 +52,7 @@ import org.asaman.proof.model.Coverage;
 import org.asaman.proof.model.Dependency;
 import org.asaman.proof.model.RepositoryOutcome;
 import org.asaman.proof.model.VerificationResult;
-import org.asaman.proof.verify.Policy;
+import org.asaman.proof.policy.Policy;
 import org.asaman.proof.verify.ResultJson;
 import org.asaman.proof.verify.SignedResults;
 import org.asaman.proof.verify.Verifier;
@@ -98,7 +101,8 @@ final class ServeRun implements Jobs {
             Optional.empty(),
             Owners.settingsToVerify(ProjectFiles.besideSettings(options.settings()))
                 .verify()
-                .with(options.repository, options.policy == org.asaman.apps.serve.Policy.STRICT));
+                .with(VerifySwitch.REPOSITORY, options.repository)
+                .with(VerifySwitch.STRICT, options.policy == ServePolicy.STRICT));
     options.machineCode.check(policy);
     this.listed = verifier(ServerChoice.NONE).builds();
 
@@ -241,7 +245,7 @@ final class ServeRun implements Jobs {
       options.console.line("built from source, as the index has no wheel: " + built);
     }
     new VerifyText(options.console::line, options.common.quiet, options.common.verbose)
-        .print(policy.decide(results, coverage));
+        .print(Report.of(policy.decide(results, coverage)));
   }
 
   private Stream<Coverage.LeftOut> otherWheels(Dependency dependency) {

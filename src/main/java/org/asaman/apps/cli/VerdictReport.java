@@ -10,8 +10,8 @@ import org.asaman.apps.report.ReportJson;
 import org.asaman.formats.problem.Wording;
 import org.asaman.proof.compare.Influence;
 import org.asaman.proof.stress.BuildScripts;
-import org.asaman.proof.stress.Finding;
 import org.asaman.proof.stress.FindingText;
+import org.asaman.proof.stress.StressFinding;
 import org.asaman.proof.stress.Verdict;
 
 /// What the rebuilds of a run came to: as text, as JSON and as a page.
@@ -83,7 +83,7 @@ record VerdictReport(Console console, boolean quiet, ResultFiles files, List<Pat
 
   /// What changes the wheel, with asaman and without it.
   private void naked(Verdict verdict) {
-    List<Finding> naked = verdict.naked().orElse(List.of());
+    List<StressFinding> naked = verdict.naked().orElse(List.of());
     if (naked.isEmpty()) {
       return;
     }
@@ -91,7 +91,7 @@ record VerdictReport(Console console, boolean quiet, ResultFiles files, List<Pat
     rows.add(List.of("WHAT CHANGES", "BUILT WITH ASAMAN", "WITH OTHER TOOLS"));
     Stream.of(verdict.causes(), naked)
         .flatMap(List::stream)
-        .map(Finding::influence)
+        .map(StressFinding::influence)
         .distinct()
         .forEach(influence ->
             rows.add(
@@ -102,7 +102,7 @@ record VerdictReport(Console console, boolean quiet, ResultFiles files, List<Pat
     console.line("");
     console.line(verdict.subject() + ":");
     console.table(rows);
-    List<Finding> untold =
+    List<StressFinding> untold =
         naked.stream()
             .filter(finding -> says(verdict.causes(), finding.influence()).equals("same"))
             .toList();
@@ -113,11 +113,11 @@ record VerdictReport(Console console, boolean quiet, ResultFiles files, List<Pat
     }
   }
 
-  private static String says(List<Finding> findings, Influence influence) {
+  private static String says(List<StressFinding> findings, Influence influence) {
     return findings.stream().anyMatch(one -> one.influence() == influence) ? "different" : "same";
   }
 
-  private void tell(Finding finding) {
+  private void tell(StressFinding finding) {
     console.line("  " + finding.influence() + " - " + FindingText.detail(finding));
     List<String> members = finding.members();
     if (members.size() > 1) {
@@ -132,7 +132,7 @@ record VerdictReport(Console console, boolean quiet, ResultFiles files, List<Pat
 
   private void sum(List<Verdict> verdicts) {
 
-    List<List<Finding>> tried = verdicts.stream().flatMap(v -> v.naked().stream()).toList();
+    List<List<StressFinding>> tried = verdicts.stream().flatMap(v -> v.naked().stream()).toList();
     console.line("");
     if (verdicts.stream().anyMatch(Verdict::isSdist)) {
       count(verdicts.stream().filter(Verdict::isSdist).toList(), "source distribution");

@@ -7,7 +7,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.asaman.apps.report.Report;
 import org.asaman.engine.build.Repair;
 import org.asaman.engine.event.Event;
 import org.asaman.engine.service.BuildService;
@@ -16,8 +18,9 @@ import org.asaman.engine.service.WheelFolder;
 import org.asaman.engine.store.Owners;
 import org.asaman.formats.config.AcceptedFile;
 import org.asaman.formats.config.Config;
+import org.asaman.formats.config.ResultWord;
 import org.asaman.formats.config.TrustConfig;
-import org.asaman.formats.config.VerifyConfig;
+import org.asaman.formats.config.VerifySwitch;
 import org.asaman.formats.evidence.SigningKey;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.project.ProjectFiles;
@@ -25,13 +28,14 @@ import org.asaman.formats.requirements.PipedInput;
 import org.asaman.proof.evidence.EvidenceFolder;
 import org.asaman.proof.input.HostedWheels;
 import org.asaman.proof.input.VerifyTargets;
-import org.asaman.proof.model.Recipe;
 import org.asaman.proof.model.VerificationResult;
-import org.asaman.proof.verify.Acceptance;
-import org.asaman.proof.verify.Policy;
-import org.asaman.proof.verify.Rebuild;
+import org.asaman.proof.policy.Acceptance;
+import org.asaman.proof.policy.Policy;
+import org.asaman.proof.policy.StaleException;
+import org.asaman.proof.policy.Verification;
+import org.asaman.proof.recipe.Recipe;
+import org.asaman.proof.verify.RebuildMode;
 import org.asaman.proof.verify.SignedResults;
-import org.asaman.proof.verify.Verification;
 import org.asaman.proof.verify.Verifier;
 import org.asaman.proof.verify.VerifyOptions;
 import picocli.CommandLine;
@@ -222,10 +226,16 @@ class VerifyCommand extends ProgramCommand {
     report.checkUsage(files);
     files.prepare(console);
     refuseIf(tries < 1, "--tries " + tries + " is too few", "use 1 or more");
+    Optional<ResultWord> required =
+        ResultWord.requirable().stream()
+            .filter(word -> require.equals(Optional.of(word.toString())))
+            .findFirst();
     refuseIf(
-        require.filter(word -> !VerifyConfig.REQUIRED.contains(word)).isPresent(),
+        require.isPresent() && required.isEmpty(),
         "--require " + require.orElse("") + " is not a result",
-        "use " + String.join(", ", VerifyConfig.REQUIRED));
+        ResultWord.requirable().stream()
+            .map(ResultWord::toString)
+            .collect(Collectors.joining(", ", "use ", "")));
     for (String file : requirements) {
       refuseIf(
           !file.equals("-") && !file.contains("==") && Files.notExists(Path.of(file)),
@@ -279,7 +289,12 @@ class VerifyCommand extends ProgramCommand {
             tries,
             when(),
             trust,
-            Policy.of(require, config.verify().with(repository, strict)));
+            Policy.of(
+                required,
+                config
+                    .verify()
+                    .with(VerifySwitch.REPOSITORY, repository)
+                    .with(VerifySwitch.STRICT, strict)));
     if (!quick) {
       machineCode.check(options.policy());
     }
@@ -317,7 +332,11 @@ class VerifyCommand extends ProgramCommand {
               console);
     }
     report.print(
-        ours.isPresent() ? verification : verification.reviewing(config.verify(), named.files),
+        Report.of(
+            verification,
+            ours.isPresent()
+                ? List.of()
+                : StaleException.in(config.verify(), verification, named.files)),
         console,
         common,
         files);
@@ -373,7 +392,7 @@ class VerifyCommand extends ProgramCommand {
         folder.resolve(recipe.wheel().filename() + Recipe.SUFFIX), recipe.text(), "--recipes");
   }
 
-  private Rebuild when() {
-    return rebuild ? Rebuild.ALWAYS : noRebuild ? Rebuild.NEVER : Rebuild.MISSING;
+  private RebuildMode when() {
+    return rebuild ? RebuildMode.ALWAYS : noRebuild ? RebuildMode.NEVER : RebuildMode.MISSING;
   }
 }

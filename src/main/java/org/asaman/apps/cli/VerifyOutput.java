@@ -4,12 +4,11 @@ import static org.asaman.formats.problem.AsamanException.refuseIf;
 
 import java.nio.file.Path;
 import java.util.Locale;
-import org.asaman.apps.report.AdviceText;
+import org.asaman.apps.report.Report;
 import org.asaman.apps.report.VerifyJson;
 import org.asaman.apps.report.VerifyMarkdown;
 import org.asaman.apps.report.VerifySarif;
 import org.asaman.apps.report.VerifyText;
-import org.asaman.proof.verify.Verification;
 import picocli.CommandLine.Option;
 
 /// Prints a verification in the format that `--format` names.
@@ -39,24 +38,24 @@ final class VerifyOutput {
         "name a file for --json");
   }
 
-  void print(Verification verification, Console console, CommonOptions common, ResultFiles files) {
+  void print(Report report, Console console, CommonOptions common, ResultFiles files) {
     if (format != Format.TEXT) {
       console.reserveOutput();
     }
-    AdviceText.warnings(verification).forEach(warning -> console.note("warning: " + warning));
-    new VerifyText(console::line, common.quiet, common.verbose).print(verification);
+    report.warnings().forEach(warning -> console.note("warning: " + warning));
+    new VerifyText(console::line, common.quiet, common.verbose).print(report);
     switch (format) {
       case TEXT -> {}
       case JSON -> {
         if (!files.printsJson()) {
-          console.json(VerifyJson.of(Version.text(), verification));
+          console.json(VerifyJson.of(Version.text(), report));
         }
       }
-      case MARKDOWN -> console.document(VerifyMarkdown.of(verification));
-      case SARIF -> console.json(VerifySarif.of(Version.text(), verification, Path.of("")));
+      case MARKDOWN -> console.document(VerifyMarkdown.of(report));
+      case SARIF -> console.json(VerifySarif.of(Version.text(), report, Path.of("")));
     }
     if (files.json.isPresent() || files.html.isPresent()) {
-      files.write(console, VerifyJson.of(Version.text(), verification));
+      files.write(console, VerifyJson.of(Version.text(), report));
     }
   }
 }

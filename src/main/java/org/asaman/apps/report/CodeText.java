@@ -1,9 +1,8 @@
 package org.asaman.apps.report;
 
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
+import java.util.Comparator;
 import java.util.List;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.asaman.proof.model.Excerpt;
 import org.asaman.proof.model.FileRole;
@@ -16,7 +15,7 @@ import org.asaman.proof.tree.FilePaths;
 /// The lines of a file that reports show with a finding.
 final class CodeText {
 
-  private static final int MOST_SINGLE = 3;
+  private static final int MAX_SINGLE = 3;
 
   private CodeText() {}
 
@@ -50,20 +49,15 @@ final class CodeText {
 
   /// The files that a short report shows. One stands for the others of its kind in its folder.
   static List<List<Finding>> byFolder(List<Finding> files) {
-    return files.stream()
-        .collect(
-            Collectors.groupingBy(
-                file ->
-                    file.role() == FileRole.STARTUP
-                            || file.rule() == Rule.NEW_IN_UPDATE
-                            || (file.changesLines() && file.role() == FileRole.CODE)
-                        ? file
-                        : List.of(file.rule(), file.role(), FilePaths.folder(file.member())),
-                LinkedHashMap::new,
-                Collectors.toList()))
-        .values()
-        .stream()
-        .flatMap(same -> same.size() > MOST_SINGLE ? Stream.of(same) : same.stream().map(List::of))
+    return WheelGroup.alike(
+            files.stream(),
+            file ->
+                file.role() == FileRole.STARTUP
+                        || file.rule() == Rule.NEW_IN_UPDATE
+                        || (file.changesLines() && file.role() == FileRole.CODE)
+                    ? file
+                    : List.of(file.rule(), file.role(), FilePaths.folder(file.member())))
+        .flatMap(same -> same.size() > MAX_SINGLE ? Stream.of(same) : same.stream().map(List::of))
         .toList();
   }
 
@@ -99,5 +93,10 @@ final class CodeText {
         + (files.size() == 1 ? " more file" : " more files")
         + (folder.isEmpty() ? "" : " in " + folder)
         + (code == 0 ? "" : ", " + code + " with code");
+  }
+
+  /// What fails without a finding may hold any code.
+  static FileRole worstRole(List<Finding> files) {
+    return files.stream().map(Finding::role).min(Comparator.naturalOrder()).orElse(FileRole.CODE);
   }
 }

@@ -1,62 +1,33 @@
 package org.asaman.apps.report;
 
-import java.util.ArrayList;
+import java.util.EnumMap;
 import java.util.List;
-import java.util.function.Consumer;
+import java.util.Map;
 import org.asaman.formats.problem.Wording;
 import org.asaman.proof.model.Coverage;
 
-/// Says which Python a verification was for, and what it left out.
-record CoverageText(Coverage coverage, Consumer<String> out) {
-  void summarize() {
-    List<String> counts = new ArrayList<>();
-    for (Coverage.Reason reason : Coverage.Reason.values()) {
-      int count = coverage.names(reason).size();
-      if (count > 0) {
-        counts.add(counted(reason, count));
-      }
-    }
+/// Words what a verification left out.
+final class CoverageText {
+  private CoverageText() {}
+
+  /// A few words for each reason that applies, such as `3 wheels for other platforms`.
+  static Map<Coverage.Reason, String> leftOut(Coverage coverage) {
+    Map<Coverage.Reason, String> words = new EnumMap<>(Coverage.Reason.class);
     coverage
-        .python()
-        .ifPresent(python ->
-            out.accept(
-                "for Python "
-                    + python
-                    + (counts.isEmpty() ? "" : "; left out: " + String.join(", ", counts))));
-    coverage
-        .since()
-        .ifPresent(since ->
-            since
-                .settings()
-                .forEach(
-                    change -> out.accept("review " + change.file() + ": " + change.sentence())));
+        .leftOut()
+        .forEach(one -> words.computeIfAbsent(one.reason(), why -> of(coverage, why)));
+    return words;
   }
 
-  void list() {
-    for (Coverage.Reason reason : Coverage.Reason.values()) {
-      List<String> names = coverage.names(reason);
-      if (!names.isEmpty()) {
-        out.accept("");
-        out.accept("left out: " + counted(reason, names.size()));
-        names.forEach(name -> out.accept("  " + name));
-      }
-    }
-  }
-
-  private String first(Coverage.Reason reason) {
+  private static String of(Coverage coverage, Coverage.Reason reason) {
     List<String> names = coverage.names(reason);
-    return Wording.some(names, 1);
-  }
-
-  private String counted(Coverage.Reason reason, int count) {
-    String wheels = count + (count == 1 ? " wheel" : " wheels");
-    String packages = count + (count == 1 ? " package" : " packages");
+    String wheels = Wording.count(names.size(), "wheel");
+    String packages = Wording.count(names.size(), "package");
     return switch (reason) {
       case PLATFORM -> wheels + " for other platforms";
       case KIND -> wheels + " excluded by --wheels";
       case NO_BINARY -> wheels + " excluded by no-binary";
-      case SEED ->
-          String.join(" and ", coverage.names(reason)) + " of the new environment, unchanged";
+      case SEED -> String.join(" and ", names) + " of the new environment, unchanged";
       case MARKER -> packages + " excluded by markers";
       case GROUP -> packages + " in groups (" + String.join(", ", coverage.skippedGroups()) + ")";
       case EXTRA -> packages + " in extras";
@@ -64,9 +35,9 @@ record CoverageText(Coverage coverage, Consumer<String> out) {
       case UNCHANGED_WHEEL -> wheels + " unchanged";
       case UNLISTED -> packages + " not listed";
       case OWN_PROJECT -> packages + " of your own";
-      case VARIANT -> "the wheel variant " + first(reason);
-      case SDIST -> "the source distribution " + first(reason);
-      case HASH -> count + (count == 1 ? " hash" : " hashes") + " not in the index";
+      case VARIANT -> "the wheel variant " + Wording.some(names, 1);
+      case SDIST -> "the source distribution " + Wording.some(names, 1);
+      case HASH -> names.size() + (names.size() == 1 ? " hash" : " hashes") + " not in the index";
     };
   }
 }

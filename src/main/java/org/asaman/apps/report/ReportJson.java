@@ -7,8 +7,8 @@ import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.Wording;
 import org.asaman.proof.compare.Comparison;
 import org.asaman.proof.compare.InputDifference;
-import org.asaman.proof.stress.Finding;
 import org.asaman.proof.stress.FindingText;
+import org.asaman.proof.stress.StressFinding;
 import org.asaman.proof.stress.Verdict;
 import tools.jackson.databind.MapperFeature;
 import tools.jackson.databind.SerializationFeature;
@@ -18,7 +18,7 @@ import tools.jackson.databind.json.JsonMapper;
 /// 1.0.0`; every document ends with a line end.
 public final class ReportJson {
   /// So many differences are told of one cause.
-  private static final int MOST_DIFFERENCES = 100;
+  private static final int MAX_DIFFERENCES = 100;
 
   /// Records are written with their own fields, in their own order.
   private static final JsonMapper JSON =
@@ -82,14 +82,14 @@ public final class ReportJson {
     return wheel;
   }
 
-  private static Map<String, Object> finding(Finding finding) {
+  private static Map<String, Object> finding(StressFinding finding) {
     Map<String, Object> cause = new LinkedHashMap<>();
     cause.put("cause", finding.influence());
     cause.put("variations", finding.variations());
     cause.put("members", finding.members());
     cause.put("detail", FindingText.detail(finding));
     cause.put("hint", FindingText.hint(finding));
-    cause.put("differences", finding.differences().stream().limit(MOST_DIFFERENCES).toList());
+    cause.put("differences", finding.differences().stream().limit(MAX_DIFFERENCES).toList());
     return cause;
   }
 }

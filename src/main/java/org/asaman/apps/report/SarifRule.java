@@ -1,7 +1,7 @@
 package org.asaman.apps.report;
 
 import java.util.List;
-import java.util.Optional;
+import org.asaman.formats.config.ResultWord;
 import org.asaman.proof.model.Finding;
 import org.asaman.proof.model.RepositoryOutcome;
 import org.asaman.proof.model.ResultText;
@@ -27,7 +27,7 @@ record SarifRule(String id, String title, String description, String help) {
           case NEW_IN_UPDATE -> "The release can do something that the one before could not.";
           case OTHER_BUILDER -> "A file is different for another builder.";
           case OTHER_COMPILER, ARCHIVE, UNNAMED -> "A rebuild gives other bytes.";
-          default -> "A file " + ResultText.what(Finding.of(rule, "", Optional.empty())) + ".";
+          default -> "A file " + ResultText.what(Finding.of(rule, "")) + ".";
         });
   }
 
@@ -42,8 +42,8 @@ record SarifRule(String id, String title, String description, String help) {
   /// For a wheel as a whole.
   ///
   /// @param word its result, such as `unknown`
-  static SarifRule ofResult(String word) {
-    return of(word, "The result is " + word + ", which your settings do not accept.");
+  static SarifRule ofResult(ResultWord word) {
+    return of(word.toString(), "The result is " + word + ", which your settings do not accept.");
   }
 
   private static SarifRule of(String id, String description) {
@@ -53,6 +53,6 @@ record SarifRule(String id, String title, String description, String help) {
         description,
         RuleGuide.of(id)
             .map(guide -> guide.text() + " " + RuleGuide.links(List.of(id)))
-            .orElse(description + " Run asaman verify with -v to see more. " + AdviceText.ACCEPT));
+            .orElse(description + " Run asaman verify with -v to see more. " + Advice.ACCEPT));
   }
 }

@@ -3,88 +3,111 @@ package org.asaman.apps.report;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
-import java.util.Collections;
+import java.util.ArrayList;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.asaman.formats.config.Accepted;
 import org.asaman.formats.config.PathPattern;
+import org.asaman.formats.config.ResultWord;
 import org.asaman.formats.config.VerifyConfig;
+import org.asaman.proof.model.Coverage;
 import org.asaman.proof.model.Finding;
+import org.asaman.proof.model.LinkOutcome;
+import org.asaman.proof.model.Preview;
 import org.asaman.proof.model.ResultText;
-import org.asaman.proof.verify.Decision;
-import org.asaman.proof.verify.Objection;
+import org.asaman.proof.model.Screening;
+import org.asaman.proof.model.SourceOutcome;
+import org.asaman.proof.model.VerificationResult;
+import org.asaman.proof.model.WheelOutcome;
+import org.asaman.proof.policy.DecidedWheel;
+import org.asaman.proof.policy.Decision;
+import org.asaman.proof.policy.Objection;
+import org.asaman.proof.policy.Ruling;
+import org.asaman.proof.policy.Verification;
 import org.asaman.proof.verify.ResultJson;
-import org.asaman.proof.verify.Verification;
 
 /// A verification in the format `asaman/verify/1`.
 public final class VerifyJson {
   private VerifyJson() {}
 
-  public static String of(String program, Verification verification) {
-    Map<String, Object> document = ReportJson.document("asaman/verify/1", program);
-    document.put("verdict", verification.passes() ? "pass" : "fail");
+  public static String of(String program, Report report) {
+    Verification run = report.run();
+    Coverage coverage = report.coverage();
+    Map<DecidedWheel, Integer> places = new IdentityHashMap<>();
+    List<DecidedJson> worstFirst = new ArrayList<>();
     Map<String, String> meanings = new TreeMap<>();
-    verification
-        .results()
-        .forEach(wheel ->
-            wheel
-                .rebuild()
-                .causes()
-                .forEach(cause -> meanings.put(cause.toString(), cause.sentence())));
-    document.put("causes", meanings);
+    Stream<DecidedWheel> failing = report.failures().stream().flatMap(one -> one.wheels().stream());
+    for (DecidedWheel wheel : Stream.concat(failing, run.entries().stream()).toList()) {
+      if (places.putIfAbsent(wheel, places.size()) == null) {
+        worstFirst.add(DecidedJson.of(wheel));
+      }
+      wheel
+          .result()
+          .outcome()
+          .causes()
+          .forEach(one -> meanings.put(one.toString(), one.sentence()));
+    }
+    Map<String, Object> document = ReportJson.document("asaman/verify/1", program);
+    document.put("verdict", report.passes() ? "pass" : "fail");
+    document.put("summary", report.summary());
+    document.put("counts", report.counts());
     document.put(
-        "wheels",
-        worstFirst(verification)
-            .map(entry ->
-                new Decided(
-                    ResultJson.of(entry.wheel()),
-                    entry.wheel().word(),
-                    entry.wheel().notes().stream()
-                        .map(note -> new Note(note.member(), ResultText.what(note)))
-                        .toList(),
-                    entry.wheel().publication().news().stream()
-                        .map(note -> new Note(note.member(), ResultText.what(note)))
-                        .toList(),
-                    entry
-                        .reviews()
-                        .flatMap(review -> review.accepted().entrySet().stream())
-                        .map(one -> AcceptedJson.of(one.getKey(), one.getValue()))
-                        .toList(),
-                    word(entry.overall()),
-                    exception(entry.overall()),
-                    entry
-                        .repository()
-                        .map(one -> new Decisions(word(entry.decision()), word(one.decision())))))
-            .toList());
-    document.put("exceptions", verification.exceptions().stream().map(ExceptionJson::of).toList());
+        "failures", report.failures().stream().map(one -> GroupJson.of(one, places)).toList());
+    document.put("causes", meanings);
+    document.put("wheels", worstFirst);
+    document.put("exceptions", run.exceptions().stream().map(ExceptionJson::of).toList());
     document.put(
         "stale-exceptions",
-        verification.stale().stream().map(stale -> ExceptionJson.of(stale.exception())).toList());
-    document.put("python", verification.coverage().python());
-    document.put("left-out", verification.coverage().leftOut());
-    document.put("skipped-groups", verification.coverage().skippedGroups());
-    verification.coverage().since().ifPresent(since -> document.put("since", since));
-    verification
-        .coverage()
-        .wheelFolder()
-        .ifPresent(folder -> document.put("wheel-folder", folder.toString()));
+        report.stale().stream().map(stale -> ExceptionJson.of(stale.exception())).toList());
+    document.put("python", coverage.python());
+    document.put("left-out", coverage.leftOut());
+    document.put("left-out-summary", CoverageText.leftOut(coverage));
+    document.put("skipped-groups", coverage.skippedGroups());
+    coverage.since().ifPresent(since -> document.put("since", since));
+    coverage.wheelFolder().ifPresent(folder -> document.put("wheel-folder", folder.toString()));
     return ReportJson.text(document);
   }
 
-  private static Stream<Verification.Entry> worstFirst(Verification verification) {
-    Set<Verification.Entry> seen = Collections.newSetFromMap(new IdentityHashMap<>());
-    return Stream.concat(
-            WheelGroup.failures(verification).stream().flatMap(group -> group.entries().stream()),
-            verification.entries().stream())
-        .filter(seen::add);
+  /// @param wheels their places in the list of wheels
+  record GroupJson(
+      List<Integer> wheels, ResultWord outcome, String summary, List<Preview.Line> preview) {
+    static GroupJson of(WheelGroup group, Map<DecidedWheel, Integer> places) {
+      return new GroupJson(
+          group.wheels().stream().map(wheel -> places.getOrDefault(wheel, 0)).toList(),
+          group.word(),
+          group.summary(),
+          group.files().isEmpty()
+              ? List.of()
+              : Preview.of(group.files().getFirst(), Preview.STORED));
+    }
   }
 
-  record Note(String member, String what) {}
+  /// The findings that are not accepted, by their paths in `members`, `contents` and `repository`.
+  record OpenJson(
+      List<String> members, List<String> contents, List<String> repository, boolean acceptable) {
+    static OpenJson of(DecidedWheel wheel) {
+      WheelOutcome open = wheel.wheel().open();
+      return new OpenJson(
+          open instanceof Screening ? List.of() : paths(open),
+          open instanceof Screening ? paths(open) : List.of(),
+          paths(wheel.source().<SourceOutcome>map(Decision::open).orElse(wheel.result().source())),
+          wheel.decisions().anyMatch(one -> !one.review().open().isEmpty()));
+    }
+
+    private static List<String> paths(LinkOutcome outcome) {
+      return outcome.withoutNotes().stream().map(Finding::member).toList();
+    }
+  }
+
+  record NoteJson(String member, String what) {
+    static NoteJson of(Finding note) {
+      return new NoteJson(note.member(), ResultText.what(note));
+    }
+  }
 
   record AcceptedJson(Accepted.Check check, String member, String decision, String reason) {
     static AcceptedJson of(Objection objection, Accepted by) {
@@ -96,27 +119,47 @@ public final class VerifyJson {
     }
   }
 
-  record Decided(
+  record DecidedJson(
       @JsonUnwrapped ResultJson wheel,
-      String outcome,
-      List<Note> notes,
-      List<Note> news,
+      ResultWord outcome,
+      List<NoteJson> notes,
+      List<NoteJson> news,
       List<AcceptedJson> accepted,
+      OpenJson open,
+      boolean counted,
       String decision,
       @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<ExceptionJson> exception,
-      @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Decisions> decisions) {}
+      @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Decisions> decisions) {
+    static DecidedJson of(DecidedWheel wheel) {
+      VerificationResult result = wheel.result();
+      Decision<?> overall = wheel.overall();
+      return new DecidedJson(
+          ResultJson.of(result),
+          result.outcome().word(),
+          result.notes().stream().map(NoteJson::of).toList(),
+          result.publication().news().stream().map(NoteJson::of).toList(),
+          wheel.accepted().map(one -> AcceptedJson.of(one.getKey(), one.getValue())).toList(),
+          OpenJson.of(wheel),
+          Counts.isWheel(wheel),
+          word(overall),
+          overall.ruling() == Ruling.ALLOWED
+              ? Optional.of(ExceptionJson.of(overall.exceptions().getLast()))
+              : Optional.empty(),
+          wheel.source().map(source -> new Decisions(word(wheel.wheel()), word(source))));
+    }
+  }
 
   record Decisions(String wheel, String repository) {}
 
   record ExceptionJson(
       @JsonProperty("package") String subject,
-      String result,
+      ResultWord result,
       Optional<String> sha256,
       String reason,
       @JsonInclude(JsonInclude.Include.NON_EMPTY) List<String> paths) {
     static ExceptionJson of(VerifyConfig.Allowed exception) {
       return new ExceptionJson(
-          AdviceText.subject(exception),
+          exception.requirement(),
           exception.result(),
           exception.sha256(),
           exception.reason(),
@@ -124,19 +167,13 @@ public final class VerifyJson {
     }
   }
 
-  private static String word(Decision decision) {
-    return switch (decision) {
-      case Decision.Passes _ -> "passes";
-      case Decision.Allowed _, Decision.Settled _ -> "allowed";
-      case Decision.Fails _ -> "fails";
-      case Decision.Unconfirmed _ -> "unconfirmed";
-      case Decision.NotCounted _ -> "not-counted";
+  private static String word(Decision<?> decision) {
+    return switch (decision.ruling()) {
+      case PASSES -> "passes";
+      case ALLOWED, ACCEPTED -> "allowed";
+      case FAILS -> "fails";
+      case UNCONFIRMED -> "unconfirmed";
+      case NOT_COUNTED -> "not-counted";
     };
-  }
-
-  private static Optional<ExceptionJson> exception(Decision decision) {
-    return decision instanceof Decision.Allowed(VerifyConfig.Allowed used)
-        ? Optional.of(ExceptionJson.of(used))
-        : Optional.empty();
   }
 }

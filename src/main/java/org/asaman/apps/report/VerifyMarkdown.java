@@ -9,8 +9,6 @@ import org.asaman.formats.problem.Printable;
 import org.asaman.formats.requirements.Origin;
 import org.asaman.proof.model.Finding;
 import org.asaman.proof.model.Preview;
-import org.asaman.proof.model.VerificationResult;
-import org.asaman.proof.verify.Verification;
 
 /// A verification for a job summary or a comment. Untrusted text appears only in code spans and
 /// code blocks, where it makes no link, mention or HTML.
@@ -19,9 +17,9 @@ public final class VerifyMarkdown {
   /// no block takes much more than half of them.
   private static final int BUDGET = 100_000;
 
-  private static final int MOST_WHEELS = 40;
-  private static final int MOST_FILES = 10;
-  private static final int MOST_LINES = 15;
+  private static final int MAX_WHEELS = 40;
+  private static final int MAX_FILES = 10;
+  private static final int MAX_LINES = 15;
   private static final Pattern BACKTICKS = Pattern.compile("`+");
   private final StringBuilder text = new StringBuilder();
 
@@ -29,31 +27,30 @@ public final class VerifyMarkdown {
 
   /// Writes the report.
 
-  public static String of(Verification verification) {
+  public static String of(Report report) {
     VerifyMarkdown page = new VerifyMarkdown();
-    page.paragraph("## asaman verify: " + (verification.passes() ? "passed" : "failed"));
-    List<String> summary = new ArrayList<>();
-    new VerifySummary(verification, summary::add).print();
-    AdviceText.warnings(verification).forEach(warning -> summary.add("warning: " + warning));
+    page.paragraph("## asaman verify: " + (report.passes() ? "passed" : "failed"));
+    List<String> summary = new ArrayList<>(report.summary());
+    report.warnings().forEach(warning -> summary.add("warning: " + warning));
     page.block("text", summary);
-    List<WheelGroup> failures = WheelGroup.failures(verification);
+    List<WheelGroup> failures = report.failures();
     int shown = 0;
-    while (shown < Math.min(failures.size(), MOST_WHEELS) && page.text.length() < BUDGET) {
+    while (shown < Math.min(failures.size(), MAX_WHEELS) && page.text.length() < BUDGET) {
       page.show(failures.get(shown++));
     }
     if (shown < failures.size()) {
       page.paragraph("And " + (failures.size() - shown) + " more; `--html FILE` shows all.");
     }
-    page.advise(failures.subList(0, shown));
-    page.listVerified(RepositoryText.verified(verification));
+    page.advise(Advice.on(failures.subList(0, shown)));
+    page.listVerified(report.verified());
     return page.text.toString();
   }
 
   private void show(WheelGroup group) {
-    VerificationResult wheel = group.wheel();
-    paragraph("### " + code(wheel.artifact().subject()) + ": " + group.word());
+
+    paragraph("### " + code(group.subject()) + ": " + group.word());
     String place =
-        Stream.concat(wheel.listedAt().map(Origin::toString).stream(), Stream.of(group.names()))
+        Stream.concat(group.listedAt().map(Origin::toString).stream(), Stream.of(group.names()))
             .filter(part -> !part.isEmpty())
             .map(VerifyMarkdown::code)
             .collect(Collectors.joining(", "));
@@ -62,39 +59,37 @@ public final class VerifyMarkdown {
     }
     group.source().ifPresent(source -> paragraph(code(source)));
     List<Finding> files = group.files();
-    if (files.isEmpty()
-        || wheel.votes().isPresent()
-        || !group.summary().startsWith(CodeText.headline(files.getFirst()))) {
+    if (group.needsSummary()) {
       paragraph(code(group.summary()));
     }
     List<List<Finding>> folders = CodeText.byFolder(files);
-    for (List<Finding> alike : folders.subList(0, Math.min(folders.size(), MOST_FILES))) {
+    for (List<Finding> alike : folders.subList(0, Math.min(folders.size(), MAX_FILES))) {
       Finding finding = alike.getFirst();
       paragraph(code(CodeText.headline(alike)));
-      List<Preview.Line> lines = Preview.of(finding, MOST_LINES + 1);
+      List<Preview.Line> lines = Preview.of(finding, MAX_LINES + 1);
       boolean diff = lines.stream().anyMatch(line -> !line.published());
       block(
           diff ? "diff" : finding.member().endsWith(".py") ? "python" : "text",
           lines.stream()
-              .limit(MOST_LINES)
+              .limit(MAX_LINES)
               .map(line -> (!diff ? "" : line.published() ? "+" : "-") + line.text())
               .toList());
-      if (lines.size() > MOST_LINES) {
+      if (lines.size() > MAX_LINES) {
         paragraph("There are more lines; `asaman verify -v` shows the file.");
       }
     }
-    if (folders.size() > MOST_FILES) {
+    if (folders.size() > MAX_FILES) {
       paragraph(
-          code(CodeText.more(folders.stream().skip(MOST_FILES).flatMap(List::stream).toList())));
+          code(CodeText.more(folders.stream().skip(MAX_FILES).flatMap(List::stream).toList())));
     }
   }
 
-  private void advise(List<WheelGroup> failures) {
-    if (failures.stream().anyMatch(AdviceText::rebuildMayHelp)) {
-      paragraph(AdviceText.REBUILD);
+  private void advise(Advice advice) {
+    if (advice.rebuild()) {
+      paragraph(Advice.REBUILD);
     }
-    AdviceText.repositoryHints(failures).forEach(this::paragraph);
-    for (String id : AdviceText.rules(failures)) {
+    advice.hints().forEach(this::paragraph);
+    for (String id : advice.rules()) {
       paragraph(
           "**"
               + id
@@ -103,18 +98,18 @@ public final class VerifyMarkdown {
               + "`): "
               + RuleGuide.of(id).orElseThrow().text());
     }
-    if (AdviceText.mayAccept(failures)) {
-      paragraph(AdviceText.ACCEPT);
+    if (advice.accept()) {
+      paragraph(Advice.ACCEPT);
     }
   }
 
   private void listVerified(List<String> releases) {
     if (!releases.isEmpty()) {
       paragraph("### Verified against their repositories");
-      block("text", releases.stream().limit(MOST_WHEELS).toList());
+      block("text", releases.stream().limit(MAX_WHEELS).toList());
     }
-    if (releases.size() > MOST_WHEELS) {
-      paragraph("And " + (releases.size() - MOST_WHEELS) + " more; `--html FILE` shows all.");
+    if (releases.size() > MAX_WHEELS) {
+      paragraph("And " + (releases.size() - MAX_WHEELS) + " more; `--html FILE` shows all.");
     }
   }
 

@@ -4,7 +4,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -12,17 +11,17 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.Printable;
 import org.asaman.formats.problem.Wording;
 import org.asaman.formats.requirements.Origin;
 import org.asaman.proof.model.Artifact;
+import org.asaman.proof.model.Fact;
 import org.asaman.proof.model.FileRole;
 import org.asaman.proof.model.Finding;
 import org.asaman.proof.model.RepositoryOutcome;
 import org.asaman.proof.model.SettingChange;
-import org.asaman.proof.verify.Decision;
-import org.asaman.proof.verify.Verification;
 import tools.jackson.databind.SerializationFeature;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ArrayNode;
@@ -31,12 +30,12 @@ import tools.jackson.databind.node.ObjectNode;
 /// A verification as SARIF 2.1.0: a result for each file that needs a look, at the line that asks
 /// for its wheel.
 public final class VerifySarif {
-  private static final int MOST_FILES = 100;
-  private static final int MOST_LINES = 3;
+  private static final int MAX_FILES = 100;
+  private static final int MAX_LINES = 3;
   private static final int WIDTH = 500;
 
   /// GitHub shows this many, and refuses a file with five times as many.
-  private static final int MOST_RESULTS = 5_000;
+  private static final int MAX_RESULTS = 5_000;
 
   private static final JsonMapper JSON =
       JsonMapper.builder().enable(SerializationFeature.INDENT_OUTPUT).build();
@@ -59,10 +58,10 @@ public final class VerifySarif {
   /// Writes the log.
   ///
   /// @param folder where the command runs; paths are relative to its repository, or else to it
-  public static String of(String program, Verification verification, Path folder) {
+  public static String of(String program, Report report, Path folder) {
     VerifySarif sarif = new VerifySarif(SarifPlaces.around(folder));
-    WheelGroup.failures(verification).forEach(sarif::add);
-    verification.coverage().since().ifPresent(since -> since.settings().forEach(sarif::review));
+    report.failures().forEach(sarif::add);
+    report.coverage().since().ifPresent(since -> since.settings().forEach(sarif::review));
     ObjectNode log =
         JSON.createObjectNode()
             .put("$schema", "https://json.schemastore.org/sarif-2.1.0.json")
@@ -74,8 +73,7 @@ public final class VerifySarif {
             .put("name", "asaman")
             .put("version", program.replaceFirst("^asaman ", ""))
             .putArray("rules");
-    List<Alert> shown =
-        sarif.alerts.stream().sorted(Alert.WORST_FIRST).limit(MOST_RESULTS).toList();
+    List<Alert> shown = sarif.alerts.stream().sorted(Alert.WORST_FIRST).limit(MAX_RESULTS).toList();
     Map<String, Alert> worstOfRule = new TreeMap<>();
     shown.forEach(alert -> worstOfRule.putIfAbsent(alert.rule().id(), alert));
     worstOfRule.values().forEach(alert -> describe(rules.addObject(), alert));
@@ -84,12 +82,9 @@ public final class VerifySarif {
             .addObject()
             .put("executionSuccessful", true)
             .putArray("toolExecutionNotifications");
-    new VerifySummary(verification, line -> message(notes.addObject(), "note", List.of(line)))
-        .print();
-    RepositoryText.verified(verification)
+    Stream.concat(report.summary().stream(), report.verified().stream())
         .forEach(line -> message(notes.addObject(), "note", List.of(line)));
-    AdviceText.warnings(verification)
-        .forEach(line -> message(notes.addObject(), "warning", List.of(line)));
+    report.warnings().forEach(line -> message(notes.addObject(), "warning", List.of(line)));
     int omitted = sarif.alerts.size() - shown.size();
     if (omitted > 0) {
       message(
@@ -132,17 +127,16 @@ public final class VerifySarif {
     String where = place.isPresent() ? "" : " in " + change.file();
     message(result, "warning", List.of(change.sentence() + where));
     place(result.putArray("locations").addObject(), place);
-    identify(result, hash(change.kind().toString(), change.subject(), change.after()), "");
+    identify(result, hash(change.kind().id(), change.subject(), change.after()), "");
     alerts.add(new Alert(SarifRule.LOOSENED, Optional.empty(), result));
   }
 
   private void add(WheelGroup group) {
     List<Finding> files = group.files();
-    List<RepositoryOutcome.Obstacle> obstacles =
-        group.open().map(RepositoryOutcome::obstacles).orElse(List.of());
+    List<RepositoryOutcome.Obstacle> obstacles = group.obstacles();
     obstacles.forEach(
         one -> result(group, SarifRule.of(one.reason()), Item.of(one.detail(), one.sentence())));
-    boolean unconfirmed = group.decision() instanceof Decision.Unconfirmed;
+    boolean unconfirmed = group.isUnconfirmed();
     if ((files.isEmpty() && obstacles.isEmpty()) || unconfirmed) {
       result(
           group,
@@ -151,13 +145,11 @@ public final class VerifySarif {
       return;
     }
     files.stream()
-        .limit(MOST_FILES)
+        .limit(MAX_FILES)
         .forEach(file -> result(group, SarifRule.of(file.rule()), Item.of(file)));
-    if (files.size() > MOST_FILES) {
+    if (files.size() > MAX_FILES) {
       result(
-          group,
-          SarifRule.ofResult(group.word()),
-          Item.of(files.subList(MOST_FILES, files.size())));
+          group, SarifRule.ofResult(group.word()), Item.of(files.subList(MAX_FILES, files.size())));
     }
   }
 
@@ -168,15 +160,17 @@ public final class VerifySarif {
     static Item of(Finding file) {
       return new Item(
           file.member(),
-          file.fact().orElse(""),
+          file.fact()
+              .filter(fact -> !(fact instanceof Fact.ExplainedBy))
+              .map(Fact::text)
+              .orElse(""),
           file.role(),
           CodeText.headline(file),
-          CodeText.preview(file, MOST_LINES));
+          CodeText.preview(file, MAX_LINES));
     }
 
     static Item of(List<Finding> rest) {
-      FileRole worst = Collections.min(rest.stream().map(Finding::role).toList());
-      return new Item("", "", worst, CodeText.more(rest), List.of());
+      return new Item("", "", CodeText.worstRole(rest), CodeText.more(rest), List.of());
     }
 
     /// What fails without a finding may hold any code.
@@ -186,8 +180,8 @@ public final class VerifySarif {
   }
 
   private void result(WheelGroup group, SarifRule rule, Item item) {
-    Artifact artifact = group.wheel().artifact();
-    Optional<Origin> listedAt = group.wheel().listedAt();
+    Artifact artifact = group.artifact();
+    Optional<Origin> listedAt = group.listedAt();
     Optional<SarifPlaces.Place> place = listedAt.flatMap(places::of);
     ObjectNode result = JSON.createObjectNode().put("ruleId", rule.id());
     List<String> lines = new ArrayList<>();
@@ -198,8 +192,8 @@ public final class VerifySarif {
     group.source().ifPresent(lines::add);
     listedAt.filter(_ -> place.isEmpty()).ifPresent(origin -> lines.add("listed at " + origin));
     lines.addAll(item.code());
-    if (AdviceText.rebuildMayHelp(group)) {
-      lines.add(AdviceText.REBUILD);
+    if (Advice.rebuildMayHelp(group)) {
+      lines.add(Advice.REBUILD);
     }
     message(result, "error", lines.stream().map(line -> Printable.cut(line, WIDTH)).toList());
     ObjectNode location = result.putArray("locations").addObject();
@@ -210,9 +204,7 @@ public final class VerifySarif {
         .put("kind", "package");
     place(location, place);
     identify(
-        result,
-        hash(artifact.subject(), group.hashes().getFirst(), rule.id(), item.member()),
-        item.fact());
+        result, hash(artifact.subject(), group.sha256(), rule.id(), item.member()), item.fact());
     rate(result, item.role());
     alerts.add(new Alert(rule, Optional.of(item.role()), result));
   }

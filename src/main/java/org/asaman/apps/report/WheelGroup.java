@@ -1,216 +1,185 @@
 package org.asaman.apps.report;
 
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Collectors;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import org.asaman.formats.config.Accepted;
+import org.asaman.formats.config.ResultWord;
+import org.asaman.formats.problem.Wording;
 import org.asaman.formats.requirements.Origin;
-import org.asaman.proof.model.FileRole;
+import org.asaman.proof.model.Artifact;
 import org.asaman.proof.model.Finding;
 import org.asaman.proof.model.RepositoryOutcome;
 import org.asaman.proof.model.Result;
 import org.asaman.proof.model.ResultText;
 import org.asaman.proof.model.Rule;
+import org.asaman.proof.model.Screening;
 import org.asaman.proof.model.VerificationResult;
-import org.asaman.proof.model.Votes;
-import org.asaman.proof.verify.Decision;
-import org.asaman.proof.verify.Objection;
-import org.asaman.proof.verify.RepositoryDecision;
-import org.asaman.proof.verify.Review;
-import org.asaman.proof.verify.Verification;
+import org.asaman.proof.model.WheelOutcome;
+import org.asaman.proof.policy.DecidedWheel;
+import org.asaman.proof.policy.Decision;
+import org.asaman.proof.policy.Review;
+import org.asaman.proof.policy.Ruling;
 
-/// Wheels of one release with the same result and findings. Reports show them once.
+/// Wheels of one release with the same decision and findings at one link. Reports show them once.
 ///
-/// @param repository present if the group is about the repository, and not about the wheels
-record WheelGroup(List<Verification.Entry> entries, Optional<RepositoryDecision> repository) {
-  private WheelGroup(List<Verification.Entry> entries) {
-    this(entries, Optional.empty());
+/// @param files the open findings, the worst first
+public record WheelGroup(
+    List<DecidedWheel> wheels,
+    Decision<?> decision,
+    ResultWord word,
+    String summary,
+    List<Finding> files) {
+  static final Comparator<WheelGroup> WORST_FIRST =
+      Comparator.comparing((WheelGroup group) -> !group.differs())
+          .thenComparing(group -> !group.first().isAltered())
+          .thenComparing(WheelGroup::worst, Finding.WORST_FIRST);
+
+  /// Keeps the order of the items.
+  static <T> Stream<List<T>> alike(Stream<T> items, Function<T, ?> key) {
+    Map<Object, List<T>> groups = new LinkedHashMap<>();
+    items.forEach(
+        item -> groups.computeIfAbsent(key.apply(item), _ -> new ArrayList<>()).add(item));
+    return groups.values().stream();
   }
 
-  /// All that needs a look. What was found comes before what could not be checked.
-  static List<WheelGroup> failures(Verification verification) {
-    return Stream.concat(
-            of(verification.failures()).stream(),
-            ofRepositories(verification).stream().filter(group -> group.decision().isFailure()))
-        .sorted(
-            Comparator.comparing((WheelGroup group) -> !group.differs())
-                .thenComparing(group -> !group.wheel().isAltered())
-                .thenComparing(WheelGroup::worst, Finding.WORST_FIRST))
+  static Stream<WheelGroup> ofFailingWheels(List<DecidedWheel> all) {
+    return alike(all.stream().filter(one -> one.wheel().fails()), one -> of(List.of(one)).key())
+        .map(WheelGroup::of);
+  }
+
+  static List<WheelGroup> ofRepositories(List<DecidedWheel> all) {
+    return alike(
+            all.stream().filter(one -> one.source().isPresent()),
+            one -> List.of(one.result().subject(), one.source()))
+        .map(same -> {
+          Decision<RepositoryOutcome> decision = same.getFirst().source().orElseThrow();
+          RepositoryOutcome open = decision.open();
+          return new WheelGroup(same, decision, open.word(), open.summary(), open.files());
+        })
+        .sorted(Comparator.comparing(group -> CodeText.worstRole(group.files)))
         .toList();
   }
 
-  /// A group for each comparison with a repository, the worst first.
-  static List<WheelGroup> ofRepositories(Verification verification) {
-    return verification.entries().stream()
-        .filter(entry -> entry.repository().isPresent())
-        .collect(
-            Collectors.groupingBy(
-                entry -> List.of(entry.wheel().artifact().subject(), entry.repository()),
-                LinkedHashMap::new,
-                Collectors.toList()))
-        .values()
-        .stream()
-        .map(same -> new WheelGroup(same, same.getFirst().repository()))
-        .sorted(
-            Comparator.comparing(group ->
-                group.files().stream()
-                    .map(Finding::role)
-                    .min(Comparator.naturalOrder())
-                    .orElse(FileRole.CODE)))
-        .toList();
+  private static WheelGroup of(List<DecidedWheel> same) {
+    VerificationResult wheel = same.getFirst().result();
+    Decision<WheelOutcome> decision = same.getFirst().wheel();
+    List<Finding> files = new ArrayList<>(decision.open().withoutNotes());
+    decision.review().open().stream()
+        .filter(one -> one.check() == Accepted.Check.UPDATE)
+        .forEach(one -> one.finding().ifPresent(files::add));
+    files.removeIf(
+        one -> wheel.result() == Result.DIFFERS && one.concern().result() == Result.REPACKED);
+    files.sort(Finding.WORST_FIRST);
+    return new WheelGroup(
+        same, decision, wheel.outcome().word(), summary(wheel, decision.review(), files), files);
+  }
+
+  /// The outcome's own summary may name a file that is accepted by now.
+  private static String summary(VerificationResult wheel, Review review, List<Finding> files) {
+    boolean restated =
+        !review.accepted().isEmpty()
+            || files.stream()
+                .map(Finding::rule)
+                .anyMatch(Set.of(Rule.CHANGED_SINCE_ACCEPTED, Rule.NEW_IN_UPDATE)::contains);
+    if (restated
+        && !review.open().isEmpty()
+        && review.open().stream().allMatch(one -> one.finding().isPresent())) {
+      return CodeText.headline(files.getFirst()) + ResultText.andMore(files.size() - 1);
+    }
+    if (wheel.outcome() instanceof Screening screening
+        && (screening.isTraced() || (restated && files.isEmpty()))) {
+      return "only a rebuild can give the result that you require: run without --quick";
+    }
+    List<String> parts = new ArrayList<>(List.of(wheel.summary()));
+    wheel.publication().earlierSdist().ifPresent(version -> parts.add(version + " had one"));
+    wheel
+        .votes()
+        .filter(all -> !all.suffice() && (!all.agreeing().isEmpty() || !all.fromHere()))
+        .ifPresent(all -> parts.add(all.toString()));
+    parts.remove("");
+    return String.join("; ", parts);
+  }
+
+  private List<?> key() {
+    List<Finding> shown = files.stream().map(file -> file.identified(Optional.empty())).toList();
+    return List.of(subject(), word, summary, decision.ruling(), listedAt(), shown);
   }
 
   /// What fails without a finding, such as a moved tag, may hold any code.
   private Finding worst() {
-    return Stream.concat(
-            files().stream(), repository.isPresent() ? Stream.empty() : wheel().findings().stream())
-        .findFirst()
-        .orElseGet(() -> Finding.of(Rule.MACHINE_CODE, "", Optional.empty()));
+    List<Finding> all =
+        files.isEmpty() && repository().isEmpty() ? first().deepestCheck().withoutNotes() : files;
+    return all.isEmpty() ? Finding.of(Rule.MACHINE_CODE, "") : all.getFirst();
   }
 
   private boolean differs() {
-    return open()
-        .map(outcome -> outcome.status() == RepositoryOutcome.Status.DIFFERS)
-        .orElse(
-            wheel().result() == Result.DIFFERS
-                || (wheel().result() == Result.UNKNOWN && !wheel().findings().isEmpty()));
+    return Set.of(ResultWord.DIFFERS, ResultWord.UNEXPLAINED, ResultWord.REPOSITORY_DIFFERS)
+            .contains(word)
+        || (word == ResultWord.UNKNOWN && !first().deepestCheck().withoutNotes().isEmpty());
   }
 
-  /// What the comparison with the repository leaves open.
-  Optional<RepositoryOutcome> open() {
-    return repository.map(RepositoryDecision::open);
+  VerificationResult first() {
+    return wheels.getFirst().result();
   }
 
-  String word() {
-    return open().map(RepositoryOutcome::word).orElse(wheel().word());
+  Artifact artifact() {
+    return first().artifact();
+  }
+
+  String subject() {
+    return first().subject();
+  }
+
+  Optional<Origin> listedAt() {
+    return first().listedAt();
+  }
+
+  boolean isUnconfirmed() {
+    return decision.ruling() == Ruling.UNCONFIRMED;
+  }
+
+  /// Whether the summary already names the first file and what is wrong with it.
+  boolean summaryNamesFirstFile() {
+    return !files.isEmpty() && summary.startsWith(CodeText.headline(files.getFirst()));
+  }
+
+  /// Whether the summary says more than the files do.
+  boolean needsSummary() {
+    return !summaryNamesFirstFile() || first().votes().isPresent();
+  }
+
+  /// What is left open, if the group is about the link to the commit.
+  Optional<RepositoryOutcome> repository() {
+    return decision.open() instanceof RepositoryOutcome open ? Optional.of(open) : Optional.empty();
+  }
+
+  List<RepositoryOutcome.Obstacle> obstacles() {
+    return repository().map(RepositoryOutcome::obstacles).orElse(List.of());
   }
 
   /// The repository and commit, in words.
   Optional<String> source() {
-    return open()
+    return repository()
         .flatMap(RepositoryOutcome::source)
-        .map(source -> "repository: " + source.sentence());
+        .map(one -> "repository: " + one.sentence());
   }
 
-  /// The hashes that exceptions name; empty texts for unknown ones.
-  List<String> hashes() {
-    return open()
-        .map(outcome ->
-            List.of(outcome.compared().map(RepositoryOutcome.Compared::sha256).orElse("")))
-        .orElseGet(() -> entries.stream().map(entry -> entry.wheel().artifact().sha256()).toList());
+  /// That of the file that was compared; empty if it is unknown.
+  String sha256() {
+    return repository().map(open -> open.file().sha256()).orElse(artifact().sha256());
   }
 
-  private record Key(
-      String subject,
-      String word,
-      String summary,
-      Decision decision,
-      Optional<Origin> listedAt,
-      List<Finding> files) {}
-
-  /// Keeps the order of the entries.
-  static List<WheelGroup> of(List<Verification.Entry> entries) {
-    return entries.stream()
-        .collect(Collectors.groupingBy(WheelGroup::key, LinkedHashMap::new, Collectors.toList()))
-        .values()
-        .stream()
-        .map(WheelGroup::new)
-        .toList();
-  }
-
-  private static Key key(Verification.Entry entry) {
-    WheelGroup alone = new WheelGroup(List.of(entry));
-    VerificationResult wheel = entry.wheel();
-    return new Key(
-        wheel.artifact().subject(),
-        wheel.word(),
-        alone.summary(),
-        entry.decision(),
-        wheel.listedAt(),
-        alone.files().stream().map(file -> file.identified(Optional.empty())).toList());
-  }
-
-  VerificationResult wheel() {
-    return entries.getFirst().wheel();
-  }
-
-  Review review() {
-    return repository.map(RepositoryDecision::review).orElse(entries.getFirst().review());
-  }
-
-  Decision decision() {
-    return repository.map(RepositoryDecision::decision).orElse(entries.getFirst().decision());
-  }
-
-  String summary() {
-    if (repository.isPresent()) {
-      return repository.get().open().summary();
-    }
-    List<Objection> open = review().open();
-    boolean restated =
-        !review().accepted().isEmpty()
-            || files().stream()
-                .anyMatch(file ->
-                    file.rule() == Rule.CHANGED_SINCE_ACCEPTED
-                        || file.rule() == Rule.NEW_IN_UPDATE);
-    if (restated && !open.isEmpty() && open.stream().allMatch(one -> one.finding().isPresent())) {
-      return CodeText.headline(files().getFirst()) + ResultText.andMore(files().size() - 1);
-    }
-    if (decision().isFailure()
-        && wheel()
-            .quick()
-            .filter(contents -> contents.isTraced() || (restated && files().isEmpty()))
-            .isPresent()) {
-      return "only a rebuild can give the result that you require: run without --quick";
-    }
-    String votes =
-        wheel()
-            .votes()
-            .filter(all -> !all.suffice() && (!all.agreeing().isEmpty() || !all.fromHere()))
-            .map(Votes::toString)
-            .orElse("");
-    return Stream.of(
-            wheel().summary(),
-            wheel().publication().earlierSdist().map(version -> version + " had one").orElse(""),
-            votes)
-        .filter(text -> !text.isEmpty())
-        .collect(Collectors.joining("; "));
-  }
-
-  /// The findings that are not accepted, the worst first.
-  List<Finding> files() {
-    if (repository.isPresent()) {
-      return repository.get().open().files();
-    }
-    Set<Finding> accepted = review().acceptedFindings();
-    return Stream.concat(
-            wheel().findings().stream(),
-            review().open().stream()
-                .filter(one -> one.check() == Accepted.Check.UPDATE)
-                .flatMap(one -> one.finding().stream()))
-        .filter(finding -> !finding.isNote() && !accepted.contains(finding))
-        .filter(finding ->
-            wheel().result() != Result.DIFFERS || finding.concern().result() != Result.REPACKED)
-        .sorted(Finding.WORST_FIRST)
-        .toList();
-  }
-
-  /// Names the first wheel and counts the others.
+  /// Names the first file and counts the others.
   String names() {
-    if (repository.isPresent()) {
-      return repository
-          .get()
-          .open()
-          .compared()
-          .map(RepositoryOutcome.Compared::filename)
-          .orElse("");
-    }
-    int more = entries.size() - 1;
-    return wheel().artifact().filename()
-        + (more == 0 ? "" : " and " + more + (more == 1 ? " more wheel" : " more wheels"));
+    String more =
+        wheels.size() == 1 ? "" : " and " + Wording.count(wheels.size() - 1, "more wheel");
+    return repository().map(open -> open.file().filename()).orElse(artifact().filename() + more);
   }
 }

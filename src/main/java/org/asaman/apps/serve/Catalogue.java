@@ -41,8 +41,8 @@ final class Catalogue {
   private final PackageIndex index;
   private final Wheels wheels;
   private final Jobs verifier;
-  private final Judge judge;
-  private final Policy policy;
+  private final UnprovenFiles judge;
+  private final ServePolicy policy;
   private final InstantSource clock;
   private final AtomicInteger files = new AtomicInteger();
   private final Map<ProjectName, Entry> entries = new ConcurrentHashMap<>();
@@ -80,8 +80,8 @@ final class Catalogue {
       PackageIndex index,
       Wheels wheels,
       Jobs verifier,
-      Judge judge,
-      Policy policy,
+      UnprovenFiles judge,
+      ServePolicy policy,
       InstantSource clock) {
     this.index = index;
     this.wheels = wheels;
@@ -145,7 +145,7 @@ final class Catalogue {
         listed.from(),
         listed.files().stream()
             .filter(file -> !file.filename().contains("%"))
-            .map(file -> policy == Policy.WARN ? file : file.withoutMetadata())
+            .map(file -> policy == ServePolicy.WARN ? file : file.withoutMetadata())
             .toList(),
         listed.status());
   }

@@ -22,7 +22,7 @@ import org.asaman.formats.requirements.ProjectName;
 /// @param checked files of the store whose bytes were looked at: once is enough for many parts
 record Downloads(
     Catalogue catalogue,
-    Policy policy,
+    ServePolicy policy,
     PackageIndex index,
     Store store,
     Wheels wheels,
@@ -76,7 +76,7 @@ record Downloads(
     ProjectName project = offer.project().name();
     String why = offer.objections().getOrDefault(file, "");
     if (file.isWheel() && !why.isEmpty()) {
-      if (policy == Policy.STRICT) {
+      if (policy == ServePolicy.STRICT) {
         String reason = why + Site.of(request).more(project);
         answer.status(Status.create(Status.FORBIDDEN_403.code(), phrase("asaman: " + reason)));
         Answers.send(answer, "text/plain", reason + "\n");
@@ -94,7 +94,7 @@ record Downloads(
       content = wheels.content(sha256).map(store::put);
       content.ifPresent(store::makeFindable);
     }
-    if (content.isEmpty() && policy == Policy.STRICT) {
+    if (content.isEmpty() && policy == ServePolicy.STRICT) {
       // Not a byte goes out that is not checked.
       content = Optional.of(index.downloadKnown(project, file, store));
     }

@@ -40,6 +40,7 @@ import org.asaman.formats.problem.Wording;
 import org.asaman.formats.requirements.Requirement;
 import org.asaman.proof.model.Dependency;
 import org.asaman.proof.model.Result;
+import org.asaman.proof.policy.Policy;
 import org.asaman.proof.verify.ResultJson;
 
 /// An index for pip and others that says of each wheel whether it is proven to match its source.
@@ -62,7 +63,7 @@ public final class IndexServer implements AutoCloseable {
   public record Place(String host, int port, Optional<Path> certificate, Optional<Path> key) {}
 
   /// What is good enough, and what becomes of the rest.
-  public record Rules(Policy policy, Result require, VerifyConfig config) {}
+  public record Rules(ServePolicy policy, Result require, VerifyConfig config) {}
 
   /// What it works with.
   ///
@@ -85,9 +86,9 @@ public final class IndexServer implements AutoCloseable {
   /// Listens at once, and verifies what is in the queue.
   public IndexServer(Place place, Rules rules, Parts parts) {
     Log log = new Log(parts.log());
-    Judge judge =
-        new Judge(
-            new org.asaman.proof.verify.Policy(rules.require(), rules.config()),
+    UnprovenFiles judge =
+        new UnprovenFiles(
+            new Policy(rules.require(), rules.config()),
             sha256 -> parts.wheels().report(sha256).map(ResultJson::read));
     if (judge.policy().requiresRepository()) {
       parts.wheels().repositories().queueUnchecked();

@@ -15,7 +15,7 @@ public record Overview(
     List<Day> days,
     List<Wheel> alarms,
     List<Wheel> latest,
-    Policy policy) {
+    ServePolicy policy) {
   private static final int WIDTH = 600;
   private static final int HEIGHT = 80;
 

@@ -17,6 +17,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.asaman.apps.report.Page;
+import org.asaman.apps.report.Report;
 import org.asaman.apps.report.VerifyJson;
 import org.asaman.engine.store.Resource;
 import org.asaman.formats.requirements.ProjectName;
@@ -34,8 +35,8 @@ import tools.jackson.databind.node.ObjectNode;
 /// @param program its name and version, for reports
 record Pages(
     Wheels wheels,
-    Judge judge,
-    Policy policy,
+    UnprovenFiles judge,
+    ServePolicy policy,
     String program,
     IndexServer.Folder evidence,
     IndexServer.Folder logs,
@@ -116,12 +117,12 @@ record Pages(
   private boolean needsALook(Wheel wheel) {
     return wheel
         .verified()
-        .filter(result -> judge.policy().entry(result).overall().isFailure())
+        .filter(result -> judge.policy().decide(result).fails())
         .filter(result ->
             result.result() != Result.UNKNOWN
                 || wheel.unexplained()
                 || wheel.unverified().isPresent()
-                || policy != Policy.WARN)
+                || policy != ServePolicy.WARN)
         .isPresent();
   }
 
@@ -160,9 +161,10 @@ record Pages(
         (ObjectNode)
             JsonMapper.shared()
                 .readTree(
-                    VerifyJson.of(program, judge.policy().decide(List.of(wheel), Coverage.NONE)));
+                    VerifyJson.of(
+                        program, Report.of(judge.policy().decide(List.of(wheel), Coverage.NONE))));
     ObjectNode site = document.putObject("site");
-    site.put("project", "/project/" + ProjectName.normalise(wheel.artifact().name()));
+    site.put("project", "/project/" + wheel.artifact().project());
     String filename = wheel.artifact().filename();
     if (!filename.isEmpty() && evidence.has(EvidenceFolder.folder(WheelName.parse(filename)))) {
       site.put("evidence", "/evidence/" + EvidenceFolder.folder(WheelName.parse(filename)) + "/");

@@ -35,7 +35,7 @@ record ResultView(boolean machineCode) {
       return row.getString("report");
     }
     VerificationResult stored = ResultJson.read(row.getString("report"));
-    return ResultJson.write(stored.with(stored.rebuild().withoutProof()));
+    return ResultJson.write(stored.withoutProof());
   }
 
   private boolean hides(ResultSet row) throws SQLException {

@@ -12,7 +12,7 @@ import org.asaman.engine.index.DistributionFile;
 import org.asaman.formats.requirements.ProjectName;
 
 /// The simple repository API, as pip, uv and poetry know it.
-record Simple(Catalogue catalogue, Policy policy, Wheels wheels) {
+record Simple(Catalogue catalogue, ServePolicy policy, Wheels wheels) {
   private static final int MOST_PROJECTS = 100_000;
 
   /// Clients may call this server by any name.
@@ -52,10 +52,10 @@ record Simple(Catalogue catalogue, Policy policy, Wheels wheels) {
     String type = type(request);
     Site site = Site.of(request);
     Map<String, ProjectPage> pages = offer.get().pages();
-    String form = policy == Policy.AVOID ? type + site.address() : type;
+    String form = policy == ServePolicy.AVOID ? type + site.address() : type;
     Function<String, ProjectPage> make =
         _ ->
-            policy == Policy.AVOID
+            policy == ServePolicy.AVOID
                 ? page(offer.get(), type, site)
                 : ProjectPage.of(offer.get().project(), Map.of(), type);
     boolean kept = pages.size() < MOST_FORMS || pages.containsKey(form);

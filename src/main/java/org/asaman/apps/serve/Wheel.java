@@ -1,7 +1,6 @@
 package org.asaman.apps.serve;
 
 import java.time.Instant;
-import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.stream.Collectors;
@@ -9,10 +8,10 @@ import java.util.stream.Stream;
 import org.asaman.engine.index.DistributionFile;
 import org.asaman.formats.requirements.Hash;
 import org.asaman.proof.model.Artifact;
-import org.asaman.proof.model.RebuildOutcome;
 import org.asaman.proof.model.RepositoryOutcome;
 import org.asaman.proof.model.Result;
 import org.asaman.proof.model.VerificationResult;
+import org.asaman.proof.model.WheelOutcome;
 
 /// A wheel of the index, and what is known of it; or a source distribution without one.
 ///
@@ -48,11 +47,8 @@ public record Wheel(
   /// As much of the result as the policy needs; empty until it was verified.
   Optional<VerificationResult> verified() {
     return result
-        .map(word ->
-            VerificationResult.of(
-                artifact(),
-                new RebuildOutcome(word, summary, false, List.of(), List.of(), List.of())))
-        .map(wheel -> repository.map(wheel::with).orElse(wheel));
+        .map(word -> VerificationResult.of(artifact(), WheelOutcome.of(word, summary)))
+        .map(wheel -> repository.map(wheel::withSource).orElse(wheel));
   }
 
   /// Whether there is a report.

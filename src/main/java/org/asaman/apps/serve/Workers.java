@@ -12,9 +12,10 @@ import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.SetupException;
 import org.asaman.formats.problem.Wording;
 import org.asaman.proof.model.Artifact;
-import org.asaman.proof.model.ContentOutcome;
+import org.asaman.proof.model.Cause;
 import org.asaman.proof.model.RepositoryOutcome;
 import org.asaman.proof.model.Result;
+import org.asaman.proof.model.Screening;
 import org.asaman.proof.model.VerificationResult;
 import org.asaman.proof.verify.ResultJson;
 
@@ -115,7 +116,7 @@ final class Workers implements AutoCloseable {
       }
       VerificationResult report = verifier.verify(wheel);
       why = report.summary();
-      mayPass = report.rebuild().isTransient();
+      mayPass = report.has(Cause.NO_ANSWER);
       if (!mayPass || wheel.attempts() >= MOST_ATTEMPTS) {
         done(wheel, name, report);
         return;
@@ -172,8 +173,8 @@ final class Workers implements AutoCloseable {
   private void done(Wheel wheel, String name, VerificationResult report)
       throws InterruptedException {
     Result result = report.result();
-    Optional<ContentOutcome> quick = report.contents().filter(_ -> result == Result.UNKNOWN);
-    String summary = report.rebuild().summary() + quick.map(Workers::describe).orElse("");
+    Optional<Screening> quick = report.screening().filter(_ -> result == Result.UNKNOWN);
+    String summary = report.outcome().summary() + quick.map(Workers::describe).orElse("");
     boolean unexplained = quick.filter(found -> !found.isTraced()).isPresent();
     finish(
         wheel,
@@ -208,7 +209,7 @@ final class Workers implements AutoCloseable {
     boolean _ = tried(() -> names.forEach(wheels::release));
   }
 
-  private static String describe(ContentOutcome quick) {
+  private static String describe(Screening quick) {
     String result = "; quick check: " + quick.word();
     if (!quick.isTraced()) {
       return result + ": " + quick.summary();

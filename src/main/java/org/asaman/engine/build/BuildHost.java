@@ -24,7 +24,7 @@ public record BuildHost(
 
   /// Builds a source while no other run does: the second waits, and then finds what the first has
   /// built.
-  <T> T alone(Digest source, Result.Step<T> work) throws InterruptedException {
+  <T> T alone(Digest source, ValueOrProblem.Step<T> work) throws InterruptedException {
     ReentrantLock lock = locks.computeIfAbsent(source, _ -> new ReentrantLock());
     lock.lockInterruptibly();
     try {

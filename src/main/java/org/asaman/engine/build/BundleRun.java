@@ -55,7 +55,7 @@ final class BundleRun {
     if (parts.settings.fromSource()) {
       pins.removeIf(pin -> lock.requirement(pin.release()).binary().isEmpty());
     }
-    List<Result.Step<Result<String>>> fetches = new ArrayList<>();
+    List<ValueOrProblem.Step<ValueOrProblem<String>>> fetches = new ArrayList<>();
     packages.forEach(job -> sources(job, first.config(), fetches));
     for (PublishedWheels.Request wheel : published) {
       if (wheel.locked().isEmpty()) {
@@ -74,10 +74,10 @@ final class BundleRun {
       fetches.add(() -> fetch(pin.release().subject(), () -> wheel(wheels, pin)));
     }
     parts.listener.on(new Event.Planned(fetches.size()));
-    Result.requireAll(Parallel.fetch(fetches, Result.Step::run).stream());
+    ValueOrProblem.requireAll(Parallel.fetch(fetches, ValueOrProblem.Step::run).stream());
     parts.toolchain.pinned().ifPresent(shared -> toolchain(shared, lock));
     packages.removeIf(job -> entry(job).crates().crates().isEmpty());
-    Result.requireAll(
+    ValueOrProblem.requireAll(
         Parallel.build(parts.settings.jobs(), packages, job -> crates(job, first.pinFile()))
             .stream());
     return files;
@@ -100,10 +100,10 @@ final class BundleRun {
     }
   }
 
-  private Result<String> fetch(String subject, Result.Step<String> step)
+  private ValueOrProblem<String> fetch(String subject, ValueOrProblem.Step<String> step)
       throws InterruptedException {
     parts.listener.on(new Event.Phase(subject, "fetch"));
-    return Result.of(
+    return ValueOrProblem.of(
         subject,
         parts.listener,
         () -> {
@@ -114,7 +114,8 @@ final class BundleRun {
   }
 
   /// The sdist of a package, and the extra sources that its settings name.
-  private void sources(Job job, Config config, List<Result.Step<Result<String>>> fetches) {
+  private void sources(
+      Job job, Config config, List<ValueOrProblem.Step<ValueOrProblem<String>>> fetches) {
     LockedPackage entry = entry(job);
     fetches.add(() ->
         fetch(
@@ -137,9 +138,9 @@ final class BundleRun {
     return add("wheels", wheel.fileName(), wheel.digest());
   }
 
-  private Result<Integer> crates(Job job, PinFile lock) throws InterruptedException {
+  private ValueOrProblem<Integer> crates(Job job, PinFile lock) throws InterruptedException {
     LockedPackage entry = entry(job);
-    return Result.of(
+    return ValueOrProblem.of(
         job.wanted().subject(),
         parts.listener,
         () -> {

@@ -161,7 +161,7 @@ public final class LockRun {
   }
 
   private void lock(List<SdistRequest> wanted) throws InterruptedException {
-    List<Result<Fetched>> fetched =
+    List<ValueOrProblem<Fetched>> fetched =
         Parallel.fetch(wanted, want -> attempt(want, "fetch", () -> fetch(want)));
     List<Fetched> sources = fetched.stream().flatMap(result -> result.value().stream()).toList();
     Optional<Instant> newest =
@@ -169,23 +169,23 @@ public final class LockRun {
                 packages.values().stream().flatMap(p -> p.sdist().uploadTime().stream()),
                 sources.stream().flatMap(one -> one.source().sdist().uploadTime().stream()))
             .max(Comparator.naturalOrder());
-    List<Result<LockedPackage>> locked =
+    List<ValueOrProblem<LockedPackage>> locked =
         Parallel.build(
             parts.settings.jobs(),
             sources,
             one -> attempt(one.wanted(), "ask", () -> lock(one, newest)));
-    Result.requireAll(Stream.concat(fetched.stream(), locked.stream()));
+    ValueOrProblem.requireAll(Stream.concat(fetched.stream(), locked.stream()));
     locked.stream()
         .flatMap(result -> result.value().stream())
         .forEach(entry -> packages.merge(entry.release(), entry, (a, b) -> a.requested() ? a : b));
   }
 
   /// Runs a step; a problem is told with the place that names what is wanted.
-  private <T> Result<T> attempt(SdistRequest wanted, String phase, Result.Step<T> step)
-      throws InterruptedException {
+  private <T> ValueOrProblem<T> attempt(
+      SdistRequest wanted, String phase, ValueOrProblem.Step<T> step) throws InterruptedException {
     parts.listener.on(new Event.Phase(wanted.subject(), phase));
-    Result<T> result = Result.of(wanted.subject(), parts.listener, step);
-    return new Result<>(result.value(), result.problem().map(wanted::located));
+    ValueOrProblem<T> result = ValueOrProblem.of(wanted.subject(), parts.listener, step);
+    return new ValueOrProblem<>(result.value(), result.problem().map(wanted::located));
   }
 
   private Fetched fetch(SdistRequest wanted) throws InterruptedException {

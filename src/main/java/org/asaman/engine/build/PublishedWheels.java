@@ -71,9 +71,10 @@ public final class PublishedWheels {
 
   /// Brings them into the store, and describes them as a lock does.
   List<DistributionFile> fetchAll(List<Request> wanted) throws InterruptedException {
-    List<Result<DistributionFile>> results =
-        Parallel.fetch(wanted, one -> Result.of(one.subject(), parts.listener, () -> fetch(one)));
-    Result.requireAll(results.stream());
+    List<ValueOrProblem<DistributionFile>> results =
+        Parallel.fetch(
+            wanted, one -> ValueOrProblem.of(one.subject(), parts.listener, () -> fetch(one)));
+    ValueOrProblem.requireAll(results.stream());
     return results.stream().flatMap(result -> result.value().stream()).toList();
   }
 

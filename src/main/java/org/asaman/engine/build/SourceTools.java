@@ -55,7 +55,7 @@ final class SourceTools {
   private final RunParts parts;
 
   /// By the folder or the request that names their source.
-  private final Map<Object, Result<ToolWheel>> bySource = new HashMap<>();
+  private final Map<Object, ValueOrProblem<ToolWheel>> bySource = new HashMap<>();
 
   private final Map<BuildPin, Tool> byPin = new ConcurrentHashMap<>();
 
@@ -359,18 +359,18 @@ final class SourceTools {
 
   /// Builds one tool at a time, so that two tools never wait for each other.
   private synchronized ToolWheel build(
-      SourcePackage user, ProjectName name, Object source, Result.Step<BuiltWheel> maker) {
+      SourcePackage user, ProjectName name, Object source, ValueOrProblem.Step<BuiltWheel> maker) {
     if (open.contains(name.value()) || open.size() == DEEPEST) {
       throw refuse(
           user,
           "these tools need each other to be built: " + String.join(", ", open) + ", " + name,
           "let one of them be a wheel of your index");
     }
-    Result<ToolWheel> result = bySource.get(source);
+    ValueOrProblem<ToolWheel> result = bySource.get(source);
     if (result == null) {
       open.addLast(name.value());
       try {
-        result = Result.of(name.value(), _ -> {}, () -> keep(maker.run(), name));
+        result = ValueOrProblem.of(name.value(), _ -> {}, () -> keep(maker.run(), name));
         bySource.put(source, result);
       } catch (InterruptedException _) {
         Thread.currentThread().interrupt();

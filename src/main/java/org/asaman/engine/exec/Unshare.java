@@ -8,6 +8,7 @@ import java.util.Objects;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import org.asaman.engine.exec.Box.Bind;
+import org.asaman.formats.requirements.ShellWords;
 
 /// The sandbox made by `unshare` and `mount` of util-linux, which every Linux system has.
 ///
@@ -169,6 +170,6 @@ record Unshare(BoxLimits limits, boolean hostProc, boolean trustsSystem) impleme
   }
 
   static String quote(String word) {
-    return "'" + word.replace("'", "'\\''") + "'";
+    return ShellWords.inQuotes(word);
   }
 }

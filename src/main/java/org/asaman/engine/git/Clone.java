@@ -26,7 +26,7 @@ public final class Clone implements AutoCloseable {
   private final GitCache cache;
   private final Remote remote;
   private final boolean isSubmodule;
-  private final Origin origin;
+  private final GitOrigin origin;
 
   /// The first id tells which format the repository has.
   private final Map<ObjectFormat, History> copies = new EnumMap<>(ObjectFormat.class);
@@ -41,7 +41,7 @@ public final class Clone implements AutoCloseable {
     this.remote = remote;
     this.isSubmodule = isSubmodule;
     this.origin =
-        new Origin(
+        new GitOrigin(
             cache,
             remote,
             remote.fromUser() && !isSubmodule,

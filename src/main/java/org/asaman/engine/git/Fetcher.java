@@ -41,11 +41,11 @@ final class Fetcher {
 
   private final long mostBytes;
   private final Remote remote;
-  private final Origin origin;
+  private final GitOrigin origin;
   private final Git git;
   private final Path folder;
 
-  Fetcher(long mostBytes, Remote remote, Origin origin, Git git) {
+  Fetcher(long mostBytes, Remote remote, GitOrigin origin, Git git) {
     this.mostBytes = mostBytes;
     this.remote = remote;
     this.origin = origin;
@@ -210,7 +210,7 @@ final class Fetcher {
       // By default, a repository on this machine would send every version of every file.
       command.add("--upload-pack=git -c uploadpack.allowFilter=true upload-pack");
     }
-    command.add(Origin.NAME);
+    command.add(GitOrigin.NAME);
     return ready
         .with(settings, ready.environment())
         .attempt(remote, String.join("\n", wanted) + "\n", command.toArray(String[]::new));

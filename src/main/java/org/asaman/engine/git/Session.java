@@ -39,7 +39,7 @@ final class Session implements AutoCloseable {
   private boolean greeted;
 
   Session(Git git) throws IOException {
-    Process started = git.builder("remote-https", Origin.NAME).start();
+    Process started = git.builder("remote-https", GitOrigin.NAME).start();
     helper = started;
     answers = started.getInputStream();
     errors = ChildProcess.beside(() -> ChildProcess.text(started.getErrorStream()));

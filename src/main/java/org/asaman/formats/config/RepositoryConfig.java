@@ -8,7 +8,6 @@ import org.asaman.formats.requirements.ProjectName;
 ///
 /// @param repositories the URL or absolute folder that the user gives for a project
 /// @param hosts code hosts that packages may name, besides the known ones; in lower case
-public record RepositoryConfig(
-    boolean enabled, Map<ProjectName, String> repositories, List<String> hosts) {
-  public static final RepositoryConfig NONE = new RepositoryConfig(false, Map.of(), List.of());
+public record RepositoryConfig(Map<ProjectName, String> repositories, List<String> hosts) {
+  public static final RepositoryConfig NONE = new RepositoryConfig(Map.of(), List.of());
 }

@@ -2,6 +2,9 @@ package org.asaman.formats.config;
 
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.Version;
@@ -9,40 +12,16 @@ import org.asaman.formats.requirements.Version;
 /// What a project asks of the wheels that it installs.
 ///
 /// @param require the weakest result that is good enough, if that is said
-/// @param strict whether notes fail too
+/// @param switches those that are on
 /// @param accepted the decisions of [AcceptedFile]
 public record VerifyConfig(
-    Optional<String> require,
-    boolean strict,
+    Optional<ResultWord> require,
+    Set<VerifySwitch> switches,
     List<Allowed> allow,
-    boolean allGroups,
-    boolean allExtras,
     RepositoryConfig repository,
     List<Accepted> accepted) {
   public static final VerifyConfig NONE =
-      new VerifyConfig(
-          Optional.empty(), false, List.of(), false, false, RepositoryConfig.NONE, List.of());
-
-  /// The result of an exception for paths, which holds for every version.
-  public static final String GENERATED = "generated";
-
-  /// The results that `require` may name, and those that an exception may have.
-  public static final List<String> REQUIRED =
-      List.of("match", "repacked", "equivalent", "compiled");
-
-  public static final List<String> RESULTS =
-      List.of(
-          "match",
-          "repacked",
-          "equivalent",
-          "compiled",
-          "differs",
-          "unknown",
-          "traced",
-          "unexplained",
-          "repository-differs",
-          "repository-unknown",
-          GENERATED);
+      new VerifyConfig(Optional.empty(), Set.of(), List.of(), RepositoryConfig.NONE, List.of());
 
   /// A result that is known and accepted.
   ///
@@ -53,21 +32,26 @@ public record VerifyConfig(
   public record Allowed(
       ProjectName name,
       Optional<Version> version,
-      String result,
+      ResultWord result,
       Optional<String> sha256,
       String reason,
       List<PathPattern> paths) {
     public Allowed(
         ProjectName name,
         Optional<Version> version,
-        String result,
+        ResultWord result,
         Optional<String> sha256,
         String reason) {
       this(name, version, result, sha256, reason, List.of());
     }
 
+    /// Such as `six==1.16.0`.
+    public String requirement() {
+      return name + version.map(one -> "==" + one).orElse("");
+    }
+
     private boolean covers(
-        ProjectName name, Optional<Version> version, String result, String sha256) {
+        ProjectName name, Optional<Version> version, ResultWord result, String sha256) {
       return this.name.equals(name)
           && this.version.equals(version)
           && this.result.equals(result)
@@ -76,7 +60,7 @@ public record VerifyConfig(
   }
 
   /// The exception that accepts the result of a wheel.
-  public Optional<Allowed> exception(Release release, String result, String sha256) {
+  public Optional<Allowed> exception(Release release, ResultWord result, String sha256) {
     return allow.stream()
         .filter(one -> one.covers(release.name(), Optional.of(release.version()), result, sha256))
         .findFirst();
@@ -85,25 +69,28 @@ public record VerifyConfig(
   /// The exception that accepts any version of a dependency from a repository, a URL or a path.
   public Optional<Allowed> exceptionWithoutVersion(ProjectName name) {
     return allow.stream()
-        .filter(one -> one.covers(name, Optional.empty(), "unknown", ""))
+        .filter(one -> one.covers(name, Optional.empty(), ResultWord.UNKNOWN, ""))
         .findFirst();
   }
 
   /// These settings, with what the command line turns on.
-  public VerifyConfig with(boolean withRepository, boolean strictly) {
-    return new VerifyConfig(
-        require,
-        strict || strictly,
-        allow,
-        allGroups,
-        allExtras,
-        new RepositoryConfig(
-            withRepository || repository.enabled(), repository.repositories(), repository.hosts()),
-        accepted);
+  public VerifyConfig with(VerifySwitch option, boolean given) {
+    return given
+        ? new VerifyConfig(
+            require,
+            Stream.concat(switches.stream(), Stream.of(option)).collect(Collectors.toSet()),
+            allow,
+            repository,
+            accepted)
+        : this;
   }
 
   public VerifyConfig with(List<Accepted> decisions) {
-    return new VerifyConfig(require, strict, allow, allGroups, allExtras, repository, decisions);
+    return new VerifyConfig(require, switches, allow, repository, decisions);
+  }
+
+  public boolean isOn(VerifySwitch option) {
+    return switches.contains(option);
   }
 
   /// Whether a text says more than a placeholder does.

@@ -6,6 +6,8 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.toml.Table;
@@ -16,22 +18,24 @@ import org.asaman.formats.toml.Table;
 record VerifyConfigReader(Path folder) {
   VerifyConfig read(Table table) {
     table.allowOnly(
-        "require strict allow all-groups all-extras repository repositories repository-hosts", "");
+        Stream.of(VerifySwitch.values())
+            .map(VerifySwitch::toString)
+            .collect(Collectors.joining(" ", "require allow ", " repositories repository-hosts")),
+        "");
     return new VerifyConfig(
-        table.parsedIfAny("require", text -> ConfigReader.oneOf(text, VerifyConfig.REQUIRED)),
-        table.isTrue("strict"),
+        table.parsedIfAny("require", text -> oneOf(text, ResultWord.requirable())),
+        Stream.of(VerifySwitch.values())
+            .filter(one -> table.isTrue(one.toString()))
+            .collect(Collectors.toSet()),
         table.tables("allow").stream().map(VerifyConfigReader::exception).toList(),
-        table.isTrue("all-groups"),
-        table.isTrue("all-extras"),
         new RepositoryConfig(
-            table.isTrue("repository"),
             repositories(table.tableOrEmpty("repositories")),
             table.parsedAll("repository-hosts", VerifyConfigReader::host)),
         List.of());
   }
 
   private static VerifyConfig.Allowed exception(Table table) {
-    if (table.textIfAny("result").equals(Optional.of(VerifyConfig.GENERATED))) {
+    if (table.textIfAny("result").equals(Optional.of(ResultWord.GENERATED.toString()))) {
       return generated(table);
     }
     table.allowOnly("package result sha256 reason", "");
@@ -42,7 +46,7 @@ record VerifyConfigReader(Path folder) {
     return new VerifyConfig.Allowed(
         release.map(Release::name).orElseGet(() -> table.parsed("package", ProjectName::of)),
         release.map(Release::version),
-        table.parsed("result", text -> ConfigReader.oneOf(text, VerifyConfig.RESULTS)),
+        table.parsed("result", text -> oneOf(text, ResultWord.allowable())),
         table.textIfAny("sha256"),
         table.parsed("reason", VerifyConfigReader::reason));
   }
@@ -60,7 +64,7 @@ record VerifyConfigReader(Path folder) {
     return new VerifyConfig.Allowed(
         table.parsed("package", ProjectName::of),
         Optional.empty(),
-        VerifyConfig.GENERATED,
+        ResultWord.GENERATED,
         Optional.empty(),
         table.parsed("reason", VerifyConfigReader::reason),
         paths);
@@ -100,5 +104,10 @@ record VerifyConfigReader(Path folder) {
       throw new IllegalArgumentException("say why you accept it");
     }
     return text;
+  }
+
+  private static ResultWord oneOf(String text, List<ResultWord> words) {
+    List<String> spelled = words.stream().map(ResultWord::toString).toList();
+    return words.get(spelled.indexOf(ConfigReader.oneOf(text, spelled)));
   }
 }

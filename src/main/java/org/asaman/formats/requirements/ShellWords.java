@@ -52,6 +52,10 @@ public final class ShellWords {
   /// A word as a user would type it.
   public static String quote(Object word) {
     String text = word.toString();
-    return text.matches("[\\w./:=+@%-]+") ? text : "'" + text.replace("'", "'\\''") + "'";
+    return text.matches("[\\w./:=+@%-]+") ? text : inQuotes(text);
+  }
+
+  public static String inQuotes(String text) {
+    return "'" + text.replace("'", "'\\''") + "'";
   }
 }

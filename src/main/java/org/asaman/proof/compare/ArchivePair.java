@@ -6,6 +6,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.Printable;
+import org.asaman.proof.model.Difference;
 import org.jspecify.annotations.Nullable;
 
 /// Two opened archives, outer or nested.
@@ -64,7 +65,7 @@ record ArchivePair(
 
   private void tell(
       String path, Difference.Kind kind, String place, String leftWords, String rightWords) {
-    explainer.budget().add(Difference.of(told(path), kind, place, leftWords, rightWords));
+    explainer.budget().add(ShortTexts.difference(told(path), kind, place, leftWords, rightWords));
   }
 
   private void content(String path, Digest leftDigest, Digest rightDigest, Set<String> differing) {

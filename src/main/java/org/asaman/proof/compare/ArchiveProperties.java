@@ -6,6 +6,7 @@ import java.util.Map;
 import java.util.function.Function;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.asaman.proof.model.Difference;
 
 /// What differs in two archives beside what their members hold: one difference for each property.
 ///
@@ -107,6 +108,7 @@ record ArchiveProperties(OpenArchive left, OpenArchive right, String name, Budge
     }
     String leftValue = differing.getFirst().left();
     String rightValue = differing.getFirst().right();
-    budget.add(Difference.of(name, Difference.Kind.ARCHIVE, place, leftValue, rightValue, lines));
+    budget.add(
+        ShortTexts.difference(name, Difference.Kind.ARCHIVE, place, leftValue, rightValue, lines));
   }
 }

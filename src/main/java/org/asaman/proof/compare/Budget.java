@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import org.asaman.formats.archive.Limits;
+import org.asaman.proof.model.Difference;
 
 /// What one comparison may find and unpack.
 final class Budget {

@@ -9,6 +9,7 @@ import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.requirements.ArchiveName;
+import org.asaman.proof.model.Difference;
 
 /// Holds two wheels or two sdists against each other.
 ///
@@ -98,7 +99,7 @@ public final class Comparer {
       String rightSize = Files.size(right) + " bytes";
       long at = Files.mismatch(left, right);
       String what = "all that can be read is the same; the first byte that differs is " + at;
-      return Difference.of(
+      return ShortTexts.difference(
           "", Difference.Kind.ARCHIVE, "encoding", leftSize, rightSize, List.of(what));
     } catch (IOException e) {
       throw AsamanException.unreadable(left, e);

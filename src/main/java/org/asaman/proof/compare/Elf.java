@@ -12,6 +12,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import org.asaman.proof.model.Difference;
 import org.jspecify.annotations.Nullable;
 
 /// Machine code in ELF files, section by section; what explains the rest comes first.

@@ -12,6 +12,7 @@ import java.util.stream.Stream;
 import org.asaman.formats.archive.GzipInput;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Printable;
+import org.asaman.proof.model.Difference;
 
 /// Explains in what two contents differ: by what they are, else as text, else as bytes.
 record Explainer(Budget budget, boolean functions) {
@@ -36,7 +37,8 @@ record Explainer(Budget budget, boolean functions) {
     int at = Math.max(0, Arrays.mismatch(left, right));
     String leftBytes = ShortTexts.hex(left, at);
     String rightBytes = ShortTexts.hex(right, at);
-    budget.add(Difference.of(told, Difference.Kind.BINARY, "byte " + at, leftBytes, rightBytes));
+    budget.add(
+        ShortTexts.difference(told, Difference.Kind.BINARY, "byte " + at, leftBytes, rightBytes));
   }
 
   private boolean tried(Way way) {
@@ -62,7 +64,7 @@ record Explainer(Budget budget, boolean functions) {
     }
     List<Difference> sections = Elf.compare(told, left, right);
     return functions
-        ? Stream.concat(CodeReport.differences(told, left, right).stream(), sections.stream())
+        ? Stream.concat(CodeReports.differences(told, left, right).stream(), sections.stream())
             .toList()
         : sections;
   }
@@ -118,7 +120,8 @@ record Explainer(Budget budget, boolean functions) {
       String rightHeader = String.join(", ", rightInput.header());
       if (!leftHeader.equals(rightHeader)) {
         budget.add(
-            Difference.of(told, Difference.Kind.ARCHIVE, "gzip header", leftHeader, rightHeader));
+            ShortTexts.difference(
+                told, Difference.Kind.ARCHIVE, "gzip header", leftHeader, rightHeader));
       }
       if (Arrays.equals(leftContent, rightContent)) {
         return !leftHeader.equals(rightHeader);

@@ -10,6 +10,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.regex.Pattern;
 import org.asaman.formats.requirements.MetadataHeaders;
+import org.asaman.proof.model.Difference;
 
 /// METADATA, PKG-INFO and WHEEL, field by field.
 final class HeaderFields {

@@ -2,6 +2,7 @@ package org.asaman.proof.compare;
 
 import java.util.ArrayList;
 import java.util.List;
+import org.asaman.proof.model.Difference;
 
 /// What differs in one member, of which only so many places are told.
 final class MemberDifferences {
@@ -28,7 +29,7 @@ final class MemberDifferences {
 
   void add(String place, String left, String right, List<String> lines) {
     if (told.size() < MOST_PLACES) {
-      told.add(Difference.of(member, kind, place, left, right, lines));
+      told.add(ShortTexts.difference(member, kind, place, left, right, lines));
     } else {
       more++;
     }

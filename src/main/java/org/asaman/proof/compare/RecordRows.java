@@ -7,6 +7,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
+import org.asaman.proof.model.Difference;
 
 /// Two RECORD files, row by row, without what follows from differences of other members.
 final class RecordRows {

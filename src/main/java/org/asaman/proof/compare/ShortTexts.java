@@ -2,7 +2,9 @@ package org.asaman.proof.compare;
 
 import java.util.Arrays;
 import java.util.HexFormat;
+import java.util.List;
 import org.asaman.formats.problem.Printable;
+import org.asaman.proof.model.Difference;
 
 /// Short printable forms of what archives hold.
 record ShortTexts(String left, String right) {
@@ -42,5 +44,28 @@ record ShortTexts(String left, String right) {
     return from >= bytes.length
         ? "ends after " + bytes.length + " bytes"
         : HexFormat.ofDelimiter(" ").formatHex(bytes, from, end) + (end < bytes.length ? " …" : "");
+  }
+
+  /// A difference with short and printable texts.
+  static Difference difference(
+      String member, Difference.Kind kind, String place, String left, String right) {
+    return difference(member, kind, place, left, right, List.of());
+  }
+
+  static Difference difference(
+      String member,
+      Difference.Kind kind,
+      String place,
+      String left,
+      String right,
+      List<String> lines) {
+    ShortTexts sides = of(left, right);
+    return new Difference(
+        member,
+        kind,
+        text(place),
+        sides.left(),
+        sides.right(),
+        lines.stream().map(ShortTexts::text).toList());
   }
 }

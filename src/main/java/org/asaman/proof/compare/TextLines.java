@@ -10,6 +10,7 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import org.asaman.proof.model.Difference;
 
 /// Texts, line by line.
 public final class TextLines {

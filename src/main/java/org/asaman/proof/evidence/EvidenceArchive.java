@@ -23,7 +23,7 @@ import org.asaman.formats.buildrecord.BuildRecord;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.requirements.PortablePath;
-import org.asaman.proof.model.Recipe;
+import org.asaman.proof.recipe.Recipe;
 
 /// One file with all that somebody else needs to check the wheels of an application: a bill of
 /// materials, statements on each wheel, and the source distributions.

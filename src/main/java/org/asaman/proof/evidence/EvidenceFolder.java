@@ -15,11 +15,11 @@ import org.asaman.formats.evidence.SigningKey;
 import org.asaman.formats.evidence.Statement;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.wheel.WheelName;
-import org.asaman.proof.model.Rebuilt;
-import org.asaman.proof.model.Recipe;
 import org.asaman.proof.model.RepositoryOutcome;
 import org.asaman.proof.model.Result;
 import org.asaman.proof.model.Votes;
+import org.asaman.proof.recipe.Rebuilt;
+import org.asaman.proof.recipe.Recipe;
 
 /// A folder of signed statements: `PROJECT/VERSION/WHEEL/` holds what is said of a wheel. Copied to
 /// any web server, others can use it as it is.

@@ -28,7 +28,7 @@ import org.asaman.formats.problem.Problem;
 import org.asaman.formats.problem.Wording;
 import org.asaman.formats.requirements.Hash;
 import org.asaman.formats.wheel.WheelName;
-import org.asaman.proof.model.Original;
+import org.asaman.proof.input.Original;
 import org.asaman.proof.model.Result;
 import org.asaman.proof.model.ResultText;
 import org.asaman.proof.model.Votes;

@@ -27,6 +27,7 @@ import org.asaman.engine.store.Store;
 import org.asaman.formats.config.AcceptedFile;
 import org.asaman.formats.config.Config;
 import org.asaman.formats.config.VerifyConfig;
+import org.asaman.formats.config.VerifySwitch;
 import org.asaman.formats.otherlocks.InputReader;
 import org.asaman.formats.otherlocks.Selection;
 import org.asaman.formats.problem.AsamanException;
@@ -187,7 +188,9 @@ public final class BaselineReader {
   }
 
   private RequirementsInput read(Path file, VerifyConfig settings) {
-    Selection chosen = selection.withAll(settings.allGroups(), settings.allExtras());
+    Selection chosen =
+        selection.withAll(
+            settings.isOn(VerifySwitch.ALL_GROUPS), settings.isOn(VerifySwitch.ALL_EXTRAS));
     RequirementsInput input =
         RequirementsInput.read(List.of(file), true, python, baseline.environment(), chosen)
             .getFirst();

@@ -26,9 +26,8 @@ import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.SpecifierSet;
 import org.asaman.formats.requirements.Version;
 import org.asaman.formats.wheel.WheelName;
-import org.asaman.proof.model.Original;
 import org.asaman.proof.model.Publisher;
-import org.asaman.proof.model.Recipe;
+import org.asaman.proof.recipe.Recipe;
 
 /// Finds and fetches the wheels that an index hosts.
 public record HostedWheels(Store store, PackageIndex index) {
@@ -187,7 +186,7 @@ public record HostedWheels(Store store, PackageIndex index) {
             project.files().stream()
                 .filter(file -> file.filename().equals(name.fileName()))
                 .findFirst()
-                .map(file -> Publisher.of(index, project, file)));
+                .map(file -> publisher(project, file)));
   }
 
   /// The published wheel with the same name and bytes; empty where the index cannot say so much.
@@ -295,5 +294,19 @@ public record HostedWheels(Store store, PackageIndex index) {
   /// The content of a hosted wheel, fetched once and checked against the index's hash.
   public Digest fetch(ProjectName project, DistributionFile wheel) {
     return index.downloadKnown(project, wheel, store);
+  }
+
+  private Publisher publisher(Project project, DistributionFile file) {
+    String name = index.publisher(file).orElse("");
+    Instant uploaded = file.uploadTime().orElse(Instant.MAX);
+    String before =
+        project.files().stream()
+            .filter(one -> one.uploadTime().filter(uploaded::isAfter).isPresent())
+            .filter(one -> !one.version(project.name()).equals(file.version(project.name())))
+            .max(Comparator.comparing(one -> one.uploadTime().orElseThrow()))
+            .flatMap(index::publisher)
+            .filter(other -> !other.equals(name))
+            .orElse("");
+    return new Publisher(name, before);
   }
 }

@@ -13,7 +13,6 @@ import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.RequirementLine;
 import org.asaman.formats.requirements.Target;
 import org.asaman.proof.model.Dependency;
-import org.asaman.proof.model.Original;
 import org.asaman.proof.model.Since;
 
 /// Tells new files from those that an earlier state of the input installed too. Only hashes prove

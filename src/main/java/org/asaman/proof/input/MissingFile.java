@@ -9,10 +9,10 @@ import org.asaman.formats.requirements.Release;
 import org.asaman.formats.wheel.WheelName;
 import org.asaman.proof.model.Artifact;
 import org.asaman.proof.model.Cause;
-import org.asaman.proof.model.RebuildOutcome;
 import org.asaman.proof.model.Result;
 import org.asaman.proof.model.ResultText;
 import org.asaman.proof.model.VerificationResult;
+import org.asaman.proof.model.WheelOutcome;
 
 /// A file that an installer could take, and that asaman cannot: no configured index has it, or it
 /// is a wheel with an invalid name.
@@ -39,10 +39,9 @@ public record MissingFile(String filename, List<Hash> hashes, Optional<LockedInd
             .toList();
     return VerificationResult.of(
         artifact,
-        RebuildOutcome.of(
+        WheelOutcome.of(
             release,
             Result.UNKNOWN,
-            false,
             List.of(isValidName(filename) ? Cause.NOT_IN_INDEX : Cause.UNREADABLE),
             remarks,
             List.of()));

@@ -64,9 +64,9 @@ final class SettingsDiff {
   /// Whether any wheel that passed before may fail now.
   boolean affectsAll() {
     return require(after).compareTo(require(before)) < 0
-        || (after.verify().strict() && !before.verify().strict())
+        || after.verify().switches().stream()
+            .anyMatch(one -> !one.selectsPackages() && !before.verify().isOn(one))
         || quorum(after) > quorum(before)
-        || (after.verify().repository().enabled() && !before.verify().repository().enabled())
         || !after.verify().repository().hosts().containsAll(before.verify().repository().hosts())
         || !builders(after).containsAll(earlierBuilders())
         || !selecting(before).map(relocate).toList().equals(selecting(after).toList());
@@ -107,7 +107,7 @@ final class SettingsDiff {
         .forEach(one ->
             add(
                 Kind.EXCEPTION,
-                one.name() + one.version().map(version -> "==" + version).orElse(""),
+                one.requirement(),
                 "",
                 "%s, %s (%s)"
                     .formatted(
@@ -138,15 +138,10 @@ final class SettingsDiff {
     if (require(after).compareTo(require(before)) > 0) {
       add(Kind.REQUIRE, "", require(before), require(after));
     }
-    if (old.strict() && !now.strict()) {
-      add(Kind.STRICT_OFF, "", "", "");
-    }
-    if (old.allGroups() && !now.allGroups()) {
-      add(Kind.ALL_GROUPS, "", "", "");
-    }
-    if (old.allExtras() && !now.allExtras()) {
-      add(Kind.ALL_EXTRAS, "", "", "");
-    }
+    old.switches().stream()
+        .filter(one -> !now.isOn(one))
+        .sorted()
+        .forEach(one -> add(Kind.turnedOff(one), "", "", ""));
   }
 
   /// The exceptions that accept something which the other settings do not.
@@ -173,9 +168,7 @@ final class SettingsDiff {
   }
 
   private void compareRepositories(RepositoryConfig old, RepositoryConfig now) {
-    if (old.enabled() && !now.enabled()) {
-      add(Kind.REPOSITORY_OFF, "", "", "");
-    }
+
     now.hosts().stream()
         .filter(host -> !old.hosts().contains(host))
         .forEach(host -> add(Kind.REPOSITORY_HOST, "", "", host));

@@ -23,7 +23,6 @@ import org.asaman.formats.requirements.Requirement;
 import org.asaman.formats.requirements.RequirementLine;
 import org.asaman.formats.wheel.WheelMetadata;
 import org.asaman.proof.model.Artifact;
-import org.asaman.proof.model.Original;
 
 /// Finds what wheels need and their requirements files do not list. pip installs it all the same.
 public record UnlistedDependencies(

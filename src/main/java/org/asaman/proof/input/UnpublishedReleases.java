@@ -13,7 +13,6 @@ import org.asaman.formats.digest.Digest;
 import org.asaman.formats.project.ProjectFiles;
 import org.asaman.formats.requirements.Hash;
 import org.asaman.formats.requirements.Release;
-import org.asaman.proof.model.Original;
 
 /// Pairs the wheels in a project's `dist` with the source distribution beside them, until the index
 /// has that release.

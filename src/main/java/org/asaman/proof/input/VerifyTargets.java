@@ -46,9 +46,8 @@ import org.asaman.proof.check.installed.InstalledFiles;
 import org.asaman.proof.model.Artifact;
 import org.asaman.proof.model.Coverage;
 import org.asaman.proof.model.Dependency;
-import org.asaman.proof.model.Original;
-import org.asaman.proof.model.Recipe;
 import org.asaman.proof.model.VerificationResult;
+import org.asaman.proof.recipe.Recipe;
 
 /// What the user asks to verify.
 public final class VerifyTargets {

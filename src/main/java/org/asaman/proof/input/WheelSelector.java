@@ -30,7 +30,6 @@ import org.asaman.formats.requirements.SpecifierSet;
 import org.asaman.formats.wheel.WheelName;
 import org.asaman.proof.model.Coverage;
 import org.asaman.proof.model.Dependency;
-import org.asaman.proof.model.Original;
 
 /// Finds every wheel of a dependency that the input permits and that an installer could take.
 ///

@@ -8,6 +8,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.asaman.proof.machine.Code.Reference;
 import org.asaman.proof.machine.Structure.Block;
 import org.jspecify.annotations.Nullable;
@@ -125,9 +126,12 @@ public final class CodeProof {
   private boolean isEqual(Code code) {
     long shift = pair.shifts.getOrDefault(code.block(), -code.block().end());
     return code.fits(rebuilt, published, code.block().start() + shift)
-        && code.references().stream()
-            .allMatch(reference ->
-                pair.same(reference.field(), reference.target(), pair.follow(reference, shift)));
+        && wrongReferences(code, shift).findAny().isEmpty();
+  }
+
+  private Stream<Reference> wrongReferences(Code code, long shift) {
+    return code.references().stream()
+        .filter(one -> !pair.same(one.field(), one.target(), pair.follow(one, shift)));
   }
 
   private void checkFunction(Code code, Placement placement) {
@@ -142,13 +146,10 @@ public final class CodeProof {
     boolean fits = code.fits(rebuilt, published, start);
     Set<Integer> wrong = new HashSet<>();
     if (fits) {
-      for (Reference reference : code.references()) {
-        // Data that differs has failed the proof already. Its users are not listed as well.
-        if (!pair.same(reference.field(), reference.target(), pair.follow(reference, shift))
-            && !differentData.contains(pair.target(reference.field(), reference.target()))) {
-          wrong.add(reference.field());
-        }
-      }
+      // Data that differs has failed the proof already. Its users are not listed as well.
+      wrongReferences(code, shift)
+          .filter(one -> !differentData.contains(pair.target(one.field(), one.target())))
+          .forEach(one -> wrong.add(one.field()));
     }
     if (!fits || !wrong.isEmpty()) {
       if (different.size() < MAX_LISTINGS) {

@@ -61,6 +61,7 @@ final class RegisterUse {
 
   private final Correspondence pair;
   private final Image image;
+  private final Map<Block, Changes> knownChanges = new HashMap<>();
   private final InstructionInfoFactory facts = new InstructionInfoFactory();
   private final Map<Long, Conventions.Callee> callees = new HashMap<>();
   private final Set<Block> runningOn;
@@ -97,7 +98,7 @@ final class RegisterUse {
   Conventions of(Block function) {
     long results =
         Registers.RESULTS
-            | (Registers.SCRATCH & ~changes(function).atLeast())
+            | (Registers.SCRATCH & ~knownChanges.computeIfAbsent(function, this::changes).atLeast())
             | uses(returnsOf(function), false).reads;
     return new Conventions() {
       @Override
@@ -119,7 +120,7 @@ final class RegisterUse {
           Block function = function(address);
           if (function != null) {
             Uses uses = uses(List.of(address), true);
-            Changes changes = changes(function);
+            Changes changes = knownChanges.computeIfAbsent(function, this::changes);
             // Even a callee that changes everything may hand an argument back as its result.
             long mayKeep =
                 changes.callsOut ? Registers.ARGUMENTS & Registers.RESULTS : Registers.SCRATCH;

@@ -46,4 +46,9 @@ public record Artifact(String name, String version, String filename, String sha2
   public String subject() {
     return (name + " " + version).strip();
   }
+
+  /// The normalised name of its package.
+  public String project() {
+    return ProjectName.normalise(name);
+  }
 }

@@ -19,7 +19,7 @@ public enum Cause {
   GRAFTED("shared libraries of another system were added after the build"),
   EDITED("the wheel was changed after it was built"),
   NOT_REBUILT("it was not rebuilt here, and no builder can have signed this file"),
-  NOT_RUN("it was not rebuilt, because of --quick"),
+  SCREENED_ONLY("it was not rebuilt, because of --quick"),
   NO_TOOLS("its build tools can no longer be installed together"),
   OLD_PYTHON("its build tools need an older Python than those that were found"),
   BUILD_FAILS("the source distribution does not build here"),
@@ -51,6 +51,6 @@ public enum Cause {
   /// As reports have it, such as `version-file`.
   @Override
   public String toString() {
-    return name().toLowerCase(Locale.ROOT).replace('_', '-');
+    return this == SCREENED_ONLY ? "not-run" : name().toLowerCase(Locale.ROOT).replace('_', '-');
   }
 }

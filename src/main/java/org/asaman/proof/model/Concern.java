@@ -2,36 +2,37 @@ package org.asaman.proof.model;
 
 import java.util.Locale;
 
-/// What a difference between the hosted wheel and the one that was made again may mean, the gravest
-/// first: an attack looks like the first ones.
+/// What a difference between the published wheel and the one that was made again may mean, the
+/// gravest first: an attack looks like the first ones.
 public enum Concern {
-  /// The hosted wheel has a file that is not in the sdist, and no build gave it.
+  /// The published wheel has a file that is not in the sdist, and no build gave it.
   NOT_IN_SDIST,
-  /// A file of the hosted wheel has code that the sdist does not give.
+  /// A file of the published wheel has code that the sdist does not give.
   OTHER_CODE,
-  /// The hosted wheel has other machine code.
+  /// The published wheel has other machine code.
   MACHINE_CODE,
-  /// The hosted wheel has a shared library that was put in after the build, as auditwheel does it:
-  /// it is of the publisher's system and not of the sdist.
+  /// The published wheel has a shared library that was put in after the build, as auditwheel does
+  /// it: it is of the publisher's system and not of the sdist.
   GRAFTED,
-  /// The hosted wheel brings other commands or plug-ins.
+  /// The published wheel brings other commands or plug-ins.
   ENTRY_POINTS,
-  /// The hosted wheel requires other packages.
+  /// The published wheel requires other packages.
   REQUIREMENTS,
-  /// The hosted wheel has a file that is in the sdist, and that a build of it leaves out or
+  /// The published wheel has a file that is in the sdist, and that a build of it leaves out or
   /// changes.
   MORE_FILES,
-  /// The hosted wheel lacks a file, or lines of one, that a build gives.
+  /// The published wheel lacks a file, or lines of one, that a build gives.
   LESS,
-  /// The hosted wheel has machine code of another compiler; all that can be seen of it agrees.
+  /// The published wheel has machine code of another compiler; all that can be seen of it agrees.
   COMPILED,
-  /// The hosted wheel has machine code with other bytes, and the same instructions and data.
+  /// The published wheel has machine code with other bytes, and the same instructions and data.
   EQUIVALENT,
-  /// The hosted wheel has a text that the source does not explain, and that nothing runs or loads.
+  /// The published wheel has a text that the source does not explain, and that nothing runs or
+  /// loads.
   INERT,
-  /// The hosted wheel has a file packed with gzip, or has it not, and the same is in it.
+  /// The published wheel has a file packed with gzip, or has it not, and the same is in it.
   COMPRESSED,
-  /// What the hosted wheel tells of itself is worded otherwise.
+  /// What the published wheel tells of itself is worded otherwise.
   METADATA,
   /// RECORD differs, as whatever it lists does; or it does not fit what the wheel holds.
   RECORD,

@@ -26,6 +26,11 @@ public record Dependency(
     return new Dependency(release, List.of(), List.of(), Optional.empty(), Optional.empty());
   }
 
+  public static Dependency of(Release release, String sha256) {
+    List<Hash> hashes = List.of(new Hash("sha256", sha256));
+    return new Dependency(release, hashes, List.of(), Optional.empty(), Optional.empty());
+  }
+
   /// Empty unless the line pins one version from an index.
   public static Optional<Dependency> of(RequirementLine line) {
     return line.target() instanceof Target.Named(Requirement named)

@@ -55,17 +55,10 @@ public record Failure(Cause cause, boolean contradicts) {
 
   /// The result of a release none of whose wheels could be looked at.
   public VerificationResult resultOf(Release release, List<String> remarks) {
+    Result result = contradicts ? Result.DIFFERS : Result.UNKNOWN;
     return VerificationResult.of(
             Artifact.of(release),
-            RebuildOutcome.of(
-                release,
-                contradicts ? Result.DIFFERS : Result.UNKNOWN,
-                false,
-                List.of(cause),
-                remarks,
-                List.of()))
-        .with(
-            Publication.NOT_ASKED.with(
-                contradicts ? Publication.Status.ALTERED : Publication.Status.PUBLISHED));
+            WheelOutcome.of(release, result, List.of(cause), remarks, List.of()))
+        .with(contradicts ? Publication.Status.ALTERED : Publication.Status.PUBLISHED);
   }
 }

@@ -4,28 +4,24 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
-import org.asaman.proof.compare.CodeReport;
-import org.asaman.proof.compare.Difference;
-import org.asaman.proof.compare.Difference.Kind;
+import org.asaman.proof.model.Difference.Kind;
 
 /// One thing that a check found in a file of a wheel. [ResultText] words it.
 ///
 /// @param concern that of the rule, or what a stored report says
 /// @param member the path of the file; empty for the archive itself
-/// @param fact the first line or symbol that only the published wheel has, unless the rule names
-///   another
-/// @param hosted whether the published wheel has the file
-/// @param made whether the rebuilt wheel has it
-/// @param differences between the published wheel (left) and the rebuilt one (right)
+/// @param published whether the published archive has the file
+/// @param expected whether the trusted side has it: the rebuilt wheel, the sdist or the commit
+/// @param differences between the published file (left) and the expected one (right)
 /// @param code what `--machine-code` found
 /// @param identity empty for a harmless difference, and in what earlier versions stored
 public record Finding(
     Rule rule,
     Concern concern,
     String member,
-    Optional<String> fact,
-    boolean hosted,
-    boolean made,
+    Optional<Fact> fact,
+    boolean published,
+    boolean expected,
     List<Difference> differences,
     Optional<Excerpt> excerpt,
     Optional<CodeReport> code,
@@ -40,70 +36,72 @@ public record Finding(
           .thenComparing(Finding::concern);
 
   public Finding(
-      Rule rule,
-      Concern concern,
-      String member,
-      Optional<String> fact,
-      boolean hosted,
-      boolean made,
-      List<Difference> differences) {
+      Rule rule, String member, boolean published, boolean expected, List<Difference> differences) {
     this(
         rule,
-        concern,
+        rule.concern(),
         member,
-        fact,
-        hosted,
-        made,
+        Optional.empty(),
+        published,
+        expected,
         differences,
         Optional.empty(),
         Optional.empty(),
         Optional.empty());
   }
 
-  public Finding(
-      Rule rule,
-      String member,
-      Optional<String> fact,
-      boolean hosted,
-      boolean made,
-      List<Difference> differences) {
-    this(rule, rule.concern(), member, fact, hosted, made, differences);
+  /// A finding in a published file that was compared with no other.
+  public static Finding of(Rule rule, String member) {
+    return new Finding(rule, member, true, false, List.of());
   }
 
-  /// A finding in a file that was not compared with a rebuilt one.
-  public static Finding of(Rule rule, String member, Optional<String> fact) {
-    return new Finding(rule, member, fact, true, false, List.of());
-  }
-
-  /// The same about an inert file. It fails only a strict check.
+  /// The same as a note, which fails only a strict check.
   public Finding asNote() {
-    return new Finding(
-        rule, Concern.INERT, member, fact, hosted, made, differences, excerpt, code, identity);
+    return as(rule, Concern.INERT);
   }
 
   public boolean isNote() {
     return concern == Concern.INERT;
   }
 
+  /// Whether it makes a wheel differ.
+  public boolean differs() {
+    return concern.result() == Result.DIFFERS;
+  }
+
   /// The findings as a strict check sees them, the worst first.
-  static List<Finding> strictly(List<Finding> findings, List<Finding> notes) {
-    return Stream.concat(findings.stream(), notes.stream())
-        .map(one ->
-            one.isNote()
-                ? new Finding(
-                    one.rule,
-                    one.rule.concern(),
-                    one.member,
-                    one.fact,
-                    one.hosted,
-                    one.made,
-                    one.differences,
-                    one.excerpt,
-                    one.code,
-                    one.identity)
-                : one)
-        .sorted(WORST_FIRST)
-        .toList();
+  static List<Finding> strictly(List<Finding> all) {
+    return all.stream().noneMatch(Finding::isNote)
+        ? all
+        : all.stream()
+            .map(one -> one.isNote() ? one.as(one.rule, one.rule.concern()) : one)
+            .sorted(WORST_FIRST)
+            .toList();
+  }
+
+  /// The same under another rule. A note stays one.
+  public Finding as(Rule other) {
+    return as(other, isNote() ? concern : other.concern());
+  }
+
+  private Finding as(Rule other, Concern weight) {
+    return new Finding(
+        other, weight, member, fact, published, expected, differences, excerpt, code, identity);
+  }
+
+  Finding withoutProof() {
+    return rule == Rule.EQUIVALENT_CODE
+        ? new Finding(Rule.OTHER_COMPILER, member, true, true, differences)
+        : this;
+  }
+
+  public Finding naming(Fact other) {
+    return naming(Optional.of(other));
+  }
+
+  public Finding naming(Optional<Fact> other) {
+    return new Finding(
+        rule, concern, member, other, published, expected, differences, excerpt, code, identity);
   }
 
   public Finding identified(Identity by) {
@@ -111,42 +109,27 @@ public record Finding(
   }
 
   public Finding identified(Optional<Identity> by) {
-    return new Finding(rule, concern, member, fact, hosted, made, differences, excerpt, code, by);
-  }
-
-  /// The same file, compared with another.
-  public Finding against(Rule other, Optional<String> line, List<Difference> lines) {
     return new Finding(
-        other,
-        isNote() ? concern : other.concern(),
-        member,
-        line,
-        hosted,
-        made,
-        lines,
-        Optional.empty(),
-        code,
-        identity);
+        rule, concern, member, fact, published, expected, differences, excerpt, code, by);
   }
 
   public Finding showing(Optional<Excerpt> text) {
     return new Finding(
-        rule, concern, member, fact, hosted, made, differences, text, code, identity);
+        rule, concern, member, fact, published, expected, differences, text, code, identity);
+  }
+
+  /// The same file with only these lines to show.
+  public Finding with(List<Difference> lines) {
+    return new Finding(
+        rule, concern, member, fact, published, expected, lines, Optional.empty(), code, identity);
   }
 
   /// Adds what the comparison of functions found.
   public Finding with(CodeReport report, List<Difference> listings) {
+    List<Difference> all = Stream.concat(listings.stream(), differences.stream()).toList();
+    Optional<CodeReport> proof = Optional.of(report);
     return new Finding(
-        rule,
-        concern,
-        member,
-        fact,
-        hosted,
-        made,
-        Stream.concat(listings.stream(), differences.stream()).toList(),
-        excerpt,
-        Optional.of(report),
-        identity);
+        rule, concern, member, fact, published, expected, all, excerpt, proof, identity);
   }
 
   /// Whether both wheels have the file, with machine code that is not proven equivalent.
@@ -173,7 +156,7 @@ public record Finding(
 
   /// What the difference can do. Missing files and harmless differences run nothing.
   public FileRole role() {
-    if (!hosted || concern.result() == Result.REPACKED) {
+    if (!published || concern.result() == Result.REPACKED) {
       return FileRole.DATA;
     }
     if ((concern == Concern.REQUIREMENTS || concern == Concern.ENTRY_POINTS)
@@ -207,13 +190,13 @@ public record Finding(
     return path.matches("[^/]+\\.dist-info/.*");
   }
 
-  /// What only one side has, a line each: `-` before what the hosted wheel has, `+` before what the
-  /// one that was made has.
+  /// What only one side has, a line each: `-` before what the published wheel has, `+` before what
+  /// the expected one has.
   public static List<String> lines(List<Difference> differences) {
     return differences.stream().flatMap(Finding::lines).toList();
   }
 
-  /// The first line that only the hosted wheel has.
+  /// The first line that only the published wheel has.
   public static Optional<String> added(List<Difference> differences) {
     return lines(differences).stream()
         .filter(line -> line.startsWith("-") && !line.substring(1).isBlank())

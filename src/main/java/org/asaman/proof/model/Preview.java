@@ -6,7 +6,6 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.asaman.formats.problem.Printable;
-import org.asaman.proof.compare.Difference;
 
 /// Chooses the few lines of a finding that a person should read first.
 public final class Preview {
@@ -49,15 +48,16 @@ public final class Preview {
   }
 
   private static List<String> published(Finding finding) {
+    Optional<String> fact = finding.fact().filter(Fact.AddedLine.class::isInstance).map(Fact::text);
     if (finding.rule() == Rule.INSTALLED_CHANGED) {
-      return finding.fact().stream().toList();
+      return fact.stream().toList();
     }
     if (finding.concern() != Concern.NOT_IN_SDIST && finding.rule() != Rule.INSTALLED_STRAY) {
       return side(finding, "-");
     }
     List<String> text =
         afterHeader(finding.member(), finding.excerpt().map(Excerpt::lines).orElse(List.of()));
-    Optional<String> fact = finding.fact().filter(_ -> finding.rule() == Rule.ADDED_FILE);
+
     return Stream.concat(
             fact.stream(), text.stream().filter(line -> !fact.equals(Optional.of(line.strip()))))
         .toList();

@@ -6,42 +6,22 @@ import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.asaman.formats.config.ResultWord;
 
 /// What a comparison of a release with its repository found.
 ///
 /// @param source empty if no repository is known
 /// @param obstacles what is wrong with the repository or the commit, or kept the check from running
-/// @param findings files with content that the commit does not explain, the worst first
-/// @param unchecked generated files that could not be checked
-/// @param inert such files that nothing runs or loads
-/// @param notes what is worth knowing and fails nothing
+/// @param findings the files that the commit does not explain, or that could not be checked
+/// @param remarks what is worth knowing and fails nothing
 /// @param compared the source distribution, or the wheel if there is none
 public record RepositoryOutcome(
     Optional<Source> source,
     List<Obstacle> obstacles,
     List<Finding> findings,
-    List<Finding> unchecked,
-    List<Finding> inert,
-    List<String> notes,
+    List<String> remarks,
     Optional<Compared> compared)
-    implements Outcome {
-  /// Sorts out the inert files.
-  public RepositoryOutcome(
-      Optional<Source> source,
-      List<Obstacle> obstacles,
-      List<Finding> all,
-      List<Finding> unchecked,
-      List<String> notes) {
-    this(
-        source,
-        obstacles,
-        all.stream().filter(one -> !one.isNote()).toList(),
-        unchecked,
-        all.stream().filter(Finding::isNote).toList(),
-        notes,
-        Optional.empty());
-  }
-
+    implements SourceOutcome {
   /// A file of the release.
   public record Compared(String filename, String sha256) {}
 
@@ -146,15 +126,17 @@ public record RepositoryOutcome(
   /// The outcome of a check that compared no files.
   public static RepositoryOutcome stopped(Optional<Source> source, Reason reason, String detail) {
     return new RepositoryOutcome(
-        source, List.of(new Obstacle(reason, detail)), List.of(), List.of(), List.of());
+        source, List.of(new Obstacle(reason, detail)), List.of(), List.of(), Optional.empty());
   }
 
   public Status status() {
-    if (!findings.isEmpty()
+    if (!differing().isEmpty()
         || obstacles.stream().anyMatch(one -> one.reason().status == Status.DIFFERS)) {
       return Status.DIFFERS;
     }
-    return obstacles.isEmpty() && unchecked.isEmpty() && source.flatMap(Source::commit).isPresent()
+    return obstacles.isEmpty()
+            && unchecked().isEmpty()
+            && source.flatMap(Source::commit).isPresent()
         ? Status.VERIFIED
         : Status.UNKNOWN;
   }
@@ -166,30 +148,11 @@ public record RepositoryOutcome(
   }
 
   public RepositoryOutcome about(Compared file) {
-    return new RepositoryOutcome(
-        source, obstacles, findings, unchecked, inert, notes, Optional.of(file));
+    return new RepositoryOutcome(source, obstacles, findings, remarks, Optional.of(file));
   }
 
-  public RepositoryOutcome with(List<Finding> more) {
-    return new RepositoryOutcome(
-        source,
-        obstacles,
-        Stream.concat(findings.stream(), more.stream()).sorted(Finding.WORST_FIRST).toList(),
-        unchecked,
-        inert,
-        notes,
-        compared);
-  }
-
-  RepositoryOutcome strictly() {
-    return new RepositoryOutcome(
-        source,
-        obstacles,
-        Finding.strictly(findings, inert),
-        unchecked,
-        List.of(),
-        notes,
-        compared);
+  public RepositoryOutcome with(List<Finding> others) {
+    return new RepositoryOutcome(source, obstacles, others, remarks, compared);
   }
 
   public RepositoryOutcome without(Predicate<Finding> accepted, Predicate<Obstacle> settled) {
@@ -197,21 +160,35 @@ public record RepositoryOutcome(
         source,
         obstacles.stream().filter(settled.negate()).toList(),
         findings.stream().filter(accepted.negate()).toList(),
-        unchecked.stream().filter(accepted.negate()).toList(),
-        inert,
-        notes,
+        remarks,
         compared);
+  }
+
+  /// The compared file; its parts are empty if there is none.
+  public Compared file() {
+    return compared.orElse(new Compared("", ""));
+  }
+
+  public List<Finding> differing() {
+    return withoutNotes().stream().filter(one -> one.rule() != Rule.NOT_CHECKED).toList();
+  }
+
+  public List<Finding> unchecked() {
+    return findings.stream().filter(one -> one.rule() == Rule.NOT_CHECKED).toList();
   }
 
   /// Every file that keeps the release from being verified, the worst first.
   public List<Finding> files() {
-    return Stream.concat(findings.stream(), unchecked.stream()).toList();
+    return Stream.concat(differing().stream(), unchecked().stream()).toList();
   }
 
-  /// The outcome as reports and exceptions name it, such as `repository-differs`.
+  public boolean isVerified() {
+    return status() == Status.VERIFIED;
+  }
+
   @Override
-  public String word() {
-    return "repository-" + status();
+  public ResultWord word() {
+    return ResultWord.valueOf("REPOSITORY_" + status().name());
   }
 
   @Override

@@ -1,7 +1,7 @@
 package org.asaman.proof.model;
 
 import java.util.Locale;
-import org.asaman.engine.event.Event;
+import org.asaman.formats.config.ResultWord;
 
 /// Whether a wheel is what its source distribution gives, from the best answer.
 public enum Result {
@@ -18,20 +18,21 @@ public enum Result {
   /// Nothing could be rebuilt.
   UNKNOWN;
 
-  /// What a run says when a wheel has this result.
-  public Event.Finished finished(String subject) {
-    Event.Outcome outcome =
-        switch (this) {
-          case MATCH, REPACKED, EQUIVALENT, COMPILED -> Event.Outcome.REPRODUCIBLE;
-          case DIFFERS -> Event.Outcome.DIFFERENT;
-          case UNKNOWN -> Event.Outcome.FAILED;
-        };
-    return new Event.Finished(subject, outcome, this == DIFFERS ? "" : toString());
+  public ResultWord word() {
+    return ResultWord.valueOf(name());
+  }
+
+  public boolean isAsGoodAs(Result other) {
+    return compareTo(other) <= 0;
   }
 
   /// What those get who did not ask for a proof of machine code.
   public Result withoutProof() {
     return this == EQUIVALENT ? COMPILED : this;
+  }
+
+  public static Result of(ResultWord word) {
+    return valueOf(word.name());
   }
 
   /// Reads what [#toString] gives.

@@ -9,7 +9,6 @@ import java.util.TreeSet;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.asaman.formats.requirements.Release;
-import org.asaman.proof.compare.Difference;
 
 /// Words results and findings. Signed statements and the server store these words too.
 public final class ResultText {
@@ -62,9 +61,8 @@ public final class ResultText {
   }
 
   /// The first finding, and how many more make the wheel differ.
-  static String worst(List<Finding> findings) {
-    long differing =
-        findings.stream().filter(finding -> finding.concern().result() == Result.DIFFERS).count();
+  public static String worst(List<Finding> findings) {
+    long differing = findings.stream().filter(finding -> finding.differs()).count();
     if (Finding.isOwnCodeProven(findings) && differing > 0) {
       return "its own machine code is proven, but not the "
           + (differing == 1 ? "library" : differing + " libraries")
@@ -96,6 +94,7 @@ public final class ResultText {
       case MACHINE_CODE ->
           member
               .fact()
+              .map(Fact::text)
               .map(what -> what + ", and the rebuilt file does not")
               .orElse("contains different machine code");
       case OTHER_COMPILER -> machineCode(member.differences());
@@ -106,11 +105,11 @@ public final class ResultText {
       case ENTRY_POINTS -> "defines other commands or plug-ins" + detail(member);
       case REQUIREMENTS -> "requires other packages or another Python" + detail(member);
       case SOURCE_FILE ->
-          member.made()
+          member.expected()
               ? "is as in the source distribution, but a rebuild changes it"
               : "is in the source distribution, but a rebuild leaves it out";
       case MISSING_CONTENT ->
-          member.hosted()
+          member.published()
               ? "lacks lines that the source gives"
               : "is missing, but a rebuild has it";
       case GZIP -> "was packed with gzip after the build";
@@ -130,19 +129,20 @@ public final class ResultText {
           "is malformed, or lists files of others, which uninstalling would delete";
       case MISPLACED_FILE ->
           "equals "
-              + member.fact().orElse("a file")
+              + member.fact().map(Fact::text).orElse("a file")
               + " of the source distribution, but the project's layout does not install it here";
       case UNEXPECTED_MACHINE_CODE ->
           "is machine code that nothing in the source distribution accounts for";
       case MISSING_MODULE -> "is missing, but the source distribution has it";
-      case GENERATED_FILE -> "does not follow from " + member.fact().orElse("its input");
+      case GENERATED_FILE ->
+          "does not follow from " + member.fact().map(Fact::text).orElse("its input");
       case MALFORMED_METADATA -> "is missing or malformed";
       case NOT_IN_COMMIT ->
           "is not in the commit"
               + (member.role() == FileRole.STARTUP ? ", and runs whenever Python starts" : "");
       case CHANGED_SINCE_COMMIT -> change(member, "the commit");
       case CHANGED_SINCE_ACCEPTED -> change(member, "the accepted file");
-      case NEW_IN_UPDATE -> member.fact().orElse("");
+      case NEW_IN_UPDATE -> member.fact().map(Fact::text).orElse("");
       case ONLY_IN_COMMIT -> "is missing, but the commit has it";
       case NOT_DECLARED_IN_COMMIT -> "differs from what the commit declares" + detail(member);
       case NOT_CHECKED -> "could not be checked" + detail(member);
@@ -151,7 +151,8 @@ public final class ResultText {
       case INSTALLED_REMOVED -> "was removed after installation";
       case INSTALLED_STRAY -> "belongs to no package";
       case INSTALLED_LINK -> "is a link, which no wheel has";
-      case INSTALLED_BYTECODE -> "is not the bytecode of " + member.fact().orElse("its module");
+      case INSTALLED_BYTECODE ->
+          "is not the bytecode of " + member.fact().map(Fact::text).orElse("its module");
       case OTHER_BUILDER ->
           member.differences().stream()
               .map(Difference::place)
@@ -159,8 +160,10 @@ public final class ResultText {
               .limit(3)
               .collect(
                   Collectors.joining(
-                      ", ", "is different for " + member.fact().orElse("") + " (", ")"));
-      case UNNAMED -> member.fact().orElse("");
+                      ", ",
+                      "is different for " + member.fact().map(Fact::text).orElse("") + " (",
+                      ")"));
+      case UNNAMED -> member.fact().map(Fact::text).orElse("");
       case RECORD -> "lists different hashes";
       case ARCHIVE ->
           member.differences().stream()
@@ -178,7 +181,7 @@ public final class ResultText {
             .map(line -> line.substring(1).strip())
             .findFirst();
     if (file.fact().isPresent()) {
-      return "has a line that " + other + " does not give: " + file.fact().get();
+      return "has a line that " + other + " does not give: " + file.fact().get().text();
     }
     if (all.isEmpty() || all.getFirst().kind() != Difference.Kind.TEXT) {
       return "has other bytes than "
@@ -232,6 +235,6 @@ public final class ResultText {
   }
 
   private static String detail(Finding finding) {
-    return finding.fact().map(fact -> ": " + fact).orElse("");
+    return finding.fact().map(Fact::text).map(fact -> ": " + fact).orElse("");
   }
 }

@@ -34,11 +34,9 @@ public enum Rule {
   BUILT_CODE(Concern.COMPILED),
   RECORD(Concern.RECORD),
   ARCHIVE(Concern.ARCHIVE),
-  /// The fact is the file of the source distribution that has the same content.
   MISPLACED_FILE(Concern.NOT_IN_SDIST),
   UNEXPECTED_MACHINE_CODE(Concern.NOT_IN_SDIST),
   MISSING_MODULE(Concern.LESS),
-  /// The fact is the input that the file should be generated from.
   GENERATED_FILE(Concern.OTHER_CODE),
   MALFORMED_METADATA(Concern.OTHER_CODE),
   LINK(Concern.OTHER_CODE),
@@ -46,21 +44,16 @@ public enum Rule {
   INSTALLED_REMOVED(Concern.OTHER_CODE),
   INSTALLED_STRAY(Concern.OTHER_CODE),
   INSTALLED_LINK(Concern.OTHER_CODE),
-  /// The fact is the module's source file.
   INSTALLED_BYTECODE(Concern.OTHER_CODE),
   NOT_IN_COMMIT(Concern.NOT_IN_SDIST),
   CHANGED_SINCE_COMMIT(Concern.OTHER_CODE),
   ONLY_IN_COMMIT(Concern.LESS),
   CHANGED_SINCE_ACCEPTED(Concern.OTHER_CODE),
-  /// The fact says what the release before could not do.
   NEW_IN_UPDATE(Concern.ENTRY_POINTS),
-  /// The fact is the requirement, entry point or path.
   NOT_DECLARED_IN_COMMIT(Concern.REQUIREMENTS),
-  /// The fact is the cause.
   NOT_CHECKED(Concern.OTHER_CODE),
-  /// The fact is the name of the builder.
   OTHER_BUILDER(Concern.OTHER_CODE),
-  /// From a stored report that names no rule. The fact is its text.
+  /// From a stored report that names no rule.
   UNNAMED(Concern.OTHER_CODE);
 
   private final Concern concern;

@@ -1,6 +1,7 @@
 package org.asaman.proof.model;
 
-import java.util.Locale;
+import com.fasterxml.jackson.annotation.JsonValue;
+import org.asaman.formats.config.VerifySwitch;
 
 /// An exception or a setting that a change adds or loosens. It is for the reviewer, and fails no
 /// run.
@@ -10,36 +11,27 @@ import java.util.Locale;
 /// @param after today's value, or empty
 public record SettingChange(Kind kind, String file, String subject, String before, String after) {
   /// What changed.
-  public enum Kind {
-    EXCEPTION("new exception"),
-    ACCEPTED("newly accepted for"),
-    REQUIRE("weaker require"),
-    STRICT_OFF("strict turned off"),
-    ALL_GROUPS("all-groups turned off"),
-    ALL_EXTRAS("all-extras turned off"),
-    REPOSITORY_OFF("repository turned off"),
-    REPOSITORY("other repository for"),
-    REPOSITORY_HOST("new code host"),
-    QUORUM("lower quorum"),
-    BUILDER("new trusted builder"),
-    BUILDER_REMOVED("builder removed"),
-    BUILDER_KEY("new key of builder"),
-    BUILDER_EVIDENCE("other evidence of builder"),
-    BUILDER_PERIOD("longer trust in builder"),
-    BUILDER_PROJECTS("more projects for builder"),
-    BUILD("new build setting for"),
-    OPTION("new option"),
-    INDEX("other indexes");
+  public record Kind(@JsonValue String id, String words) {
+    public static final Kind EXCEPTION = new Kind("exception", "new exception");
+    public static final Kind ACCEPTED = new Kind("accepted", "newly accepted for");
+    public static final Kind REQUIRE = new Kind("require", "weaker require");
+    public static final Kind REPOSITORY = new Kind("repository", "other repository for");
+    public static final Kind REPOSITORY_HOST = new Kind("repository-host", "new code host");
+    public static final Kind QUORUM = new Kind("quorum", "lower quorum");
+    public static final Kind BUILDER = new Kind("builder", "new trusted builder");
+    public static final Kind BUILDER_REMOVED = new Kind("builder-removed", "builder removed");
+    public static final Kind BUILDER_KEY = new Kind("builder-key", "new key of builder");
+    public static final Kind BUILDER_EVIDENCE =
+        new Kind("builder-evidence", "other evidence of builder");
+    public static final Kind BUILDER_PERIOD = new Kind("builder-period", "longer trust in builder");
+    public static final Kind BUILDER_PROJECTS =
+        new Kind("builder-projects", "more projects for builder");
+    public static final Kind BUILD = new Kind("build", "new build setting for");
+    public static final Kind OPTION = new Kind("option", "new option");
+    public static final Kind INDEX = new Kind("index", "other indexes");
 
-    private final String words;
-
-    Kind(String words) {
-      this.words = words;
-    }
-
-    @Override
-    public String toString() {
-      return name().toLowerCase(Locale.ROOT).replace('_', '-');
+    public static Kind turnedOff(VerifySwitch option) {
+      return new Kind(option + "-off", option + " turned off");
     }
   }
 

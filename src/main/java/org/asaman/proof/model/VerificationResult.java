@@ -8,124 +8,80 @@ import org.asaman.formats.requirements.Origin;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Version;
 import org.asaman.formats.requirements.Whence;
+import org.asaman.proof.recipe.RebuildAttempt;
 
-/// All that the checks found out about one wheel. Whether that is good enough is for the policy to
-/// say.
+/// All that the checks found out about one wheel.
 ///
+/// @param outcome of the link from the sdist to the wheel
+/// @param source of the link from the commit to the sdist
+/// @param screening the comparison without a build, also where a rebuild took its place as the
+///   outcome
 /// @param listedAt the line of the lock or requirements file that asks for it
 public record VerificationResult(
     Artifact artifact,
-    RebuildOutcome rebuild,
+    WheelOutcome outcome,
+    SourceOutcome source,
+    Optional<Screening> screening,
     RebuildAttempt attempt,
     Publication publication,
     Optional<Votes> votes,
-    Optional<Origin> listedAt,
-    Optional<ContentOutcome> contents,
-    Optional<RepositoryOutcome> repository) {
-  public static VerificationResult of(Artifact artifact, RebuildOutcome rebuild) {
+    Optional<Origin> listedAt) {
+  public static VerificationResult of(Artifact artifact, WheelOutcome outcome) {
     return new VerificationResult(
         artifact,
-        rebuild,
+        outcome,
+        new NotRun(""),
+        outcome instanceof Screening screened ? Optional.of(screened) : Optional.empty(),
         RebuildAttempt.NONE,
         Publication.NOT_ASKED,
-        Optional.empty(),
-        Optional.empty(),
         Optional.empty(),
         Optional.empty());
   }
 
   public static VerificationResult unknown(Artifact artifact, String why) {
-    return of(artifact, RebuildOutcome.unknown(why));
+    return of(artifact, new NotRun(why));
+  }
+
+  /// The result of a dependency from a repository, a URL or a path.
+  public static VerificationResult directReference(
+      ProjectName name, Optional<Version> version, Whence whence) {
+    List<String> address = whence.address().isEmpty() ? List.of() : List.of(whence.address());
+    return of(
+        Artifact.of(name, version),
+        new NotRun(
+            "does not come from an index", List.of(Cause.DIRECT_REFERENCE), address, List.of()));
   }
 
   public Result result() {
-    return rebuild.result();
-  }
-
-  /// The comparison without a build, if the result rests on it alone.
-  public Optional<ContentOutcome> quick() {
-    return contents.filter(_ -> rebuild.equals(RebuildOutcome.NOT_RUN));
-  }
-
-  /// What decides the link to the wheel: its rebuild, or else its contents.
-  public Outcome outcome() {
-    return quick().<Outcome>map(contents -> contents).orElse(rebuild);
-  }
-
-  public String word() {
-    return outcome().word();
+    return outcome.result();
   }
 
   public String summary() {
-    return outcome().summary();
+    return outcome.summary();
   }
 
-  /// The findings of the rebuild or, where none could be compared, of the quick check.
-  public List<Finding> findings() {
-    return contents
-        .filter(_ -> result() == Result.UNKNOWN)
-        .map(ContentOutcome::findings)
-        .orElse(rebuild.findings());
+  /// Such as `six 1.16.0`.
+  public String subject() {
+    return artifact.subject();
   }
 
-  /// The inert files that the checks could not explain.
+  public boolean has(Cause cause) {
+    return outcome.causes().contains(cause);
+  }
+
+  public Optional<RepositoryOutcome> repository() {
+    return source instanceof RepositoryOutcome compared ? Optional.of(compared) : Optional.empty();
+  }
+
+  /// The outcome whose findings count for the wheel: that of the screen, if no rebuild could be
+  /// compared.
+  public WheelOutcome deepestCheck() {
+    return outcome instanceof NotRun && screening.isPresent() ? screening.get() : outcome;
+  }
+
+  /// The notes of both links.
   public List<Finding> notes() {
-    return Stream.concat(
-            contents
-                .filter(_ -> result() == Result.UNKNOWN)
-                .map(ContentOutcome::notes)
-                .orElse(rebuild.findings())
-                .stream()
-                .filter(Finding::isNote),
-            repository.stream().flatMap(outcome -> outcome.inert().stream()))
-        .toList();
-  }
-
-  /// The same with each finding exchanged for another about the same file.
-  public VerificationResult replacing(UnaryOperator<Finding> change) {
-    UnaryOperator<List<Finding>> all = findings -> findings.stream().map(change).toList();
-    return new VerificationResult(
-        artifact,
-        new RebuildOutcome(
-            rebuild.result(),
-            rebuild.summary(),
-            rebuild.timesCopied(),
-            rebuild.causes(),
-            rebuild.remarks(),
-            all.apply(rebuild.findings())),
-        attempt,
-        publication,
-        votes,
-        listedAt,
-        contents.map(one ->
-            new ContentOutcome(
-                all.apply(one.findings()),
-                one.notes(),
-                one.origins(),
-                one.hasMachineCode(),
-                one.openPlan())),
-        repository.map(one ->
-            new RepositoryOutcome(
-                one.source(),
-                one.obstacles(),
-                all.apply(one.findings()),
-                one.unchecked(),
-                one.inert(),
-                one.notes(),
-                one.compared())));
-  }
-
-  /// The same with every note as a finding.
-  public VerificationResult strictly() {
-    return new VerificationResult(
-        artifact,
-        rebuild.strictly(),
-        attempt,
-        publication,
-        votes,
-        listedAt,
-        contents.map(ContentOutcome::strictly),
-        repository.map(RepositoryOutcome::strictly));
+    return Stream.concat(deepestCheck().notes().stream(), source.notes().stream()).toList();
   }
 
   /// Whether it is not the published file, or was changed after installation.
@@ -133,74 +89,84 @@ public record VerificationResult(
     return publication.status() == Publication.Status.ALTERED;
   }
 
+  /// Whether this very wheel was compared with a commit, for lack of an sdist.
+  public boolean isComparedWithCommit() {
+    return outcome instanceof NotRun
+        && !isAltered()
+        && repository()
+            .flatMap(RepositoryOutcome::compared)
+            .filter(file -> file.sha256().equals(artifact.sha256()))
+            .isPresent();
+  }
+
+  /// The same with every note as a finding.
+  public VerificationResult strictly() {
+    VerificationResult strict = withFindings(Finding::strictly);
+    return outcome instanceof RebuildOutcome rebuild ? strict.with(rebuild.strictly()) : strict;
+  }
+
+  /// What those get who did not ask for a proof of machine code.
+  public VerificationResult withoutProof() {
+    if (result() != Result.EQUIVALENT) {
+      return this;
+    }
+    String summary = ResultText.notedLike(summary(), ResultText.OTHER_COMPILER);
+    List<Finding> findings = outcome.findings().stream().map(Finding::withoutProof).toList();
+    return with(
+        WheelOutcome.of(Result.COMPILED, summary, outcome.causes(), outcome.remarks(), findings));
+  }
+
+  /// Changes the findings of every check.
+  public VerificationResult withFindings(UnaryOperator<List<Finding>> change) {
+    return with(outcome.with(change.apply(outcome.findings())))
+        .after(screening.map(one -> one.with(change.apply(one.findings()))))
+        .withSource(
+            source instanceof RepositoryOutcome one
+                ? one.with(change.apply(one.findings()))
+                : source);
+  }
+
   /// Adds the votes of others, and the rebuild here as one more.
   public VerificationResult countedWith(Votes others) {
     return with(others.with(result(), summary()));
   }
 
-  public VerificationResult with(RebuildOutcome other) {
+  public VerificationResult with(Publication.Status status) {
+    return with(publication.with(status));
+  }
+
+  public VerificationResult with(WheelOutcome other) {
     return new VerificationResult(
-        artifact, other, attempt, publication, votes, listedAt, contents, repository);
+        artifact, other, source, screening, attempt, publication, votes, listedAt);
   }
 
   public VerificationResult with(RebuildAttempt other) {
     return new VerificationResult(
-        artifact, rebuild, other, publication, votes, listedAt, contents, repository);
+        artifact, outcome, source, screening, other, publication, votes, listedAt);
   }
 
   public VerificationResult with(Publication other) {
     return new VerificationResult(
-        artifact, rebuild, attempt, other, votes, listedAt, contents, repository);
+        artifact, outcome, source, screening, attempt, other, votes, listedAt);
   }
 
   public VerificationResult with(Votes other) {
     return new VerificationResult(
-        artifact,
-        rebuild,
-        attempt,
-        publication,
-        Optional.of(other),
-        listedAt,
-        contents,
-        repository);
+        artifact, outcome, source, screening, attempt, publication, Optional.of(other), listedAt);
+  }
+
+  public VerificationResult withSource(SourceOutcome other) {
+    return new VerificationResult(
+        artifact, outcome, other, screening, attempt, publication, votes, listedAt);
+  }
+
+  public VerificationResult after(Optional<Screening> other) {
+    return new VerificationResult(
+        artifact, outcome, source, other, attempt, publication, votes, listedAt);
   }
 
   public VerificationResult at(Optional<Origin> other) {
     return new VerificationResult(
-        artifact, rebuild, attempt, publication, votes, other, contents, repository);
-  }
-
-  /// The result of a dependency from a repository, a URL or a path.
-  public static VerificationResult directReference(
-      ProjectName name, Optional<Version> version, Whence whence) {
-    return of(
-        Artifact.of(name, version),
-        new RebuildOutcome(
-            Result.UNKNOWN,
-            "does not come from an index",
-            false,
-            List.of(Cause.DIRECT_REFERENCE),
-            Stream.of(whence.address()).filter(address -> !address.isEmpty()).toList(),
-            List.of()));
-  }
-
-  public VerificationResult with(ContentOutcome other) {
-    return new VerificationResult(
-        artifact, rebuild, attempt, publication, votes, listedAt, Optional.of(other), repository);
-  }
-
-  public VerificationResult with(RepositoryOutcome other) {
-    return new VerificationResult(
-        artifact, rebuild, attempt, publication, votes, listedAt, contents, Optional.of(other));
-  }
-
-  /// Whether this very wheel was compared with a commit, for lack of a source distribution.
-  public boolean isComparedWithCommit() {
-    return result() == Result.UNKNOWN
-        && !isAltered()
-        && repository
-            .flatMap(RepositoryOutcome::compared)
-            .filter(file -> file.sha256().equals(artifact.sha256()))
-            .isPresent();
+        artifact, outcome, source, screening, attempt, publication, votes, other);
   }
 }

@@ -106,4 +106,12 @@ public record Votes(int quorum, Result require, List<Vote> votes) {
         .findFirst()
         .orElse(Result.UNKNOWN);
   }
+
+  /// What the trusted builders signed.
+  public WheelOutcome outcome() {
+    return result() == Result.MATCH
+            && agreeing().stream().anyMatch(vote -> vote.what().equals(ResultText.COPIED))
+        ? RebuildOutcome.exceptForTimes(List.of(), List.of(), List.of())
+        : WheelOutcome.of(result(), "");
+  }
 }

@@ -3,6 +3,7 @@ package org.asaman.proof.project;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
+import org.asaman.proof.model.FileRole;
 import org.asaman.proof.tree.FilePaths;
 
 /// What a project declares to compile. Modules are paths, as [FilePaths#module] gives them.
@@ -29,7 +30,7 @@ public final class Compiled {
   void assumeFromSources(ProjectFolder project) {
     unnamed |=
         project.tree.paths().stream()
-            .anyMatch(path -> SOURCE.matcher(path).matches() && !FilePaths.isTestOrSample(path));
+            .anyMatch(path -> SOURCE.matcher(path).matches() && !FileRole.isTestOrSample(path));
   }
 
   public boolean anything() {

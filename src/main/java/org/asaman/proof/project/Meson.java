@@ -13,6 +13,7 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.asaman.formats.python.PythonTokens;
 import org.asaman.formats.python.Token;
+import org.asaman.proof.model.FileRole;
 import org.asaman.proof.tree.FilePaths;
 
 /// meson-python installs what `meson.build` says: the plan is open. Only the plain lists of
@@ -132,14 +133,14 @@ final class Meson implements Backend {
                         conditions > 0))
                 : file.anyInner(build));
       } else if (tokens.get(i + 1).is("(") && COMPILING.contains(token.text())) {
-        build.plan().compiled.unnamed |= !FilePaths.isTestOrSample(script);
+        build.plan().compiled.unnamed |= !FileRole.isTestOrSample(script);
         Token name = tokens.get(i + 2);
         if (token.is("extension_module") && name.kind() == Token.Kind.STRING) {
           place(statement(build, tokens, i + 2))
               .ifPresent(
                   folder -> build.plan().compiled.modules.add(FilePaths.join(folder, name.text())));
         }
-      } else if (token.is("install_sources") && !FilePaths.isTestOrSample(script)) {
+      } else if (token.is("install_sources") && !FileRole.isTestOrSample(script)) {
         List<Token> call = statement(build, tokens, i + 2);
         int keyword = call.indexOf(new Token(Token.Kind.SIGN, ":"));
         Optional<String> place =

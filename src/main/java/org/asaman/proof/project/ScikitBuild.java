@@ -3,6 +3,7 @@ package org.asaman.proof.project;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.asaman.formats.toml.Table;
+import org.asaman.proof.model.FileRole;
 import org.asaman.proof.tree.FilePaths;
 
 /// scikit-build-core copies packages, and CMake installs whatever it likes: the plan is open.
@@ -56,7 +57,7 @@ final class ScikitBuild implements Backend {
             FilePaths.join(
                 settings.at("cmake").textIfAny("source-dir").orElse(""), "CMakeLists.txt"));
     build.folder().tree.paths().stream()
-        .filter(path -> path.endsWith("/CMakeLists.txt") && !FilePaths.isTestOrSample(path))
+        .filter(path -> path.endsWith("/CMakeLists.txt") && !FileRole.isTestOrSample(path))
         .forEach(build.code()::addHelper);
     plan.compiled.unnamed =
         !wheel.has("cmake") || wheel.isTrue("cmake") || settings.has("overrides");

@@ -7,6 +7,7 @@ import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.asaman.formats.python.Node;
+import org.asaman.proof.model.FileRole;
 import org.asaman.proof.tree.FilePaths;
 
 /// setuptools reads `pyproject.toml`, `setup.cfg`, `setup.py` and `MANIFEST.in`. The plan is exact
@@ -96,7 +97,7 @@ final class Setuptools implements Backend {
       Map<String, String> constants = new HashMap<>();
       for (Node node : command.all()) {
         build.folder().spend(50);
-        if (node.kind() == Node.Kind.STRING && node.text().endsWith(".pth")) {
+        if (node.kind() == Node.Kind.STRING && FileRole.isSiteFile(node.text())) {
           Stream.of(node.text(), "src/" + node.text())
               .filter(build.folder()::has)
               .forEach(path ->

@@ -12,8 +12,7 @@ import org.asaman.proof.tree.FilePaths;
 final class UsualLayout {
   private static final List<String> ROOTS = List.of("", "src", "lib", "Lib", "python");
   private static final Pattern DEVELOPMENT =
-      Pattern.compile(
-          "tests?|testing|docs?|examples?|benchmarks?|tools|scripts|ci|setup|conftest|noxfile|");
+      Pattern.compile("tools|scripts|ci|setup|conftest|noxfile|");
 
   private UsualLayout() {}
 
@@ -56,6 +55,7 @@ final class UsualLayout {
   private static boolean isPython(ProjectFolder folder, String path) {
     String name = FilePaths.topName(FilePaths.name(path));
     return !DEVELOPMENT.matcher(name).matches()
+        && (name.startsWith("_") || !FileRole.isTestOrSample(name + "/"))
         && !FileRole.runsAtStart(name + ".py")
         && folder.files(path).stream()
             .anyMatch(file -> file.endsWith(".py") || file.endsWith(".pyi"));
@@ -79,7 +79,7 @@ final class UsualLayout {
                       || FilePaths.name(path).equals("setup.py")
                       || (rest.isEmpty() && !needed)
                   ? Plan.Need.OPTIONAL
-                  : needed && inPackage && !FilePaths.isTestOrSample(rest)
+                  : needed && inPackage && !FileRole.isTestOrSample(rest)
                       ? Plan.Need.ALWAYS
                       : Plan.Need.WITH_FOLDER);
     }

@@ -1,12 +1,13 @@
 package org.asaman.proof.rules;
 
 import java.util.List;
-import java.util.Locale;
 import java.util.Optional;
+import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.apache.commons.io.FilenameUtils;
 import org.asaman.proof.model.FileRole;
+import org.asaman.proof.model.Rule;
 import org.asaman.proof.project.BuildCode;
 import org.asaman.proof.tree.FilePaths;
 import org.asaman.proof.tree.FileTree;
@@ -16,11 +17,11 @@ import org.asaman.proof.tree.WheelTree;
 /// A copy of another file of the source, where build code chooses the files. It goes into the
 /// project's own folders, and takes the place of nothing.
 final class CopiedFile implements FileRule {
+  static final NamedRule RULE =
+      new NamedRule("copied-file", Rule.COPY, Set.of(Link.CONTENTS), new CopiedFile());
 
-  private static final Pattern NEVER =
-      Pattern.compile(
-          "(?i)(^|/)(([^/]*[ _-])?(tests?|testing|samples?|examples?|fixtures?)([ _-][^/]*)?|(unit)?test(s|cases|data|suite)|[^/]*-info)/|^(\\.|(build|dist)/)"
-              + "|(^|/)(test_[^/]*\\.py|[^/]*_test\\.py|conftest\\.py|PKG-INFO|setup\\.(py|cfg))$");
+  private static final Pattern GENERATED =
+      Pattern.compile("(?i)-info/|^(\\.|(build|dist)/)|(^|/)(PKG-INFO|setup\\.(py|cfg))$");
   private static final Pattern BELOW_PREFIX =
       Pattern.compile("(?s)\\.data/(headers|data/(share|etc|include|man))/.*");
 
@@ -60,8 +61,7 @@ final class CopiedFile implements FileRule {
 
   /// Whether a file is outside tests, samples and what the uploader generates.
   static boolean mayBeInput(String source) {
-    return !FilePaths.isTestOrSample(source.toLowerCase(Locale.ROOT))
-        && !NEVER.matcher(source).find();
+    return !FileRole.mayBeTestOrSample(source) && !GENERATED.matcher(source).find();
   }
 
   /// What is in a package and not in the plan is left out on purpose.

@@ -13,6 +13,7 @@ import org.asaman.formats.requirements.MetadataHeaders;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.SpecifierSet;
 import org.asaman.formats.requirements.Version;
+import org.asaman.proof.model.Rule;
 import org.asaman.proof.project.CoreMetadata;
 import org.asaman.proof.project.Declared;
 import org.asaman.proof.project.EntryPoints;
@@ -26,6 +27,16 @@ import org.asaman.proof.tree.SdistTree;
 
 /// Metadata that installs exactly the requirements and entry points of the trusted side.
 final class DeclaredMetadata {
+  static final NamedRule DECLARED_REQUIREMENTS =
+      new NamedRule(
+          "declared-requirements", Rule.METADATA, Link.ALL, DeclaredMetadata::hasRequirements);
+  static final NamedRule DECLARED_ENTRY_POINTS =
+      new NamedRule(
+          "declared-entry-points",
+          Rule.ENTRY_POINTS_FORMAT,
+          Link.ALL,
+          DeclaredMetadata::hasEntryPoints);
+
   private DeclaredMetadata() {}
 
   /// What a file has too many or too few.

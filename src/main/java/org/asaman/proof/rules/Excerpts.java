@@ -69,7 +69,7 @@ public final class Excerpts {
       return source
           .firstBytes(finding.member(), count)
           .filter(bytes ->
-              (finding.member().endsWith(".pth") && finding.role() == FileRole.STARTUP)
+              (FileRole.isSiteFile(finding.member()) && finding.role() == FileRole.STARTUP)
                   || Content.text(bytes).indexOf(0) < 0);
     } catch (IOException e) {
       throw AsamanException.unreadable(finding.member(), e);

@@ -13,8 +13,9 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.Printable;
-import org.asaman.proof.compare.Difference;
 import org.asaman.proof.compare.TextLines;
+import org.asaman.proof.model.Difference;
+import org.asaman.proof.model.Fact;
 import org.asaman.proof.model.Finding;
 import org.asaman.proof.model.Identity;
 import org.asaman.proof.model.Rule;
@@ -31,8 +32,16 @@ public final class Ledger {
   private final Map<String, Finding> findings = new TreeMap<>();
   private int diffs;
 
-  public void add(Rule rule, String path, Optional<String> fact) {
-    add(Finding.of(rule, path, fact.map(Ledger::shown)));
+  public void add(Rule rule, String path) {
+    add(Finding.of(rule, path));
+  }
+
+  public void notChecked(String path, String why) {
+    add(Finding.of(Rule.NOT_CHECKED, path).naming(new Fact.Remark(shown(why))));
+  }
+
+  public void undeclared(String path, String what) {
+    add(Finding.of(Rule.NOT_DECLARED_IN_COMMIT, path).naming(new Fact.Declaration(shown(what))));
   }
 
   public void add(Finding finding) {
@@ -43,7 +52,7 @@ public final class Ledger {
   }
 
   public void missing(Rule rule, String path) {
-    add(new Finding(rule, path, Optional.empty(), false, true, List.of()));
+    add(new Finding(rule, path, false, true, List.of()));
   }
 
   public void explained(String path) {
@@ -78,7 +87,8 @@ public final class Ledger {
             path,
             byContent
                 ? own
-                : Digest.ofUtf8(own + finding.rule() + finding.fact().orElse("")).hash(),
+                : Digest.ofUtf8(own + finding.rule() + finding.fact().map(Fact::text).orElse(""))
+                    .hash(),
             source.map(Fingerprint::sha256).orElse("")));
   }
 
@@ -104,21 +114,21 @@ public final class Ledger {
     Optional<byte[]> source = content.flatMap(_ -> sides.expected.content(path));
     add(
         new Finding(
-            rule,
-            member,
-            source.flatMap(bytes -> firstAdded(content.orElseThrow(), bytes)).map(Ledger::shown),
-            true,
-            true,
-            source
-                .filter(_ -> diffs++ < MOST_DIFFS)
-                .map(bytes -> TextLines.ignoringLineEnds(member, content.orElseThrow(), bytes))
-                .filter(lines -> !lines.isEmpty())
-                .orElseGet(() ->
-                    List.of(
-                        sizes(
-                            member,
-                            sides.found.fingerprint(path),
-                            sides.expected.fingerprint(path))))));
+                rule,
+                member,
+                true,
+                true,
+                source
+                    .filter(_ -> diffs++ < MOST_DIFFS)
+                    .map(bytes -> TextLines.ignoringLineEnds(member, content.orElseThrow(), bytes))
+                    .filter(lines -> !lines.isEmpty())
+                    .orElseGet(() ->
+                        List.of(
+                            sizes(
+                                member,
+                                sides.found.fingerprint(path),
+                                sides.expected.fingerprint(path)))))
+            .naming(source.flatMap(bytes -> addedLine(content.orElseThrow(), bytes))));
   }
 
   private static Difference sizes(String member, Fingerprint found, Fingerprint expected) {
@@ -160,25 +170,32 @@ public final class Ledger {
       boolean unchecked = mismatch.computed() && mismatch.dropped().isEmpty();
       add(
           new Finding(
-              unchecked
-                  ? Rule.NOT_CHECKED
-                  : sides.project().files() instanceof CommitFiles
-                      ? Rule.NOT_DECLARED_IN_COMMIT
-                      : requirements.isPresent() ? Rule.REQUIREMENTS : Rule.ENTRY_POINTS,
-              member,
-              Optional.of(unchecked ? "only a build can confirm " + fact : fact),
-              sides.found.has(path),
-              !sides.found.has(path),
-              List.of(
-                  new Difference(
-                      member,
-                      Difference.Kind.METADATA,
-                      requirements.isPresent() ? "requirements" : "entry points",
-                      "",
-                      "",
-                      lines))));
+                  unchecked
+                      ? Rule.NOT_CHECKED
+                      : sides.project().files() instanceof CommitFiles
+                          ? Rule.NOT_DECLARED_IN_COMMIT
+                          : requirements.isPresent() ? Rule.REQUIREMENTS : Rule.ENTRY_POINTS,
+                  member,
+                  sides.found.has(path),
+                  !sides.found.has(path),
+                  List.of(
+                      new Difference(
+                          member,
+                          Difference.Kind.METADATA,
+                          requirements.isPresent() ? "requirements" : "entry points",
+                          "",
+                          "",
+                          lines)))
+              .naming(
+                  unchecked
+                      ? new Fact.Remark("only a build can confirm " + fact)
+                      : new Fact.Declaration(fact)));
     });
     return found.isPresent();
+  }
+
+  public static Optional<Fact> addedLine(byte[] content, byte[] source) {
+    return firstAdded(content, source).map(Ledger::shown).map(Fact.AddedLine::new);
   }
 
   public static Optional<String> firstAdded(byte[] content, byte[] source) {

@@ -1,18 +1,21 @@
 package org.asaman.proof.rules;
 
 import java.util.List;
-import java.util.Objects;
-import java.util.regex.Matcher;
+import java.util.Optional;
 import java.util.regex.Pattern;
 import org.asaman.formats.python.PythonTokens;
 import org.asaman.formats.python.Token;
 import org.asaman.proof.model.FileRole;
+import org.asaman.proof.model.Rule;
 import org.asaman.proof.tree.FilePaths;
 
 /// A file that the wheel may lack, as the package does the same without it.
 final class LeftOutFile {
-  private static final Pattern TEST =
-      Pattern.compile("(?:^|/)(?:(_?tests?)/|(test_\\w*|\\w*_test|conftest|tests)\\.py$)");
+  static final NamedRule NAMESPACE_INIT =
+      new NamedRule("namespace-init", Rule.UNUSED_FILE, Link.ALL, LeftOutFile::isOfNamespace);
+  static final NamedRule UNUSED_FILE =
+      new NamedRule("unused-file", Rule.UNUSED_FILE, Link.WHEELS, LeftOutFile::isUnused);
+
   private static final Pattern NAMESPACE =
       Pattern.compile(
           "(try : |except ImportError : |pass |from pkgutil import extend_path |import (pkgutil|pkg_resources) "
@@ -55,13 +58,12 @@ final class LeftOutFile {
     if (!sides.isDropped(path) || path.startsWith(".") || FileRole.runsAtStart(path)) {
       return false;
     }
-    Matcher test = TEST.matcher(path);
-    if (test.find()) {
+    Optional<String> test = FileRole.testName(path);
+    if (test.isPresent()) {
       Imports imports = sides.imports.get();
       String own = FilePaths.name(FilePaths.module(path).orElse(""));
       // A test that stays may serve the package, so it must not import this one either.
-      return !imports.reach(
-              Objects.requireNonNullElse(test.group(1), test.group(2)), "test", TEST.asPredicate())
+      return !imports.reach(test.get(), "test", other -> FileRole.testName(other).isPresent())
           && (own.isEmpty() || !sides.keptImports.get().reach(own, "", _ -> false));
     }
     String folder = FilePaths.folder(path);

@@ -1,5 +1,7 @@
 package org.asaman.proof.rules;
 
+import java.util.Set;
+
 /// A step from the commit to the wheel, at which two trees are compared.
 public enum Link {
   /// The source distribution, with the commit.
@@ -7,5 +9,8 @@ public enum Link {
   /// The wheel, with the plan of its source.
   CONTENTS,
   /// The wheel, with its rebuild.
-  REBUILD
+  REBUILD;
+
+  static final Set<Link> ALL = Set.of(values());
+  static final Set<Link> WHEELS = Set.of(CONTENTS, REBUILD);
 }

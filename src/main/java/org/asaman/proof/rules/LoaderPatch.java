@@ -4,11 +4,15 @@ import java.util.Set;
 import java.util.regex.Pattern;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.requirements.ProjectName;
+import org.asaman.proof.model.Rule;
 import org.asaman.proof.tree.Content;
 import org.asaman.proof.tree.FilePaths;
 
 /// Recognises the lines that delvewheel adds to a module, so that Windows finds bundled libraries.
 final class LoaderPatch implements FileRule {
+  static final NamedRule RULE =
+      new NamedRule("delvewheel-loader", Rule.TEMPLATE, Link.WHEELS, new LoaderPatch());
+
   private static final String START = "# start delvewheel patch\n";
   private static final String END = "# end delvewheel patch\n";
 

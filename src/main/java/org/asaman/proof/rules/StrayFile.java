@@ -3,6 +3,7 @@ package org.asaman.proof.rules;
 import java.util.Set;
 import java.util.regex.Pattern;
 import org.asaman.proof.model.FileRole;
+import org.asaman.proof.model.Rule;
 import org.asaman.proof.project.Project;
 import org.asaman.proof.tree.Content;
 import org.asaman.proof.tree.FilePaths;
@@ -10,9 +11,11 @@ import org.asaman.proof.tree.FilePaths;
 /// A file that can reach neither the build nor the installed code, such as a leftover among the
 /// docs. Changed code never is one, not even a test.
 final class StrayFile implements FileRule {
+  static final NamedRule RULE =
+      new NamedRule("stray-file", Rule.STRAY_FILE, Set.of(Link.SOURCE), new StrayFile());
+
   private static final Pattern DEVELOPMENT =
-      Pattern.compile(
-          "_?tests?|testing|docs?|examples?|benchmarks?|\\.(\\w+_cache|idea|vscode|tox|nox|github|hypothesis)");
+      Pattern.compile("\\.(\\w+_cache|idea|vscode|tox|nox|github|hypothesis)");
 
   /// Some version of an installer or a backend may read these.
   private static final Pattern SETTINGS =
@@ -30,7 +33,7 @@ final class StrayFile implements FileRule {
     String top = path.split("/", 2)[0];
     if (!sides.found.has(path)
         || sides.isInstalled(path)
-        || path.endsWith(".pth")
+        || FileRole.isSiteFile(path)
         || path.contains("-info/")
         || project.code().mayUse(top)) {
       return false;
@@ -59,7 +62,8 @@ final class StrayFile implements FileRule {
     if (LOCKS.contains(path)) {
       return text && plain && !project.metadata().requirements().open();
     }
-    return (DEVELOPMENT.matcher(top).matches() && !top.equals(path))
+    return ((FileRole.isTestOrSample(top + "/") || DEVELOPMENT.matcher(top).matches())
+            && !top.equals(path))
         || (plain
             && FilePaths.name(path).contains(".")
             && FileRole.of(path) == FileRole.DATA

@@ -2,11 +2,13 @@ package org.asaman.proof.rules;
 
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Version;
+import org.asaman.proof.model.Rule;
 import org.asaman.proof.project.Project;
 import org.asaman.proof.tree.CommitFiles;
 import org.asaman.proof.tree.Content;
@@ -15,6 +17,10 @@ import org.asaman.proof.tree.FilePaths;
 /// A release job writes the tag's version over the one in the commit. Nothing else in the file may
 /// change. [Manifests] does the same for TOML.
 public final class TaggedVersion implements FileRule {
+  static final NamedRule RULE =
+      new NamedRule(
+          "tagged-version", Rule.TEMPLATE, Set.of(Link.SOURCE, Link.CONTENTS), new TaggedVersion());
+
   private static final Pattern NOTHING =
       Pattern.compile(
           "(?i)v?0(\\.0){1,3}([.+-]?[a-z][\\w.+-]{0,30})?|[\\W_]*+(\\w+_)?(version|dev|placeholder|tag|unknown)\\w*+\\W*+|");

@@ -11,6 +11,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.asaman.formats.requirements.Version;
 import org.asaman.proof.model.FileRole;
+import org.asaman.proof.model.Rule;
 import org.asaman.proof.project.Plan;
 import org.asaman.proof.tree.Content;
 import org.asaman.proof.tree.FilePaths;
@@ -18,6 +19,9 @@ import org.asaman.proof.tree.FilePaths;
 /// Recognises the version files of setuptools-scm, hatch, PDM and versioneer. Such a file is code,
 /// so every statement must come from their templates.
 final class VersionFile implements FileRule {
+  static final NamedRule RULE =
+      new NamedRule("version-file", Rule.TEMPLATE, Link.ALL, new VersionFile());
+
   private static final int MOST_BYTES = 4096;
   private static final String NAMES =
       "(?:__)?(?:version|VERSION|version_tuple|version_info|commit_id)(?:__)?";

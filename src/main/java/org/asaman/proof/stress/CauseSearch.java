@@ -14,8 +14,8 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.asaman.engine.build.Rebuilds.Rebuilt;
-import org.asaman.proof.compare.Difference;
 import org.asaman.proof.compare.Influence;
+import org.asaman.proof.model.Difference;
 
 /// Finds what makes a wheel come out different: the smallest sets of variations that do, and what
 /// differs with none.
@@ -62,10 +62,10 @@ final class CauseSearch {
 
   /// What differs although nothing is varied and the clock stands still: by chance, or by the time
   /// of files, which comes from the kernel, whose clock nothing can stop.
-  List<Finding> noise() {
+  List<StressFinding> noise() {
     return noise.values().stream()
         .map(one ->
-            new Finding(
+            new StressFinding(
                 isTime(one) ? Influence.TIME : Influence.RANDOMNESS, Set.of(), List.of(one)))
         .toList();
   }
@@ -90,15 +90,15 @@ final class CauseSearch {
 
   /// The smallest sets of these variations that make a difference: a finding for each variation
   /// that takes part.
-  List<Finding> find(Set<Variation> variations) throws InterruptedException {
-    List<Finding> found = new ArrayList<>();
+  List<StressFinding> find(Set<Variation> variations) throws InterruptedException {
+    List<StressFinding> found = new ArrayList<>();
     Set<Variation> rest = new TreeSet<>(variations);
     for (Round round : Round.values()) {
       while (!rest.isEmpty() && !differences(rest, round).isEmpty()) {
         for (Set<Variation> smallest : smallest(rest, round)) {
           Map<String, Difference> differences = differences(smallest, round);
           smallest.forEach(
-              one -> found.add(new Finding(one.influence(), smallest, differences.values())));
+              one -> found.add(new StressFinding(one.influence(), smallest, differences.values())));
           rest.removeAll(smallest);
         }
       }
@@ -113,7 +113,7 @@ final class CauseSearch {
 
   /// What any environment variable changes, where the wheel holds the environment of its build. It
   /// is only asked for if the number of jobs seems to matter, which variables tell.
-  Map<String, Difference> environment(List<Finding> found) throws InterruptedException {
+  Map<String, Difference> environment(List<StressFinding> found) throws InterruptedException {
     return found.stream().anyMatch(one -> one.variations().contains(Variation.JOBS))
         ? beyondNoise(rebuilds.withAnyVariable(stopped))
         : Map.of();

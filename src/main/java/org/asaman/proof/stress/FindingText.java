@@ -1,15 +1,15 @@
 package org.asaman.proof.stress;
 
 import java.util.stream.Collectors;
-import org.asaman.proof.compare.Difference;
-import org.asaman.proof.compare.Difference.Kind;
+import org.asaman.proof.model.Difference;
+import org.asaman.proof.model.Difference.Kind;
 
 /// Words what a wheel depends on.
 public final class FindingText {
   private FindingText() {}
 
   /// The inputs that are others, or the first place that differs, and what stands there.
-  public static String detail(Finding finding) {
+  public static String detail(StressFinding finding) {
     Difference first = finding.differences().getFirst();
     String place = first.member().isEmpty() ? first.place() : first.member() + ", " + first.place();
     return finding.inputs().isEmpty()
@@ -26,7 +26,7 @@ public final class FindingText {
   }
 
   /// What a maintainer can do about it, in one line.
-  public static String hint(Finding finding) {
+  public static String hint(StressFinding finding) {
     boolean machineCode = finding.differences().stream().anyMatch(d -> d.kind() == Kind.ELF);
     boolean modes = finding.differences().stream().anyMatch(d -> d.place().equals("modes"));
     return switch (finding.influence()) {

@@ -11,7 +11,7 @@ import org.asaman.engine.store.Store;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.proof.compare.Comparer;
-import org.asaman.proof.compare.Difference;
+import org.asaman.proof.model.Difference;
 import org.asaman.proof.stress.Verdict.Rebuild;
 
 /// Holds the wheels of rebuilds against each other: as they would be handed out, or as the backend

@@ -20,10 +20,10 @@ import org.asaman.engine.remote.Cluster;
 import org.asaman.engine.store.Store;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.requirements.Release;
-import org.asaman.proof.compare.Difference;
 import org.asaman.proof.compare.Influence;
 import org.asaman.proof.compare.InputDifference;
 import org.asaman.proof.compare.RecordInputs;
+import org.asaman.proof.model.Difference;
 import org.asaman.proof.stress.Verdict.Rebuild;
 
 /// Proves that wheels are reproducible, or says why they are not: rebuilds each twice with all
@@ -94,13 +94,13 @@ public record Rebuilder(
   }
 
   /// Puts differences down to the inputs that are others, or to something else if there are none.
-  private static List<Finding> explained(
+  private static List<StressFinding> explained(
       List<InputDifference> inputs, Influence otherwise, Map<String, Difference> differences) {
     List<Difference> all = List.copyOf(differences.values());
     return inputs.isEmpty()
-        ? List.of(new Finding(otherwise, Set.of(), all))
+        ? List.of(new StressFinding(otherwise, Set.of(), all))
         : inputs.stream()
-            .map(input -> new Finding(input.input(), Set.of(), List.of(input), all))
+            .map(input -> new StressFinding(input.input(), Set.of(), List.of(input), all))
             .toList();
   }
 
@@ -139,7 +139,9 @@ public record Rebuilder(
     }
 
     private Verdict verdict(
-        Rebuilt.Wheel wheel, List<Finding> causes, Optional<List<Finding>> unprotected) {
+        Rebuilt.Wheel wheel,
+        List<StressFinding> causes,
+        Optional<List<StressFinding>> unprotected) {
       return new Verdict(
           release.name().toString(),
           release.version().toString(),
@@ -158,18 +160,18 @@ public record Rebuilder(
     private Verdict otherThan(RecordedWheel wheel, String fileName) {
       Rebuilt.Wheel then = new Rebuilt.Wheel(fileName, store.putFile(wheel.wheel()), ready.raw());
       made.add(new Rebuild("nothing", ready.digest().hash()));
-      List<Finding> causes =
+      List<StressFinding> causes =
           explained(
               RecordInputs.between(wheel.record(), rebuilds.record(ready)),
               Influence.RANDOMNESS,
               comparer.differences(then, base));
-      return verdict(then, Finding.merged(causes), Optional.empty());
+      return verdict(then, StressFinding.merged(causes), Optional.empty());
     }
 
     /// Holds the wheel against what other machines build of the same inputs; of several the first
     /// one built it, if it was not remembered.
     private Verdict elsewhere() throws InterruptedException {
-      List<Finding> causes = new ArrayList<>();
+      List<StressFinding> causes = new ArrayList<>();
       boolean fromFirst = clusters.size() > 1 && !ready.remembered();
       for (Cluster cluster : fromFirst ? clusters.subList(1, clusters.size()) : clusters) {
         String on = "on " + cluster.name();
@@ -182,7 +184,7 @@ public record Rebuilder(
                 comparer.differences(base, rebuilt)));
       }
       notes.addAll(ready.remarks());
-      return verdict(base, Finding.merged(causes), Optional.empty());
+      return verdict(base, StressFinding.merged(causes), Optional.empty());
     }
 
     /// Rebuilds here, with all varied that was asked for and can be.
@@ -219,8 +221,8 @@ public record Rebuilder(
       }
       Set<Variation> variations = new TreeSet<>(possible);
       variations.retainAll(asked);
-      List<Finding> causes = causes(variations);
-      Optional<List<Finding>> unprotected =
+      List<StressFinding> causes = causes(variations);
+      Optional<List<StressFinding>> unprotected =
           naked && !ready.source().isFolder()
               ? Optional.of(causesWithoutProtection())
               : Optional.empty();
@@ -229,7 +231,7 @@ public record Rebuilder(
     }
 
     /// What the wheel depends on among these variations; nothing if it is reproducible.
-    List<Finding> causes(Set<Variation> variations) throws InterruptedException {
+    List<StressFinding> causes(Set<Variation> variations) throws InterruptedException {
       VariedRebuilds varied = new VariedRebuilds(rebuilds, ready, false);
       Optional<Rebuilt> other = Optional.empty();
       int turn = 0;
@@ -251,21 +253,21 @@ public record Rebuilder(
         notes.add("the clock was not changed: the build fails with libfaketime");
         return causes(without(Variation.CLOCK, variations));
       }
-      List<Finding> found = search.find(variations);
+      List<StressFinding> found = search.find(variations);
       if (!search.environment(found).isEmpty()) {
         notes.add(
             "the number of jobs was not tested: the wheel contains environment variables of its build");
         return causes(without(Variation.JOBS, variations));
       }
-      List<Finding> findings = new ArrayList<>(search.noise());
+      List<StressFinding> findings = new ArrayList<>(search.noise());
       findings.addAll(found);
-      List<Finding> causes = Finding.merged(findings);
+      List<StressFinding> causes = StressFinding.merged(findings);
       if (causes.isEmpty()) {
         // No variation matters: what is left is a clock that was not varied, or rare chance.
         boolean byTime = clockStops && !comparer.same(base, search.plain);
         causes =
             List.of(
-                new Finding(
+                new StressFinding(
                     byTime ? Influence.TIME : Influence.RANDOMNESS,
                     Set.of(),
                     comparer.differences(base, other.get()).values()));
@@ -275,7 +277,7 @@ public record Rebuilder(
 
     /// What the package would depend on without the protection that builds have here: the backend's
     /// own bytes are held against each other, and temporary files have random names.
-    List<Finding> causesWithoutProtection() throws InterruptedException {
+    List<StressFinding> causesWithoutProtection() throws InterruptedException {
       phase("without protection");
       Set<Variation> variations = without(Variation.CALLER, asked); // whom no build sees
       if (!clockStops) {
@@ -295,18 +297,19 @@ public record Rebuilder(
       }
       phase("causes, unprotected");
       CauseSearch search = new CauseSearch(varied, raw, base, clockStops);
-      List<Finding> findings = new ArrayList<>(search.noise());
+      List<StressFinding> findings = new ArrayList<>(search.noise());
       if (findings.stream().anyMatch(one -> one.influence() == Influence.RANDOMNESS)) {
         // What is random hides what else there is. Temporary names can be fixed.
         search = new CauseSearch(new VariedRebuilds(rebuilds, ready, false), raw, base, clockStops);
       }
-      List<Finding> found = search.find(variations);
+      List<StressFinding> found = search.find(variations);
       // Many variations set variables: what any variable changes is none of theirs.
       Map<String, Difference> environment = search.environment(found);
       findings.add(
-          new Finding(Influence.ENVIRONMENT, Set.of(Variation.ENVIRONMENT), environment.values()));
+          new StressFinding(
+              Influence.ENVIRONMENT, Set.of(Variation.ENVIRONMENT), environment.values()));
       found.forEach(one -> findings.add(one.without(environment.keySet())));
-      return Finding.merged(findings);
+      return StressFinding.merged(findings);
     }
 
     private void phase(String name) {

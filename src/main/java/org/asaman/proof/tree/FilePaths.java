@@ -13,8 +13,7 @@ public final class FilePaths {
   private static final Pattern DOCUMENT =
       Pattern.compile(
           "(?i)(LICEN[CS]E|COPYING|NOTICE|AUTHORS|README|CHANGE(S|LOG)|NEWS|HISTORY)[\\w-]*(\\.(txt|md|rst))?");
-  private static final Pattern TESTS =
-      Pattern.compile("(^|/)(_?tests?|testing|docs?|examples?|benchmarks?)/");
+
   private static final Pattern MODULE =
       Pattern.compile("(?i)([^.]+)\\.(pyc?|pyw|([\\w-]+\\.)?(so|pyd))");
 
@@ -89,9 +88,5 @@ public final class FilePaths {
   /// Whether a name is that of a licence, a readme or the like.
   public static boolean isDocument(String name) {
     return DOCUMENT.matcher(name).matches();
-  }
-
-  public static boolean isTestOrSample(String path) {
-    return TESTS.matcher(path).find();
   }
 }

@@ -1,99 +1,187 @@
 package org.asaman.proof.verify;
 
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.asaman.engine.build.Parallel;
+import org.asaman.engine.build.RecordedWheel;
+import org.asaman.engine.event.Listener;
 import org.asaman.formats.problem.AsamanException;
-import org.asaman.formats.requirements.Hash;
-import org.asaman.formats.requirements.Release;
 import org.asaman.proof.check.rebuild.Reproducer;
+import org.asaman.proof.input.HostedWheels;
+import org.asaman.proof.input.Original;
 import org.asaman.proof.model.Cause;
-import org.asaman.proof.model.ContentOutcome;
+import org.asaman.proof.model.CodeReport;
 import org.asaman.proof.model.Failure;
-import org.asaman.proof.model.Original;
 import org.asaman.proof.model.Result;
+import org.asaman.proof.model.Screening;
 import org.asaman.proof.model.VerificationResult;
+import org.asaman.proof.policy.Policy;
+import org.asaman.proof.policy.Ruling;
 
-/// The checks of one wheel, in order: its contents, its rebuild, and its source's commit. A lock,
-/// the server and a build record all go through here.
+/// The checks in their order: screen, rebuild, compare with the commit. The wheels of a lock, of a
+/// server and of build records all go through [#run].
+///
+/// @param sources present with `--repository`
 record CheckSequence(
-    QuickCheck quick, RebuildCheck rebuilds, Optional<RepositoryRun> repositories, Policy policy) {
-  /// How the link from the source distribution to the wheel is decided.
+    HostedWheels index,
+    QuickCheck screens,
+    RebuildCheck rebuilds,
+    Supplier<BuildRecordCheck> records,
+    Optional<SourceCheck> sources,
+    VerifyOptions options) {
+  private static final int DOWNLOADS_AT_ONCE = 8;
+
+  /// How the link from the sdist to a published wheel is checked.
   enum Depth {
-    /// By the contents, or by a rebuild that is already known.
-    CONTENTS,
+    /// By the screen, or by a rebuild that is already known.
+    SCREEN,
     REBUILD,
     /// Ignores a cached rebuild.
-    REBUILD_AGAIN
+    REBUILD_AGAIN,
+    /// A server cannot build it. It stays unknown, as a server offers only what was rebuilt.
+    OTHER_SYSTEM
   }
 
-  /// @param compared the result of [#quick]; empty if trusted builders or a recipe replace it
-  VerificationResult check(
+  List<VerificationResult> run(
+      List<ReleasePlan> plans, Function<Original, Depth> depth, Listener listener)
+      throws InterruptedException {
+    RunProgress progress = new RunProgress(listener, options.policy());
+
+    // 1. Screen each published wheel, unless the cache, a recipe or trusted builders answer for it.
+    Map<Original, VerificationResult> screened = new ConcurrentHashMap<>();
+    List<List<Original>> unscreened =
+        Parallel.fetch(
+            plans,
+            plan -> {
+              List<Original> wheels = new ArrayList<>(plan.wheels());
+              wheels.removeIf(
+                  one -> depth.apply(one) != Depth.SCREEN && !rebuilds.searchesHere(one));
+              wheels.forEach(
+                  one -> screens.cached(one).ifPresent(found -> screened.put(one, found)));
+              wheels.removeIf(screened::containsKey);
+              return wheels;
+            });
+    DownloadNotice.of(unscreened, index).ifPresent(listener::on);
+    List<List<VerificationResult>> results =
+        Parallel.build(
+            DOWNLOADS_AT_ONCE,
+            IntStream.range(0, plans.size()).boxed().toList(),
+            i -> {
+              ReleasePlan plan = plans.get(i);
+              screened.putAll(screens.check(unscreened.get(i)));
+              Heap.trim();
+              if (options.quick()) {
+                return progress.finished(plan, check(plan, screened, Map.of(), depth));
+              }
+              progress.screened(
+                  plan.wheels().stream()
+                      .filter(wheel -> rebuilds.cache().latest(wheel).isEmpty())
+                      .flatMap(wheel -> Stream.ofNullable(screened.get(wheel))));
+              return List.of();
+            });
+
+    // 2. Rebuild. Wheels with a build record are built together, as `asaman build` built them.
+    if (!options.quick()) {
+      List<RecordedWheel> recorded =
+          plans.stream().flatMap(plan -> plan.recorded().stream()).toList();
+      Map<RecordedWheel, VerificationResult> rebuilt =
+          recorded.isEmpty() ? Map.of() : records.get().rebuild(recorded);
+      results =
+          LongestFirst.run(
+              options.request().settings().jobs(),
+              plans,
+              index.store(),
+              plan -> progress.finished(plan, check(plan, screened, rebuilt, depth)));
+    }
+    return results.stream().flatMap(List::stream).toList();
+  }
+
+  /// 3. Gives each wheel of a release its outcome, and then compares its source with the commit.
+  private List<VerificationResult> check(
+      ReleasePlan plan,
+      Map<Original, VerificationResult> screened,
+      Map<RecordedWheel, VerificationResult> rebuilt,
+      Function<Original, Depth> depth)
+      throws InterruptedException {
+    List<VerificationResult> results = new ArrayList<>();
+    for (VerificationResult result :
+        plan.recorded().map(rebuilt::get).map(List::of).orElse(plan.settled())) {
+      // Without a published wheel, the lock or the build record names the sdist.
+      boolean fromSdist = result.has(Cause.NO_WHEEL) || plan.recorded().isPresent();
+      results.add(
+          fromSdist && sources.isPresent()
+              ? result.withSource(sources.get().ofSource(plan.dependency()))
+              : result);
+    }
+    Reproducer.Siblings siblings = new Reproducer.Siblings();
+    for (Original wheel : plan.wheels()) {
+      VerificationResult result =
+          outcome(wheel, Optional.ofNullable(screened.get(wheel)), depth.apply(wheel), siblings);
+      results.add(sources.isPresent() ? result.withSource(sources.get().ofWheel(wheel)) : result);
+    }
+    return results.stream().map(plan::describe).toList();
+  }
+
+  private VerificationResult outcome(
       Original wheel,
-      Optional<VerificationResult> compared,
+      Optional<VerificationResult> screened,
       Depth depth,
       Reproducer.Siblings siblings)
       throws InterruptedException {
-    Optional<ContentOutcome> contents = compared.flatMap(VerificationResult::contents);
-    VerificationResult result;
+    // A second download must not hide that the index sent other bytes than it lists.
+    if (screened.filter(VerificationResult::isAltered).isPresent()
+        && wheel instanceof Original.Published published
+        && index.store().named(published.sha256()).isEmpty()) {
+      return screened.orElseThrow();
+    }
+    Optional<Screening> screening = screened.flatMap(VerificationResult::screening);
     try {
-      result =
-          switch (compared.filter(one -> isWrongDownload(wheel, one)).isPresent()
-              ? Depth.CONTENTS
-              : depth) {
-            case CONTENTS -> withKnownRebuild(wheel, compared.orElseThrow());
-            case REBUILD -> rebuilds.check(wheel, siblings, contents);
-            case REBUILD_AGAIN -> rebuilds.withoutCache(wheel, siblings, contents);
+      VerificationResult result =
+          switch (depth) {
+            case SCREEN -> withKnownRebuild(wheel, screened.orElseThrow());
+            case REBUILD -> rebuilds.check(wheel, siblings, screening);
+            case REBUILD_AGAIN -> rebuilds.withoutCache(wheel, siblings, screening);
+            case OTHER_SYSTEM ->
+                VerificationResult.unknown(
+                    screened.orElseThrow().artifact(),
+                    "is for another system, which has to verify it"
+                        + (options.machineCode() ? "; " + CodeReport.ONLY_X86_64 : ""));
           };
+      return result.has(Cause.NO_SDIST) ? withEarlierSdist(wheel, result) : result.after(screening);
     } catch (AsamanException e) {
       throw e; // a fault of the run: those of a release are results already
     } catch (RuntimeException | StackOverflowError e) {
-      result = quick.failed(wheel, Failure.problemOf(wheel.release(), e));
+      return screens.failed(wheel, Failure.problemOf(wheel.release(), e));
     }
-    if (result.rebuild().causes().contains(Cause.NO_SDIST)) {
-      try {
-        result =
-            result.with(
-                result
-                    .publication()
-                    .after(rebuilds.reproducer().hostedWheels().lastSdistBefore(wheel.release())));
-      } catch (AsamanException e) {
-        result = quick.failed(wheel, e.problem());
-      }
-    }
-    return withCommit(result, wheel);
   }
 
-  VerificationResult withCommit(VerificationResult result, Original wheel)
-      throws InterruptedException {
-    return repositories.isPresent() ? result.with(repositories.get().ofWheel(wheel)) : result;
-  }
-
-  /// The last link alone, for the source distributions with these hashes.
-  VerificationResult withCommit(VerificationResult result, Release release, List<Hash> sdists)
-      throws InterruptedException {
-    return repositories.isPresent()
-        ? result.with(repositories.get().ofSource(release, sdists))
-        : result;
-  }
-
-  /// A second download must not hide that the index sent other bytes than it lists.
-  private boolean isWrongDownload(Original wheel, VerificationResult compared) {
-    return compared.isAltered()
-        && wheel instanceof Original.Published published
-        && rebuilds.cache().store().named(published.sha256()).isEmpty();
-  }
-
-  /// An earlier or trusted rebuild decides if it found a difference, or passes where the comparison
-  /// does not.
-  private VerificationResult withKnownRebuild(Original wheel, VerificationResult compared) {
-    Decision decision = policy.decide(compared);
-    boolean passes = decision instanceof Decision.Passes || decision instanceof Decision.Settled;
+  /// An earlier or trusted rebuild takes the screen's place if it found a difference, or passes
+  /// where the screen does not.
+  private VerificationResult withKnownRebuild(Original wheel, VerificationResult screened) {
+    Policy policy = options.policy();
+    boolean passes =
+        Set.of(Ruling.PASSES, Ruling.ACCEPTED).contains(policy.decide(screened).wheel().ruling());
     return rebuilds
         .known(wheel)
-        .filter(_ -> !compared.isAltered())
-        .filter(known ->
-            known.result() == Result.DIFFERS || (!passes && !policy.decide(known).isFailure()))
-        .map(known -> compared.contents().map(known::with).orElse(known))
-        .orElse(compared);
+        .filter(_ -> !screened.isAltered())
+        .filter(
+            known -> known.result() == Result.DIFFERS || (!passes && !policy.decide(known).fails()))
+        .orElse(screened);
+  }
+
+  private VerificationResult withEarlierSdist(Original wheel, VerificationResult result) {
+    try {
+      return result.with(result.publication().after(index.lastSdistBefore(wheel.release())));
+    } catch (AsamanException e) {
+      return screens.failed(wheel, e.problem());
+    }
   }
 }

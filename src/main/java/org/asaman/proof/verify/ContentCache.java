@@ -4,41 +4,40 @@ import java.util.List;
 import java.util.Optional;
 import org.asaman.engine.store.Store;
 import org.asaman.formats.digest.Digest;
-import org.asaman.proof.model.ContentOutcome;
-import org.asaman.proof.model.Original;
+import org.asaman.proof.input.Original;
+import org.asaman.proof.model.Screening;
 import tools.jackson.databind.json.JsonMapper;
 
 /// Remembers comparisons without a build. They depend only on the two files and the rules.
 record ContentCache(Store store, String program) {
   private record Entry(
-      List<ResultJson.Member> findings,
-      List<ResultJson.Member> notes,
+      List<FindingJson> findings,
+      List<FindingJson> notes,
       boolean machineCode,
       boolean openPlan,
       int files,
       String origins) {
-    ContentOutcome outcome() {
-      return new ContentOutcome(
-          findings.stream().map(ResultJson.Member::finding).toList(),
-          notes.stream().map(ResultJson.Member::finding).toList(),
+    Screening outcome() {
+      return new Screening(
+          FindingJson.read(List.of(findings, notes)),
           new PackedOrigins(origins, files),
           machineCode,
           openPlan);
     }
   }
 
-  Optional<ContentOutcome> find(Original.Published wheel) {
+  Optional<Screening> find(Original.Published wheel) {
     return store
         .cached(key(wheel))
         .map(bytes -> JsonMapper.shared().readValue(bytes, Entry.class).outcome());
   }
 
   /// Returns the same outcome in less memory
-  ContentOutcome keep(Original.Published wheel, ContentOutcome outcome) {
+  Screening keep(Original.Published wheel, Screening outcome) {
     Entry entry =
         new Entry(
-            outcome.findings().stream().map(ResultJson.Member::of).toList(),
-            outcome.notes().stream().map(ResultJson.Member::of).toList(),
+            FindingJson.write(outcome.withoutNotes()),
+            FindingJson.write(outcome.notes()),
             outcome.hasMachineCode(),
             outcome.openPlan(),
             outcome.origins().size(),

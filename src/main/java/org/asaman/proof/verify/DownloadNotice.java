@@ -9,7 +9,7 @@ import org.asaman.engine.event.Event;
 import org.asaman.engine.index.DistributionFile;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.proof.input.HostedWheels;
-import org.asaman.proof.model.Original;
+import org.asaman.proof.input.Original;
 
 /// Says how much a run will download, if that is much.
 final class DownloadNotice {
@@ -19,13 +19,12 @@ final class DownloadNotice {
 
   private DownloadNotice() {}
 
-  static Optional<Event> of(List<ReleasePlan> plans, HostedWheels hosted)
+  static Optional<Event> of(List<List<Original>> releases, HostedWheels hosted)
       throws InterruptedException {
     List<List<DistributionFile>> files =
         Parallel.fetch(
-            plans,
-            plan ->
-                plan.wheels().stream().flatMap(wheel -> files(wheel, hosted)).distinct().toList());
+            releases,
+            wheels -> wheels.stream().flatMap(wheel -> files(wheel, hosted)).distinct().toList());
     return of(
         files.stream()
             .flatMap(List::stream)

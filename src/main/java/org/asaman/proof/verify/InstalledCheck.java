@@ -19,15 +19,18 @@ import org.asaman.formats.wheel.BundledLibrary;
 import org.asaman.formats.wheel.WheelContents;
 import org.asaman.proof.check.installed.InstalledFiles;
 import org.asaman.proof.input.HostedWheels;
+import org.asaman.proof.input.Original;
 import org.asaman.proof.input.WheelSelector;
 import org.asaman.proof.model.Artifact;
 import org.asaman.proof.model.Finding;
-import org.asaman.proof.model.Original;
+import org.asaman.proof.model.NotRun;
 import org.asaman.proof.model.Publication;
-import org.asaman.proof.model.RebuildOutcome;
+import org.asaman.proof.model.Result;
 import org.asaman.proof.model.ResultText;
 import org.asaman.proof.model.Rule;
+import org.asaman.proof.model.Screening;
 import org.asaman.proof.model.VerificationResult;
+import org.asaman.proof.model.WheelOutcome;
 import org.asaman.proof.rules.Excerpts;
 
 /// Compares a virtual environment with the published wheels of its packages.
@@ -75,8 +78,7 @@ record InstalledCheck(
           release.filter(files::containsKey).isPresent() || wheel.isAltered()
               ? ofAnyWheel(wheel, changes.getOrDefault(release, List.of()), stray)
               : wheel.with(
-                  RebuildOutcome.unknown(
-                      "has no published wheel to compare its installed files with")));
+                  new NotRun("has no published wheel to compare its installed files with")));
     }
     return withStrays(results, stray);
   }
@@ -118,16 +120,12 @@ record InstalledCheck(
     stray.removeIf(ofBuild);
     String files =
         Wording.some(changes.stream().sorted(Finding.WORST_FIRST).map(Finding::member).toList(), 5);
-    return altered(
-        VerificationResult.unknown(
+    return VerificationResult.unknown(
             wheel.artifact(),
             "is installed from another wheel than the published one (see "
                 + files
-                + "); if you built it, add --wheels DIR"));
-  }
-
-  static VerificationResult altered(VerificationResult wheel) {
-    return wheel.with(wheel.publication().with(Publication.Status.ALTERED));
+                + "); if you built it, add --wheels DIR")
+        .with(Publication.Status.ALTERED);
   }
 
   /// Adds a result for the files that belong to no package.
@@ -150,13 +148,17 @@ record InstalledCheck(
     return results;
   }
 
+  /// A changed installation differs, whatever its wheel gave.
   VerificationResult changed(VerificationResult wheel, List<Finding> changes) {
-    return changes.isEmpty()
-        ? wheel
-        : altered(
-            wheel.with(
-                wheel
-                    .rebuild()
-                    .overruledBy(Excerpts.attachInstalled(changes, environment.packages()))));
+    if (changes.isEmpty()) {
+      return wheel;
+    }
+    WheelOutcome old = wheel.outcome();
+    List<Finding> all = new ArrayList<>(Excerpts.attachInstalled(changes, environment.packages()));
+    String summary = ResultText.worst(all);
+    all.addAll(old instanceof Screening ? List.of() : old.findings());
+    return wheel
+        .with(WheelOutcome.of(Result.DIFFERS, summary, old.causes(), old.remarks(), all))
+        .with(Publication.Status.ALTERED);
   }
 }

@@ -8,7 +8,7 @@ import org.asaman.engine.build.Parallel;
 import org.asaman.engine.store.Store;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.wheel.Tag;
-import org.asaman.proof.model.Original;
+import org.asaman.proof.input.Original;
 
 /// Starts the releases that take longest first, so that none of them runs alone at the end.
 final class LongestFirst {

@@ -33,9 +33,12 @@ import org.asaman.proof.model.Cause;
 import org.asaman.proof.model.Coverage;
 import org.asaman.proof.model.Dependency;
 import org.asaman.proof.model.Finding;
-import org.asaman.proof.model.RebuildOutcome;
+import org.asaman.proof.model.Publication;
 import org.asaman.proof.model.Result;
 import org.asaman.proof.model.VerificationResult;
+import org.asaman.proof.model.WheelOutcome;
+import org.asaman.proof.policy.Policy;
+import org.asaman.proof.policy.Verification;
 
 /// Compares a virtual environment with a folder of the user's wheels, and with no source.
 final class OwnWheelsCheck {
@@ -192,10 +195,9 @@ final class OwnWheelsCheck {
     List<Cause> causes = WheelFolder.hasRecord(wheel.file()) ? List.of() : List.of(Cause.NO_RECORD);
     return VerificationResult.of(
         artifact,
-        new RebuildOutcome(
+        WheelOutcome.of(
             Result.MATCH,
             "is installed as " + wheel.file() + " has it",
-            false,
             causes,
             List.of(),
             List.of()));
@@ -204,10 +206,8 @@ final class OwnWheelsCheck {
   private void fail(Release release, Result result, String why) {
     results.put(
         release,
-        InstalledCheck.altered(
-            VerificationResult.of(
-                Artifact.of(release),
-                new RebuildOutcome(result, why, false, List.of(), List.of(), List.of()))));
+        VerificationResult.of(Artifact.of(release), WheelOutcome.of(result, why))
+            .with(Publication.Status.ALTERED));
   }
 
   /// The wheel that a Python of this machine puts into new environments, if that is installed.

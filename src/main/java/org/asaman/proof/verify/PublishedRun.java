@@ -23,12 +23,12 @@ import org.asaman.proof.check.update.UpdateCheck;
 import org.asaman.proof.evidence.Witnesses;
 import org.asaman.proof.input.HostedWheels;
 import org.asaman.proof.input.InputCoverage;
+import org.asaman.proof.input.Original;
 import org.asaman.proof.input.VerifyTargets;
 import org.asaman.proof.input.WheelSelector;
 import org.asaman.proof.model.Coverage;
 import org.asaman.proof.model.Dependency;
 import org.asaman.proof.model.Finding;
-import org.asaman.proof.model.Original;
 import org.asaman.proof.model.VerificationResult;
 
 /// Verifies the published wheels of one run: selects them, then checks each release.
@@ -56,7 +56,7 @@ final class PublishedRun {
     this.listener = listener;
     this.checks = checks;
     this.python = interpreter(builds, targets.environments);
-    this.hosted = checks.rebuilds().reproducer().hostedWheels();
+    this.hosted = checks.index();
     this.selector =
         new WheelSelector(
             hosted.store(), hosted.index(), python, options.kind(), options.allPlatforms());
@@ -82,7 +82,7 @@ final class PublishedRun {
             + targets.environments.stream().mapToInt(one -> one.releases(false).size()).sum();
     listener.on(new Event.Planned(releases));
     // The comparison with the repository also reads earlier releases.
-    if (options.quick() && checks.repositories().isEmpty()) {
+    if (options.quick() && checks.sources().isEmpty()) {
       hosted
           .index()
           .narrowTo(
@@ -100,8 +100,7 @@ final class PublishedRun {
         new ArrayList<>(
             Parallel.fetch(
                 targets.dependencies,
-                dependency ->
-                    ReleasePlan.of(dependency, this::select).onlyNew(dependency, targets.diff())));
+                dependency -> ReleasePlan.of(dependency, this::select).onlyNew(targets.diff())));
     targets.originals.forEach(wheel -> plans.add(ReleasePlan.of(wheel)));
     leftOut.addAll(targets.leftOut);
     plans.forEach(plan -> leftOut.addAll(plan.leftOut()));
@@ -111,7 +110,8 @@ final class PublishedRun {
             listener.on(
                 new Event.Finished(plan.release().subject(), Event.Outcome.CACHED, "unchanged")));
     plans.removeIf(ReleasePlan::isEmpty);
-    List<VerificationResult> results = new ArrayList<>(withNews(plans, check(plans, listener)));
+    List<VerificationResult> results =
+        new ArrayList<>(withNews(plans, checks.run(plans, this::depth, listener)));
     for (InstalledFiles environment : targets.environments) {
       InstalledCheck installed = new InstalledCheck(environment, hosted, python, listener);
       List<ReleasePlan> own =
@@ -121,7 +121,7 @@ final class PublishedRun {
                   ReleasePlan.of(
                       Dependency.of(release),
                       dependency -> installed.installed(release, selections.select(dependency))));
-      results.addAll(installed.check(check(own, rebuilding(listener))));
+      results.addAll(installed.check(checks.run(own, this::depth, rebuilding(listener))));
     }
     checks.rebuilds().witnesses().filter(_ -> releases > 0).ifPresent(Witnesses::warnOfUseless);
     selections.warning().ifPresent(listener::on);
@@ -177,18 +177,13 @@ final class PublishedRun {
     return new InputCoverage(inputs, python, hosted, listener).report(results, leftOut);
   }
 
-  private List<VerificationResult> check(List<ReleasePlan> plans, Listener progress)
-      throws InterruptedException {
-    return new ReleaseChecks(checks, this::isRebuilt, options, progress).run(plans);
-  }
-
-  private boolean isRebuilt(Original wheel) {
+  private CheckSequence.Depth depth(Original wheel) {
     boolean elsewhere =
         options.allPlatforms()
             && wheel instanceof Original.Published published
             && (selector.isForOtherPlatform(published)
                 || targets.behindMarkers.contains(wheel.release()));
-    return !options.quick() && !elsewhere;
+    return options.quick() || elsewhere ? CheckSequence.Depth.SCREEN : CheckSequence.Depth.REBUILD;
   }
 
   /// Does not call a package of an environment good before its files are compared.

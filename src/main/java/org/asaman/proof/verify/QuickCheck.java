@@ -19,15 +19,15 @@ import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.wheel.WheelName;
 import org.asaman.proof.check.content.ContentCheck;
 import org.asaman.proof.input.HostedWheels;
+import org.asaman.proof.input.Original;
 import org.asaman.proof.input.UnlistedDependencies;
 import org.asaman.proof.model.Artifact;
-import org.asaman.proof.model.ContentOutcome;
 import org.asaman.proof.model.Failure;
-import org.asaman.proof.model.Original;
 import org.asaman.proof.model.Publication;
-import org.asaman.proof.model.RebuildOutcome;
 import org.asaman.proof.model.Result;
+import org.asaman.proof.model.Screening;
 import org.asaman.proof.model.VerificationResult;
+import org.asaman.proof.model.WheelOutcome;
 import org.asaman.proof.project.Project;
 import org.asaman.proof.tree.SdistTree;
 import org.asaman.proof.tree.WheelTree;
@@ -135,7 +135,7 @@ final class QuickCheck {
     Original.Published pair =
         new Original.Published(
             wheel.name().fileName(), wheel.sha256(), Optional.of(wheel.source().content().hash()));
-    ContentOutcome outcome =
+    Screening outcome =
         cache
             .find(pair)
             .orElseGet(() -> {
@@ -153,10 +153,8 @@ final class QuickCheck {
         result(Artifact.of(wheel.name(), wheel.sha256()), outcome), wheel.published());
   }
 
-  private static VerificationResult result(Artifact wheel, ContentOutcome outcome) {
-    return VerificationResult.of(wheel, RebuildOutcome.NOT_RUN)
-        .with(outcome)
-        .with(Publication.NOT_ASKED.with(Publication.Status.PUBLISHED));
+  private static VerificationResult result(Artifact wheel, Screening outcome) {
+    return VerificationResult.of(wheel, outcome).with(Publication.Status.PUBLISHED);
   }
 
   /// Another file than the published one never passes: its machine code could be anything.
@@ -168,14 +166,13 @@ final class QuickCheck {
     String remark = Publication.mismatch(published);
     return wheel
         .with(
-            new RebuildOutcome(
+            WheelOutcome.of(
                 published.isPresent() ? Result.DIFFERS : Result.UNKNOWN,
                 remark,
-                false,
                 List.of(),
                 List.of(remark),
-                wheel.findings()))
-        .with(wheel.publication().with(Publication.Status.ALTERED));
+                wheel.outcome().withoutNotes()))
+        .with(Publication.Status.ALTERED);
   }
 
   VerificationResult failed(Original original, Problem problem) {
@@ -188,7 +185,7 @@ final class QuickCheck {
           case Original.ByRecipe _ -> failure.artifact();
         };
     VerificationResult result =
-        VerificationResult.of(artifact, failure.rebuild()).with(failure.publication());
+        VerificationResult.of(artifact, failure.outcome()).with(failure.publication());
     try {
       return original instanceof Original.OnDisk wheel && !problem.mayPass()
           ? ifPublished(result, hosted.sha256(wheel))

@@ -15,22 +15,22 @@ import org.asaman.proof.check.rebuild.Pythons;
 import org.asaman.proof.check.rebuild.Reproducer;
 import org.asaman.proof.evidence.Witnesses;
 import org.asaman.proof.input.HostedWheels;
+import org.asaman.proof.input.Original;
 import org.asaman.proof.model.Artifact;
-import org.asaman.proof.model.ContentOutcome;
 import org.asaman.proof.model.Finding;
-import org.asaman.proof.model.Original;
 import org.asaman.proof.model.Publication;
-import org.asaman.proof.model.RebuildOutcome;
 import org.asaman.proof.model.Result;
+import org.asaman.proof.model.Screening;
 import org.asaman.proof.model.VerificationResult;
 import org.asaman.proof.model.Votes;
+import org.asaman.proof.model.WheelOutcome;
 
 /// Gets the result of a rebuild: from trusted builders, from the cache, or by building.
 record RebuildCheck(
     Reproducer reproducer,
     ResultCache cache,
     Optional<Witnesses> witnesses,
-    Rebuild rebuild,
+    RebuildMode rebuild,
     Map<Original, Lazy<Votes>> asked) {
   static RebuildCheck of(
       BuildService.HostedBuilds builds,
@@ -69,9 +69,9 @@ record RebuildCheck(
         new ConcurrentHashMap<>());
   }
 
-  /// @param contents the comparison without a build, which becomes part of the result
+  /// @param contents the comparison without a build, which shortens the search
   VerificationResult check(
-      Original wheel, Reproducer.Siblings siblings, Optional<ContentOutcome> contents)
+      Original wheel, Reproducer.Siblings siblings, Optional<Screening> contents)
       throws InterruptedException {
     Optional<Votes> votes = votes(wheel);
     if (votes.isEmpty()) {
@@ -86,7 +86,7 @@ record RebuildCheck(
                   reproducer.hostedWheels().publisher(published.get().name()),
                   Optional.empty()));
     }
-    return rebuild == Rebuild.NEVER
+    return rebuild == RebuildMode.NEVER
         ? reproducer.withoutBuilds().reproduce(wheel, siblings, Set.of())
         : rebuilt(wheel, siblings, contents).countedWith(votes.get());
   }
@@ -103,8 +103,7 @@ record RebuildCheck(
         cache
             .latest(wheel)
             .or(() -> published(wheel).filter(one -> !one.equals(wheel)).flatMap(cache::latest))
-            .map(result ->
-                reproducer.machineCode() ? result : result.with(result.rebuild().withoutProof()));
+            .map(result -> reproducer.machineCode() ? result : result.withoutProof());
     Optional<Votes> all = votes(wheel);
     if (all.isEmpty()) {
       return earlier;
@@ -120,23 +119,16 @@ record RebuildCheck(
   }
 
   /// A difference that one trusted builder found outweighs a comparison without a build.
-  private static Optional<RebuildOutcome> objection(Votes votes) {
+  private static Optional<WheelOutcome> objection(Votes votes) {
     return votes.votes().stream()
         .filter(vote -> vote.result().equals(Optional.of(Result.DIFFERS)))
         .findFirst()
-        .map(vote ->
-            new RebuildOutcome(
-                Result.DIFFERS,
-                "as rebuilt by " + vote.builder(),
-                false,
-                List.of(),
-                List.of(),
-                List.of()));
+        .map(vote -> WheelOutcome.of(Result.DIFFERS, "as rebuilt by " + vote.builder()));
   }
 
   private boolean replaceRebuild(Votes votes) {
-    return rebuild == Rebuild.NEVER
-        || (rebuild == Rebuild.MISSING
+    return rebuild == RebuildMode.NEVER
+        || (rebuild == RebuildMode.MISSING
             && votes.suffice()
             && !(reproducer.machineCode() && votes.result() == Result.COMPILED));
   }
@@ -151,32 +143,31 @@ record RebuildCheck(
   }
 
   private static VerificationResult signed(Original.Published wheel, Votes votes) {
-    return VerificationResult.of(
-            Artifact.of(wheel.name(), wheel.sha256()), RebuildOutcome.signed(votes))
+    return VerificationResult.of(Artifact.of(wheel.name(), wheel.sha256()), votes.outcome())
         .with(votes);
   }
 
   private VerificationResult rebuilt(
-      Original wheel, Reproducer.Siblings siblings, Optional<ContentOutcome> contents)
+      Original wheel, Reproducer.Siblings siblings, Optional<Screening> contents)
       throws InterruptedException {
     Optional<VerificationResult> known = cache.find(wheel);
     if (known.isEmpty()) {
       return withoutCache(wheel, siblings, contents);
     }
     cache.keepAsLatest(wheel, known.get());
-    return contents.map(known.get()::with).orElse(known.get());
+    return known.get();
   }
 
   VerificationResult withoutCache(
-      Original wheel, Reproducer.Siblings siblings, Optional<ContentOutcome> contents)
+      Original wheel, Reproducer.Siblings siblings, Optional<Screening> contents)
       throws InterruptedException {
     Set<String> unexplained =
         contents.stream()
-            .flatMap(outcome -> outcome.findings().stream())
+            .flatMap(outcome -> outcome.withoutNotes().stream())
             .map(Finding::member)
             .collect(Collectors.toSet());
     VerificationResult result = reproducer.reproduce(wheel, siblings, unexplained);
     cache.keep(wheel, result);
-    return contents.map(result::with).orElse(result);
+    return result;
   }
 }

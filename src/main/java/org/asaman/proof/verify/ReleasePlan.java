@@ -5,42 +5,38 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
-import java.util.function.Predicate;
 import java.util.stream.Stream;
+import org.asaman.engine.build.RecordedWheel;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Wording;
-import org.asaman.formats.requirements.Hash;
-import org.asaman.formats.requirements.Origin;
 import org.asaman.formats.requirements.Release;
 import org.asaman.proof.input.LockDiff;
 import org.asaman.proof.input.MissingFile;
+import org.asaman.proof.input.Original;
 import org.asaman.proof.input.WheelSelector;
 import org.asaman.proof.model.Artifact;
 import org.asaman.proof.model.Cause;
 import org.asaman.proof.model.Coverage;
 import org.asaman.proof.model.Dependency;
 import org.asaman.proof.model.Failure;
-import org.asaman.proof.model.Original;
 import org.asaman.proof.model.VerificationResult;
 
 /// The work for one dependency: wheels that share their builds, and results that need no check.
 record ReleasePlan(
-    Release release,
+    Dependency dependency,
     List<Original> wheels,
+    Optional<RecordedWheel> recorded,
     List<VerificationResult> settled,
     List<Coverage.LeftOut> leftOut,
-    Optional<Origin> listedAt,
-    List<Hash> hashes,
     Map<String, String> yanked) {
   static ReleasePlan of(Original wheel) {
-    return new ReleasePlan(
-        wheel.release(),
-        List.of(wheel),
-        List.of(),
-        List.of(),
-        Optional.empty(),
-        List.of(),
-        Map.of());
+    Dependency any = Dependency.of(wheel.release());
+    return new ReleasePlan(any, List.of(wheel), Optional.empty(), List.of(), List.of(), Map.of());
+  }
+
+  static ReleasePlan of(RecordedWheel wheel) {
+    Dependency sdist = Dependency.of(wheel.release(), wheel.record().inputs().sdist().sha256());
+    return new ReleasePlan(sdist, List.of(), Optional.of(wheel), List.of(), List.of(), Map.of());
   }
 
   static ReleasePlan of(
@@ -50,26 +46,27 @@ record ReleasePlan(
       WheelSelector.Selected selected = selector.apply(dependency);
       List<VerificationResult> settled =
           selected.wheels().isEmpty() && selected.missing().isEmpty()
-              ? List.of(new Failure(Cause.NO_WHEEL, false).resultOf(release, List.of()))
+              ? ofSdist(dependency).settled()
               : missing(selected).map(file -> file.resultOf(release)).toList();
+      List<Original> wheels = List.copyOf(selected.wheels());
       return new ReleasePlan(
-          release,
-          List.copyOf(selected.wheels()),
-          settled,
-          selected.leftOut(),
-          dependency.listedAt(),
-          dependency.hashes(),
-          selected.yanked());
+          dependency, wheels, Optional.empty(), settled, selected.leftOut(), selected.yanked());
     } catch (AsamanException e) {
-      return new ReleasePlan(
-          release,
-          List.of(),
-          List.of(Failure.of(e.problem()).resultOf(release, Wording.lines(e.problem()))),
-          List.of(),
-          dependency.listedAt(),
-          dependency.hashes(),
-          Map.of());
+      return withoutWheels(dependency, Failure.of(e.problem()), Wording.lines(e.problem()));
     }
+  }
+
+  static ReleasePlan ofSdist(Dependency dependency) {
+    return withoutWheels(dependency, new Failure(Cause.NO_WHEEL, false), List.of());
+  }
+
+  private static ReleasePlan withoutWheels(Dependency dependency, Failure why, List<String> lines) {
+    List<VerificationResult> settled = List.of(why.resultOf(dependency.release(), lines));
+    return new ReleasePlan(dependency, List.of(), Optional.empty(), settled, List.of(), Map.of());
+  }
+
+  Release release() {
+    return dependency.release();
   }
 
   /// A source distribution needs no result of its own beside a wheel that is missing too.
@@ -81,7 +78,7 @@ record ReleasePlan(
   }
 
   /// Leaves out the wheels that an earlier state of the dependency had too.
-  ReleasePlan onlyNew(Dependency dependency, Optional<LockDiff> diff) {
+  ReleasePlan onlyNew(Optional<LockDiff> diff) {
     List<Original> fresh = new ArrayList<>();
     List<Coverage.LeftOut> skipped = new ArrayList<>(leftOut);
     for (Original wheel : wheels) {
@@ -93,21 +90,16 @@ record ReleasePlan(
         fresh.add(wheel);
       }
     }
-    return new ReleasePlan(release, fresh, settled, skipped, listedAt, hashes, yanked);
+    return new ReleasePlan(dependency, fresh, recorded, settled, skipped, yanked);
   }
 
   boolean isEmpty() {
     return wheels.isEmpty() && settled.isEmpty();
   }
 
-  ReleasePlan only(Predicate<Original> wanted) {
-    return new ReleasePlan(
-        release,
-        wheels.stream().filter(wanted).toList(),
-        settled,
-        leftOut,
-        listedAt,
-        hashes,
-        yanked);
+  /// Adds where the release is listed, and whether the wheel is yanked.
+  VerificationResult describe(VerificationResult wheel) {
+    Optional<String> reason = Optional.ofNullable(yanked.get(wheel.artifact().filename()));
+    return wheel.at(dependency.listedAt()).with(wheel.publication().with(reason, List.of()));
   }
 }

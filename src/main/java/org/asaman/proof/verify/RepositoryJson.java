@@ -1,9 +1,9 @@
 package org.asaman.proof.verify;
 
 import com.fasterxml.jackson.annotation.JsonProperty;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Function;
 import org.asaman.proof.model.Finding;
 import org.asaman.proof.model.RepositoryOutcome;
 import org.asaman.proof.model.RepositoryOutcome.Source;
@@ -21,16 +21,12 @@ public record RepositoryJson(
     String folder,
     Optional<RepositoryOutcome.Compared> compared,
     List<RepositoryOutcome.Obstacle> causes,
-    List<ResultJson.Member> members,
-    List<ResultJson.Member> unchecked,
+    List<FindingJson> members,
+    List<FindingJson> unchecked,
     List<String> notes,
-    Optional<List<ResultJson.Member>> inert) {
+    Optional<List<FindingJson>> inert) {
   static RepositoryJson of(RepositoryOutcome outcome) {
-    return of(outcome, ResultJson.Member::of);
-  }
 
-  private static RepositoryJson of(
-      RepositoryOutcome outcome, Function<Finding, ResultJson.Member> member) {
     Optional<Source> source = outcome.source();
     return new RepositoryJson(
         outcome.status(),
@@ -43,40 +39,28 @@ public record RepositoryJson(
         source.map(Source::folder).orElse(""),
         outcome.compared(),
         outcome.obstacles(),
-        outcome.findings().stream().map(member).toList(),
-        outcome.unchecked().stream().map(member).toList(),
-        outcome.notes(),
-        Optional.of(outcome.inert().stream().map(member).toList()));
+        FindingJson.write(outcome.differing()),
+        FindingJson.write(outcome.unchecked()),
+        outcome.remarks(),
+        Optional.of(FindingJson.write(outcome.notes())));
   }
 
   RepositoryOutcome outcome() {
+    List<Finding> all = new ArrayList<>(FindingJson.read(List.of(members, unchecked)));
+    inert.orElse(List.of()).forEach(one -> all.add(one.finding().asNote()));
     return new RepositoryOutcome(
         url.map(
             address -> new Source(address, claimedBy.orElseThrow(), commit, tag, branch, folder)),
         causes,
-        members.stream().map(ResultJson.Member::finding).toList(),
-        unchecked.stream().map(ResultJson.Member::finding).toList(),
-        inert.orElse(List.of()).stream().map(one -> one.finding().asNote()).toList(),
+        all,
         notes,
         compared);
   }
 
   /// As much as the policy needs: all but the lines of the files.
   public static String brief(RepositoryOutcome outcome) {
-    return JsonMapper.shared()
-        .writeValueAsString(
-            of(
-                outcome,
-                file ->
-                    ResultJson.Member.of(
-                        new Finding(
-                                file.rule(),
-                                file.member(),
-                                file.fact(),
-                                file.hosted(),
-                                file.made(),
-                                List.of())
-                            .identified(file.identity()))));
+    List<Finding> bare = outcome.findings().stream().map(file -> file.with(List.of())).toList();
+    return JsonMapper.shared().writeValueAsString(of(outcome.with(bare)));
   }
 
   public static RepositoryOutcome read(String text) {

@@ -9,8 +9,8 @@ import java.util.function.Supplier;
 import org.asaman.engine.index.DistributionFile;
 import org.asaman.engine.store.Store;
 import org.asaman.formats.digest.Digest;
+import org.asaman.proof.input.Original;
 import org.asaman.proof.model.Cause;
-import org.asaman.proof.model.Original;
 import org.asaman.proof.model.Result;
 import org.asaman.proof.model.VerificationResult;
 
@@ -27,12 +27,11 @@ record ResultCache(Store store, String conditions, String scope, Supplier<String
 
   void keep(Original wheel, VerificationResult result) {
     // A damaged download says nothing about the file with that hash.
-    if (!result.rebuild().isTransient()
+    if (!result.has(Cause.NO_ANSWER)
         && !(wheel instanceof Original.Published && result.isAltered())) {
       keepAsLatest(wheel, result);
       boolean good =
-          result.result().compareTo(Result.COMPILED) <= 0
-              && !result.rebuild().causes().contains(Cause.NOT_PROVEN);
+          result.result().compareTo(Result.COMPILED) <= 0 && !result.has(Cause.NOT_PROVEN);
       identity(wheel)
           .ifPresent(
               text -> store.cache(key(text, good), ResultJson.write(result).getBytes(UTF_8)));

@@ -6,31 +6,26 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.Stream;
+import org.asaman.formats.config.ResultWord;
 import org.asaman.formats.requirements.Origin;
 import org.asaman.formats.requirements.Version;
-import org.asaman.proof.compare.CodeReport;
-import org.asaman.proof.compare.Difference;
 import org.asaman.proof.model.Artifact;
 import org.asaman.proof.model.Cause;
-import org.asaman.proof.model.Concern;
-import org.asaman.proof.model.ContentOutcome;
-import org.asaman.proof.model.Excerpt;
 import org.asaman.proof.model.FileOrigin;
 import org.asaman.proof.model.Finding;
-import org.asaman.proof.model.Identity;
-import org.asaman.proof.model.Preview;
+import org.asaman.proof.model.NotRun;
 import org.asaman.proof.model.Publication;
 import org.asaman.proof.model.Publisher;
-import org.asaman.proof.model.RebuildAttempt;
 import org.asaman.proof.model.RebuildOutcome;
-import org.asaman.proof.model.Rebuilt;
-import org.asaman.proof.model.Recipe;
 import org.asaman.proof.model.Result;
-import org.asaman.proof.model.ResultText;
-import org.asaman.proof.model.Rule;
+import org.asaman.proof.model.Screening;
+import org.asaman.proof.model.SourceOutcome;
 import org.asaman.proof.model.VerificationResult;
 import org.asaman.proof.model.Votes;
+import org.asaman.proof.model.WheelOutcome;
+import org.asaman.proof.recipe.RebuildAttempt;
+import org.asaman.proof.recipe.Rebuilt;
+import org.asaman.proof.recipe.Recipe;
 import tools.jackson.databind.DeserializationFeature;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.MapperFeature;
@@ -52,7 +47,7 @@ public record ResultJson(
     Optional<JsonNode> recipe,
     List<Cause> causes,
     List<String> detail,
-    List<Member> members,
+    List<FindingJson> members,
     String backend,
     int tries,
     double seconds,
@@ -73,96 +68,41 @@ public record ResultJson(
           .disable(DeserializationFeature.FAIL_ON_NULL_FOR_PRIMITIVES)
           .build();
 
-  /// A [Finding].
-  public record Member(
-      String member,
-      Concern concern,
-      boolean grave,
-      String what,
-      @JsonInclude(JsonInclude.Include.NON_EMPTY) Optional<List<Preview.Line>> preview,
-      List<Place> differences,
-      Optional<Rule> rule,
-      Optional<String> fact,
-      boolean hosted,
-      boolean made,
-      @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Excerpt> excerpt,
-      @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<CodeReport> code,
-      @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Identity> identity) {
-    public static Member of(Finding finding) {
-      return new Member(
-          finding.member(),
-          finding.concern(),
-          finding.concern().isGrave(),
-          ResultText.what(finding),
-          Optional.of(Preview.of(finding, Preview.STORED)),
-          finding.differences().stream()
-              .map(one -> new Place(one.kind(), one.place(), one.left(), one.right(), one.lines()))
-              .toList(),
-          Optional.of(finding.rule()),
-          finding.fact(),
-          finding.hosted(),
-          finding.made(),
-          finding.excerpt(),
-          finding.code(),
-          finding.identity());
-    }
-
-    Finding finding() {
-      return new Finding(
-          rule.orElse(Rule.UNNAMED),
-          concern,
-          member,
-          rule.isPresent() ? fact : Optional.of(what),
-          hosted,
-          made,
-          differences.stream()
-              .map(one ->
-                  new Difference(
-                      member, one.kind(), one.place(), one.hosted(), one.made(), one.lines()))
-              .toList(),
-          excerpt,
-          code,
-          identity);
-    }
-  }
-
-  /// A [ContentOutcome].
+  /// A [Screening].
   ///
   /// @param plan `exact` or `open`; results of older rules have none
   public record Contents(
-      String result,
+      ResultWord result,
       String summary,
-      List<Member> members,
+      List<FindingJson> members,
       List<FileOrigin> origins,
       Optional<String> plan,
-      Optional<List<Member>> notes) {
-    static Contents of(ContentOutcome outcome) {
+      Optional<List<FindingJson>> notes) {
+    static Contents of(Screening outcome) {
       return new Contents(
           outcome.word(),
           outcome.summary(),
-          outcome.findings().stream().map(Member::of).toList(),
+          FindingJson.write(outcome.withoutNotes()),
           outcome.origins(),
           Optional.of(outcome.openPlan() ? "open" : "exact"),
-          Optional.of(outcome.notes().stream().map(Member::of).toList()));
+          Optional.of(FindingJson.write(outcome.notes())));
     }
 
-    ContentOutcome outcome() {
-      return new ContentOutcome(
-          Stream.concat(members.stream(), notes.orElse(List.of()).stream())
-              .map(Member::finding)
-              .toList(),
+    Screening outcome() {
+      return new Screening(
+          FindingJson.read(List.of(members, notes.orElse(List.of()))),
           origins,
           !plan.equals(Optional.of("exact")));
     }
   }
 
-  /// A [Difference].
-  public record Place(
-      Difference.Kind kind, String place, String hosted, String made, List<String> lines) {}
-
   public static ResultJson of(VerificationResult wheel) {
     Artifact artifact = wheel.artifact();
-    RebuildOutcome outcome = wheel.rebuild();
+    // The format has the screen's findings only in `contents`.
+    WheelOutcome outcome =
+        wheel.outcome() instanceof Screening screening
+            ? screening.with(List.of())
+            : wheel.outcome();
     RebuildAttempt attempt = wheel.attempt();
     Publication publication = wheel.publication();
     return new ResultJson(
@@ -178,7 +118,7 @@ public record ResultJson(
         attempt.recipe().map(Recipe::json),
         outcome.causes(),
         outcome.remarks(),
-        outcome.findings().stream().map(Member::of).toList(),
+        FindingJson.write(outcome.findings()),
         attempt.backend(),
         attempt.tries(),
         attempt.time().toMillis() / 1000.0,
@@ -187,7 +127,7 @@ public record ResultJson(
         publication.uploaded(),
         wheel.votes(),
         wheel.listedAt(),
-        wheel.contents().map(Contents::of),
+        wheel.screening().map(Contents::of),
         wheel.repository().map(RepositoryJson::of),
         publication.yanked(),
         publication.earlierSdist().map(Version::toString));
@@ -202,15 +142,18 @@ public record ResultJson(
   }
 
   private VerificationResult typed() {
+    List<Finding> findings = FindingJson.read(List.of(members));
+    Optional<Screening> screening = contents.map(Contents::outcome);
+    WheelOutcome outcome =
+        timesCopied
+            ? new RebuildOutcome(result, summary, true, causes, detail, findings)
+            : WheelOutcome.of(result, summary, causes, detail, findings);
+    boolean onlyScreened = outcome instanceof NotRun && causes.contains(Cause.SCREENED_ONLY);
     return new VerificationResult(
         new Artifact(name, version, filename, sha256),
-        new RebuildOutcome(
-            result,
-            summary,
-            timesCopied,
-            causes,
-            detail,
-            members.stream().map(Member::finding).toList()),
+        onlyScreened && screening.isPresent() ? screening.get() : outcome,
+        repository.<SourceOutcome>map(RepositoryJson::outcome).orElse(new NotRun("")),
+        screening,
         new RebuildAttempt(
             backend,
             recipe.filter(JsonNode::isObject).map(Recipe::of),
@@ -227,8 +170,6 @@ public record ResultJson(
             earlierSdist.flatMap(Version::tryParse),
             List.of()),
         votes,
-        listedAt,
-        contents.map(Contents::outcome),
-        repository.map(RepositoryJson::outcome));
+        listedAt);
   }
 }

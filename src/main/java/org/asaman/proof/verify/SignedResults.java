@@ -8,10 +8,11 @@ import org.asaman.proof.evidence.EvidenceFolder;
 import org.asaman.proof.evidence.Provenance;
 import org.asaman.proof.model.Artifact;
 import org.asaman.proof.model.Publication;
-import org.asaman.proof.model.RebuildAttempt;
 import org.asaman.proof.model.Result;
+import org.asaman.proof.model.Screening;
 import org.asaman.proof.model.VerificationResult;
 import org.asaman.proof.model.Votes;
+import org.asaman.proof.recipe.RebuildAttempt;
 
 /// Signs what came of verifying published wheels.
 ///
@@ -23,7 +24,9 @@ public record SignedResults(
   /// Of a wheel that is not the published one, or that could not be rebuilt, there is nothing to
   /// sign.
   public void writeTo(EvidenceFolder folder) {
-    wheels.stream().filter(wheel -> wheel.quick().isEmpty()).forEach(wheel -> write(wheel, folder));
+    wheels.stream()
+        .filter(wheel -> !(wheel.outcome() instanceof Screening))
+        .forEach(wheel -> write(wheel, folder));
   }
 
   private void write(VerificationResult wheel, EvidenceFolder folder) {
@@ -43,7 +46,7 @@ public record SignedResults(
               artifact.sha256(),
               strict.result(),
               strict.summary(),
-              Optional.of(wheel.result()).filter(_ -> wheel.rebuild().hasNotes()),
+              Optional.of(wheel.result()).filter(result -> result != strict.result()),
               strict.repository()),
           votes);
     } else if (built.isPresent()) {

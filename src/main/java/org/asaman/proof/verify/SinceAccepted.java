@@ -16,6 +16,9 @@ import org.asaman.proof.input.HostedWheels;
 import org.asaman.proof.model.Finding;
 import org.asaman.proof.model.Rule;
 import org.asaman.proof.model.VerificationResult;
+import org.asaman.proof.policy.Acceptance;
+import org.asaman.proof.policy.Objection;
+import org.asaman.proof.policy.Policy;
 import org.asaman.proof.rules.Ledger;
 import org.asaman.proof.tree.FilePaths;
 import org.asaman.proof.tree.FileTree;
@@ -23,10 +26,10 @@ import org.asaman.proof.tree.ReleaseFiles;
 
 /// Shows a file that changed since it was accepted as its difference from the accepted one.
 record SinceAccepted(HostedWheels hosted, Policy policy) {
-  private static final int MOST_FILES = 50;
+  private static final int MAX_FILES = 50;
 
   VerificationResult applyTo(VerificationResult wheel) {
-    String name = ProjectName.normalise(wheel.artifact().name());
+    String name = wheel.artifact().project();
     Map<String, List<Accepted>> byPath =
         policy.config().accepted().stream()
             .filter(
@@ -43,8 +46,8 @@ record SinceAccepted(HostedWheels hosted, Policy policy) {
                 .computeIfAbsent(filename, _ -> fetch(ProjectName.of(name), filename))
                 .map(ReleaseFiles::files);
     try {
-      for (Objection objection : Acceptance.open(List.of(policy.entry(wheel)))) {
-        if (objection.subject() instanceof Accepted.File now && shown.size() < MOST_FILES) {
+      for (Objection objection : Acceptance.open(List.of(policy.decide(wheel)))) {
+        if (objection.subject() instanceof Accepted.File now && shown.size() < MAX_FILES) {
           Finding finding = objection.finding().orElseThrow();
           byPath.getOrDefault(now.path(), List.of()).stream()
               .filter(old ->
@@ -64,7 +67,8 @@ record SinceAccepted(HostedWheels hosted, Policy policy) {
     } finally {
       archives.values().forEach(archive -> archive.ifPresent(ReleaseFiles::close));
     }
-    return wheel.replacing(finding -> shown.getOrDefault(finding, finding));
+    return wheel.withFindings(
+        all -> all.stream().map(one -> shown.getOrDefault(one, one)).toList());
   }
 
   /// Empty if either text is unavailable. The finding then stays unchanged.
@@ -75,7 +79,9 @@ record SinceAccepted(HostedWheels hosted, Policy policy) {
       Supplier<Optional<FileTree>> today,
       Supplier<Optional<FileTree>> earlier) {
     // Where the source changed too, the difference from it says more.
-    if (!now.source().equals(accepted.source()) || finding.rule() == Rule.BUNDLED_LIBRARY) {
+    if (!now.source().equals(accepted.source())
+        || finding.rule() == Rule.BUNDLED_LIBRARY
+        || finding.rule() == Rule.NOT_CHECKED) {
       return Optional.empty();
     }
     return today
@@ -86,10 +92,10 @@ record SinceAccepted(HostedWheels hosted, Policy policy) {
                 .get()
                 .flatMap(tree -> text(tree, accepted))
                 .map(old ->
-                    finding.against(
-                        Rule.CHANGED_SINCE_ACCEPTED,
-                        Ledger.firstAdded(text, old).map(Ledger::shown),
-                        TextLines.ignoringLineEnds(finding.member(), text, old))))
+                    finding
+                        .as(Rule.CHANGED_SINCE_ACCEPTED)
+                        .naming(Ledger.addedLine(text, old))
+                        .with(TextLines.ignoringLineEnds(finding.member(), text, old))))
         .filter(changed -> !changed.differences().isEmpty());
   }
 

@@ -7,8 +7,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import org.asaman.engine.build.Parallel;
-import org.asaman.engine.build.RecordedWheel;
 import org.asaman.engine.event.Listener;
 import org.asaman.engine.index.PackageIndex;
 import org.asaman.engine.python.Interpreter;
@@ -17,27 +15,27 @@ import org.asaman.engine.service.BuildService;
 import org.asaman.engine.service.WheelFolder;
 import org.asaman.engine.store.Store;
 import org.asaman.formats.config.VerifyConfig;
+import org.asaman.formats.config.VerifySwitch;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.otherlocks.Selection;
-import org.asaman.formats.requirements.Hash;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.wheel.Tag;
 import org.asaman.formats.wheel.WheelName;
 import org.asaman.proof.check.installed.InstalledFiles;
-import org.asaman.proof.check.rebuild.Reproducer;
-import org.asaman.proof.compare.CodeReport;
 import org.asaman.proof.evidence.Witnesses;
 import org.asaman.proof.input.HostedWheels;
 import org.asaman.proof.input.LockDiff;
+import org.asaman.proof.input.Original;
 import org.asaman.proof.input.VerifyTargets;
-import org.asaman.proof.model.Artifact;
 import org.asaman.proof.model.Coverage;
+import org.asaman.proof.model.Dependency;
 import org.asaman.proof.model.Finding;
-import org.asaman.proof.model.Original;
 import org.asaman.proof.model.Publication;
 import org.asaman.proof.model.RepositoryOutcome;
 import org.asaman.proof.model.VerificationResult;
 import org.asaman.proof.model.Votes;
+import org.asaman.proof.policy.Verification;
+import org.asaman.proof.verify.CheckSequence.Depth;
 
 /// The one way to verify wheels, for `asaman verify`, `evidence` and `serve`.
 public record Verifier(BuildService service, VerifyOptions options, Listener listener) {
@@ -65,7 +63,8 @@ public record Verifier(BuildService service, VerifyOptions options, Listener lis
     List<VerificationResult> results = new ArrayList<>();
     Coverage coverage = Coverage.NONE;
     if (targets.hasPublished()) {
-      if (!options.quick() && (options.rebuild() == Rebuild.ALWAYS || options.trust().isEmpty())) {
+      if (!options.quick()
+          && (options.rebuild() == RebuildMode.ALWAYS || options.trust().isEmpty())) {
         service.requireSandbox(request);
       }
       try (BuildService.HostedBuilds builds =
@@ -80,21 +79,17 @@ public record Verifier(BuildService service, VerifyOptions options, Listener lis
         results.addAll(run.run());
         results.replaceAll(wheel ->
             !wheel.isAltered() && targets.isUnpublished(wheel.artifact())
-                ? wheel.with(wheel.publication().with(Publication.Status.NOT_YET))
+                ? wheel.with(Publication.Status.NOT_YET)
                 : wheel);
         coverage = run.coverage(builds.inputs(), results).with(targets.diff().map(LockDiff::since));
       }
     }
     results.addAll(0, targets.unknown);
     if (!targets.recorded.isEmpty()) {
-      BuildRequest bare =
-          service.withTrustedPython(request.with(List.of(), request.settings()), listener);
-      PackageIndex index = service.index(bare, listener);
-      results.addAll(
-          withRepositories(
-              new RecordedRun(service, bare, index, witnesses(index), options.rebuild(), listener)
-                  .run(targets.recorded),
-              targets.recorded));
+      try (BuildService.HostedBuilds builds = builds(options.policy().requiresRepository())) {
+        List<ReleasePlan> plans = targets.recorded.stream().map(ReleasePlan::of).toList();
+        results.addAll(checks(builds).run(plans, _ -> Depth.REBUILD, listener));
+      }
     }
     return options.policy().decide(onceEach(results), coverage);
   }
@@ -114,7 +109,7 @@ public record Verifier(BuildService service, VerifyOptions options, Listener lis
   private static List<VerificationResult> onceEach(List<VerificationResult> results) {
     Map<List<?>, VerificationResult> first = new LinkedHashMap<>();
     for (VerificationResult wheel : results) {
-      List<String> members = wheel.rebuild().findings().stream().map(Finding::member).toList();
+      List<String> members = wheel.outcome().findings().stream().map(Finding::member).toList();
       first.putIfAbsent(
           List.of(
               wheel.artifact(),
@@ -138,32 +133,16 @@ public record Verifier(BuildService service, VerifyOptions options, Listener lis
     try (BuildService.HostedBuilds builds = builds()) {
       CheckSequence checks = checks(builds);
       Digest content =
-          checks
-              .rebuilds()
-              .reproducer()
-              .hostedWheels()
-              .fetch(new Original.Published(name.fileName(), sha256, Optional.empty()));
-      Original wheel = new Original.OnDisk(service.store().path(content), name);
-      Optional<VerificationResult> compared =
-          checks.quick().check(List.of(wheel)).values().stream().findFirst();
-      if (name.tags().stream().noneMatch(Verifier::isMadeHere)) {
-        // It stays unknown: a server offers as proven only what was rebuilt.
-        VerificationResult unknown =
-            VerificationResult.unknown(
-                Artifact.of(name, sha256),
-                "is for another system, which has to verify it"
-                    + (options.machineCode() ? "; " + CodeReport.ONLY_X86_64 : ""));
-        return checks.withCommit(
-            compared.flatMap(VerificationResult::contents).map(unknown::with).orElse(unknown),
-            wheel);
+          checks.index().fetch(new Original.Published(name.fileName(), sha256, Optional.empty()));
+      ReleasePlan plan = ReleasePlan.of(new Original.OnDisk(service.store().path(content), name));
+      Depth depth =
+          name.tags().stream().noneMatch(Verifier::isMadeHere)
+              ? Depth.OTHER_SYSTEM
+              : again ? Depth.REBUILD_AGAIN : Depth.REBUILD;
+      VerificationResult result = checks.run(List.of(plan), _ -> depth, _ -> {}).getFirst();
+      if (depth != Depth.OTHER_SYSTEM) {
+        listener.on(RunProgress.event(name.release(), result.outcome().word()));
       }
-      VerificationResult result =
-          checks.check(
-              wheel,
-              compared,
-              again ? CheckSequence.Depth.REBUILD_AGAIN : CheckSequence.Depth.REBUILD,
-              new Reproducer.Siblings());
-      listener.on(result.result().finished(name.release().subject()));
       return result;
     }
   }
@@ -172,40 +151,13 @@ public record Verifier(BuildService service, VerifyOptions options, Listener lis
   public RepositoryOutcome compareSource(Release release, String sha256)
       throws InterruptedException {
     try (BuildService.HostedBuilds builds = builds()) {
-      return repositories(builds)
-          .orElseThrow()
-          .ofSource(release, List.of(new Hash("sha256", sha256)));
+      List<ReleasePlan> plan = List.of(ReleasePlan.ofSdist(Dependency.of(release, sha256)));
+      return checks(builds)
+          .run(plan, _ -> Depth.REBUILD, _ -> {})
+          .getFirst()
+          .repository()
+          .orElseThrow();
     }
-  }
-
-  /// For wheels that asaman built, the record names the source distribution.
-  private List<VerificationResult> withRepositories(
-      List<VerificationResult> results, List<RecordedWheel> recorded) throws InterruptedException {
-    if (!options.policy().requiresRepository()) {
-      return results;
-    }
-    try (BuildService.HostedBuilds builds = builds()) {
-      CheckSequence checks = checks(builds);
-      return Parallel.build(
-          options.request().settings().jobs(),
-          results,
-          result -> {
-            Release release = result.artifact().release().orElseThrow();
-            return checks.withCommit(
-                result,
-                release,
-                recorded.stream()
-                    .filter(wheel -> wheel.release().equals(release))
-                    .map(wheel -> new Hash("sha256", wheel.record().inputs().sdist().sha256()))
-                    .toList());
-          });
-    }
-  }
-
-  private Optional<RepositoryRun> repositories(BuildService.HostedBuilds builds) {
-    return options.policy().requiresRepository()
-        ? Optional.of(new RepositoryRun(service, builds, options))
-        : Optional.empty();
   }
 
   /// Reads the input files and finds the interpreters. Index pages are remembered until it is
@@ -220,16 +172,31 @@ public record Verifier(BuildService service, VerifyOptions options, Listener lis
 
   private Selection selection() {
     VerifyConfig settings = options.policy().config();
-    return options.selection().withAll(settings.allGroups(), settings.allExtras());
+    return options
+        .selection()
+        .withAll(settings.isOn(VerifySwitch.ALL_GROUPS), settings.isOn(VerifySwitch.ALL_EXTRAS));
   }
 
   private CheckSequence checks(BuildService.HostedBuilds builds) {
     HostedWheels hosted = new HostedWheels(service.store(), builds.index());
     return new CheckSequence(
+        hosted,
         new QuickCheck(hosted, options.program()),
         RebuildCheck.of(builds, hosted, options, witnesses(builds.index()), listener),
-        repositories(builds),
-        options.policy());
+        this::records,
+        options.policy().requiresRepository()
+            ? Optional.of(new SourceCheck(service, builds, options))
+            : Optional.empty(),
+        options);
+  }
+
+  private BuildRecordCheck records() {
+    BuildRequest request = options.request();
+    BuildRequest bare =
+        service.withTrustedPython(request.with(List.of(), request.settings()), listener);
+    PackageIndex index = service.index(bare, listener);
+    return new BuildRecordCheck(
+        service, bare, index, witnesses(index), options.rebuild(), listener);
   }
 
   private Optional<Witnesses> witnesses(PackageIndex index) {

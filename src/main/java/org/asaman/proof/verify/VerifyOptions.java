@@ -5,6 +5,7 @@ import org.asaman.engine.service.BuildRequest;
 import org.asaman.formats.config.TrustConfig;
 import org.asaman.formats.otherlocks.Selection;
 import org.asaman.proof.input.HostedWheels;
+import org.asaman.proof.policy.Policy;
 
 /// How a [Verifier] works.
 ///
@@ -23,7 +24,7 @@ public record VerifyOptions(
     boolean allPlatforms,
     boolean machineCode,
     int tries,
-    Rebuild rebuild,
+    RebuildMode rebuild,
     Optional<TrustConfig> trust,
     Policy policy) {
   public static final int TRIES = 24;
@@ -45,7 +46,7 @@ public record VerifyOptions(
         false,
         machineCode,
         TRIES,
-        Rebuild.ALWAYS,
+        RebuildMode.ALWAYS,
         Optional.empty(),
         policy);
   }

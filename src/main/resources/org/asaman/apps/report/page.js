@@ -17,7 +17,7 @@ function comparison() {
 
 /* Many wheels */
 
-const view = { "asaman/stress/1": VERDICTS, "asaman/verify/1": data.wheels?.some(isQuick) ? QUICK : VERIFIED }[data.schema];
+const view = { "asaman/stress/1": VERDICTS, "asaman/verify/1": data.counts?.screened > 0 ? QUICK : VERIFIED }[data.schema];
 
 /** The wheels by their anchors, of which each is another. */
 const sections = new Map();
@@ -48,35 +48,34 @@ const card = (wheel, ...content) =>
     platform(wheel),
     content);
 
-function headline(wheels, failing) {
-  if (wheels.length === 0 && data.since) {
+function headline({ wheels, failing, good }) {
+  if (failing === 0 && data.verdict === "fail") {
+    return make("h2.headline.grave", "Something beside the wheels needs a look");
+  }
+  if (wheels === 0 && data.since) {
     return make("h2.headline", "No new wheels");
   }
-  const [tone, number, words] = failing.length > 0
-    ? ["grave", failing.length, failing.length === 1 ? "needs a look" : "need a look"]
-    : [view === QUICK ? "traced" : "match", wheels.filter(view.isGood).length, view.are[wheels.length === 1 ? 0 : 1]];
-  return make(`h2.headline.${tone}`, make("span.figure", number), " ", make("span.rest", `of ${count(wheels.length, "wheel")} ${words}`));
+  const [tone, number, words] = failing > 0
+    ? ["grave", failing, failing === 1 ? "needs a look" : "need a look"]
+    : [view === QUICK ? "traced" : "match", good, view.are[wheels === 1 ? 0 : 1]];
+  return make(`h2.headline.${tone}`, make("span.figure", number), " ", make("span.rest", `of ${count(wheels, "wheel")} ${words}`));
 }
 
 function overview(wheels) {
-  const failing = wheels.filter(view.fails);
-  const isDifferent = (wheel) => view.result(wheel) === "different";
-  const cards = view.cards?.(failing) ?? failing.toSorted((a, b) => isDifferent(b) - isDifferent(a)).map((wheel) => [wheel]);
-  // An entry for a source distribution is no wheel.
-  const counted = wheels.filter((wheel) => !wheel.filename || wheel.filename.endsWith(".whl"));
+  const counts = view.counts();
+  const numbers = view.results.map((result) => [result, counts.results[result] ?? 0]);
   return [
-    headline(counted, failing),
-    make("p.scope", view.scope?.(wheels)),
-    some(cards, 20, "div.failing", ([wheel, ...others]) =>
-      card(wheel, others.length > 0 && make("p.note", `and ${count(others.length, "more wheel")}`), view.reason(wheel))),
+    headline(counts),
+    make("div.scope", view.scope?.()),
+    some(view.cards(), 20, "div.failing", (show) => show()),
     view.review?.(),
-    strip(totals(counted)),
-    make("dl.totals", totals(counted).filter(([, number]) => number > 0).map(([result, number]) => make(`div.${result}`,
+    strip(numbers),
+    make("dl.totals", numbers.filter(([, number]) => number > 0).map(([result, number]) => make(`div.${result}`,
       make("dt", capital(result)),
-      make("dd", number, " ", make("small", percent(number, counted.length))),
+      make("dd", number, " ", make("small", percent(number, counts.wheels))),
       view !== VERDICTS && make("dd.note", RESULTS[result][1])))),
     view.limits?.(wheels),
-    wheels.length > 0 && [packages(wheels), view.overview(wheels)],
+    wheels.length > 0 && [packages(wheels), view.overview(wheels.filter((wheel) => wheel.counted !== false))],
     block(["Skipped", "Projects without a wheel to rebuild."], data.skipped && facts(
       ...groups(data.skipped, (project) => project.why).map(([why, projects]) =>
         [`${why} (${projects.length})`, tags(projects.map((project) => project.name))]))),
@@ -100,7 +99,7 @@ function packages(wheels) {
       cell.dataset.value = value ? value(wheel) : cell.textContent;
       return cell;
     }));
-    row.dataset.result = view.result(wheel);
+    row.dataset.result = wheel.counted === false ? "no wheel" : view.result(wheel);
     return row;
   });
   const all = table("table", columns.map(([title]) => make("button", title)), rows);
@@ -108,7 +107,8 @@ function packages(wheels) {
     header.className = columns[column][1].split(".").slice(1).join(" ");
     header.firstChild.onclick = () => sort(all, rows, header, column);
   });
-  return Object.assign(make("section.packages", filter(rows, totals(wheels)), all), { id: "packages" });
+  const numbers = [...view.results, "no wheel"].map((result) => [result, rows.filter((row) => row.dataset.result === result).length]);
+  return Object.assign(make("section.packages", filter(rows, numbers), all), { id: "packages" });
 }
 
 function sort(all, rows, header, column) {

@@ -18,9 +18,12 @@ const VERDICTS = {
   are: ["is reproducible", "are reproducible"],
   results: ["reproducible", "different", "unbuildable"],
   result: (wheel) => wheel.verdict,
-  isGood: (wheel) => wheel.verdict === "reproducible",
-  fails: (wheel) => wheel.verdict !== "reproducible",
-  reason: (wheel) => make("p", wheel.causes.length > 0 ? `It depends on ${enumeration(causes(wheel.causes))}.` : wheel.problem?.[0]),
+  counts() {
+    const results = Object.fromEntries(totals(data.wheels));
+    return { wheels: data.wheels.length, failing: data.wheels.length - results.reproducible, good: results.reproducible, results };
+  },
+  cards: () => ["different", "unbuildable"].flatMap((verdict) => data.wheels.filter((wheel) => wheel.verdict === verdict)).map((wheel) => () =>
+    card(wheel, make("p", wheel.causes.length > 0 ? `It depends on ${enumeration(causes(wheel.causes))}.` : wheel.problem?.[0]))),
   columns: [
     ["Causes", "td.causes", (wheel) => tags(causes(wheel.causes))],
     ["Without protection", "td.naked", (wheel) =>

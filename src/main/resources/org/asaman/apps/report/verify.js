@@ -1,27 +1,17 @@
-/* Verified wheels */
+/* Verified wheels. The report has made every decision and count, and this only shows them. */
 
-/** Whether the result rests on the comparison without a build alone. */
-const isQuick = (wheel) => Boolean(wheel.contents) && wheel.causes.includes("not-run");
-const outcome = (wheel) => (isQuick(wheel) ? wheel.contents : wheel);
-const allFindings = (wheel) => (wheel.contents && outcome(wheel).result === "unknown" ? wheel.contents : outcome(wheel)).members;
-
-/** The findings that the project has not accepted. */
-function unaccepted(wheel, all, checks) {
-  const accepted = new Set(wheel.accepted?.filter((each) => checks.includes(each.check)).map((each) => each.member));
-  return all.filter((each) => !accepted.has(each.member));
+/** The findings at these paths. */
+function pick(all = [], paths) {
+  const wanted = new Set(paths);
+  return all.filter((each) => wanted.has(each.member));
 }
 
-const findings = (wheel) => unaccepted(wheel, allFindings(wheel), ["quick", "rebuild"]);
-const restated = (wheel, open, summary) => (wheel.accepted?.length > 0 && open.length > 0 ? `${open[0].member} ${open[0].what}` : summary);
+const isQuick = (wheel) => wheel.outcome === wheel.contents?.result;
+const summary = (wheel) => (isQuick(wheel) ? wheel.contents : wheel).summary;
+const findings = (wheel) => [...pick(wheel.members, wheel.open.members), ...pick(wheel.contents?.members, wheel.open.contents)];
 const reasons = (wheel) => [...new Set([wheel.exception, ...(wheel.accepted ?? [])].filter(Boolean).map((each) => each.reason))].join("; ");
 const hasUncheckedCode = (wheel) => isQuick(wheel) && wheel.contents.origins.some((origin) => origin.kind === "machine-code");
 const listedAt = ({ "listed-at": at }) => at && code(at.line > 0 ? `${at.file}:${at.line}` : at.file);
-
-/** What the policy decided. Older reports do not say, and get the default policy. */
-function decision(wheel) {
-  const isBad = ["differs", "unknown", "unexplained"].includes(outcome(wheel).result);
-  return wheel.decision ?? (wheel.causes.includes("no-wheel") ? "not-counted" : isBad ? "fails" : "passes");
-}
 
 const concerns = (wheel) => [...new Set(findings(wheel).filter((each) => each.grave).map((each) => each.concern))];
 const meaning = (cause) => capital(data.causes[cause]);
@@ -30,7 +20,7 @@ const meaning = (cause) => capital(data.causes[cause]);
 const chart = (title, words, rows) =>
   block([title, `${words} The number says how many match their source.`], make("ul.bars.chart", rows.map(([name, wheels]) => {
     const numbers = totals(wheels).filter(([, number]) => number > 0);
-    const sum = `${wheels.filter(VERIFIED.isGood).length} of ${wheels.length}`;
+    const sum = `${wheels.filter((wheel) => wheel.outcome === "match").length} of ${wheels.length}`;
     return bar(name, numbers, sum, enumeration(numbers.map(([result, number]) => `${number} ${result}`)));
   })));
 
@@ -50,14 +40,6 @@ const origins = (contents) => [
       make("li", path, source && make("span.none", " ← ", source)));
   }),
 ];
-
-/** Each reason for leaving something out, in words, with the names. */
-const leftOut = () =>
-  groups(data["left-out"] ?? [], (each) => each.reason).map(([reason, all]) => {
-    const [what, why] = Object.hasOwn(LEFT_OUT, reason) ? LEFT_OUT[reason] : ["item", `(${reason})`];
-    const names = reason === "group" && data["skipped-groups"] ? ` (${data["skipped-groups"].join(", ")})` : "";
-    return [`${count(all.length, what)} ${why}${names}`, all.map((each) => each.name)];
-  });
 
 /** The section of the manual for a rule or cause. In its text, backticks mark code. */
 function guide(id) {
@@ -80,10 +62,7 @@ const noteItem = (note) => make("li", note.member, make("span.none", " ", note.w
 
 const repositoryBadge = ({ result }) =>
   badge({ verified: "match", differs: "differs" }[result] ?? "unknown", `repository ${result}`);
-const repositoryFiles = (wheel) => unaccepted(wheel, [...wheel.repository.members, ...wheel.repository.unchecked], ["repository"]);
-
-const repositoryReason = (wheel, repository = wheel.repository) => repository && repository.result !== "verified" &&
-  [make("p", repositoryBadge(repository), " ", restated(wheel, repositoryFiles(wheel), repository.summary)), repositoryFiles(wheel).slice(0, 1).map(preview)];
+const repositoryFiles = ({ repository, open }) => pick([...repository.members, ...repository.unchecked], open.repository);
 
 const repositorySection = (wheel, repository = wheel.repository) => repository &&
   block(["Repository", "- is the published file, + the commit."],
@@ -101,51 +80,29 @@ const repositorySection = (wheel, repository = wheel.repository) => repository &
     some(repository.notes, 10, "div", (text) => make("p.note", text)));
 
 function acceptance(wheel) {
-  if (decision(wheel) === "allowed") {
+  if (wheel.decision === "allowed") {
     return block(["Exception"], make("p", "Your settings accept it: ", reasons(wheel)));
   }
   return block(["Accept it", "After a look, run your command again with this option."],
-    decision(wheel) === "fails" && wheel.published !== false && !wheel.causes.some((cause) => ["quarantined", "no-answer", "not-in-index"].includes(cause)) &&
-      make("p", code("asaman verify --accept")));
+    wheel.open.acceptable && make("p", code("asaman verify --accept")));
 }
 
 const VERIFIED = {
   title: "Wheels and their sources",
   are: ["matches its source", "match their source"],
   results: Object.keys(RESULTS).slice(0, 6),
-  result: (wheel) => outcome(wheel).result,
-  isGood: (wheel) => wheel.result === "match",
-  fails: (wheel) => ["fails", "unconfirmed"].includes(decision(wheel)),
-  // The report has the worst first. The wheels of a release share a card if they have the same findings.
-  cards: (failing) => [...Map.groupBy(failing, (wheel) =>
-    JSON.stringify([wheel.name, wheel.version, outcome(wheel).summary, findings(wheel), wheel.repository, decision(wheel)])).values()],
+  result: (wheel) => wheel.outcome,
+  counts: () => ({ ...data.counts, good: data.counts.results.match ?? 0 }),
+  cards: () => data.failures.map((group) => () => {
+    const wheel = data.wheels[group.wheels[0]];
+    return card(wheel,
+      group.wheels.length > 1 && make("p.note", `and ${count(group.wheels.length - 1, "more wheel")}`),
+      make("p", group.outcome !== wheel.outcome && [repositoryBadge({ result: group.outcome.replace("repository-", "") }), " "], group.summary),
+      group.outcome === "unknown" && wheel.contents && make("p", "Quick check: ", badge(wheel.contents.result), " ", wheel.contents.summary),
+      preview(group));
+  }),
 
-  reason: (wheel) => [
-    make("p", restated(wheel, findings(wheel), outcome(wheel).summary)),
-    some(wheel.news ?? [], 5, "ul.members", noteItem),
-    decision(wheel) === "unconfirmed" && make("p", "Too few of the builders that you trust confirm it."),
-    outcome(wheel).result === "unknown" && wheel.contents && make("p", "Quick check: ", badge(wheel.contents.result), " ", wheel.contents.summary),
-    findings(wheel).slice(0, 1).map(preview),
-    repositoryReason(wheel),
-  ],
-
-  scope(wheels) {
-    const unchecked = wheels.filter(hasUncheckedCode).length;
-    const allowed = wheels.filter((wheel) => decision(wheel) === "allowed").length;
-    const notes = new Set(wheels.flatMap((wheel) => (wheel.notes ?? []).map((note) => `${wheel.name} ${wheel.version} ${note.member}`))).size;
-    const omitted = leftOut().map(([words]) => words);
-    return [
-      data.since && `Only what is new since ${data.since.reference}. `,
-      data.python && `For Python ${data.python}. `,
-      wheels.some(isQuick) && `${count(wheels.filter(isQuick).length, "wheel")} compared without a rebuild. `,
-      wheels.some((wheel) => wheel.repository) &&
-        `The repository is verified for ${wheels.filter((wheel) => wheel.repository?.result === "verified").length} of ${count(wheels.length, "wheel")}. `,
-      unchecked > 0 && `Machine code in ${count(unchecked, "wheel")} is not checked. `,
-      notes > 0 && `${count(notes, "note")} on inert files. `,
-      allowed > 0 && `Exceptions accept ${count(allowed, "wheel")}. `,
-      omitted.length > 0 && `Left out: ${enumeration(omitted)}.`,
-    ];
-  },
+  scope: () => [data.since && make("div", `only what is new since ${data.since.reference}`), some(data.summary, 12, "div", (text) => make("div", text))],
 
   review: () => block(["Settings to review", "This change adds or loosens them."], data.since?.settings.map((change) =>
     make("p", kind(change.kind), " ", change.subject, " ", change.before && [code(change.before), " → "], code(change.after) || "none", " ",
@@ -153,8 +110,8 @@ const VERIFIED = {
 
   limits: (wheels) => [
     block(["Exceptions used", "These wheels pass only because your settings accept them."],
-      wheels.filter((wheel) => decision(wheel) === "allowed").map((wheel) =>
-        card(wheel, make("p", outcome(wheel).summary), repositoryReason(wheel), make("p", "Your reason: ", reasons(wheel))))),
+      wheels.filter((wheel) => wheel.decision === "allowed").map((wheel) =>
+        card(wheel, make("p", summary(wheel)), make("p", wheel.repository?.summary), make("p", "Your reason: ", reasons(wheel))))),
     block(["Exceptions that no longer apply", "Remove them from your settings."],
       data["stale-exceptions"]?.map((each) => make("p", code(each.package), " ", each.reason))),
     block(["New in this update", "The release before could not do this. These are signs to look at, and no proof."],
@@ -164,7 +121,8 @@ const VERIFIED = {
       wheels.filter((wheel) => wheel.notes?.length > 0).map((wheel) =>
         folded(`${wheel.filename}: ${count(wheel.notes.length, "note")}`, wheel.notes, noteItem))),
     block(["Left out", "This run says nothing about these."],
-      leftOut().map(([words, names]) => folded(words, names, (name) => make("li", name)))),
+      Object.entries(data["left-out-summary"]).map(([reason, words]) =>
+        folded(words, data["left-out"].filter((each) => each.reason === reason), ({ name }) => make("li", name)))),
   ],
 
   columns: [
@@ -192,13 +150,13 @@ const VERIFIED = {
   },
 
   section({ recipe, ...wheel }) {
-    const { result, summary } = outcome(wheel);
-    const sides = `- is the published wheel, + ${allFindings(wheel) === wheel.members ? "the one built from its source" : "its source distribution"}.`;
+    const result = wheel.outcome;
+    const sides = `- is the published wheel, + ${wheel.open.members.length > 0 ? "the one built from its source" : "its source distribution"}.`;
     return [
       make("p.summary", badge(result), " ", RESULTS[result]?.[1]),
-      make("p", summary),
+      make("p", summary(wheel)),
       result === "unknown" && wheel.causes.map(guide),
-      block(["What differs", sides], some(findings(wheel).filter((each) => each.concern !== "inert"), 50, "div", fileFinding)),
+      block(["What differs", sides], some(findings(wheel), 50, "div", fileFinding)),
       block(["Inert files"], some(wheel.notes ?? [], 50, "ul.members", noteItem)),
       repositorySection(wheel),
       block(["Origins", "The quick check compares each file with the source distribution, without a build."],
@@ -240,9 +198,9 @@ const QUICK = {
   ...VERIFIED,
   are: ["passes", "pass"],
   results: ["match", "repacked", "equivalent", "compiled", "traced", "unexplained", "differs", "unknown"],
-  isGood: (wheel) => ["passes", "allowed"].includes(decision(wheel)),
+  counts: () => ({ ...data.counts, good: data.counts.wheels - data.counts.failing }),
   columns: [
-    ["Notes", "td.backend", (wheel) => outcome(wheel).summary || (hasUncheckedCode(wheel) && "machine code not checked")],
+    ["Notes", "td.backend", (wheel) => summary(wheel) || (hasUncheckedCode(wheel) && "machine code not checked")],
     ["Files", "td.number.tries", (wheel) => wheel.contents?.origins.length ?? "–"],
   ],
   overview: () => [],

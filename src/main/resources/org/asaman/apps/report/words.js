@@ -57,24 +57,6 @@ const CONCERNS = {
   requirements: "Other required packages.",
 };
 
-// Why a run leaves something out.
-const LEFT_OUT = {
-  platform: ["wheel", "for other platforms"],
-  variant: ["wheel variant", "not verified"],
-  kind: ["wheel", "excluded by --wheels"],
-  "no-binary": ["wheel", "excluded by no-binary"],
-  seed: ["package", "that came with the environment"],
-  marker: ["package", "excluded by markers"],
-  group: ["package", "in groups"],
-  extra: ["package", "in extras"],
-  unlisted: ["package", "not listed"],
-  "own-project": ["package", "of your own"],
-  unchanged: ["package", "unchanged"],
-  "unchanged-wheel": ["wheel", "unchanged"],
-  sdist: ["source distribution", "not compared"],
-  hash: ["pinned file", "not in the index"],
-};
-
 // Where the files of a wheel come from, the worst first.
 const ORIGINS = {
   unexplained: "unexplained",

@@ -12,17 +12,20 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.asaman.formats.config.ResultWord;
 import org.asaman.formats.config.VerifyConfig;
 import org.asaman.formats.requirements.Origin;
 import org.asaman.formats.requirements.ProjectName;
-import org.asaman.proof.model.Artifact;
 import org.asaman.proof.model.Coverage;
+import org.asaman.proof.model.Fact;
 import org.asaman.proof.model.Finding;
-import org.asaman.proof.model.RebuildOutcome;
 import org.asaman.proof.model.Rule;
 import org.asaman.proof.model.VerificationResult;
-import org.asaman.proof.verify.Decision;
-import org.asaman.proof.verify.Verification;
+import org.asaman.proof.policy.DecidedWheel;
+import org.asaman.proof.policy.Decision;
+import org.asaman.proof.policy.Review;
+import org.asaman.proof.policy.Ruling;
+import org.asaman.proof.policy.Verification;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -37,27 +40,17 @@ class CodeHostFormatsTest {
   @TempDir Path folder;
 
   private static Finding added(String path) {
-    return Finding.of(Rule.ADDED_FILE, path, Optional.empty());
-  }
-
-  private static VerificationResult wheel(String name, List<Finding> findings) {
-    return VerificationResult.of(
-        new Artifact(name, "1", "", ""), RebuildOutcome.unknown("").overruledBy(findings));
+    return Finding.of(Rule.ADDED_FILE, path);
   }
 
   private static VerificationResult listed(Path lock, int line, Finding... findings) {
-    return wheel("a", List.of(findings)).at(Optional.of(new Origin(lock.toString(), line)));
-  }
-
-  private static Verification failing(List<VerificationResult> wheels) {
-    return new Verification(
-        wheels.stream().map(one -> new Verification.Entry(one, new Decision.Fails(true))).toList(),
-        Coverage.NONE);
+    return Reports.differing("a", List.of(findings))
+        .at(Optional.of(new Origin(lock.toString(), line)));
   }
 
   private static JsonNode run(Path from, List<VerificationResult> wheels) {
     return JsonMapper.shared()
-        .readTree(VerifySarif.of("asaman 1", failing(wheels), from))
+        .readTree(VerifySarif.of("asaman 1", Reports.of(wheels), from))
         .at("/runs/0");
   }
 
@@ -85,8 +78,8 @@ class CodeHostFormatsTest {
   @Test
   void eachFindingKeepsItsOwnFingerprintWhenTheLockAndOtherFindingsChange() throws IOException {
     Path lock = Files.createFile(folder.resolve("uv.lock"));
-    Finding first = Finding.of(Rule.NOT_CHECKED, "a.py", Optional.of("too large"));
-    Finding second = Finding.of(Rule.NOT_CHECKED, "a.py", Optional.of("unreadable"));
+    Finding first = Finding.of(Rule.NOT_CHECKED, "a.py").naming(new Fact.Remark("too large"));
+    Finding second = Finding.of(Rule.NOT_CHECKED, "a.py").naming(new Fact.Remark("unreadable"));
     List<String> before =
         run(folder, List.of(listed(lock, 3, first, second), listed(lock, 4, first)))
             .findValuesAsString(FINGERPRINT);
@@ -97,9 +90,8 @@ class CodeHostFormatsTest {
 
   @Test
   void aRuleIsAsSevereAsItsWorstFile() {
-    List<Finding> findings =
-        List.of(added("a.txt"), added("a.pth"), Finding.of(Rule.LINK, "a.py", Optional.empty()));
-    JsonNode run = run(folder, List.of(wheel("a", findings)));
+    List<Finding> findings = List.of(added("a.txt"), added("a.pth"), Finding.of(Rule.LINK, "a.py"));
+    JsonNode run = run(folder, List.of(Reports.differing("a", findings)));
     assertThat(run.get("results").findValuesAsString("security-severity"))
         .containsExactly("9.5", "8.0", "3.0");
     assertThat(run.get("tool").findValuesAsString("security-severity"))
@@ -124,7 +116,9 @@ class CodeHostFormatsTest {
                 IntStream.range(0, 99).mapToObj(i -> added(i + ".txt")), Stream.of(added("a.py")))
             .toList();
     JsonNode run =
-        run(folder, IntStream.range(0, 51).mapToObj(i -> wheel("w" + i, findings)).toList());
+        run(
+            folder,
+            IntStream.range(0, 51).mapToObj(i -> Reports.differing("w" + i, findings)).toList());
     assertThat(run.get("results").findValuesAsString("security-severity"))
         .hasSize(5_000)
         .filteredOn("8.0"::equals)
@@ -138,18 +132,23 @@ class CodeHostFormatsTest {
     String wide = letter.repeat(2_000);
     List<Finding> findings =
         IntStream.range(0, 11)
-            .mapToObj(i -> Finding.of(Rule.ADDED_FILE, i + wide + ".pth", Optional.of(wide)))
+            .mapToObj(i ->
+                Finding.of(Rule.ADDED_FILE, i + wide + ".pth").naming(new Fact.AddedLine(wide)))
             .toList();
-    List<Verification.Entry> entries = new ArrayList<>();
+    List<DecidedWheel> entries = new ArrayList<>();
     VerifyConfig.Allowed exception =
         new VerifyConfig.Allowed(
-            ProjectName.of("a"), Optional.empty(), "differs", Optional.empty(), "read");
+            ProjectName.of("a"), Optional.empty(), ResultWord.DIFFERS, Optional.empty(), "read");
     for (int i = 0; i < 300; i++) {
-      entries.add(new Verification.Entry(wheel(i + wide, findings), new Decision.Fails(true)));
+      VerificationResult wheel = Reports.differing(i + wide, findings);
+      entries.add(Reports.POLICY.decide(wheel));
       entries.add(
-          new Verification.Entry(wheel(i + wide, findings), new Decision.Allowed(exception)));
+          new DecidedWheel(
+              wheel,
+              new Decision<>(Ruling.ALLOWED, wheel.outcome(), List.of(exception), Review.NONE),
+              Optional.empty()));
     }
-    String markdown = VerifyMarkdown.of(new Verification(entries, Coverage.NONE));
+    String markdown = VerifyMarkdown.of(Report.of(new Verification(entries, Coverage.NONE)));
     assertThat(markdown.getBytes(UTF_8).length).isLessThan(1 << 20);
     assertThat(markdown).contains("more lines; the text report has them", "### ");
   }

@@ -6,7 +6,6 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.asaman.proof.compare.Influence;
 import org.asaman.proof.model.Concern;
-import org.asaman.proof.model.Coverage;
 import org.asaman.proof.model.FileOrigin;
 import org.asaman.proof.stress.Verdict;
 import org.jsoup.Jsoup;
@@ -44,7 +43,6 @@ class PageTest {
         Stream.of(
                 Verdict.Result.values(),
                 Influence.values(),
-                Coverage.Reason.values(),
                 FileOrigin.Kind.values(),
                 org.asaman.proof.compare.Likeness.values(),
                 org.asaman.proof.model.Result.values(),

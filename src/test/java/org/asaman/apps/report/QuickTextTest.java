@@ -7,50 +7,47 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;
+import org.asaman.formats.config.ResultWord;
 import org.asaman.formats.config.VerifyConfig;
-import org.asaman.proof.compare.Difference;
 import org.asaman.proof.compare.TextLines;
 import org.asaman.proof.model.Artifact;
-import org.asaman.proof.model.ContentOutcome;
 import org.asaman.proof.model.Coverage;
+import org.asaman.proof.model.Difference;
 import org.asaman.proof.model.Excerpt;
 import org.asaman.proof.model.FileOrigin;
 import org.asaman.proof.model.Finding;
-import org.asaman.proof.model.RebuildOutcome;
 import org.asaman.proof.model.Rule;
+import org.asaman.proof.model.Screening;
 import org.asaman.proof.model.VerificationResult;
-import org.asaman.proof.verify.Decision;
-import org.asaman.proof.verify.Policy;
-import org.asaman.proof.verify.Verification;
+import org.asaman.proof.policy.DecidedWheel;
+import org.asaman.proof.policy.Policy;
+import org.asaman.proof.policy.Verification;
 import org.junit.jupiter.api.Test;
 
 class QuickTextTest {
-  private static Verification.Entry wheel(int number, String code) {
+  private static DecidedWheel wheel(int number, String code) {
     Finding finding =
-        Finding.of(Rule.ADDED_FILE, "old.py", Optional.empty())
+        Finding.of(Rule.ADDED_FILE, "old.py")
             .showing(Optional.of(new Excerpt(List.of(code, "", "b", "c", "last()"), false)));
-    return new Verification.Entry(
+    return Reports.POLICY.decide(
         VerificationResult.of(
-                new Artifact("a", "1", "a-1-py3-none-p" + number + ".whl", "hash" + number),
-                RebuildOutcome.NOT_RUN)
-            .with(
-                new ContentOutcome(
-                    List.of(finding),
-                    List.of(new FileOrigin("a.so", FileOrigin.Kind.MACHINE_CODE, Optional.empty())),
-                    false)),
-        new Decision.Fails(true));
+            new Artifact("a", "1", "a-1-py3-none-p" + number + ".whl", "hash" + number),
+            new Screening(
+                List.of(finding),
+                List.of(new FileOrigin("a.so", FileOrigin.Kind.MACHINE_CODE, Optional.empty())),
+                false)));
   }
 
-  private static String text(List<Verification.Entry> wheels, boolean verbose) {
+  private static String text(List<DecidedWheel> wheels, boolean verbose) {
     List<String> lines = new ArrayList<>();
-    new VerifyText(lines::add, false, verbose).print(new Verification(wheels, Coverage.NONE));
+    new VerifyText(lines::add, false, verbose)
+        .print(Report.of(new Verification(wheels, Coverage.NONE)));
     return String.join("\n", lines);
   }
 
   @Test
   void sixtyEqualWheelsAppearOnce() {
-    List<Verification.Entry> wheels =
-        IntStream.range(0, 60).mapToObj(i -> wheel(i, "first()")).toList();
+    List<DecidedWheel> wheels = IntStream.range(0, 60).mapToObj(i -> wheel(i, "first()")).toList();
     assertThat(text(wheels, false))
         .containsSubsequence(
             "0 of 60 wheels traced",
@@ -80,19 +77,17 @@ class QuickTextTest {
             "a.py",
             "a\r\npay()\r\nc\r\nhide()\r\n".getBytes(UTF_8),
             "a\nb\nc\nd\n".getBytes(UTF_8));
-    assertThat(
-            CodeText.preview(
-                new Finding(Rule.CHANGED_FILE, "a.py", Optional.empty(), true, true, changes), 3))
+    assertThat(CodeText.preview(new Finding(Rule.CHANGED_FILE, "a.py", true, true, changes), 3))
         .containsExactly("   source | b", "published | pay()", "published | hide()");
   }
 
   @Test
   void saysWhyATracedWheelFails() {
     VerificationResult traced =
-        wheel(0, "").wheel().with(new ContentOutcome(List.of(), List.of(), false));
+        wheel(0, "").result().with(new Screening(List.of(), List.of(), false));
     assertThat(
             text(
-                Policy.of(Optional.of("match"), VerifyConfig.NONE)
+                Policy.of(Optional.of(ResultWord.MATCH), VerifyConfig.NONE)
                     .decide(List.of(traced), Coverage.NONE)
                     .entries(),
                 false))

@@ -7,10 +7,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import org.asaman.formats.problem.Problem;
-import org.asaman.proof.compare.Difference;
 import org.asaman.proof.compare.Influence;
 import org.asaman.proof.compare.InputDifference;
-import org.asaman.proof.stress.Finding;
+import org.asaman.proof.model.Difference;
+import org.asaman.proof.stress.StressFinding;
 import org.asaman.proof.stress.Variation;
 import org.asaman.proof.stress.Verdict;
 import org.junit.jupiter.api.Test;
@@ -92,9 +92,9 @@ class ReportJsonTest {
   static Verdict different(String text) {
     Difference difference =
         new Difference(text, Difference.Kind.TEXT, text, text, text, List.of(text));
-    List<Finding> findings =
+    List<StressFinding> findings =
         List.of(
-            new Finding(
+            new StressFinding(
                 Influence.HASH_SEED,
                 Set.of(Variation.HASH_SEED),
                 List.of(new InputDifference(Influence.SOURCE, text, text, text)),

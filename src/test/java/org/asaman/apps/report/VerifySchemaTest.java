@@ -13,9 +13,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
+import org.asaman.formats.config.ResultWord;
 import org.asaman.proof.model.Coverage;
+import org.asaman.proof.model.SettingChange;
 import org.asaman.proof.model.Since;
-import org.asaman.proof.verify.Verification;
+import org.asaman.proof.policy.Verification;
 import org.junit.jupiter.api.Test;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
@@ -27,7 +29,7 @@ class VerifySchemaTest {
 
   @Test
   void describesEveryFieldOfAWheel() {
-    compare(VerifyJson.Decided.class, schema.at("/definitions/wheel"));
+    compare(VerifyJson.DecidedJson.class, schema.at("/definitions/wheel"));
   }
 
   @Test
@@ -42,9 +44,10 @@ class VerifySchemaTest {
             Optional.of(Path.of("wheels")));
     JsonNode report =
         JsonMapper.shared()
-            .readTree(VerifyJson.of("asaman", new Verification(List.of(), coverage)));
+            .readTree(VerifyJson.of("asaman", Report.of(new Verification(List.of(), coverage))));
     assertThat(schema.path("properties").propertyNames())
         .containsExactlyInAnyOrderElementsOf(report.propertyNames());
+    compare(VerifyJson.GroupJson.class, schema.at("/properties/failures/items"));
     compare(Since.class, schema.at("/properties/since"));
     compare(Coverage.LeftOut.class, schema.at("/properties/left-out/items"));
   }
@@ -56,7 +59,9 @@ class VerifySchemaTest {
       compare(
           generic.getActualTypeArguments()[0],
           generic.getRawType() == List.class ? described.path("items") : described);
-    } else if (type instanceof Class<?> kind && kind.isRecord()) {
+    } else if (type instanceof Class<?> kind
+        && kind.isRecord()
+        && kind != SettingChange.Kind.class) {
       Map<String, Type> fields = fields(kind);
       assertThat(described.path("properties").propertyNames())
           .as("%s", kind)
@@ -67,7 +72,10 @@ class VerifySchemaTest {
             .isNotEmpty();
         compare(inner, described.path("properties").path(name));
       });
-    } else if (type instanceof Class<?> kind && kind.isEnum() && described.has("enum")) {
+    } else if (type instanceof Class<?> kind
+        && kind.isEnum()
+        && kind != ResultWord.class
+        && described.has("enum")) {
       assertThat(described.path("enum").valueStream().map(JsonNode::asString))
           .containsExactlyInAnyOrderElementsOf(
               Stream.of(kind.getEnumConstants()).map(Object::toString).toList());

@@ -2,18 +2,25 @@ package org.asaman.apps.report;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.stream.Stream;
 import org.asaman.formats.config.VerifyConfig;
+import org.asaman.formats.requirements.Release;
 import org.asaman.proof.model.Artifact;
+import org.asaman.proof.model.Cause;
 import org.asaman.proof.model.Coverage;
-import org.asaman.proof.model.RebuildOutcome;
+import org.asaman.proof.model.Failure;
+import org.asaman.proof.model.Finding;
 import org.asaman.proof.model.Result;
+import org.asaman.proof.model.Rule;
 import org.asaman.proof.model.VerificationResult;
-import org.asaman.proof.verify.Policy;
+import org.asaman.proof.model.WheelOutcome;
+import org.asaman.proof.policy.Policy;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.json.JsonMapper;
 
 final class VerifySummaryTest {
   private static String total(String required, Result... results) {
@@ -22,14 +29,12 @@ final class VerifySummaryTest {
             .map(result ->
                 VerificationResult.of(
                     new Artifact("a", "1", "a-1-py3-none-any.whl", "hash"),
-                    new RebuildOutcome(result, "", false, List.of(), List.of(), List.of())))
+                    WheelOutcome.of(result, "")))
             .toList();
-    List<String> lines = new ArrayList<>();
-    new VerifySummary(
-            Policy.of(Optional.of(required), VerifyConfig.NONE).decide(wheels, Coverage.NONE),
-            lines::add)
-        .print();
-    return lines.getFirst();
+    return Report.of(
+            new Policy(Result.of(required), VerifyConfig.NONE).decide(wheels, Coverage.NONE))
+        .summary()
+        .getFirst();
   }
 
   @Test
@@ -41,5 +46,30 @@ final class VerifySummaryTest {
     assertThat(total("match", Result.EQUIVALENT))
         .isEqualTo("0 of 1 wheel matches its source distribution; 1 equivalent");
     assertThat(total("compiled", Result.REPACKED, Result.DIFFERS)).doesNotContain("pass");
+  }
+
+  @Test
+  void allFormatsCountTheSameWheels(@TempDir Path folder) {
+    Report report =
+        Reports.of(
+            List.of(
+                Reports.differing("a", List.of(Finding.of(Rule.ADDED_FILE, "a.py"))),
+                new Failure(Cause.NO_WHEEL, false).resultOf(Release.parse("b==1"), List.of()),
+                VerificationResult.unknown(new Artifact("c", "1", "c-1.tar.gz", ""), "is missing"),
+                VerificationResult.of(
+                    Artifact.named(".venv"), WheelOutcome.of(Result.DIFFERS, "has strays"))));
+    List<String> text = new ArrayList<>();
+    new VerifyText(text::add, false, false).print(report);
+    String json = VerifyJson.of("asaman 1", report);
+    assertThat(
+            List.of(
+                text.getFirst(),
+                json,
+                VerifyMarkdown.of(report),
+                VerifySarif.of("asaman 1", report, folder)))
+        .allSatisfy(output ->
+            assertThat(output).contains("0 of 1 wheel matches its source distribution; 1 differs"));
+    assertThat(JsonMapper.shared().readTree(json).get("counts"))
+        .hasToString("{\"wheels\":1,\"failing\":1,\"screened\":0,\"results\":{\"differs\":1}}");
   }
 }

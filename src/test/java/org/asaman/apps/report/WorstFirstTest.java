@@ -4,27 +4,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
-import org.asaman.proof.model.Artifact;
-import org.asaman.proof.model.Coverage;
+import org.asaman.proof.model.Fact;
 import org.asaman.proof.model.Finding;
-import org.asaman.proof.model.RebuildOutcome;
 import org.asaman.proof.model.Rule;
 import org.asaman.proof.model.VerificationResult;
-import org.asaman.proof.verify.Decision;
-import org.asaman.proof.verify.Verification;
 import org.junit.jupiter.api.Test;
 
 class WorstFirstTest {
   private static Finding added(String path) {
-    return Finding.of(Rule.ADDED_FILE, path, Optional.empty());
-  }
-
-  private static Verification.Entry wheel(String name, List<Finding> findings) {
-    return new Verification.Entry(
-        VerificationResult.of(
-            new Artifact(name, "1", "", ""), RebuildOutcome.unknown("").overruledBy(findings)),
-        new Decision.Fails(true));
+    return Finding.of(Rule.ADDED_FILE, path);
   }
 
   @Test
@@ -33,15 +21,16 @@ class WorstFirstTest {
     for (int i = 0; i < 11; i++) {
       findings.add(added("a" + i + ".txt"));
     }
-    findings.add(Finding.of(Rule.CHANGED_FILE, "core.py", Optional.of("pay()")));
-    findings.add(Finding.of(Rule.ADDED_FILE, "start.pth", Optional.of("import marker")));
-    List<Verification.Entry> wheels =
+    findings.add(Finding.of(Rule.CHANGED_FILE, "core.py").naming(new Fact.AddedLine("pay()")));
+    findings.add(
+        Finding.of(Rule.ADDED_FILE, "start.pth").naming(new Fact.AddedLine("import marker")));
+    List<VerificationResult> wheels =
         List.of(
-            wheel("a", List.of(Finding.of(Rule.LINE_ENDS, "crlf.py", Optional.empty()))),
-            wheel("b", List.of(added("old.txt"))),
-            wheel("c", findings));
+            Reports.differing("a", List.of(Finding.of(Rule.LINE_ENDS, "crlf.py"))),
+            Reports.differing("b", List.of(added("old.txt"))),
+            Reports.differing("c", findings));
     List<String> lines = new ArrayList<>();
-    new VerifyText(lines::add, false, false).print(new Verification(wheels, Coverage.NONE));
+    new VerifyText(lines::add, false, false).print(Reports.of(wheels));
     assertThat(String.join("\n", lines))
         .containsSubsequence(
             "start.pth",

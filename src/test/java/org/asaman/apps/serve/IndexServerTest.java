@@ -37,15 +37,14 @@ import org.asaman.formats.config.VerifyConfig;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Version;
-import org.asaman.proof.model.Concern;
-import org.asaman.proof.model.ContentOutcome;
 import org.asaman.proof.model.Dependency;
 import org.asaman.proof.model.FileOrigin;
 import org.asaman.proof.model.Finding;
-import org.asaman.proof.model.RebuildOutcome;
 import org.asaman.proof.model.Result;
 import org.asaman.proof.model.Rule;
+import org.asaman.proof.model.Screening;
 import org.asaman.proof.model.VerificationResult;
+import org.asaman.proof.model.WheelOutcome;
 import org.asaman.testing.FakeIndex;
 import org.jsoup.Jsoup;
 import org.jsoup.nodes.Document;
@@ -94,18 +93,10 @@ final class IndexServerTest {
       if (wheel.project().equals("foreign")) {
         return VerificationResult.unknown(wheel.artifact(), "is for another system")
             .with(
-                new ContentOutcome(
+                new Screening(
                     wheel.version().equals("1.0")
                         ? List.of()
-                        : List.of(
-                            new Finding(
-                                Rule.ADDED_FILE,
-                                Concern.NOT_IN_SDIST,
-                                "extra.py",
-                                Optional.empty(),
-                                true,
-                                false,
-                                List.of())),
+                        : List.of(new Finding(Rule.ADDED_FILE, "extra.py", true, false, List.of())),
                     List.of(
                         new FileOrigin("fast.pyd", FileOrigin.Kind.MACHINE_CODE, Optional.empty())),
                     false));
@@ -113,13 +104,7 @@ final class IndexServerTest {
       boolean bad = wheel.filename().equals(BAD);
       return VerificationResult.of(
           wheel.artifact(),
-          new RebuildOutcome(
-              bad ? Result.DIFFERS : Result.MATCH,
-              bad ? "installs <b>more</b>" : "",
-              false,
-              List.of(),
-              List.of(),
-              List.of()));
+          WheelOutcome.of(bad ? Result.DIFFERS : Result.MATCH, bad ? "installs <b>more</b>" : ""));
     }
 
     @Override
@@ -132,7 +117,7 @@ final class IndexServerTest {
     }
   }
 
-  private void start(Policy policy) {
+  private void start(ServePolicy policy) {
     behind.add("tool", GOOD, CONTENT, Map.of("upload-time", "2024-03-01T00:00:00Z"));
     behind.add("tool", BAD, "other".getBytes(StandardCharsets.US_ASCII));
     behind.add("tool", SDIST, new byte[] {3}, Map.of("requires-python", ">=3.8"));
@@ -207,7 +192,7 @@ final class IndexServerTest {
 
   @Test
   void passesOnWhatTheIndexHas() throws Exception {
-    start(Policy.WARN);
+    start(ServePolicy.WARN);
     JsonNode file = page().path("files").path(0);
     assertThat(file.path("filename").asString()).isEqualTo(GOOD);
     assertThat(file.at("/hashes/sha256").asString()).isEqualTo(Digest.of(CONTENT).hash());
@@ -223,7 +208,7 @@ final class IndexServerTest {
 
   @Test
   void sendsOnlyWhatIsNew() throws Exception {
-    start(Policy.WARN);
+    start(ServePolicy.WARN);
     for (String path : List.of("/simple/tool/", "/files/tool/" + GOOD)) {
       String tag = get(path).headers().firstValue("ETag").orElseThrow();
       assertThat(get(path, "If-None-Match", tag).statusCode()).isEqualTo(304);
@@ -235,7 +220,7 @@ final class IndexServerTest {
   @ValueSource(
       strings = {"bytes=2-4 | 234", "bytes=7- | 789", "bytes=-2 | 89", "bytes=5-99 | 56789"})
   void sendsAPartOfAFile(String rangeAndPart) throws Exception {
-    start(Policy.WARN);
+    start(ServePolicy.WARN);
     var _ = get("/files/tool/" + GOOD);
     String[] parts = rangeAndPart.split(" \\| ");
     HttpResponse<byte[]> answer = get("/files/tool/" + GOOD, "Range", parts[0]);
@@ -246,7 +231,7 @@ final class IndexServerTest {
 
   @Test
   void warnServesEverythingAndSaysSo() throws Exception {
-    start(Policy.WARN);
+    start(ServePolicy.WARN);
     verified();
     assertThat(yanked().values()).containsOnly("false");
     assertThat(get("/files/tool/" + BAD).statusCode()).isEqualTo(200);
@@ -256,7 +241,7 @@ final class IndexServerTest {
 
   @Test
   void avoidYanksWhatIsNotProvenWithAReasonAndALink() throws Exception {
-    start(Policy.AVOID);
+    start(ServePolicy.AVOID);
     assertThat(yanked().get(GOOD)).startsWith("not verified yet");
     verified();
     assertThat(yanked())
@@ -268,7 +253,7 @@ final class IndexServerTest {
 
   @Test
   void strictRefusesWithTheReasonInTheStatusLine() throws Exception {
-    start(Policy.STRICT);
+    start(ServePolicy.STRICT);
     verified();
     assertThat(get("/files/tool/" + GOOD).statusCode()).isEqualTo(200);
     HttpResponse<byte[]> refused = get("/files/tool/" + BAD);
@@ -290,7 +275,7 @@ final class IndexServerTest {
 
   @Test
   void offersABuiltWheelOnlyWhereTheIndexHasNone() throws Exception {
-    start(Policy.STRICT);
+    start(ServePolicy.STRICT);
     verified();
     String built = "tool-3.0-py3-none-any.whl";
     JsonNode listed = page().path("files").path(3);
@@ -302,7 +287,7 @@ final class IndexServerTest {
 
   @Test
   void headHasNoBodyThatWouldBeTakenForTheNextAnswer() throws Exception {
-    start(Policy.WARN);
+    start(ServePolicy.WARN);
     for (String path : List.of("/simple/tool/", "/files/tool/" + GOOD, "/none")) {
       HttpResponse<byte[]> head = send(request(path).HEAD());
       assertThat(head.body()).isEmpty();
@@ -312,7 +297,7 @@ final class IndexServerTest {
 
   @Test
   void aFileThatTheIndexHasNoMoreIsNotSentAsAnything() throws Exception {
-    start(Policy.WARN);
+    start(ServePolicy.WARN);
     behind.failing("/files/" + GOOD, new FakeIndex.Fault.Status(404, Map.of()));
     HttpResponse<byte[]> answer = get("/files/tool/" + GOOD);
     assertThat(answer.statusCode()).isEqualTo(502);
@@ -321,7 +306,7 @@ final class IndexServerTest {
 
   @Test
   void goesOnWhileTheIndexBehindIsDown() throws Exception {
-    start(Policy.WARN);
+    start(ServePolicy.WARN);
     assertThat(get("/simple/tool/").statusCode()).isEqualTo(200);
     FakeIndex.Fault down = new FakeIndex.Fault.Status(403, Map.of());
     behind.failing("/simple/tool/", down).failing("/simple/other/", down);
@@ -346,7 +331,7 @@ final class IndexServerTest {
         "/badge/%3Cscript%3E.svg",
       })
   void hostilePathsLeadNowhere(String path) throws Exception {
-    start(Policy.WARN);
+    start(ServePolicy.WARN);
     HttpResponse<byte[]> answer = get(path);
     assertThat(text(answer)).doesNotContain("SQLite format", "<script>");
     assertThat(answer.statusCode()).isIn(200, 400, 404);
@@ -355,7 +340,7 @@ final class IndexServerTest {
   /// As a page does that has its name lead to this machine.
   @Test
   void aForeignNameIsRefused() throws Exception {
-    start(Policy.WARN);
+    start(ServePolicy.WARN);
     try (java.net.Socket socket = new java.net.Socket("127.0.0.1", server.port())) {
       socket.setSoTimeout(20_000);
       socket
@@ -371,7 +356,7 @@ final class IndexServerTest {
 
   @Test
   void onlyTheTokenChangesTheQueue() throws Exception {
-    start(Policy.WARN);
+    start(ServePolicy.WARN);
     wheels.setToken(Digest.ofUtf8("secret").hash());
     HttpRequest.BodyPublisher body =
         HttpRequest.BodyPublishers.ofString("{\"release\": \"tool==2.0\"}");
@@ -389,7 +374,7 @@ final class IndexServerTest {
   /// one that reads a large file very slowly.
   @Test
   void manyClientsOfAHugeProjectAreServedBesideASlowOne() throws Exception {
-    start(Policy.WARN);
+    start(ServePolicy.WARN);
     behind.add("wide", "wide-1.0-py3-none-any.whl", new byte[64 << 20]);
     String files =
         IntStream.range(0, 150_000)
@@ -427,7 +412,7 @@ final class IndexServerTest {
 
   @Test
   void unknownProjectsAndFilesAreNotFound() throws Exception {
-    start(Policy.WARN);
+    start(ServePolicy.WARN);
     for (String path : new TreeSet<>(List.of("/simple/none/", "/files/tool/none.whl", "/x"))) {
       assertThat(get(path).statusCode()).isEqualTo(404);
     }
@@ -444,7 +429,7 @@ final class IndexServerTest {
 
   @Test
   void aNewerReleaseCountsOnceSomebodyInstallsIt() throws Exception {
-    start(Policy.WARN);
+    start(ServePolicy.WARN);
     wheels.ask(Digest.ofUtf8("other").hash(), "tool", "2.0", BAD, 0);
     var _ = get("/files/tool/" + GOOD);
     Document before = overviewWhenIdle();
@@ -460,7 +445,7 @@ final class IndexServerTest {
 
   @Test
   void showsTheQuickResultOfWhatItCannotRebuild() throws Exception {
-    start(Policy.WARN);
+    start(ServePolicy.WARN);
     for (String version : List.of("1.0", "2.0")) {
       wheels.ask(
           Digest.ofUtf8(version).hash(),

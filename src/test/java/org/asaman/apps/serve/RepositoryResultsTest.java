@@ -12,6 +12,7 @@ import java.util.OptionalLong;
 import org.asaman.engine.index.DistributionFile;
 import org.asaman.engine.index.Project;
 import org.asaman.formats.config.VerifyConfig;
+import org.asaman.formats.config.VerifySwitch;
 import org.asaman.formats.requirements.Hash;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.proof.model.RepositoryOutcome;
@@ -42,7 +43,8 @@ final class RepositoryResultsTest {
             List.of(new Hash("sha256", SHA256)),
             Optional.empty(),
             OptionalLong.empty());
-    return new Judge(Result.MATCH, VerifyConfig.NONE.with(required, false))
+    return new UnprovenFiles(
+            Result.MATCH, VerifyConfig.NONE.with(VerifySwitch.REPOSITORY, required))
         .objections(
             new Project(ProjectName.of("tool"), "here", List.of(file), Optional.empty()),
             Map.of(SHA256, known))
@@ -77,7 +79,8 @@ final class RepositoryResultsTest {
       assertThat(wheels.again(SHA256)).isTrue();
       finish(
           wheels,
-          Optional.of(new RepositoryOutcome(SOURCE, List.of(), List.of(), List.of(), List.of())));
+          Optional.of(
+              new RepositoryOutcome(SOURCE, List.of(), List.of(), List.of(), Optional.empty())));
       wheels.repositories().queueUnchecked();
       assertThat(wheels.waiting()).isZero();
       assertThat(objections(wheels, true)).isEmpty();

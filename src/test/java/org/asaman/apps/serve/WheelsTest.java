@@ -14,9 +14,9 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import org.asaman.proof.model.Cause;
-import org.asaman.proof.model.RebuildOutcome;
 import org.asaman.proof.model.Result;
 import org.asaman.proof.model.VerificationResult;
+import org.asaman.proof.model.WheelOutcome;
 import org.asaman.proof.verify.ResultJson;
 import org.asaman.proof.verify.Verifier;
 import org.junit.jupiter.api.AfterEach;
@@ -257,8 +257,7 @@ abstract class WheelsTest {
   private void finish(int number, Result result, Cause cause) {
     ask(number, 0);
     Wheel wheel = wheels.take("a").orElseThrow();
-    RebuildOutcome outcome =
-        new RebuildOutcome(result, "", false, List.of(cause), List.of(), List.of());
+    WheelOutcome outcome = WheelOutcome.of(result, "", List.of(cause), List.of(), List.of());
     wheels.done(
         wheel,
         "a",

@@ -8,6 +8,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import org.asaman.formats.config.ConfigReader;
 import org.asaman.formats.config.VerifyConfig;
+import org.asaman.formats.config.VerifySwitch;
 import org.asaman.formats.otherlocks.InputReader;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -34,7 +35,7 @@ class InlineScriptTest {
     assertThat(ProjectFiles.toRead(script)).isEqualTo(lock);
     assertThat(InputReader.isLock(lock)).isTrue();
     assertThat(ConfigReader.beside(lock, _ -> {}).verify())
-        .isEqualTo(VerifyConfig.NONE.with(false, true));
+        .isEqualTo(VerifyConfig.NONE.with(VerifySwitch.STRICT, true));
   }
 
   @Test

@@ -6,6 +6,8 @@ import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
 import org.asaman.proof.machine.CodeProof;
+import org.asaman.proof.model.CodeReport;
+import org.asaman.proof.model.Difference;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.json.JsonMapper;
@@ -20,7 +22,7 @@ final class CodeReportTest {
         "int puts(const char *); int a(void) { return puts(\"a\"); } int b(int n) { return n + %d; }";
     byte[] left = Tools.compiled(folder, code.formatted(5));
     List<Difference> found =
-        CodeReport.differences("x.so", left, Tools.compiled(folder, code.formatted(7)));
+        CodeReports.differences("x.so", left, Tools.compiled(folder, code.formatted(7)));
 
     assertThat(found.getFirst().lines().getFirst()).startsWith("1 of 2 functions are equal");
     assertThat(found.getLast().place()).isEqualTo("function b");
@@ -32,11 +34,11 @@ final class CodeReportTest {
   void namesTheMalformedFile() throws Exception {
     byte[] whole = Tools.compiled(folder, "int a(void) { return 1; }");
     byte[] cut = Arrays.copyOf(whole, 5000);
-    assertThat(CodeReport.of(CodeProof.compare(cut, whole), cut, whole).sentence())
+    assertThat(CodeReports.of(CodeProof.compare(cut, whole), cut, whole).sentence())
         .startsWith("the published file is malformed");
-    CodeReport report = CodeReport.of(CodeProof.compare(whole, cut), whole, cut);
+    CodeReport report = CodeReports.of(CodeProof.compare(whole, cut), whole, cut);
     assertThat(report.sentence()).startsWith("the rebuilt file is malformed");
-    assertThat(CodeReport.differences("x.so", whole, cut).getFirst().lines().getFirst())
+    assertThat(CodeReports.differences("x.so", whole, cut).getFirst().lines().getFirst())
         .startsWith("the second file is malformed");
 
     JsonMapper json = new JsonMapper();

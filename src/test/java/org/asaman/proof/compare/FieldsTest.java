@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import java.io.IOException;
 import java.util.List;
 import java.util.Set;
+import org.asaman.proof.model.Difference;
 import org.junit.jupiter.api.Test;
 
 /// METADATA, RECORD, JSON and plain text.

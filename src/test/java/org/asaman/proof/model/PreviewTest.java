@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 class PreviewTest {
   private static List<String> ofAdded(String path, String text) {
     Finding added =
-        Finding.of(Rule.ADDED_FILE, path, Optional.empty())
+        Finding.of(Rule.ADDED_FILE, path)
             .showing(Optional.of(new Excerpt(text.lines().toList(), false)));
     return Preview.of(added, 2).stream().map(Preview.Line::text).toList();
   }
@@ -20,7 +20,6 @@ class PreviewTest {
     return new Finding(
         Rule.CHANGED_FILE,
         "a.py",
-        Optional.empty(),
         true,
         true,
         TextLines.ignoringLineEnds("a.py", published.getBytes(UTF_8), source.getBytes(UTF_8)));
@@ -62,7 +61,7 @@ class PreviewTest {
 
   @Test
   void mentionsNoRebuildThatDidNotRun() {
-    assertThat(ResultText.what(Finding.of(Rule.ADDED_FILE, "demo/a.so", Optional.empty())))
+    assertThat(ResultText.what(Finding.of(Rule.ADDED_FILE, "demo/a.so")))
         .isEqualTo("is not in the source distribution");
   }
 }

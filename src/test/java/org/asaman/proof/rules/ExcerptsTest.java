@@ -6,7 +6,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Optional;
 import java.util.stream.Stream;
 import org.asaman.proof.model.Excerpt;
 import org.asaman.proof.model.Finding;
@@ -19,10 +18,7 @@ class ExcerptsTest {
 
   private List<Finding> read(String... names) {
     return Excerpts.attachInstalled(
-        Stream.of(names)
-            .map(name -> Finding.of(Rule.INSTALLED_STRAY, name, Optional.empty()))
-            .toList(),
-        folder);
+        Stream.of(names).map(name -> Finding.of(Rule.INSTALLED_STRAY, name)).toList(), folder);
   }
 
   @Test

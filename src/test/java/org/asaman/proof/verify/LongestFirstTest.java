@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Optional;
 import org.asaman.engine.store.Store;
 import org.asaman.formats.digest.Digest;
-import org.asaman.proof.model.Original;
+import org.asaman.proof.input.Original;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 

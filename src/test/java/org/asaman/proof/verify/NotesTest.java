@@ -6,16 +6,18 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.asaman.formats.config.VerifyConfig;
+import org.asaman.formats.config.VerifySwitch;
 import org.asaman.formats.requirements.Release;
 import org.asaman.proof.model.Artifact;
-import org.asaman.proof.model.ContentOutcome;
 import org.asaman.proof.model.Coverage;
 import org.asaman.proof.model.Finding;
-import org.asaman.proof.model.RebuildOutcome;
 import org.asaman.proof.model.RepositoryOutcome;
 import org.asaman.proof.model.Result;
 import org.asaman.proof.model.Rule;
+import org.asaman.proof.model.Screening;
 import org.asaman.proof.model.VerificationResult;
+import org.asaman.proof.model.WheelOutcome;
+import org.asaman.proof.policy.Policy;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -24,12 +26,11 @@ class NotesTest {
   private static final Artifact WHEEL =
       new Artifact("demo", "1.0", "demo-1.0-py3-none-any.whl", "0".repeat(64));
   private static final List<Finding> NOTE =
-      List.of(Finding.of(Rule.ADDED_FILE, "demo/a.pyi", Optional.empty()).asNote());
+      List.of(Finding.of(Rule.ADDED_FILE, "demo/a.pyi").asNote());
 
   static Stream<VerificationResult> results() {
-    RebuildOutcome rebuilt =
-        RebuildOutcome.of(
-            Release.parse("demo==1.0"), Result.REPACKED, false, List.of(), List.of(), NOTE);
+    WheelOutcome rebuilt =
+        WheelOutcome.of(Release.parse("demo==1.0"), Result.REPACKED, List.of(), List.of(), NOTE);
     RepositoryOutcome.Source commit =
         new RepositoryOutcome.Source(
             "x",
@@ -38,26 +39,24 @@ class NotesTest {
             Optional.empty(),
             Optional.empty(),
             "");
-    VerificationResult quick = VerificationResult.of(WHEEL, RebuildOutcome.NOT_RUN);
+
     return Stream.of(
-            quick.with(new ContentOutcome(NOTE, List.of(), false)),
+            VerificationResult.of(WHEEL, new Screening(NOTE, List.of(), false)),
             VerificationResult.of(WHEEL, rebuilt),
             // All that a server keeps for its decision.
-            VerificationResult.of(
-                WHEEL,
-                new RebuildOutcome(
-                    rebuilt.result(), rebuilt.summary(), false, List.of(), List.of(), List.of())),
-            quick
-                .with(new ContentOutcome(List.of(), List.of(), false))
-                .with(
+            VerificationResult.of(WHEEL, WheelOutcome.of(rebuilt.result(), rebuilt.summary())),
+            VerificationResult.of(WHEEL, new Screening(List.of(), List.of(), false))
+                .withSource(
                     new RepositoryOutcome(
-                        Optional.of(commit), List.of(), NOTE, List.of(), List.of())))
+                        Optional.of(commit), List.of(), NOTE, List.of(), Optional.empty())))
         .map(ResultJson::write)
         .map(ResultJson::read);
   }
 
   private static boolean passes(VerificationResult wheel, Result require, boolean strict) {
-    return new Policy(require, VerifyConfig.NONE.with(true, strict))
+    return new Policy(
+            require,
+            VerifyConfig.NONE.with(VerifySwitch.REPOSITORY, true).with(VerifySwitch.STRICT, strict))
         .decide(List.of(wheel), Coverage.NONE)
         .passes();
   }

@@ -20,7 +20,7 @@ class ResultJsonTest {
                           "differences": [{"kind": "text", "place": "line 1", "hosted": "", "made": "x", "lines": ["+x"]}]}],
              "backend": "", "tries": 0, "seconds": 0}
             """);
-    Finding finding = old.rebuild().findings().getFirst();
+    Finding finding = old.outcome().findings().getFirst();
     assertThat(ResultText.what(finding)).isEqualTo("as it was worded");
     assertThat(finding.concern()).isEqualTo(Concern.LESS);
     assertThat(ResultJson.read(ResultJson.write(old))).isEqualTo(old);

@@ -10,11 +10,13 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.asaman.engine.index.Lazy;
 import org.asaman.formats.wheel.WheelName;
-import org.asaman.proof.model.ContentOutcome;
+import org.asaman.proof.model.Fact;
 import org.asaman.proof.model.FileOrigin;
 import org.asaman.proof.model.FileOrigin.Kind;
 import org.asaman.proof.model.FileRole;
+import org.asaman.proof.model.Finding;
 import org.asaman.proof.model.Rule;
+import org.asaman.proof.model.Screening;
 import org.asaman.proof.project.Plan;
 import org.asaman.proof.project.Project;
 import org.asaman.proof.rules.DeclaredCode;
@@ -56,17 +58,17 @@ public final class ContentCheck {
   ///
   /// @param source a source distribution or a commit
   /// @throws AsamanException if the wheel cannot be read
-  public static ContentOutcome compare(WheelName name, WheelTree wheel, Project source) {
+  public static Screening compare(WheelName name, WheelTree wheel, Project source) {
     return new ContentCheck(name, wheel, source).run();
   }
 
-  private ContentOutcome run() {
+  private Screening run() {
     planned.prefetch(found.paths());
     found.origins().forEach(this::trace);
     for (String member : wheel.paths()) {
       if (wheel.isLink(member) || !origins.containsKey(member)) {
         origins.put(member, new FileOrigin(member, Kind.UNEXPLAINED, Optional.empty()));
-        ledger.add(wheel.isLink(member) ? Rule.LINK : Rule.ADDED_FILE, member, Optional.empty());
+        ledger.add(wheel.isLink(member) ? Rule.LINK : Rule.ADDED_FILE, member);
       }
     }
     findMissing();
@@ -84,7 +86,7 @@ public final class ContentCheck {
                   ? member.substring(stem.length())
                   : member));
     });
-    return new ContentOutcome(
+    return new Screening(
         Excerpts.attach(ledger.all(), wheel),
         List.copyOf(origins.values()),
         source.plan().isOpen());
@@ -99,7 +101,11 @@ public final class ContentCheck {
         member,
         FileRules.explain(sides, path)
             .map(explanation ->
-                new FileOrigin(member, kind(explanation.rule()), explanation.source()))
+                new FileOrigin(
+                    member,
+                    kind(explanation.rule()),
+                    explanation.source(),
+                    Optional.of(explanation.name())))
             .orElseGet(() -> new FileOrigin(member, Kind.UNEXPLAINED, report(path, member))));
     ledger.noteIfInert(sides, path, member);
   }
@@ -122,26 +128,25 @@ public final class ContentCheck {
       return Optional.of(planned.origin(path));
     }
     if (path.matches("\\.dist-info/(METADATA|WHEEL|RECORD)")) {
-      ledger.add(
-          path.endsWith("/RECORD") ? Rule.FOREIGN_RECORD : Rule.MALFORMED_METADATA,
-          member,
-          Optional.empty());
+      ledger.add(path.endsWith("/RECORD") ? Rule.FOREIGN_RECORD : Rule.MALFORMED_METADATA, member);
     } else if (DeclaredCode.isMachineCode(found, path) && copyOf(path).isEmpty()) {
-      ledger.add(Rule.UNEXPECTED_MACHINE_CODE, member, Optional.empty());
+      ledger.add(Rule.UNEXPECTED_MACHINE_CODE, member);
     } else if (FileRole.runsAtStart(member)) {
-      ledger.add(Rule.ADDED_FILE, member, Ledger.firstAdded(found.head(path, 4096), new byte[0]));
+      ledger.add(
+          Finding.of(Rule.ADDED_FILE, member)
+              .naming(Ledger.addedLine(found.head(path, 4096), new byte[0])));
     } else {
       Optional<String> input =
           Optional.of(path.replaceFirst("\\.mo$", ".po").replaceFirst("\\.gz$", ""))
               .filter(other -> !other.equals(path))
               .flatMap(sides::source);
       Optional<String> copy = input.or(() -> copyOf(path));
-      ledger.add(
+      Rule rule =
           input.isPresent()
               ? Rule.GENERATED_FILE
-              : copy.isPresent() ? Rule.MISPLACED_FILE : Rule.ADDED_FILE,
-          member,
-          copy);
+              : copy.isPresent() ? Rule.MISPLACED_FILE : Rule.ADDED_FILE;
+      ledger.add(
+          Finding.of(rule, member).naming(copy.map(Ledger::shown).map(Fact.SourceFile::new)));
       return input;
     }
     return Optional.empty();

@@ -44,6 +44,7 @@ import org.asaman.formats.requirements.PortablePath;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.Target;
 import org.asaman.formats.wheel.RecordFile;
+import org.asaman.proof.model.Fact;
 import org.asaman.proof.model.FileRole;
 import org.asaman.proof.model.Finding;
 import org.asaman.proof.model.Rule;
@@ -99,7 +100,7 @@ public record InstalledFiles(Path root, Path packages, String python) {
   /// @param release whose file it is; empty for one that belongs to no package
   public record Change(Optional<Release> release, Finding finding) {
     Change(Optional<Release> release, String file, Rule rule) {
-      this(release, Finding.of(rule, file, Optional.empty()));
+      this(release, Finding.of(rule, file));
     }
   }
 
@@ -209,12 +210,12 @@ public record InstalledFiles(Path root, Path packages, String python) {
                 changes.add(
                     new Change(
                         Optional.of(wheel.getKey()),
-                        Finding.of(
-                            rule,
-                            path,
-                            installed == null
-                                ? Optional.empty()
-                                : firstNewLine(wheel.getValue(), path))));
+                        Finding.of(rule, path)
+                            .naming(
+                                installed == null
+                                    ? Optional.empty()
+                                    : firstNewLine(wheel.getValue(), path)
+                                        .map(Fact.AddedLine::new))));
               }
             });
       }
@@ -246,7 +247,9 @@ public record InstalledFiles(Path root, Path packages, String python) {
         Optional<Release> owner = Optional.ofNullable(owners.get(source));
         changes.add(
             new Change(
-                owner, Finding.of(Rule.INSTALLED_BYTECODE, path, Optional.ofNullable(source))));
+                owner,
+                Finding.of(Rule.INSTALLED_BYTECODE, path)
+                    .naming(Optional.ofNullable(source).map(Fact.SourceFile::new))));
       }
       return changes;
     } catch (IOException e) {
@@ -317,8 +320,7 @@ public record InstalledFiles(Path root, Path packages, String python) {
             findings.add(
                 Finding.of(
                     Files.exists(file) ? Rule.INSTALLED_CHANGED : Rule.INSTALLED_REMOVED,
-                    PortablePath.between(packages, file),
-                    Optional.empty()));
+                    PortablePath.between(packages, file)));
           }
         }
       }

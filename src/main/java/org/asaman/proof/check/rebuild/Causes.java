@@ -4,9 +4,9 @@ import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
 import java.util.regex.Pattern;
-import org.asaman.proof.compare.Difference;
 import org.asaman.proof.model.Cause;
 import org.asaman.proof.model.Concern;
+import org.asaman.proof.model.Difference;
 import org.asaman.proof.model.Finding;
 import org.asaman.proof.model.Rule;
 

@@ -11,12 +11,14 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 import org.asaman.formats.problem.Printable;
 import org.asaman.formats.wheel.BundledLibrary;
-import org.asaman.proof.compare.Difference;
+import org.asaman.proof.model.Difference;
+import org.asaman.proof.model.Fact;
 import org.asaman.proof.model.FileRole;
 import org.asaman.proof.model.Finding;
 import org.asaman.proof.model.Result;
 import org.asaman.proof.model.Rule;
 import org.asaman.proof.rules.Excerpts;
+import org.asaman.proof.rules.FileRules;
 
 /// Names each difference between a published wheel and its rebuild. What none of the [FileRules]
 /// excuses makes the wheel differ.
@@ -57,27 +59,35 @@ record Findings(WheelPair wheels, WheelFacts hosted, Set<String> roots) {
   }
 
   private Finding finding(String path, List<Difference> differences) {
+    Optional<FileRules.Explanation> excuse =
+        wheels.differsInType(path) ? Optional.empty() : wheels.excuse(path);
     Rule rule =
-        wheels.differsInType(path)
-            ? Rule.FILE_TYPE
-            : wheels.excuse(path).orElseGet(() -> unexcused(path, differences));
+        excuse.map(FileRules.Explanation::rule).orElseGet(() -> unexcused(path, differences));
     AddedLines added = new AddedLines(wheels, path);
-    Optional<String> fact =
+    Optional<Fact> fact =
         switch (rule) {
-          case ADDED_FILE -> FileRole.runsAtStart(path) ? added.first() : Optional.empty();
-          case CHANGED_FILE -> added.first().or(() -> Finding.added(differences));
-          case MACHINE_CODE -> wheels.unexplainedCode(path).stream().findFirst();
-          default -> Optional.empty();
+          case ADDED_FILE ->
+              FileRole.runsAtStart(path)
+                  ? added.first().map(Fact.AddedLine::new)
+                  : Optional.empty();
+          case CHANGED_FILE ->
+              added.first().or(() -> Finding.added(differences)).map(Fact.AddedLine::new);
+          case MACHINE_CODE ->
+              wheels.unexplainedCode(path).stream().findFirst().map(Fact.Ability::new);
+          default -> excuse.map(one -> new Fact.ExplainedBy(one.name()));
         };
     Finding finding =
-        new Finding(
-            rule, path, fact, wheels.published.has(path), wheels.rebuilt.has(path), differences);
+        new Finding(rule, path, wheels.published.has(path), wheels.rebuilt.has(path), differences)
+            .naming(fact);
     return rule.concern().result() != Result.DIFFERS
         ? finding
         : wheels.identify(wheels.isInert(path) ? finding.asNote() : finding);
   }
 
   private Rule unexcused(String path, List<Difference> differences) {
+    if (path.isEmpty() || wheels.differsInType(path)) {
+      return path.isEmpty() ? Rule.ARCHIVE : Rule.FILE_TYPE;
+    }
     return switch (wheels.infoName(path)) {
       case "METADATA" -> Rule.REQUIREMENTS;
       case "entry_points.txt" -> Rule.ENTRY_POINTS;

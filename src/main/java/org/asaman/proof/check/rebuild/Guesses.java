@@ -24,8 +24,8 @@ import org.asaman.formats.wheel.Tag;
 import org.asaman.formats.wheel.WheelName;
 import org.asaman.proof.model.Cause;
 import org.asaman.proof.model.Finding;
-import org.asaman.proof.model.Imitation;
-import org.asaman.proof.model.Imitation.FrontEnd;
+import org.asaman.proof.recipe.Imitation;
+import org.asaman.proof.recipe.Imitation.FrontEnd;
 
 /// Which recipes are plausible for one hosted wheel: the first from what it tells of its making,
 /// the further ones from what differs when one was tried.
@@ -260,7 +260,7 @@ record Guesses(
         && judged.members().stream().anyMatch(Finding::isInstalled)) {
       // The time often explains a changed file, but rarely an added or missing one.
       boolean changed =
-          judged.members().stream().anyMatch(m -> m.isInstalled() && m.hosted() && m.made());
+          judged.members().stream().anyMatch(m -> m.isInstalled() && m.published() && m.expected());
       next.add(changed ? 0 : next.size(), guess.with(imitation.oneSecondLater()));
     }
     if (hasRightTools(judged) || judged.onlyHasMore()) {

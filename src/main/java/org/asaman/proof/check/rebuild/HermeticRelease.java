@@ -10,7 +10,7 @@ import org.asaman.engine.toolchain.CondaForge;
 import org.asaman.engine.toolchain.PackagePins;
 import org.asaman.engine.toolchain.PinnedToolchain;
 import org.asaman.formats.wheel.WheelName;
-import org.asaman.proof.model.HermeticBuild;
+import org.asaman.proof.recipe.HermeticBuild;
 
 /// Finds out whether a wheel is from `asaman build --release --hermetic`, and how it was built.
 final class HermeticRelease {

@@ -128,7 +128,9 @@ record Judge(Store store, HostedWheel hosted, SdistContent sdist, Supplier<Proje
     return installed.size() <= MOST_NAMED
             && installed.stream()
                 .allMatch(member ->
-                    member.hosted() && member.made() && !WheelFacts.isMachineCode(member.member()))
+                    member.published()
+                        && member.expected()
+                        && !WheelFacts.isMachineCode(member.member()))
         ? Grade.SOURCE_ONLY_DIFFERS_IN
         : Grade.DIFFERENT;
   }

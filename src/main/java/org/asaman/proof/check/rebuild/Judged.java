@@ -6,9 +6,9 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.asaman.engine.build.RecipeBuilds;
-import org.asaman.proof.compare.Difference;
 import org.asaman.proof.model.Cause;
 import org.asaman.proof.model.Concern;
+import org.asaman.proof.model.Difference;
 import org.asaman.proof.model.Finding;
 import org.asaman.proof.model.Result;
 import org.asaman.proof.model.Rule;
@@ -80,7 +80,7 @@ record Judged(
               case RECORD, ARCHIVE -> true;
               case NOT_IN_SDIST, INERT, METADATA ->
                   member.isInstalled()
-                      && !member.made()
+                      && !member.expected()
                       && !WheelFacts.isMachineCode(member.member())
                       && !Causes.isVersionFile(member.member());
               default -> false;
@@ -108,7 +108,7 @@ record Judged(
     return sameName
         && differsWithAnyTools
         && members.stream()
-            .filter(member -> member.concern().result() == Result.DIFFERS)
+            .filter(member -> member.differs())
             .map(Finding::member)
             .allMatch(path -> unexplained.contains(path) && !dependsOnTools(path));
   }
@@ -126,7 +126,7 @@ record Judged(
         members.stream()
             .map(one ->
                 one.rule() == Rule.OTHER_COMPILER
-                    ? one.against(Rule.UNEXPECTED_MACHINE_CODE, Optional.empty(), one.differences())
+                    ? one.as(Rule.UNEXPECTED_MACHINE_CODE).naming(Optional.empty())
                     : one)
             .sorted(Finding.WORST_FIRST)
             .toList(),

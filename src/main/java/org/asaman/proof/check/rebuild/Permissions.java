@@ -5,8 +5,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 import org.asaman.engine.source.SdistListing;
-import org.asaman.proof.model.Imitation;
-import org.asaman.proof.model.Imitation.SourceFiles;
+import org.asaman.proof.recipe.Imitation;
+import org.asaman.proof.recipe.Imitation.SourceFiles;
 
 /// What the permission bits in a wheel say about the publisher's umask and source files.
 record Permissions(WheelFacts wheel, SdistListing sdist) {

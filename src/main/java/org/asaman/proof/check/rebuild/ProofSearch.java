@@ -15,15 +15,15 @@ import org.asaman.engine.toolchain.ToolchainSpec;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.problem.Wording;
-import org.asaman.proof.compare.CodeReport;
 import org.asaman.proof.machine.CodeComparison;
 import org.asaman.proof.model.Cause;
-import org.asaman.proof.model.Compilation;
+import org.asaman.proof.model.CodeReport;
 import org.asaman.proof.model.Finding;
-import org.asaman.proof.model.Recipe;
 import org.asaman.proof.model.Result;
 import org.asaman.proof.model.ResultText;
 import org.asaman.proof.model.Rule;
+import org.asaman.proof.recipe.Compilation;
+import org.asaman.proof.recipe.Recipe;
 
 /// Builds a wheel again with the toolchains nearest to its publisher's, until its machine code is
 /// proven.

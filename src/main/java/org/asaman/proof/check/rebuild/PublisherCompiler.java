@@ -16,10 +16,10 @@ import org.asaman.engine.toolchain.ToolchainSpec;
 import org.asaman.formats.requirements.Version;
 import org.asaman.formats.wheel.WheelName;
 import org.asaman.proof.compare.BuildTraces;
-import org.asaman.proof.model.Compilation;
-import org.asaman.proof.model.CompilerOptions;
-import org.asaman.proof.model.Imitation;
-import org.asaman.proof.model.Recipe;
+import org.asaman.proof.recipe.Compilation;
+import org.asaman.proof.recipe.CompilerOptions;
+import org.asaman.proof.recipe.Imitation;
+import org.asaman.proof.recipe.Recipe;
 import org.asaman.proof.rules.RebuiltCode;
 import org.asaman.proof.tree.WheelTree;
 

@@ -46,22 +46,23 @@ import org.asaman.formats.wheel.Tag;
 import org.asaman.formats.wheel.WheelName;
 import org.asaman.proof.check.rebuild.Guesses.Guess;
 import org.asaman.proof.input.HostedWheels;
+import org.asaman.proof.input.Original;
 import org.asaman.proof.model.Artifact;
 import org.asaman.proof.model.Cause;
-import org.asaman.proof.model.Compilation;
 import org.asaman.proof.model.Failure;
 import org.asaman.proof.model.Finding;
-import org.asaman.proof.model.HermeticBuild;
-import org.asaman.proof.model.Imitation;
-import org.asaman.proof.model.Original;
 import org.asaman.proof.model.Publication;
-import org.asaman.proof.model.RebuildAttempt;
 import org.asaman.proof.model.RebuildOutcome;
-import org.asaman.proof.model.Rebuilt;
-import org.asaman.proof.model.Recipe;
 import org.asaman.proof.model.Result;
 import org.asaman.proof.model.VerificationResult;
+import org.asaman.proof.model.WheelOutcome;
 import org.asaman.proof.project.Project;
+import org.asaman.proof.recipe.Compilation;
+import org.asaman.proof.recipe.HermeticBuild;
+import org.asaman.proof.recipe.Imitation;
+import org.asaman.proof.recipe.RebuildAttempt;
+import org.asaman.proof.recipe.Rebuilt;
+import org.asaman.proof.recipe.Recipe;
 import org.asaman.proof.tree.SdistTree;
 
 /// Makes hosted wheels again: tries recipes, each nearer to the wheel than the one before, until
@@ -615,7 +616,7 @@ public record Reproducer(
       }
       if (judged.grade().compareTo(Grade.EQUIVALENT) > 0) {
         int all = wheel.facts().files().size();
-        long others = judged.members().stream().filter(Finding::hosted).count();
+        long others = judged.members().stream().filter(Finding::published).count();
         remarks.add(all - others + " of " + all + " files are identical");
       }
       buildDate.filter(_ -> published).flatMap(BuildDate::remark).ifPresent(remarks::add);
@@ -712,13 +713,10 @@ public record Reproducer(
                   });
       return VerificationResult.of(
               artifact,
-              RebuildOutcome.of(
-                  original.release(),
-                  Judged.result(grade, members),
-                  grade == Grade.IDENTICAL_WITH_CLOCK,
-                  causes,
-                  remarks,
-                  members))
+              grade == Grade.IDENTICAL_WITH_CLOCK
+                  ? RebuildOutcome.exceptForTimes(causes, remarks, members)
+                  : WheelOutcome.of(
+                      original.release(), Judged.result(grade, members), causes, remarks, members))
           .with(
               new Publication(
                   published ? Publication.Status.PUBLISHED : Publication.Status.ALTERED,

@@ -6,7 +6,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
 import org.asaman.formats.wheel.WheelName;
-import org.asaman.proof.compare.CodeReport;
+import org.asaman.proof.compare.CodeReports;
 import org.asaman.proof.machine.Bundle;
 import org.asaman.proof.machine.CodeComparison;
 import org.asaman.proof.machine.CodeProof;
@@ -51,14 +51,9 @@ final class WheelPair {
     found.origins().forEach((path, member) -> places.put(member, path));
   }
 
-  /// The rule that makes a difference harmless. The empty path stands for the archive itself:
-  /// times, order, compression and permissions.
-  Optional<Rule> excuse(String member) {
-    return member.isEmpty()
-        ? Optional.of(Rule.ARCHIVE)
-        : Optional.ofNullable(places.get(member))
-            .flatMap(path -> FileRules.explain(sides, path))
-            .map(FileRules.Explanation::rule);
+  /// The rule that makes a difference harmless.
+  Optional<FileRules.Explanation> excuse(String member) {
+    return Optional.ofNullable(places.get(member)).flatMap(path -> FileRules.explain(sides, path));
   }
 
   Finding identify(Finding finding) {
@@ -115,8 +110,8 @@ final class WheelPair {
             : Bundle.NONE;
     CodeComparison comparison = CodeProof.compare(left, right, bundle);
     return (comparison.proven()
-            ? new Finding(Rule.EQUIVALENT_CODE, path, Optional.empty(), true, true, List.of())
+            ? new Finding(Rule.EQUIVALENT_CODE, path, true, true, List.of())
             : finding)
-        .with(CodeReport.of(comparison, left, right), CodeReport.listings(path, comparison));
+        .with(CodeReports.of(comparison, left, right), CodeReports.listings(path, comparison));
   }
 }

@@ -10,6 +10,7 @@ import org.asaman.engine.git.CommitTree;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
+import org.asaman.proof.model.FileRole;
 import org.asaman.proof.project.Project;
 import org.asaman.proof.tree.CommitFiles;
 import org.asaman.proof.tree.FilePaths;
@@ -53,7 +54,7 @@ final class ProjectFolders {
     List<CommitFiles> projects =
         settings.keySet().stream()
             .sorted(
-                Comparator.comparing(FilePaths::isTestOrSample)
+                Comparator.comparing(FileRole::isTestOrSample)
                     .thenComparing(
                         folder -> !ProjectName.normalise(folder).contains(release.name().value())))
             .limit(MOST_FOLDERS)
@@ -65,16 +66,16 @@ final class ProjectFolders {
             projects.stream()
                 .filter(one -> one.paths().stream().allMatch(one::isInRelease))
                 .toList());
-    if (named.stream().allMatch(FilePaths::isTestOrSample)) {
+    if (named.stream().allMatch(FileRole::isTestOrSample)) {
       tree.prefetch(
           projects.stream()
               .flatMap(one -> settings.getOrDefault(one.folder(), List.of()).stream())
               .toList());
       named = named(projects);
     }
-    boolean onlySamples = named.stream().allMatch(FilePaths::isTestOrSample);
+    boolean onlySamples = named.stream().allMatch(FileRole::isTestOrSample);
     return named.stream()
-        .filter(folder -> onlySamples || !FilePaths.isTestOrSample(folder))
+        .filter(folder -> onlySamples || !FileRole.isTestOrSample(folder))
         .map(FilePaths::normal)
         .toList();
   }

@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.asaman.engine.git.Clone;
 import org.asaman.engine.git.CodeHosts;
 import org.asaman.engine.git.CommitTree;
@@ -219,9 +220,11 @@ public final class RepositoryCheck {
     return new RepositoryOutcome(
         Optional.of(source),
         List.copyOf(obstacles),
-        files.map(SourceComparison.Outcome::findings).orElse(List.of()),
-        files.map(SourceComparison.Outcome::unchecked).orElse(List.of()),
-        List.copyOf(notes));
+        files.stream()
+            .flatMap(one -> Stream.concat(one.findings().stream(), one.unchecked().stream()))
+            .toList(),
+        List.copyOf(notes),
+        Optional.empty());
   }
 
   /// Compares with two more commits at most, since a comparison may need a build.

@@ -124,7 +124,7 @@ record CommitBuild(
         continue;
       }
       if (file == null
-          ? !found.hosted() && !dependsOnGit()
+          ? !found.published() && !dependsOnGit()
           : files.files().has(path) && file.equals(files.files().fingerprint(path))) {
         left.ledger.explained(path);
       } else if (file != null
@@ -133,13 +133,11 @@ record CommitBuild(
               .isPresent()) {
         left.ledger.explained(path);
       } else if (found.rule() == Rule.NOT_CHECKED) {
-        left.ledger.add(
-            Rule.NOT_CHECKED,
+        left.ledger.notChecked(
             path,
-            Optional.of(
-                file == null
-                    ? "a build of the commit does not make it"
-                    : "a build of the commit gives other content"));
+            file == null
+                ? "a build of the commit does not make it"
+                : "a build of the commit gives other content");
       }
     }
   }

@@ -9,7 +9,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -87,10 +86,7 @@ record CythonRun(
           left.ledger.explained(job.output());
           jobs.remove(job);
         } else if (file != null) {
-          left.ledger.add(
-              Rule.NOT_CHECKED,
-              job.output(),
-              Optional.of("Cython " + cython + " gives other content"));
+          left.ledger.notChecked(job.output(), "Cython " + cython + " gives other content");
         }
       }
       if (jobs.isEmpty()) {

@@ -3,7 +3,6 @@ package org.asaman.proof.check.source;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.asaman.proof.model.Finding;
@@ -24,9 +23,7 @@ public record InstalledStrays(Map<String, Finding> byContent) {
     Map<String, Finding> found = new HashMap<>();
     Excerpts.attach(
             strays.stream()
-                .map(path ->
-                    Ledger.identify(
-                        Finding.of(Rule.NOT_IN_COMMIT, path, Optional.empty()), release, commit))
+                .map(path -> Ledger.identify(Finding.of(Rule.NOT_IN_COMMIT, path), release, commit))
                 .toList(),
             release)
         .stream()

@@ -8,6 +8,7 @@ import org.asaman.engine.lockfile.LockFile;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Wording;
 import org.asaman.formats.toml.Table;
+import org.asaman.proof.model.FileRole;
 import org.asaman.proof.model.Rule;
 import org.asaman.proof.project.EggInfo;
 import org.asaman.proof.project.Metadata;
@@ -48,8 +49,7 @@ record SdistComparison(SdistTree sdist, CommitFiles commit, Project trusted, Lef
     try {
       return Project.read(sdist, trusted.release());
     } catch (AsamanException e) {
-      left.ledger.add(
-          Rule.NOT_DECLARED_IN_COMMIT, "pyproject.toml", Optional.of(Wording.oneLine(e.problem())));
+      left.ledger.undeclared("pyproject.toml", Wording.oneLine(e.problem()));
       return trusted.withFiles(sdist);
     }
   }
@@ -68,12 +68,9 @@ record SdistComparison(SdistTree sdist, CommitFiles commit, Project trusted, Lef
             .content(path)
             .map(content -> CythonOutput.version(content).isPresent())
             .orElse(true)) {
-      left.ledger.add(
-          Rule.NOT_CHECKED,
-          path,
-          Optional.of("it may be Cython's output, which only a build can confirm"));
+      left.ledger.notChecked(path, "it may be Cython's output, which only a build can confirm");
     } else {
-      left.ledger.add(Rule.NOT_IN_COMMIT, path, Optional.empty());
+      left.ledger.add(Rule.NOT_IN_COMMIT, path);
       left.ledger.noteIfInert(sides, path, path);
     }
   }
@@ -109,7 +106,7 @@ record SdistComparison(SdistTree sdist, CommitFiles commit, Project trusted, Lef
               left.ledger.missing(Rule.ONLY_IN_COMMIT, source);
             }
           } else if (isSelected(entry)
-              && (other == null || (!isSelected(other) && !FilePaths.isTestOrSample(installed)))) {
+              && (other == null || (!isSelected(other) && !FileRole.isTestOrSample(installed)))) {
             undeclared(source, "the source distribution does not install it");
           }
         });
@@ -123,7 +120,7 @@ record SdistComparison(SdistTree sdist, CommitFiles commit, Project trusted, Lef
   private boolean isExpected(String installed, Plan.Entry entry) {
     return isSelected(entry)
         || (trusted.plan().owns(installed)
-            && !FilePaths.isTestOrSample(installed)
+            && !FileRole.isTestOrSample(installed)
             && ((installed.endsWith(".py") && !isData(entry))
                 || (trusted.uses("meson-python", "scikit-build-core", "unknown")
                     && !installed.contains("/."))));
@@ -182,7 +179,7 @@ record SdistComparison(SdistTree sdist, CommitFiles commit, Project trusted, Lef
 
   private void undeclared(String path, String fact) {
     if (!left.ledger.has(path)) {
-      left.ledger.add(Rule.NOT_DECLARED_IN_COMMIT, path, Optional.of(fact));
+      left.ledger.undeclared(path, fact);
     }
   }
 }

@@ -3,7 +3,6 @@ package org.asaman.proof.check.source;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
-import java.util.stream.Stream;
 import org.asaman.engine.build.RecipeBuilds;
 import org.asaman.engine.git.CommitTree;
 import org.asaman.formats.config.Config;
@@ -11,18 +10,17 @@ import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.Version;
 import org.asaman.formats.wheel.WheelName;
 import org.asaman.proof.check.content.ContentCheck;
-import org.asaman.proof.model.Concern;
-import org.asaman.proof.model.ContentOutcome;
 import org.asaman.proof.model.FileOrigin;
+import org.asaman.proof.model.FileRole;
 import org.asaman.proof.model.Finding;
 import org.asaman.proof.model.RepositoryOutcome;
 import org.asaman.proof.model.Rule;
+import org.asaman.proof.model.Screening;
 import org.asaman.proof.project.PackedLayout;
 import org.asaman.proof.project.Project;
 import org.asaman.proof.rules.Ledger;
 import org.asaman.proof.rules.TaggedVersion;
 import org.asaman.proof.tree.CommitFiles;
-import org.asaman.proof.tree.FilePaths;
 import org.asaman.proof.tree.FileTree;
 import org.asaman.proof.tree.ReleaseFiles;
 import org.asaman.proof.tree.SdistTree;
@@ -88,10 +86,9 @@ public final class SourceComparison {
     }
     otherProject(commit, project)
         .ifPresent(fact ->
-            left.ledger.add(
-                Rule.NOT_DECLARED_IN_COMMIT,
+            left.ledger.undeclared(
                 Project.SETTINGS.stream().filter(commit::has).findFirst().orElse("PKG-INFO"),
-                Optional.of(fact)));
+                fact));
     if (!files.isWheel()
         && !left.ledger.all().stream().allMatch(Finding::isNote)
         && isGenerated(files.files(), project)) {
@@ -130,7 +127,7 @@ public final class SourceComparison {
     Release release = project.release();
 
     Optional<String> name = project.metadata().name();
-    boolean amongTests = FilePaths.isTestOrSample(commit.folder());
+    boolean amongTests = FileRole.isTestOrSample(commit.folder());
     boolean sample =
         (name.isEmpty() && amongTests)
             || ((name.isEmpty() || amongTests)
@@ -157,9 +154,8 @@ public final class SourceComparison {
   /// For a wheel that has no source distribution.
   private static void compareWheel(
       WheelName name, WheelTree wheel, Project project, Ledger ledger) {
-    ContentOutcome outcome = ContentCheck.compare(name, wheel, project);
-    for (Finding found :
-        Stream.concat(outcome.findings().stream(), outcome.notes().stream()).toList()) {
+    Screening outcome = ContentCheck.compare(name, wheel, project);
+    for (Finding found : outcome.findings()) {
       Rule rule =
           switch (found.rule()) {
             case ADDED_FILE, UNEXPECTED_MACHINE_CODE -> Rule.NOT_IN_COMMIT;
@@ -167,21 +163,11 @@ public final class SourceComparison {
             case MISSING_MODULE -> Rule.ONLY_IN_COMMIT;
             default -> found.rule();
           };
-      ledger.add(
-          new Finding(
-                  rule,
-                  found.isNote() ? Concern.INERT : rule.concern(),
-                  found.member(),
-                  found.fact(),
-                  found.hosted(),
-                  found.made(),
-                  found.differences())
-              .identified(found.identity()));
+      ledger.add(found.as(rule));
     }
     outcome.origins().stream()
         .filter(origin -> origin.kind() == FileOrigin.Kind.MACHINE_CODE)
-        .forEach(origin ->
-            ledger.add(Rule.NOT_CHECKED, origin.path(), Optional.of("it is machine code")));
+        .forEach(origin -> ledger.notChecked(origin.path(), "it is machine code"));
   }
 
   /// `setup.py` can compute requirements and commands from the version of the publisher's Python.

@@ -17,9 +17,10 @@ import org.asaman.formats.problem.Wording;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.wheel.Tag;
 import org.asaman.proof.input.HostedWheels;
+import org.asaman.proof.input.Original;
+import org.asaman.proof.model.Fact;
 import org.asaman.proof.model.Finding;
 import org.asaman.proof.model.Identity;
-import org.asaman.proof.model.Original;
 import org.asaman.proof.model.Rule;
 import org.asaman.proof.rules.Ledger;
 import org.asaman.proof.tree.WheelTree;
@@ -39,7 +40,8 @@ public record UpdateCheck(HostedWheels hosted) {
     BiConsumer<String, Abilities.Ability> add =
         (member, ability) ->
             news.add(
-                Finding.of(Rule.NEW_IN_UPDATE, member, Optional.of(Ledger.shown(ability.words())))
+                Finding.of(Rule.NEW_IN_UPDATE, member)
+                    .naming(new Fact.Ability(Ledger.shown(ability.words())))
                     .identified(
                         new Identity(
                             member.isEmpty()

@@ -18,10 +18,11 @@ import java.util.zip.ZipEntry;
 import java.util.zip.ZipOutputStream;
 import org.asaman.engine.store.Store;
 import org.asaman.formats.wheel.WheelName;
-import org.asaman.proof.model.ContentOutcome;
+import org.asaman.proof.model.Fact;
 import org.asaman.proof.model.FileOrigin;
 import org.asaman.proof.model.Finding;
 import org.asaman.proof.model.Rule;
+import org.asaman.proof.model.Screening;
 import org.asaman.proof.project.Project;
 import org.asaman.proof.tree.Content;
 import org.asaman.proof.tree.SdistTree;
@@ -77,7 +78,10 @@ class ContentCheckTest {
                 "tool/__init__.py", FileOrigin.Kind.COPIED, Optional.of("src/tool/__init__.py")));
     finds(Rule.ADDED_FILE, "tool/more.py", CODE);
     finds(Rule.ADDED_FILE, "tool-1.0.data/purelib/tool/__init__.py", CODE);
-    assertThat(finds(Rule.CHANGED_FILE, "tool/__init__.py", "# one = 1\n" + CODE).fact())
+    assertThat(
+            finds(Rule.CHANGED_FILE, "tool/__init__.py", "# one = 1\n" + CODE)
+                .fact()
+                .map(Fact::text))
         .contains(CODE.strip());
   }
 
@@ -136,12 +140,12 @@ class ContentCheckTest {
   void findsMissingModulesUnlessTheyAreExcluded() throws IOException {
     List.of("safe.py", "sub/__init__.py", "tests/__init__.py")
         .forEach(path -> sdist.put("src/tool/" + path, ""));
-    assertThat(compare().findings())
+    assertThat(compare().withoutNotes())
         .extracting(Finding::member)
         .containsExactly("tool/safe.py", "tool/sub/__init__.py");
     sdist.put(
         "pyproject.toml", HATCH + "[tool.hatch.build]\nexclude = ['**/safe.py', 'sub', 'tests']");
-    assertThat(compare().findings()).isEmpty();
+    assertThat(compare().withoutNotes()).isEmpty();
   }
 
   @Test
@@ -166,7 +170,9 @@ class ContentCheckTest {
     String points = "[console_scripts]\ntool=tool:main\n";
     String honest = HEAD + "Requires-Dist: a\n";
     wheel.put(INFO + "METADATA", honest);
-    assertThat(compare().findings()).extracting(Finding::rule).containsExactly(Rule.ENTRY_POINTS);
+    assertThat(compare().withoutNotes())
+        .extracting(Finding::rule)
+        .containsExactly(Rule.ENTRY_POINTS);
     accepts(INFO + "entry_points.txt", points);
     egg("entry_points.txt", points + "pip=os:abort\n");
     sdist.put("PKG-INFO", honest + "Requires-Dist: marker\n");
@@ -413,14 +419,14 @@ class ContentCheckTest {
   /// Adds a file to the wheel for the rest of the test.
   private void accepts(String path, String content) throws IOException {
     wheel.put(path, content);
-    assertThat(compare().findings()).isEmpty();
+    assertThat(compare().withoutNotes()).isEmpty();
   }
 
   /// Tries a file, and then restores the wheel.
   private Finding finds(Rule rule, String path, String content) throws IOException {
     Map<String, String> before = Map.copyOf(wheel);
     wheel.put(path, content);
-    List<Finding> findings = compare().findings();
+    List<Finding> findings = compare().withoutNotes();
     wheel.clear();
     wheel.putAll(before);
     assertThat(findings)
@@ -430,7 +436,7 @@ class ContentCheckTest {
     return findings.getFirst();
   }
 
-  private ContentOutcome compare() throws IOException {
+  private Screening compare() throws IOException {
     WheelName name = WheelName.parse("tool-1.0-" + tag + ".whl");
     try (Store store = Store.open(folder.resolve("store"));
         WheelTree files = new WheelTree(name.fileName(), zip("", wheel));

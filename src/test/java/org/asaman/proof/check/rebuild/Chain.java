@@ -23,9 +23,7 @@ import org.asaman.formats.requirements.Release;
 import org.asaman.formats.wheel.WheelName;
 import org.asaman.proof.check.content.ContentCheck;
 import org.asaman.proof.check.source.SourceComparison;
-import org.asaman.proof.model.ContentOutcome;
 import org.asaman.proof.model.Finding;
-import org.asaman.proof.model.Result;
 import org.asaman.proof.project.Project;
 import org.asaman.proof.tree.ReleaseFiles;
 import org.asaman.proof.tree.SdistTree;
@@ -57,8 +55,7 @@ public final class Chain {
   public static List<Finding> quick(Store store, Path sdist, WheelName name, Path wheel) {
     try (SdistTree source = sdist(store, sdist);
         WheelTree files = new WheelTree(name.fileName(), wheel)) {
-      ContentOutcome outcome = ContentCheck.compare(name, files, Project.read(source, RELEASE));
-      return Stream.concat(outcome.findings().stream(), outcome.notes().stream()).toList();
+      return ContentCheck.compare(name, files, Project.read(source, RELEASE)).findings();
     }
   }
 
@@ -71,7 +68,7 @@ public final class Chain {
           new WheelPair(
               name, left, right, new SdistContent(Map.of()), () -> Project.read(source, RELEASE));
       return Findings.of(pair, WheelFacts.of(wheel), WheelFacts.of(built), List.of()).stream()
-          .filter(finding -> finding.isNote() || finding.concern().result() == Result.DIFFERS)
+          .filter(finding -> finding.isNote() || finding.differs())
           .toList();
     }
   }

@@ -17,7 +17,7 @@ import java.util.zip.ZipOutputStream;
 import org.asaman.engine.store.Store;
 import org.asaman.formats.wheel.WheelName;
 import org.asaman.proof.compare.Comparer;
-import org.asaman.proof.compare.Difference;
+import org.asaman.proof.model.Difference;
 import org.asaman.proof.model.Finding;
 import org.asaman.proof.model.Rule;
 import org.asaman.proof.project.Project;

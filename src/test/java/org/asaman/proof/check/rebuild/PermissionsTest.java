@@ -9,8 +9,8 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import org.asaman.engine.source.SdistListing;
-import org.asaman.proof.model.Imitation;
-import org.asaman.proof.model.Imitation.SourceFiles;
+import org.asaman.proof.recipe.Imitation;
+import org.asaman.proof.recipe.Imitation.SourceFiles;
 import org.junit.jupiter.api.Test;
 
 final class PermissionsTest {

@@ -321,7 +321,7 @@ class ReleaseJobsTest {
             "done\n",
             "notes/todo.txt",
             "x"));
-    assertThat(verified().inert())
+    assertThat(verified().notes())
         .extracting(Finding::member)
         .containsExactlyInAnyOrder("demo/.DS_Store", "demo/.___init__.py");
     for (String path :
@@ -365,7 +365,7 @@ class ReleaseJobsTest {
     assertThat(outcome.source().orElseThrow().commit()).contains(first);
     assertThat(outcome.source().orElseThrow().sentence())
         .contains("example.org/o/demo", "the index vouches");
-    assertThat(outcome.notes()).anyMatch(note -> note.contains("does not check its signature"));
+    assertThat(outcome.remarks()).anyMatch(note -> note.contains("does not check its signature"));
     finds(INIT, MARKER);
 
     Repositories.git(repository, "checkout", "-q", "--detach");
@@ -375,7 +375,7 @@ class ReleaseJobsTest {
     attest(head());
     Repositories.git(repository, "checkout", "-q", "-");
     assertThat(check().status()).isEqualTo(Status.DIFFERS);
-    assertThat(check().notes()).anyMatch(note -> note.contains("on no branch"));
+    assertThat(check().remarks()).anyMatch(note -> note.contains("on no branch"));
   }
 
   private String head() {
@@ -482,7 +482,6 @@ class ReleaseJobsTest {
       Project project = index.project(release.name()).orElseThrow();
       RepositoryConfig config =
           new RepositoryConfig(
-              true,
               listed.isEmpty() ? Map.of(release.name(), repository.toString()) : Map.of(),
               List.of("example.org"));
       Path settings =

@@ -275,7 +275,7 @@ class RepositoryCheckTest {
         .isEqualTo(ClaimedBy.METADATA);
     config =
         new RepositoryConfig(
-            true, Map.of(ProjectName.of("demo"), folder.resolve(REPO).toString()), List.of());
+            Map.of(ProjectName.of("demo"), folder.resolve(REPO).toString()), List.of());
     assertThat(verified("1.0").claimedBy()).isEqualTo(ClaimedBy.SETTINGS);
   }
 

@@ -28,6 +28,7 @@ import org.asaman.formats.config.Config;
 import org.asaman.formats.otherlocks.Selection;
 import org.asaman.formats.requirements.Release;
 import org.asaman.proof.check.source.SourceComparison.Outcome;
+import org.asaman.proof.model.Fact;
 import org.asaman.proof.model.Finding;
 import org.asaman.proof.tree.Content;
 import org.asaman.proof.tree.FileTree;
@@ -95,7 +96,8 @@ class SourceComparisonTest {
     accepts("src/tool/__init__.py", "# one = 1\r\n");
     finds("src/tool/__init__.py", "# \rone = 1\n");
     finds("run.sh", "echo \\\r\nmarker\n");
-    assertThat(finds("src/tool/__init__.py", "# one = 1\n" + CODE).fact()).contains(CODE.strip());
+    assertThat(finds("src/tool/__init__.py", "# one = 1\n" + CODE).fact().map(Fact::text))
+        .contains(CODE.strip());
     assertThat(finds("src/tool/fixture.py", CODE).excerpt().orElseThrow().lines())
         .containsExactly(CODE.strip());
     finds("src/tool/large.py", "#".repeat(FileTree.MOST_TEXT) + "\n" + CODE);
@@ -372,7 +374,7 @@ class SourceComparisonTest {
     Files.delete(output);
     accepts("src/tool/fast.c", code);
     assertThat(with("src/tool/fast.c", code + "int marker;\n").unchecked())
-        .extracting(Finding::fact)
+        .extracting(one -> one.fact().map(Fact::text))
         .containsExactly(Optional.of("Cython 3.1.4 gives other content"));
   }
 
@@ -545,7 +547,7 @@ class SourceComparisonTest {
 
   @Test
   void aLargeChangedFileIsStillTheCommits() throws Exception {
-    assertThat(finds("src/tool/__init__.py", CODE + "#".repeat(FileTree.MOST_TEXT)).made())
+    assertThat(finds("src/tool/__init__.py", CODE + "#".repeat(FileTree.MOST_TEXT)).expected())
         .isTrue();
   }
 }

@@ -1,0 +1,144 @@
+package org.asaman.apps.report;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
+import org.asaman.proof.model.Artifact;
+import org.asaman.proof.model.Coverage;
+import org.asaman.proof.model.Finding;
+import org.asaman.proof.model.RebuildOutcome;
+import org.asaman.proof.model.RepositoryOutcome;
+import org.asaman.proof.model.VerificationResult;
+import org.asaman.proof.model.Votes;
+import org.asaman.proof.policy.DecidedWheel;
+import org.asaman.proof.policy.Ruling;
+import org.asaman.proof.policy.StaleException;
+import org.asaman.proof.policy.Verification;
+
+/// All that a verification has to say. Text, Markdown, SARIF, JSON, the page and the server only
+/// print it.
+///
+/// @param summary the lines that say how the run went as a whole
+/// @param failures all that needs a look; what was found comes before what could not be checked
+/// @param repositories a group for each comparison with a repository, the worst first
+public record Report(
+    Verification run,
+    Counts counts,
+    List<String> summary,
+    List<WheelGroup> failures,
+    List<WheelGroup> repositories,
+    List<StaleException> stale) {
+  public static Report of(Verification run) {
+    return of(run, List.of());
+  }
+
+  public static Report of(Verification run, List<StaleException> stale) {
+    List<WheelGroup> repositories = WheelGroup.ofRepositories(run.entries());
+    List<WheelGroup> failures =
+        Stream.concat(
+                WheelGroup.ofFailingWheels(run.entries()),
+                repositories.stream().filter(group -> group.decision().fails()))
+            .sorted(WheelGroup.WORST_FIRST)
+            .toList();
+    Counts counts = Counts.of(run);
+    return new Report(
+        run, counts, SummaryLines.of(run, counts, repositories), failures, repositories, stale);
+  }
+
+  boolean passes() {
+    return run.passes();
+  }
+
+  Coverage coverage() {
+    return run.coverage();
+  }
+
+  /// Whether its release has other wheels in the run, so that a report must name the file.
+  boolean hasSiblings(Artifact wheel) {
+    return !wheel.filename().isEmpty() && counts.byRelease().getOrDefault(wheel.subject(), 0L) > 1;
+  }
+
+  /// A line for each verified release, with its repository and commit.
+  List<String> verified() {
+    return repositories.stream()
+        .filter(group -> group.decision().ruling() == Ruling.PASSES)
+        .map(group ->
+            group.subject()
+                + ": "
+                + group.repository().flatMap(RepositoryOutcome::source).orElseThrow().sentence())
+        .distinct()
+        .toList();
+  }
+
+  public List<String> warnings() {
+    return stale.stream().map(Report::warning).distinct().toList();
+  }
+
+  private static String warning(StaleException stale) {
+    String why =
+        switch (stale.why()) {
+          case OTHER_RESULT -> "the wheel has another result now";
+          case OTHER_VERSION -> "your file lists another version";
+          case REMOVED -> "the package is not in the lock file";
+        };
+    return "the exception for %s (%s) no longer applies: %s; remove it"
+        .formatted(stale.exception().requirement(), stale.exception().result(), why);
+  }
+
+  /// What fails, with one report for each package, the worst first.
+  public List<Report> byPackage() {
+    return WheelGroup.alike(
+            failures.stream().flatMap(group -> group.wheels().stream()),
+            wheel -> wheel.result().artifact().project())
+        .map(wheels -> of(new Verification(wheels.stream().distinct().toList(), Coverage.NONE)))
+        .toList();
+  }
+
+  /// Everything that is known of one link.
+  ///
+  /// @param expected what the published file was compared with
+  record Detail(
+      String title, String filename, String expected, List<String> lines, List<Finding> findings) {}
+
+  List<Detail> details() {
+    return Stream.concat(
+            run.entries().stream()
+                .map(this::detail)
+                .filter(one -> !one.lines().isEmpty() || !one.findings().isEmpty()),
+            repositories.stream().map(Report::detail))
+        .toList();
+  }
+
+  private Detail detail(DecidedWheel decided) {
+    VerificationResult wheel = decided.result();
+    Artifact file = wheel.artifact();
+    List<String> lines = new ArrayList<>();
+    wheel
+        .publication()
+        .publisher()
+        .filter(publisher -> !publisher.name().isEmpty())
+        .ifPresent(
+            name -> lines.add("published by " + name + ", as the index says (not verified)"));
+    wheel.votes().map(Votes::toString).ifPresent(lines::add);
+    lines.addAll(wheel.outcome().remarks());
+    wheel.notes().forEach(note -> lines.add("note: " + CodeText.headline(note)));
+    String title =
+        (hasSiblings(file) ? file.filename() : file.subject()) + ": " + wheel.outcome().word();
+    String expected = wheel.outcome() instanceof RebuildOutcome ? "rebuilt" : "source";
+    return new Detail(
+        title, file.filename(), expected, lines, decided.wheel().open().withoutNotes());
+  }
+
+  private static Detail detail(WheelGroup release) {
+    RepositoryOutcome outcome = release.first().repository().orElseThrow();
+    List<String> lines = new ArrayList<>(release.source().stream().toList());
+    outcome.obstacles().forEach(one -> lines.add(one.sentence()));
+    outcome.remarks().forEach(remark -> lines.add("note: " + remark));
+    List<Finding> files =
+        outcome
+            .without(release.decision().review().acceptedFindings()::contains, _ -> false)
+            .files();
+    return new Detail(
+        release.subject() + ": " + outcome.word(), release.names(), "commit", lines, files);
+  }
+}

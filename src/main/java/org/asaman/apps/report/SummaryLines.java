@@ -1,0 +1,365 @@
+package org.asaman.apps.report;
+
+import static org.asaman.formats.problem.Wording.count;
+
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.BinaryOperator;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.asaman.formats.config.Accepted;
+import org.asaman.formats.config.AcceptedFile;
+import org.asaman.formats.config.ResultWord;
+import org.asaman.formats.config.VerifyConfig;
+import org.asaman.proof.evidence.Witnesses;
+import org.asaman.proof.model.Artifact;
+import org.asaman.proof.model.Cause;
+import org.asaman.proof.model.Concern;
+import org.asaman.proof.model.Coverage;
+import org.asaman.proof.model.Publication;
+import org.asaman.proof.model.Publisher;
+import org.asaman.proof.model.RepositoryOutcome;
+import org.asaman.proof.model.Result;
+import org.asaman.proof.model.Screening;
+import org.asaman.proof.model.SettingChange;
+import org.asaman.proof.model.Since;
+import org.asaman.proof.model.VerificationResult;
+import org.asaman.proof.model.Votes;
+import org.asaman.proof.policy.DecidedWheel;
+import org.asaman.proof.policy.Ruling;
+import org.asaman.proof.policy.Verification;
+import org.asaman.proof.recipe.Recipe;
+
+/// Writes the lines that say how a verification went as a whole.
+record SummaryLines(Verification run, Counts counts, List<String> lines) {
+  private static final int MAX_NEWS = 12;
+
+  static List<String> of(Verification run, Counts counts, List<WheelGroup> repositories) {
+    SummaryLines summary = new SummaryLines(run, counts, new ArrayList<>());
+    run.coverage()
+        .wheelFolder()
+        .ifPresentOrElse(summary::ofOwnWheels, () -> summary.ofSources(repositories));
+    return List.copyOf(summary.lines);
+  }
+
+  private void ofOwnWheels(Path folder) {
+    lines.add(
+        "%s of %s equal to the wheels in %s, file by file; no source was compared%s"
+            .formatted(
+                with(Ruling.PASSES).count(),
+                count(counts.wheels(), "installed package"),
+                folder,
+                strays()));
+    name("not built by asaman: ", all().filter(wheel -> wheel.has(Cause.NO_RECORD)));
+    coverage();
+  }
+
+  private void ofSources(List<WheelGroup> repositories) {
+    List<VerificationResult> unproven = passing().filter(SummaryLines::lacksProof).toList();
+    lines.add(counts.wheels() == 0 && strays().isEmpty() ? nothing() : total());
+    add(
+        unproven.size(),
+        "the machine code of %s is not proven; to fail then, add --require equivalent");
+    name(
+        "source distribution not in the index: ",
+        all().filter(wheel -> Artifact.isSdist(wheel.artifact().filename())));
+    notes();
+    accepted();
+    long unchecked = screened(Screening::hasMachineCode);
+    add(
+        unchecked,
+        "%s hold" + (unchecked == 1 ? "s" : "") + " machine code, which was not checked");
+    name(
+        "rebuilt with the packages of conda-forge that its source pins (-v lists them): ",
+        all().filter(wheel -> wheel.attempt().recipe().flatMap(Recipe::hermetic).isPresent()));
+    add(
+        screened(one -> one.isTraced() && one.openPlan()),
+        "%s traced by an open plan: build code selects the files");
+    repositories(repositories);
+    builders();
+    coverage();
+    notCounted();
+    name(
+        "not published yet, so compared with the source distribution beside it: ",
+        all().filter(wheel -> wheel.publication().status() == Publication.Status.NOT_YET));
+    name("compiled, which is no proof: ", passing().filter(one -> one.result() == Result.COMPILED));
+    for (VerificationResult wheel : unproven) {
+      String why = wheel.outcome().remarks().stream().findFirst().orElse(wheel.summary());
+      once("  " + wheel.subject() + ": " + why + "; -v shows more");
+    }
+    all().forEach(this::publisher);
+    all()
+        .filter(VerificationResult::isAltered)
+        .forEach(wheel -> lines.add("not the published file: " + wheel.subject()));
+    for (DecidedWheel entry : run.entries()) {
+      ResultWord word = entry.result().outcome().word();
+      entry.wheel().exceptions().forEach(one -> allowed(entry.result(), word, one));
+    }
+    all().forEach(this::yanked);
+    WheelGroup.alike(all(), VerificationResult::subject).forEach(this::news);
+  }
+
+  private String nothing() {
+    return run.coverage().noDependencies()
+        ? "nothing to verify: the project has no dependencies"
+        : run.coverage()
+            .since()
+            .map(since -> "no new wheel since " + since.reference())
+            .orElse("no wheel was verified");
+  }
+
+  private String total() {
+    boolean one = counts.wheels() == 1;
+    ResultWord best = counts.screened() > 0 ? ResultWord.TRACED : ResultWord.MATCH;
+    long good = counts.with(best);
+    long copied = all().filter(wheel -> wheel.outcome().timesCopied()).count();
+    String times = copied == 0 ? "" : " (" + copied + " except for timestamps)";
+    String ofAll = " of " + count(counts.wheels(), "wheel");
+    String others =
+        counts.results().keySet().stream()
+            .filter(word -> word != best)
+            .sorted(Comparator.comparing(word -> word != ResultWord.UNEXPLAINED))
+            .map(word -> counted(word, counts.with(word)))
+            .collect(Collectors.joining(", "));
+    String rest = (others.isEmpty() ? "" : "; " + others) + strays();
+    if (best == ResultWord.TRACED) {
+      return "%s%s traced to %s source distribution, without a build%s"
+          .formatted(good, ofAll, one ? "its" : "their", rest);
+    }
+    if (good < counts.wheels()
+        && with(Ruling.PASSES).count() == counts.wheels()
+        && strays().isEmpty()) {
+      String matching = good == 0 ? "" : good + (good == 1 ? " matches" : " match") + times + ", ";
+      return "%s%s %s the comparison with a rebuild: %s%s"
+          .formatted(counts.wheels(), ofAll, one ? "passes" : "pass", matching, others);
+    }
+    String except = copied > 0 && copied == good ? ", except for timestamps" : times;
+    return good
+        + ofAll
+        + (one ? " matches its" : " match their")
+        + " source distribution"
+        + except
+        + rest;
+  }
+
+  private static String counted(ResultWord word, long count) {
+    return switch (word) {
+      case DIFFERS -> count + (count == 1 ? " differs" : " differ");
+      case MATCH -> count + (count == 1 ? " matches a rebuild" : " match a rebuild");
+      default -> count + " " + word;
+    };
+  }
+
+  private String strays() {
+    return all().anyMatch(Counts::isStray) ? "; some files belong to no package" : "";
+  }
+
+  /// Whether `--machine-code` left a part of it unproven.
+  private static boolean lacksProof(VerificationResult wheel) {
+    return wheel.has(Cause.NOT_PROVEN)
+        && (wheel.result() == Result.COMPILED
+            || wheel.outcome().findings().stream()
+                .anyMatch(one -> one.concern() == Concern.COMPILED));
+  }
+
+  private void notes() {
+    Set<List<String>> files = new HashSet<>();
+    all()
+        .forEach(
+            one -> one.notes().forEach(note -> files.add(List.of(one.subject(), note.member()))));
+    add(
+        all().filter(wheel -> !wheel.notes().isEmpty()).count(),
+        count(files.size(), "note")
+            + " on %s: inert files that the source does not explain; -v lists them, --strict fails them");
+  }
+
+  private void accepted() {
+    Set<List<?>> findings = new HashSet<>();
+    Set<Accepted> used = new HashSet<>();
+    for (var one : run.entries().stream().flatMap(DecidedWheel::accepted).toList()) {
+      findings.add(List.of(one.getValue().name(), one.getKey().subject()));
+      used.add(one.getValue());
+    }
+    long patterns = used.stream().filter(one -> one.subject() instanceof Accepted.Paths).count();
+    long packages = used.stream().map(Accepted::name).distinct().count();
+    if (packages > 0) {
+      String what = count(findings.size(), "finding") + " of " + count(packages, "package");
+      String any = patterns == 0 ? "" : ", with " + count(patterns, "pattern") + " for any content";
+      lines.add("accepted in " + AcceptedFile.NAME + ": " + what + any);
+    }
+  }
+
+  private void repositories(List<WheelGroup> groups) {
+    Map<String, RepositoryOutcome.Status> releases = new HashMap<>();
+    for (WheelGroup group : groups) {
+      RepositoryOutcome.Status status = group.first().repository().orElseThrow().status();
+      releases.merge(group.subject(), status, BinaryOperator.maxBy(Comparator.naturalOrder()));
+    }
+    int differing = Collections.frequency(releases.values(), RepositoryOutcome.Status.DIFFERS);
+    int unknown = Collections.frequency(releases.values(), RepositoryOutcome.Status.UNKNOWN);
+    if (!groups.isEmpty()) {
+      lines.add(
+          "%s of %s verified against %s repository%s%s"
+              .formatted(
+                  releases.size() - differing - unknown,
+                  count(releases.size(), "release"),
+                  releases.size() == 1 ? "its" : "their",
+                  differing == 0 ? "" : "; " + counted(ResultWord.DIFFERS, differing),
+                  unknown == 0 ? "" : "; " + counted(ResultWord.UNKNOWN, unknown)));
+    }
+    for (WheelGroup group : groups) {
+      if (group.first().isComparedWithCommit() && group.decision().ruling() == Ruling.PASSES) {
+        once("no source distribution, but the commit explains the wheel: " + group.subject());
+      }
+      group.decision().exceptions().forEach(one -> allowed(group.first(), one.result(), one));
+    }
+  }
+
+  private void allowed(VerificationResult wheel, ResultWord word, VerifyConfig.Allowed exception) {
+    once("allowed: %s: %s (%s)".formatted(wheel.subject(), word, exception.reason()));
+  }
+
+  /// Says which results come from others alone, and who disagrees with a good one.
+  private void builders() {
+    Set<String> trusted = new TreeSet<>();
+    int signed = 0;
+    Map<String, String> objections = new TreeMap<>();
+    for (var wheel : with(Ruling.PASSES).filter(one -> one.votes().isPresent()).toList()) {
+      Votes votes = wheel.votes().orElseThrow();
+      if (!votes.fromHere()) {
+        signed++;
+        votes.agreeing().forEach(vote -> trusted.add(vote.builder()));
+      }
+      votes
+          .objections()
+          .forEach((what, who) ->
+              objections.merge(who + " (" + what + ")", wheel.subject(), "%s, %s"::formatted));
+    }
+    if (signed > 0) {
+      lines.add(
+          signed
+              + " of them not rebuilt here: "
+              + String.join(", ", trusted)
+              + " signed the result");
+    }
+    long unconfirmed = with(Ruling.UNCONFIRMED).count();
+    if (unconfirmed > 0) {
+      lines.add("too few of the builders that you trust confirm " + unconfirmed + " of them");
+    }
+    objections.forEach((who, wheels) ->
+        lines.add(
+            (who.contains(Witnesses.REFUSED) ? "not counted: " : "outvoted: ")
+                + who
+                + " on "
+                + wheels));
+  }
+
+  private void coverage() {
+    String leftOut = String.join(", ", CoverageText.leftOut(run.coverage()).values());
+    String rest = leftOut.isEmpty() ? "" : "; left out: " + leftOut;
+    run.coverage().python().ifPresent(python -> lines.add("for Python " + python + rest));
+    for (SettingChange change : run.coverage().since().map(Since::settings).orElse(List.of())) {
+      lines.add("review " + change.file() + ": " + change.sentence());
+    }
+  }
+
+  private void notCounted() {
+    Set<String> noBinary =
+        run.coverage().leftOut().stream()
+            .filter(one -> one.reason() == Coverage.Reason.NO_BINARY)
+            .map(Coverage.LeftOut::project)
+            .collect(Collectors.toSet());
+    Predicate<VerificationResult> built = wheel -> noBinary.contains(wheel.artifact().name());
+    name(
+        "not counted, as no such wheel is published: ",
+        with(Ruling.NOT_COUNTED).filter(built.negate()));
+    name(
+        "not counted, as your installer builds the sdist: ",
+        with(Ruling.NOT_COUNTED).filter(built));
+  }
+
+  private void publisher(VerificationResult wheel) {
+    wheel
+        .publication()
+        .publisher()
+        .filter(Publisher::changed)
+        .ifPresent(now ->
+            once(
+                "publisher changed: %s was published by %s, the release before by %s"
+                    .formatted(wheel.subject(), now, now.before())));
+  }
+
+  private void yanked(VerificationResult wheel) {
+    wheel
+        .publication()
+        .yanked()
+        .map(reason -> reason.isEmpty() ? "the index gives no reason" : reason)
+        .ifPresent(reason -> once("yanked: " + wheel.artifact().filename() + " (" + reason + ")"));
+  }
+
+  /// What an updated package can newly do.
+  private void news(List<VerificationResult> release) {
+    Set<String> news = new LinkedHashSet<>();
+    release.forEach(
+        one -> one.publication().news().stream().map(CodeText::headline).forEach(news::add));
+    if (!news.isEmpty()) {
+      lines.add(
+          "new in " + release.getFirst().subject() + ", worth a look and no proof of anything:");
+      news.stream().limit(MAX_NEWS).forEach(line -> lines.add("  " + line));
+    }
+    if (news.size() > MAX_NEWS) {
+      lines.add("  and " + (news.size() - MAX_NEWS) + " more; --json FILE has all");
+    }
+  }
+
+  private Stream<VerificationResult> all() {
+    return run.results().stream();
+  }
+
+  private Stream<VerificationResult> passing() {
+    return run.entries().stream().filter(one -> !one.wheel().fails()).map(DecidedWheel::result);
+  }
+
+  private Stream<VerificationResult> with(Ruling ruling) {
+    return run.entries().stream()
+        .filter(one -> one.wheel().ruling() == ruling)
+        .map(DecidedWheel::result);
+  }
+
+  private long screened(Predicate<Screening> test) {
+    return all()
+        .filter(wheel -> wheel.outcome() instanceof Screening one && test.test(one))
+        .count();
+  }
+
+  /// Adds a line with the number of wheels in place of `%s`, unless there are none.
+  private void add(long wheels, String line) {
+    if (wheels > 0) {
+      lines.add(line.replace("%s", count(wheels, "wheel")));
+    }
+  }
+
+  private void name(String label, Stream<VerificationResult> wheels) {
+    List<String> names = wheels.map(VerificationResult::subject).distinct().toList();
+    if (!names.isEmpty()) {
+      lines.add(label + String.join(", ", names));
+    }
+  }
+
+  private void once(String line) {
+    if (!lines.contains(line)) {
+      lines.add(line);
+    }
+  }
+}

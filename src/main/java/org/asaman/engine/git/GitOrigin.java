@@ -1,0 +1,323 @@
+package org.asaman.engine.git;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.function.Function;
+import org.asaman.engine.git.Reply.Kind;
+import org.asaman.engine.process.ChildProcess;
+import org.asaman.formats.problem.AsamanException;
+import org.jspecify.annotations.Nullable;
+
+/// Sends git's requests to one repository: follows redirects, waits for a server that throttles,
+/// and decides when the token may be used.
+///
+/// The address is never written into a copy. So no other git command can fetch on its own.
+final class GitOrigin implements AutoCloseable {
+  static final String NAME = "asaman";
+  private static final Duration LISTING_TIME = Duration.ofMinutes(1);
+  private static final int MOST_REDIRECTS = 3;
+  private static final String GITHUB = "https://github.com/";
+
+  /// GitHub shows this page of a repository only to those who may read its code.
+  private static final String PAGE = "/tags";
+
+  private final GitCache cache;
+  private final Contacts contacts;
+  private final Remote remote;
+  private final boolean mayBePrivate;
+  private final Git lister;
+  private String address;
+  private List<String> rewriting = List.of();
+  private @Nullable String url;
+  private boolean onGitHub;
+  private int redirects;
+  private boolean tokenBarred;
+  private @Nullable Session session;
+
+  /// The address and the variables with which the session began.
+  private List<Object> sessionKey = List.of();
+
+  /// Contacts nobody yet.
+  ///
+  /// @param mayBePrivate whether the token may be used without a sign that the repository is public
+  /// @param git runs in any copy
+  GitOrigin(GitCache cache, Remote remote, boolean mayBePrivate, Git git) {
+    this.cache = cache;
+    this.contacts = cache.contacts();
+    this.remote = remote;
+    this.mayBePrivate = mayBePrivate;
+    this.lister =
+        new Git(
+            git.folder(),
+            git.environment(),
+            Collections.min(List.of(LISTING_TIME, cache.limit())),
+            32 << 20);
+    this.address = remote.address();
+    this.onGitHub = remote.identity().startsWith(GITHUB);
+  }
+
+  Refs refs() {
+    boolean ownClone = remote.fromUser() && isLocal();
+    String[] command =
+        ownClone
+            ? new String[] {"ls-remote", "--symref", NAME}
+            : new String[] {"ls-remote", "--heads", "--tags", NAME};
+    return Refs.parse(
+        ask(
+            lister,
+            git ->
+                session(git)
+                    .flatMap(open -> open.list(git.limit()))
+                    .orElseGet(() -> git.attempt(remote, "", command))),
+        ownClone);
+  }
+
+  /// The open connection to an HTTP server, or a new one.
+  ///
+  /// @param git as [#ask] has prepared it
+  Optional<Session> session(Git git) {
+    if (!isHttp()) {
+      return Optional.empty();
+    }
+    List<Object> key = List.of(url(), git.environment());
+    if (session == null || !session.isUsable() || !key.equals(sessionKey)) {
+      close();
+      try {
+        session = new Session(git);
+      } catch (IOException e) {
+        throw AsamanException.badFile("git", "cannot be started", e, "");
+      }
+      sessionKey = key;
+    }
+    return Optional.of(session);
+  }
+
+  @Override
+  public void close() {
+    if (session != null) {
+      session.close();
+    }
+  }
+
+  private boolean isHttp() {
+    return url().matches("https?://.*");
+  }
+
+  boolean isLocal() {
+    return url().matches("(file://|/|[A-Za-z]:[/\\\\]).*");
+  }
+
+  /// The address after the user's `insteadOf` settings.
+  private String url() {
+    if (url == null) {
+      url =
+          lister.with(settings(address), lister.environment()).text("ls-remote", "--get-url", NAME);
+    }
+    return url;
+  }
+
+  /// As `https://host/`, without a login.
+  private String server() {
+    return url().replaceFirst("(://)(?:[^/]*@)?([^/]*/).*", "$1$2").toLowerCase(Locale.ROOT);
+  }
+
+  /// The output of a request, made with a git that knows the remote [#NAME].
+  ///
+  /// @throws SetupException if the server keeps throttling, or refuses the token
+  String ask(Git git, Function<Git, ChildProcess.Ended> request) {
+    int pauses = 0;
+    redirects = 0;
+    while (true) {
+      if (hasToken() && !mayBePrivate && contacts.limiting.contains(server())) {
+        var _ = lookAtPage();
+      }
+      boolean withToken = hasToken() && (mayBePrivate || isPublic());
+      Reply reply = new Reply(request.apply(prepare(git, address, withToken, remote.fromUser())));
+      switch (reply.kind()) {
+        case DONE -> {
+          if (!remote.fromUser()) {
+            contacts.shownPublic.add(url());
+          }
+          return reply.ended().output();
+        }
+        case MOVED -> follow(reply, "/info/refs");
+        case UNAUTHORIZED, THROTTLED -> {
+          if (withToken || !mayUseTokenAfter(reply)) {
+            pause(pauses++, reply, withToken);
+          }
+        }
+        case FORBIDDEN -> {
+          if (!withToken) {
+            throw failure(reply);
+          }
+          // An organisation may refuse other people's tokens, and still serve its public code.
+          tokenBarred = true;
+        }
+        case PAGE, NOT_FOUND, FAILED -> throw failure(reply);
+      }
+    }
+  }
+
+  /// Tells throttling from a repository that is missing or private: GitHub answers both with 401.
+  private boolean mayUseTokenAfter(Reply refusal) {
+    boolean unauthorized = refusal.kind() == Kind.UNAUTHORIZED;
+    if (!unauthorized && !hasToken()) {
+      return false;
+    }
+    Kind page = lookAtPage();
+    if (page == Kind.NOT_FOUND || (unauthorized && !isPublic() && page != Kind.THROTTLED)) {
+      throw AsamanException.badFile(
+          remote,
+          tokenBarred ? "refuses the token (status 403)" : "does not exist, or needs a login",
+          tokenBarred ? "check what the token may read" : "");
+    }
+    contacts.limiting.add(server());
+    return hasToken() && isPublic();
+  }
+
+  private void pause(int earlier, Reply reply, boolean withToken) {
+    Throttle throttle = contacts.throttle(server());
+    String host = server().replaceAll(".*://|/", "");
+    if (withToken && reply.kind() == Kind.UNAUTHORIZED) {
+      throw throttle.giveUp(
+          AsamanException.badFile(host, "refuses the token", "check " + Tokens.VARIABLE));
+    }
+    if (!throttle.pause(earlier, reply.retryAfter())) {
+      throw throttle.giveUp(
+          AsamanException.badFile(
+              host,
+              "is limiting git requests from this machine",
+              contacts.tokens.has(server())
+                  ? "try again later; what was fetched is kept"
+                  : "set %s to %s=TOKEN, or try again later".formatted(Tokens.VARIABLE, host)));
+    }
+  }
+
+  private boolean hasToken() {
+    return !tokenBarred && contacts.tokens.has(server());
+  }
+
+  private boolean isPublic() {
+    return contacts.shownPublic.contains(url());
+  }
+
+  /// Notes the repository as public if its page is there without a login, while that of a made-up
+  /// one is not. Only on GitHub: elsewhere, a public project can have private code.
+  private Kind lookAtPage() {
+    while (!isPublic() && onGitHub) {
+      String plain = address.replaceFirst("(\\.git)?/?$", "");
+      Reply page = page(plain);
+      if (page.kind() == Kind.MOVED && isRenamed(page)) {
+        follow(page, PAGE);
+      } else if (page.kind() == Kind.DONE || page.kind() == Kind.PAGE) {
+        Kind madeUp = page(plain + "-" + UUID.randomUUID()).kind();
+        if (madeUp != Kind.NOT_FOUND) {
+          return madeUp;
+        }
+        contacts.shownPublic.add(url());
+      } else {
+        return page.kind();
+      }
+    }
+    return Kind.PAGE;
+  }
+
+  private static boolean isRenamed(Reply page) {
+    return page.header("location")
+        .filter(to -> to.matches("[^?]*" + PAGE + "(\\?.*)?"))
+        .isPresent();
+  }
+
+  /// Git fetches the page, so that its proxy and certificates apply. What it appends to the address
+  /// lands in the query.
+  private Reply page(String repository) {
+    return new Reply(
+        prepare(lister, repository + PAGE + "?", false, false)
+            .attempt(remote, "", "ls-remote", NAME));
+  }
+
+  /// Git itself would follow to any host. The same server is fine, since it may be the user's
+  /// mirror.
+  private void follow(Reply reply, String suffix) {
+    if (++redirects > MOST_REDIRECTS) {
+      throw failure(reply);
+    }
+    String location =
+        reply
+            .header("location")
+            .map(to -> to.replaceFirst("\\?.*", ""))
+            .filter(to -> to.endsWith(suffix))
+            .map(to -> to.substring(0, to.length() - suffix.length()))
+            .orElseThrow(() ->
+                AsamanException.badFile(remote, "redirects to a page that is no repository", ""));
+    String server = server();
+    String target = location.matches("/[^/].*") ? server + location.substring(1) : location;
+    if (target.startsWith(server)) {
+      // Keep the login, and keep git from rewriting the address twice.
+      address = url().replaceFirst("(://[^/]*/).*", "$1") + target.substring(server.length());
+    } else if (cache
+        .hosts()
+        .repository(target)
+        .filter(known -> target.equals(known) || target.equals(known + ".git"))
+        .isPresent()) {
+      address = target;
+      onGitHub = target.startsWith(GITHUB);
+    } else {
+      throw AsamanException.badFile(
+          remote,
+          "redirects to " + new Remote(target, false) + ", which is not on a known code host",
+          "");
+    }
+    rewriting = List.of("url.%1$s.insteadOf=%1$s".formatted(server));
+    url = null;
+  }
+
+  /// Waits until the server may be asked.
+  private Git prepare(Git git, String to, boolean withToken, boolean withHelpers) {
+    contacts.throttle(server()).await();
+    List<String> settings = settings(to);
+    if (!withHelpers || withToken) {
+      settings.add("credential.helper=");
+    }
+    Map<String, String> variables = new HashMap<>(git.environment());
+    // Git shows headers nowhere else. The trace goes to standard error, so it stays in memory.
+    variables.putAll(
+        Map.of("GIT_TRACE_CURL", "2", "GIT_TRACE_CURL_NO_DATA", "1", "GIT_TRACE_REDACT", "1"));
+    // A small pack can hold a huge object.
+    variables.put("GIT_ALLOC_LIMIT", "1g");
+    if (withToken) {
+      contacts.tokens.addTo(variables, server());
+    }
+    if (isHttp()) {
+      // The user's setting for a URL would outrank a general one.
+      settings.add("http." + new Remote(url(), false) + ".followRedirects=false");
+    }
+    return git.with(settings, variables);
+  }
+
+  private List<String> settings(String to) {
+    List<String> settings = new ArrayList<>(rewriting);
+    settings.addAll(
+        List.of(
+            "remote." + NAME + ".url=" + to,
+            "remote." + NAME + ".promisor=true",
+            "remote." + NAME + ".partialCloneFilter=blob:none",
+            "protocol.version=2",
+            "http.followRedirects=false",
+            "http.lowSpeedLimit=1",
+            "http.lowSpeedTime=60"));
+    return settings;
+  }
+
+  private AsamanException failure(Reply reply) {
+    return Git.failure(remote, reply.ended());
+  }
+}

@@ -1,0 +1,82 @@
+package org.asaman.proof.input;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.Optional;
+import org.asaman.engine.index.DistributionFile;
+import org.asaman.formats.digest.Digest;
+import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.requirements.ProjectName;
+import org.asaman.formats.requirements.Release;
+import org.asaman.formats.requirements.Version;
+import org.asaman.formats.wheel.WheelName;
+import org.asaman.proof.recipe.Recipe;
+
+/// One wheel to verify.
+public sealed interface Original {
+
+  Release release();
+
+  /// A wheel of an index.
+  ///
+  /// @param source the SHA-256 of the source distribution that it must come from; empty if there is
+  ///   none
+  /// @param lockedTime the upload time in the lock, where the index states none
+  record Published(
+      String filename, String sha256, Optional<String> source, Optional<Instant> lockedTime)
+      implements Original {
+    public Published(String filename, String sha256, Optional<String> source) {
+      this(filename, sha256, source, Optional.empty());
+    }
+
+    public WheelName name() {
+      return WheelName.parse(filename);
+    }
+
+    @Override
+    public Release release() {
+      return name().release();
+    }
+  }
+
+  /// A wheel on this machine, which may be the published one or not.
+  ///
+  /// @param sdist the source distribution beside it, for a release that is not published yet
+  record OnDisk(Path path, WheelName name, Optional<DistributionFile> sdist) implements Original {
+    public OnDisk(Path path, WheelName name) {
+      this(path, name, Optional.empty());
+    }
+
+    public Digest digest() {
+      try {
+        return Digest.ofFile(path);
+      } catch (IOException e) {
+        throw AsamanException.unreadable(path, e);
+      }
+    }
+
+    public static OnDisk of(Path path) {
+      try {
+        return new OnDisk(path, WheelName.parse(String.valueOf(path.getFileName())));
+      } catch (IllegalArgumentException e) {
+        throw AsamanException.badFile(path, String.valueOf(e.getMessage()), "");
+      }
+    }
+
+    @Override
+    public Release release() {
+      return name.release();
+    }
+  }
+
+  /// Whatever a recipe says, and nothing else.
+  ///
+  /// @param file of the recipe, for messages
+  record ByRecipe(Path file, Recipe recipe) implements Original {
+    @Override
+    public Release release() {
+      return new Release(ProjectName.of(recipe.name()), Version.parse(recipe.version()));
+    }
+  }
+}

@@ -1,0 +1,71 @@
+package org.asaman.proof.model;
+
+import java.util.List;
+import org.asaman.formats.config.ResultWord;
+import org.asaman.formats.requirements.Release;
+
+/// The link from the sdist to the wheel.
+public sealed interface WheelOutcome extends LinkOutcome permits RebuildOutcome, Screening, NotRun {
+  /// A [NotRun] for `unknown`, and else a [RebuildOutcome].
+  static WheelOutcome of(
+      Result result,
+      String summary,
+      List<Cause> causes,
+      List<String> remarks,
+      List<Finding> findings) {
+    return result == Result.UNKNOWN
+        ? new NotRun(summary, causes, remarks, findings)
+        : new RebuildOutcome(result, summary, false, causes, remarks, findings);
+  }
+
+  static WheelOutcome of(Result result, String summary) {
+    return of(result, summary, List.of(), List.of(), List.of());
+  }
+
+  /// The same, with the summary that follows from the rest.
+  static WheelOutcome of(
+      Release release,
+      Result result,
+      List<Cause> causes,
+      List<String> remarks,
+      List<Finding> findings) {
+    String noted =
+        result.isAsGoodAs(Result.COMPILED) && findings.stream().anyMatch(Finding::isNote)
+            ? ResultText.NOTED
+            : "";
+    return of(
+        result,
+        noted + ResultText.summary(release, result, findings, remarks, causes),
+        causes,
+        remarks,
+        findings);
+  }
+
+  List<Cause> causes();
+
+  default List<String> remarks() {
+    return List.of();
+  }
+
+  /// What a rebuild gave. Without one, that is unknown.
+  default Result result() {
+    return Result.UNKNOWN;
+  }
+
+  @Override
+  default ResultWord word() {
+    return result().word();
+  }
+
+  /// Whether it matches only with the published timestamps.
+  default boolean timesCopied() {
+    return false;
+  }
+
+  /// The same result with other findings.
+  default WheelOutcome with(List<Finding> others) {
+    return timesCopied()
+        ? RebuildOutcome.exceptForTimes(causes(), remarks(), others)
+        : of(result(), summary(), causes(), remarks(), others);
+  }
+}

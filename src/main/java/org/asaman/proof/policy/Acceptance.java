@@ -1,0 +1,115 @@
+package org.asaman.proof.policy;
+
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.asaman.formats.config.Accepted;
+import org.asaman.formats.config.Accepted.Check;
+import org.asaman.formats.requirements.ProjectName;
+import org.asaman.formats.wheel.WheelName;
+import org.asaman.proof.model.Cause;
+import org.asaman.proof.model.Coverage;
+import org.asaman.proof.model.RebuildOutcome;
+import org.asaman.proof.model.Result;
+import org.asaman.proof.model.VerificationResult;
+import org.asaman.proof.model.Votes;
+
+/// What `--accept` adds to the project's decisions, and what it drops.
+///
+/// @param quick whether the run built nothing
+public record Acceptance(Policy policy, Verification run, boolean quick) {
+  /// The run as a machine with an empty cache would fail too: an earlier rebuild hides nothing.
+  public Verification withoutCache() {
+    return policy.decide(
+        run.results().stream()
+            .flatMap(wheel ->
+                quick
+                        && wheel.outcome() instanceof RebuildOutcome
+                        && wheel.votes().isEmpty()
+                        && !wheel.isAltered()
+                    ? atEachDepth(wheel)
+                    : Stream.of(wheel))
+            .toList(),
+        Coverage.NONE);
+  }
+
+  /// The objections to these wheels that can be accepted, each once.
+  public static List<Objection> open(List<DecidedWheel> entries) {
+    Set<List<?>> seen = new HashSet<>();
+    return entries.stream()
+        .flatMap(DecidedWheel::decisions)
+        .flatMap(decision -> decision.review().open().stream())
+        .filter(one ->
+            seen.add(
+                List.of(
+                    one.subject(), one.check().holdsFor(Check.QUICK) ? Check.QUICK : one.check())))
+        .toList();
+  }
+
+  /// The decisions that no longer apply. The run must have seen all that one could be about.
+  ///
+  /// @param elsewhere whether an input that the run did not read may install a package
+  public Set<Accepted> obsolete(Predicate<ProjectName> elsewhere) {
+    Map<String, List<VerificationResult>> wheels =
+        run.results().stream().collect(Collectors.groupingBy(wheel -> wheel.artifact().project()));
+    Set<String> leftOut =
+        run.coverage().leftOut().stream()
+            .map(Coverage.LeftOut::project)
+            .collect(Collectors.toSet());
+    Set<Accepted> used = run.results().stream().flatMap(this::used).collect(Collectors.toSet());
+    return policy.config().accepted().stream()
+        .filter(one ->
+            !used.contains(one)
+                && !leftOut.contains(one.name().value())
+                && !elsewhere.test(one.name()))
+        .filter(one ->
+            wheels.getOrDefault(one.name().value(), List.of()).stream()
+                .allMatch(wheel -> hasRun(one, wheel)))
+        .collect(Collectors.toSet());
+  }
+
+  /// Those that the strictest run of any depth would need for this wheel.
+  private Stream<Accepted> used(VerificationResult result) {
+    VerificationResult wheel = result.strictly();
+    List<Objection> all = new ArrayList<>(Objection.ofUpdate(wheel));
+    wheel.repository().map(Objection::ofRepository).ifPresent(all::addAll);
+    for (Result require : List.of(Result.MATCH, Result.COMPILED)) {
+      atEachDepth(wheel).forEach(one -> all.addAll(Objection.ofWheel(one, require)));
+    }
+    return Review.of(wheel, all, policy.config().accepted()).accepted().values().stream();
+  }
+
+  private static Stream<VerificationResult> atEachDepth(VerificationResult wheel) {
+    return Stream.concat(Stream.of(wheel), wheel.screening().map(wheel::with).stream());
+  }
+
+  private boolean hasRun(Accepted decision, VerificationResult wheel) {
+    return !wheel.isAltered()
+        && switch (decision.check()) {
+          case QUICK ->
+              wheel.screening().isPresent()
+                  || (decision.subject() instanceof Accepted.Cause
+                      && Stream.of(Cause.NO_SDIST, Cause.DIRECT_REFERENCE).anyMatch(wheel::has));
+          case REBUILD ->
+              !quick
+                  && wheel.result() != Result.UNKNOWN
+                  && wheel.votes().map(Votes::fromHere).orElse(true);
+          // A build of the commit may explain what a quick run still needs the decision for.
+          case REPOSITORY ->
+              quick
+                  && wheel
+                      .repository()
+                      .filter(outcome -> outcome.obstacles().isEmpty())
+                      .isPresent();
+          case UPDATE ->
+              !WheelName.tryParse(decision.seenIn())
+                  .map(WheelName::release)
+                  .equals(wheel.artifact().release());
+        };
+  }
+}

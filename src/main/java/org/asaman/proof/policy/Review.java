@@ -1,0 +1,73 @@
+package org.asaman.proof.policy;
+
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.asaman.formats.config.Accepted;
+import org.asaman.formats.config.PathPattern;
+import org.asaman.formats.requirements.Version;
+import org.asaman.formats.wheel.WheelName;
+import org.asaman.proof.model.Finding;
+import org.asaman.proof.model.VerificationResult;
+
+/// Sorts the objections to a wheel by whether the project has accepted them.
+///
+/// @param accepted each with the decision that covers it
+public record Review(List<Objection> open, Map<Objection, Accepted> accepted) {
+  public static final Review NONE = new Review(List.of(), Map.of());
+
+  static Review of(VerificationResult wheel, List<Objection> objections, List<Accepted> decisions) {
+    if (objections.isEmpty()) {
+      return NONE;
+    }
+    String name = wheel.artifact().project();
+    List<Accepted> own = decisions.stream().filter(one -> one.name().value().equals(name)).toList();
+    Map<Accepted.Subject, List<Accepted>> bySubject =
+        own.stream().collect(Collectors.groupingBy(Accepted::subject));
+    List<Accepted> patterns =
+        own.stream().filter(one -> one.subject() instanceof Accepted.Paths).toList();
+    List<Objection> open = new ArrayList<>();
+    Map<Objection, Accepted> accepted = new LinkedHashMap<>();
+    for (Objection objection : objections) {
+      Stream.concat(
+              bySubject.getOrDefault(objection.subject(), List.of()).stream()
+                  .filter(one -> !hasLostSdist(wheel, one)),
+              patterns.stream()
+                  .filter(one ->
+                      one.subject() instanceof Accepted.Paths(PathPattern pattern)
+                          && objection.matches(pattern)))
+          .filter(one -> one.check().holdsFor(objection.check()))
+          .findFirst()
+          .ifPresentOrElse(one -> accepted.put(objection, one), () -> open.add(objection));
+    }
+    return new Review(open, accepted);
+  }
+
+  /// Whether a release has had a source distribution since the one that was accepted without.
+  private static boolean hasLostSdist(VerificationResult wheel, Accepted decision) {
+    Optional<Version> accepted = WheelName.tryParse(decision.seenIn()).map(WheelName::version);
+    return decision.subject() instanceof Accepted.Cause cause
+        && cause.id().equals(Accepted.Cause.NO_SDIST)
+        && wheel
+            .publication()
+            .earlierSdist()
+            .filter(last -> accepted.map(version -> last.compareTo(version) >= 0).orElse(true))
+            .isPresent();
+  }
+
+  /// Whether there was something to accept, and all of it is.
+  boolean isSettled() {
+    return open.isEmpty() && !accepted.isEmpty();
+  }
+
+  public Set<Finding> acceptedFindings() {
+    return accepted.keySet().stream()
+        .flatMap(objection -> objection.finding().stream())
+        .collect(Collectors.toSet());
+  }
+}

@@ -1,0 +1,61 @@
+package org.asaman.proof.recipe;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import org.asaman.engine.build.RecipeBuilds;
+import org.asaman.engine.build.Repair;
+import org.asaman.engine.build.Settings;
+import org.asaman.engine.fetch.SourcePackage;
+import org.asaman.engine.toolchain.CondaPackage;
+import org.asaman.engine.toolchain.PackagePins;
+import org.asaman.engine.toolchain.PinnedToolchain;
+
+/// How `asaman build --release --hermetic` made a wheel. The values come from a published source or
+/// a recipe, so each is checked.
+///
+/// @param toolchain its spec, with the Python
+/// @param packages of conda-forge, with their hashes
+/// @param platform the tag that the repair was asked for, or `auto`
+/// @param epoch SOURCE_DATE_EPOCH
+public record HermeticBuild(
+    String toolchain,
+    List<String> packages,
+    List<String> switches,
+    String platform,
+    boolean strip,
+    long epoch) {
+  public HermeticBuild {
+    Recipe.check(PinnedToolchain.parse(toolchain, packages).spec().python(), ".+");
+    switches.forEach(PackagePins::checked);
+    Recipe.check(platform, Repair.AUTO + "|" + Imitation.PLATFORM);
+    if (epoch < 0 || epoch > Settings.LAST_EPOCH) {
+      throw new IllegalArgumentException("no wheel has that time");
+    }
+  }
+
+  public PinnedToolchain pinned() {
+    return PinnedToolchain.parse(toolchain, packages);
+  }
+
+  public RecipeBuilds.Made build(
+      RecipeBuilds builds, SourcePackage source, RecipeBuilds.Tools tools)
+      throws InterruptedException {
+    return builds
+        .hermetic(pinned(), epoch)
+        .release(
+            source.with(new PackagePins(List.of(), switches)),
+            tools,
+            new Repair(Optional.of(platform), strip));
+  }
+
+  /// The line of a report that shows what the source chose.
+  public String remark() {
+    return "was rebuilt with the packages of conda-forge that its source pins: "
+        + pinned().packages().stream()
+            .map(CondaPackage::subject)
+            .sorted()
+            .collect(Collectors.joining(", "))
+        + switches.stream().map(name -> "; " + name + "=1").collect(Collectors.joining());
+  }
+}

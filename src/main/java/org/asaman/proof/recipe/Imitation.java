@@ -1,0 +1,259 @@
+package org.asaman.proof.recipe;
+
+import com.fasterxml.jackson.annotation.JsonInclude;
+import com.fasterxml.jackson.annotation.JsonSetter;
+import com.fasterxml.jackson.annotation.Nulls;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import org.asaman.engine.build.BuildVariant;
+import org.asaman.engine.build.RecipeBuilds;
+import org.asaman.engine.build.Settings;
+import org.asaman.engine.fetch.SourcePackage;
+import org.asaman.engine.source.SdistListing;
+import org.asaman.engine.toolchain.PackagePins;
+
+/// How somebody else's build went about its work, as far as it shows in the wheel.
+///
+/// @param sourceDateEpoch SOURCE_DATE_EPOCH; without one the variable is not set
+/// @param sourceFiles which modes and times the source's files have
+/// @param zipSystem the system that zip entries name: 3 is Unix, 0 FAT
+/// @param extensions whether extension modules are built, where the package has some
+/// @param switches variables that are 1, by which a build script is asked for extension modules
+/// @param mypyc the modules that mypyc compiles, where the source has no switch for that
+/// @param platform the tag that the root's auditwheel repairs the wheel to, as cibuildwheel has it
+/// @param canonicalTime the time of all files, if asaman wrote the wheel in its canonical form
+public record Imitation(
+    FrontEnd frontEnd,
+    List<String> options,
+    @JsonInclude Optional<Long> sourceDateEpoch,
+    String umask,
+    SourceFiles sourceFiles,
+    int zipSystem,
+    boolean extensions,
+    @JsonSetter(nulls = Nulls.AS_EMPTY) List<String> switches,
+    @JsonInclude(JsonInclude.Include.NON_EMPTY) @JsonSetter(nulls = Nulls.AS_EMPTY)
+        List<String> mypyc,
+    Optional<String> platform,
+    @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Long> canonicalTime) {
+  /// Where cibuildwheel has the source.
+  private static final String PROJECT = "/project";
+
+  /// What Python says of every file on Windows.
+  private static final int WINDOWS_MODE = 0666;
+
+  /// What a search may have found out: no other option of `bdist_wheel` is handed on.
+  public static final String LANGUAGE = "(py|cp|pp)[0-9]{1,3}";
+
+  private static final String OPTION = "--universal|--python-tag|--py-limited-api|" + LANGUAGE;
+
+  public static final String PLATFORM =
+      "(manylinux(1|2010|2014|_\\d+_\\d+)|musllinux_\\d+_\\d+)_[a-z0-9_]+";
+
+  /// The path of a module in a wheel.
+  public static final String MODULE = "(?:\\w{1,100}/){0,20}\\w{1,100}\\.py";
+
+  public Imitation {
+    options = List.copyOf(options);
+    switches = List.copyOf(switches);
+    mypyc = List.copyOf(mypyc);
+    mypyc.forEach(path -> Recipe.check(path, MODULE));
+    switches.forEach(name -> Recipe.check(name, PackagePins.SWITCH));
+    options.forEach(option -> Recipe.check(option, OPTION));
+    if (canonicalTime.filter(time -> time < 0 || time > Settings.LAST_EPOCH).isPresent()) {
+      throw new IllegalArgumentException("no wheel has that time");
+    }
+    Recipe.check(umask, "0[0-7]{2}");
+    platform.ifPresent(tag -> Recipe.check(tag, PLATFORM));
+  }
+
+  /// The build that asaman makes by itself.
+  public static Imitation canonical(long epoch) {
+    return new Imitation(
+        FrontEnd.PEP517,
+        List.of(),
+        Optional.of(epoch),
+        "022",
+        SourceFiles.PLAIN,
+        3,
+        true,
+        List.of(),
+        List.of(),
+        Optional.empty(),
+        Optional.of(epoch));
+  }
+
+  /// What is called to build a wheel.
+  public enum FrontEnd {
+    /// The backend's hooks (PEP 517), as pip and build do.
+    PEP517,
+    /// `setup.py bdist_wheel`.
+    BDIST_WHEEL;
+
+    /// As recipes spell it.
+    @Override
+    public String toString() {
+      return name().toLowerCase(Locale.ROOT);
+    }
+  }
+
+  /// Which permission bits and times the source's files have when a wheel is built of them.
+  public enum SourceFiles {
+    /// Those that the sdist states, without the right to write for others than the owner: so Python
+    /// unpacks by its "data" filter.
+    FILTERED,
+    /// Those that the sdist states.
+    AS_PACKED,
+    /// 0644 or 0755, and one time for all.
+    PLAIN;
+
+    /// As recipes spell it.
+    @Override
+    public String toString() {
+      return name().toLowerCase(Locale.ROOT).replace('_', '-');
+    }
+  }
+
+  /// The build that goes about its work like this.
+  public BuildVariant variant(SourcePackage source, SdistListing listing) {
+    BuildVariant variant =
+        BuildVariant.NONE
+            .withUmask(umask)
+            .telling("members", members(listing))
+            .telling("zip_system", zipSystem)
+            .telling("extensions", extensions)
+            .withoutVariable("SOURCE_DATE_EPOCH");
+    if (frontEnd == FrontEnd.BDIST_WHEEL) {
+      variant = variant.telling("bdist_wheel", options);
+    }
+    if (sourceDateEpoch.isPresent()) {
+      variant = variant.withVariable("SOURCE_DATE_EPOCH", sourceDateEpoch.get().toString());
+    }
+    if (!extensions) {
+      // What build scripts commonly understand as the wish for no extension modules.
+      String name = source.name().value().toUpperCase(Locale.ROOT).replace('-', '_');
+      variant = variant.withVariable("PURE", "1").withVariable(name + "_NO_EXTENSIONS", "1");
+    }
+    for (String name : switches) {
+      variant = variant.withVariable(name, "1");
+    }
+    if (!mypyc.isEmpty()) {
+      variant = variant.telling("with_mypyc", mypyc);
+    }
+    if (platform.isPresent()) {
+      variant =
+          variant
+              .telling("platform", platform.get())
+              .withVariable(
+                  "CPPFLAGS",
+                  "-ffile-prefix-map=" + RecipeBuilds.sourceFolder(source) + "=" + PROJECT);
+    }
+    return variant;
+  }
+
+  /// Permission bits and time of the source's files by path, where they are not the plain ones.
+  private SortedMap<String, List<Long>> members(SdistListing listing) {
+    SortedMap<String, List<Long>> members = new TreeMap<>();
+    if (sourceFiles != SourceFiles.PLAIN) {
+      listing
+          .files()
+          .forEach((path, member) ->
+              member
+                  .mode()
+                  .ifPresent(mode ->
+                      members.put(path, List.of((long) mode(mode), member.time().orElse(0L)))));
+    }
+    return members;
+  }
+
+  private int mode(int stated) {
+    return zipSystem == 0
+        ? WINDOWS_MODE
+        : sourceFiles == SourceFiles.FILTERED ? stated & ~022 : stated;
+  }
+
+  /// As if `setup.py bdist_wheel` had been called.
+  public Imitation byBdistWheel(List<String> arguments) {
+    return with(FrontEnd.BDIST_WHEEL, arguments, sourceDateEpoch, platform);
+  }
+
+  /// As if mypyc had compiled these modules of the wheel.
+  public Imitation withMypyc(List<String> modules) {
+    return new Imitation(
+        frontEnd,
+        options,
+        sourceDateEpoch,
+        umask,
+        sourceFiles,
+        zipSystem,
+        true,
+        switches,
+        modules,
+        platform,
+        canonicalTime);
+  }
+
+  public Imitation withoutEpoch() {
+    return with(frontEnd, options, Optional.empty(), platform);
+  }
+
+  /// Zip archives have even seconds alone.
+  public Imitation oneSecondLater() {
+    return with(frontEnd, options, sourceDateEpoch.map(time -> time + 1), platform);
+  }
+
+  /// As if the wheel had been left as it was built.
+  public Imitation withoutRepair() {
+    return with(frontEnd, options, sourceDateEpoch, Optional.empty());
+  }
+
+  private Imitation with(
+      FrontEnd caller, List<String> arguments, Optional<Long> epoch, Optional<String> tag) {
+    return new Imitation(
+        caller,
+        arguments,
+        epoch,
+        umask,
+        sourceFiles,
+        zipSystem,
+        extensions,
+        switches,
+        mypyc,
+        tag,
+        canonicalTime);
+  }
+
+  public Imitation withModes(String mask, SourceFiles files) {
+    return new Imitation(
+        frontEnd,
+        options,
+        sourceDateEpoch,
+        mask,
+        files,
+        zipSystem,
+        extensions,
+        switches,
+        mypyc,
+        platform,
+        canonicalTime);
+  }
+
+  /// As if the package had no extension modules, or as if they had been asked for by these
+  /// variables.
+  public Imitation withExtensions(boolean built, List<String> asked) {
+    return new Imitation(
+        frontEnd,
+        options,
+        sourceDateEpoch,
+        umask,
+        sourceFiles,
+        zipSystem,
+        built,
+        asked,
+        mypyc,
+        platform,
+        canonicalTime);
+  }
+}
