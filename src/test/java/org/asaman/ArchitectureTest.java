@@ -169,6 +169,17 @@ class ArchitectureTest {
   }
 
   @Test
+  void theComparisonOfAProofKnowsNoBackendAndNoRule() {
+    noClasses()
+        .that()
+        .resideInAPackage("..proof.same")
+        .should()
+        .dependOnClassesThat()
+        .resideOutsideOfPackages("java..", "..formats..", "..proof.tree", "..proof.same")
+        .check(CLASSES);
+  }
+
+  @Test
   void onlyTheSequenceStartsACheck() {
     methods()
         .that()

@@ -6,6 +6,7 @@ import java.util.stream.Stream;
 import org.asaman.proof.model.Artifact;
 import org.asaman.proof.model.Coverage;
 import org.asaman.proof.model.Finding;
+import org.asaman.proof.model.Preview;
 import org.asaman.proof.model.RebuildOutcome;
 import org.asaman.proof.model.RepositoryOutcome;
 import org.asaman.proof.model.VerificationResult;
@@ -121,7 +122,10 @@ public record Report(
             name -> lines.add("published by " + name + ", as the index says (not verified)"));
     wheel.votes().map(Votes::toString).ifPresent(lines::add);
     lines.addAll(wheel.outcome().remarks());
-    wheel.notes().forEach(note -> lines.add("note: " + CodeText.headline(note)));
+    for (Finding note : wheel.notes()) {
+      lines.add("note: " + CodeText.headline(note));
+      CodeText.preview(note, Preview.STORED).forEach(code -> lines.add("  " + code));
+    }
     String title =
         (hasSiblings(file) ? file.filename() : file.subject()) + ": " + wheel.outcome().word();
     String expected = wheel.outcome() instanceof RebuildOutcome ? "rebuilt" : "source";

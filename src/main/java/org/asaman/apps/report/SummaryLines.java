@@ -181,7 +181,7 @@ record SummaryLines(Verification run, Counts counts, List<String> lines) {
     add(
         all().filter(wheel -> !wheel.notes().isEmpty()).count(),
         count(files.size(), "note")
-            + " on %s: inert files that the source does not explain; -v lists them, --strict fails them");
+            + " on %s: differences that look harmless, or a commit that was not built; -v lists them, --strict fails them");
   }
 
   private void accepted() {

@@ -103,9 +103,9 @@ public final class VerifyJson {
     }
   }
 
-  record NoteJson(String member, String what) {
+  record NoteJson(String member, String what, List<Preview.Line> preview) {
     static NoteJson of(Finding note) {
-      return new NoteJson(note.member(), ResultText.what(note));
+      return new NoteJson(note.member(), ResultText.what(note), Preview.of(note, Preview.STORED));
     }
   }
 

@@ -41,7 +41,7 @@ final class Catalogue {
   private final PackageIndex index;
   private final Wheels wheels;
   private final Jobs verifier;
-  private final UnprovenFiles judge;
+  private final UnprovenFiles unproven;
   private final ServePolicy policy;
   private final InstantSource clock;
   private final AtomicInteger files = new AtomicInteger();
@@ -80,13 +80,13 @@ final class Catalogue {
       PackageIndex index,
       Wheels wheels,
       Jobs verifier,
-      UnprovenFiles judge,
+      UnprovenFiles unproven,
       ServePolicy policy,
       InstantSource clock) {
     this.index = index;
     this.wheels = wheels;
     this.verifier = verifier;
-    this.judge = judge;
+    this.unproven = unproven;
     this.policy = policy;
     this.clock = clock;
   }
@@ -163,7 +163,8 @@ final class Catalogue {
                     .orElse(file))
             .toList();
     Project project = withBuilt(new Project(listed.name(), listed.from(), hashed, listed.status()));
-    return new Offer(project, known, judge.objections(project, known), new ConcurrentHashMap<>());
+    return new Offer(
+        project, known, unproven.objections(project, known), new ConcurrentHashMap<>());
   }
 
   /// A wheel that was built here is offered only while the index has no file of its name.

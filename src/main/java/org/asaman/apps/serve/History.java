@@ -16,6 +16,13 @@ record History(Jdbi database, ResultView view) {
   /// Queues the outdated results. Equal bytes depend on no rule, so a match counts in the meantime.
   void retireBefore(int rules) {
     database.useTransaction(handle -> {
+      // A server with `--repository` queues whatever lacks that outcome.
+      int _ =
+          handle
+              .createUpdate(
+                  "update wheel set repository = '' where rules < :rules and repository like '%\"result\":\"verified\"%'")
+              .bind("rules", rules)
+              .execute();
       int _ =
           handle
               .createUpdate(

@@ -86,17 +86,17 @@ public final class IndexServer implements AutoCloseable {
   /// Listens at once, and verifies what is in the queue.
   public IndexServer(Place place, Rules rules, Parts parts) {
     Log log = new Log(parts.log());
-    UnprovenFiles judge =
+    UnprovenFiles unproven =
         new UnprovenFiles(
             new Policy(rules.require(), rules.config()),
             sha256 -> parts.wheels().report(sha256).map(ResultJson::read));
-    if (judge.policy().requiresRepository()) {
+    if (unproven.policy().requiresRepository()) {
       parts.wheels().repositories().queueUnchecked();
     }
     this.wheels = parts.wheels();
     this.catalogue =
         new Catalogue(
-            parts.index(), wheels, parts.verifier(), judge, rules.policy(), parts.clock());
+            parts.index(), wheels, parts.verifier(), unproven, rules.policy(), parts.clock());
     Simple simple = new Simple(catalogue, rules.policy(), wheels);
     Downloads downloads =
         new Downloads(
@@ -109,7 +109,7 @@ public final class IndexServer implements AutoCloseable {
             new ConcurrentHashMap<>());
     Folder evidence = new Folder(parts.evidence(), "evidence/");
     Folder logs = new Folder(parts.store().root().resolve("logs"), "logs/");
-    Pages pages = new Pages(wheels, judge, rules.policy(), parts.program(), evidence, logs, log);
+    Pages pages = new Pages(wheels, unproven, rules.policy(), parts.program(), evidence, logs, log);
     Api api = new Api(wheels, catalogue);
     HttpRouting.Builder routing = HttpRouting.builder();
     routing.addFilter(IndexServer::end).addFilter(log::request);

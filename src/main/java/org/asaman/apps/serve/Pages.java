@@ -35,7 +35,7 @@ import tools.jackson.databind.node.ObjectNode;
 /// @param program its name and version, for reports
 record Pages(
     Wheels wheels,
-    UnprovenFiles judge,
+    UnprovenFiles unproven,
     ServePolicy policy,
     String program,
     IndexServer.Folder evidence,
@@ -117,7 +117,7 @@ record Pages(
   private boolean needsALook(Wheel wheel) {
     return wheel
         .verified()
-        .filter(result -> judge.policy().decide(result).fails())
+        .filter(result -> unproven.policy().decide(result).fails())
         .filter(result ->
             result.result() != Result.UNKNOWN
                 || wheel.unexplained()
@@ -162,7 +162,8 @@ record Pages(
             JsonMapper.shared()
                 .readTree(
                     VerifyJson.of(
-                        program, Report.of(judge.policy().decide(List.of(wheel), Coverage.NONE))));
+                        program,
+                        Report.of(unproven.policy().decide(List.of(wheel), Coverage.NONE))));
     ObjectNode site = document.putObject("site");
     site.put("project", "/project/" + wheel.artifact().project());
     String filename = wheel.artifact().filename();

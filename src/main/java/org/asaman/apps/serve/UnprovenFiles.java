@@ -8,11 +8,9 @@ import java.util.Optional;
 import java.util.function.Function;
 import org.asaman.engine.index.DistributionFile;
 import org.asaman.engine.index.Project;
-import org.asaman.formats.config.VerifyConfig;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.Version;
-import org.asaman.proof.model.Result;
 import org.asaman.proof.model.VerificationResult;
 import org.asaman.proof.policy.DecidedWheel;
 import org.asaman.proof.policy.Policy;
@@ -22,10 +20,6 @@ import org.asaman.proof.policy.Policy;
 /// @param reports gives all that was found out about a wheel, by its SHA-256
 record UnprovenFiles(Policy policy, Function<String, Optional<VerificationResult>> reports) {
   private static final String NOT_YET = "not verified yet; try again in a few minutes";
-
-  UnprovenFiles(Result require, VerifyConfig config) {
-    this(new Policy(require, config), _ -> Optional.empty());
-  }
 
   /// Why files are not proven; empty for those that are.
   Map<DistributionFile, String> objections(Project project, Map<String, Wheel> known) {

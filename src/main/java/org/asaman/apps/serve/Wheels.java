@@ -21,7 +21,7 @@ import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.requirements.Hash;
 import org.asaman.proof.model.Result;
-import org.asaman.proof.verify.Verifier;
+import org.asaman.proof.model.Rule;
 import org.flywaydb.core.Flyway;
 import org.jdbi.v3.core.Jdbi;
 
@@ -94,7 +94,7 @@ public final class Wheels implements AutoCloseable {
           int _ = handle.execute("update wheel set alive = 0");
         });
       }
-      new History(wheels.writing, wheels.view).retireBefore(Verifier.RULES);
+      new History(wheels.writing, wheels.view).retireBefore(Rule.VERSION);
       if (machineCode) {
         wheels.queueForProof();
       }
@@ -224,7 +224,7 @@ where state = 'done' and report not like '%"not-proven"%'
             .bind("summary", cut(summary))
             .bind("unexplained", unexplained)
             .bind("report", report)
-            .bind("rules", Verifier.RULES)
+            .bind("rules", Rule.VERSION)
             .bind("now", now())
             .bind("sha256", wheel.sha256())
             .bind("worker", worker)
@@ -284,9 +284,10 @@ where state = 'done' and report not like '%"not-proven"%'
           handle
               .createUpdate(
                   """
-                  update wheel set state = 'built', summary = '', changed = :now, worker = ''
+                  update wheel set state = 'built', summary = '', rules = :rules, changed = :now, worker = ''
                   where sha256 = :sha256 and worker = :worker
                   """)
+              .bind("rules", Rule.VERSION)
               .bind("now", now())
               .bind("sha256", source.sha256())
               .bind("worker", worker)

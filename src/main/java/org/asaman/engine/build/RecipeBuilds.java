@@ -1,5 +1,7 @@
 package org.asaman.engine.build;
 
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
@@ -16,6 +18,7 @@ import org.asaman.engine.exec.RootFolder;
 import org.asaman.engine.exec.RootSystem;
 import org.asaman.engine.fetch.SdistRequest;
 import org.asaman.engine.fetch.SourcePackage;
+import org.asaman.engine.git.CommitTree;
 import org.asaman.engine.python.Interpreter;
 import org.asaman.engine.store.Store;
 import org.asaman.engine.toolchain.CondaForge;
@@ -37,9 +40,8 @@ public final class RecipeBuilds {
   /// What a wheel is built with.
   public sealed interface Tools {
     /// What the source asks for, and these pins beside it, resolved as of a moment.
-    ///
-    /// @param instead takes the pins in place of what the source asks for
-    record Resolved(List<String> pins, boolean instead, Instant asOf) implements Tools {}
+
+    record Resolved(List<String> pins, Instant asOf) implements Tools {}
 
     /// Exactly these, as a recipe names them; nobody is asked for more.
     ///
@@ -114,13 +116,54 @@ public final class RecipeBuilds {
         config);
   }
 
+  /// Reads a commit with its `.git` folder as the source of a release. The cache keeps it by the
+  /// commit's id.
+  public SourcePackage source(CommitTree commit, Release release, PackageConfig config) {
+    String name = "commit.tar.gz";
+    List<String> tags = List.of(commit.tag().orElse("v" + release.version()));
+    Digest key = Digest.ofUtf8("checkout 1\n" + commit.commit() + tags);
+    Digest archive = parts.store.cachedDigest(key).filter(parts.store::has).orElse(null);
+    if (archive == null) {
+      Path work = parts.store.temporaryFolder("commit");
+      try {
+        Path tree = Files.createDirectory(work.resolve("tree"));
+        boolean complete = commit.checkOut(tree, tags);
+        archive =
+            parts.store.putFile(
+                new CommitArchive(Settings.DEFAULT_EPOCH, _ -> false).pack(tree, work, name));
+        if (complete) {
+          parts.store.cache(key, archive);
+        }
+      } catch (IOException e) {
+        throw parts.store.failed(e);
+      } finally {
+        parts.store.discard(work);
+      }
+    }
+    return parts.sources.get(
+        SourcePackage.Kind.COMMIT,
+        new SourcePackage.SdistFile(name, archive, Optional.empty(), Optional.of(commit.time())),
+        release,
+        config);
+  }
+
+  /// Reads an sdist that is in the store.
+  public SourcePackage source(
+      String filename, Digest sdist, Release release, PackageConfig config) {
+    return parts.sources.get(
+        SourcePackage.Kind.ARCHIVE,
+        new SourcePackage.SdistFile(filename, sdist, Optional.empty(), Optional.empty()),
+        release,
+        config);
+  }
+
   /// Has the backend make a source distribution, and places it in `work`.
   public Path sdist(SourcePackage source, Tools.Resolved tools, BuildVariant variant, Path work)
       throws InterruptedException {
     SdistMaker maker = new SdistMaker(parts);
     return maker.place(
         maker.make(
-            with(source, tools.pins(), tools.instead()),
+            with(source, tools),
             new RequirementSource.Resolved(() ->
                 List.of(
                     new AsOf(tools.asOf(), AsOf.Reason.ASKED),
@@ -195,8 +238,7 @@ public final class RecipeBuilds {
 
   private static SourcePackage with(SourcePackage source, Tools tools) {
     return switch (tools) {
-      case Tools.Resolved(List<String> pins, boolean instead, Instant _) ->
-          with(source, pins, instead);
+      case Tools.Resolved(List<String> pins, Instant _) -> with(source, pins, false);
       case Tools.Exact _ -> with(source, List.of(), true);
     };
   }

@@ -27,7 +27,7 @@ public final class CommitCheckout {
   private final Commit commit;
   private final Path target;
 
-  private CommitCheckout(Clone repository, Commit commit, Path target) {
+  CommitCheckout(Clone repository, Commit commit, Path target) {
     this.repository = repository;
     this.commit = commit;
     this.target = target;
@@ -50,7 +50,14 @@ public final class CommitCheckout {
 
   /// Writes its files and submodules, without history.
   public void write(List<String> tags) throws IOException {
-    writeFiles();
+    FetchedTree files = new FetchedTree(repository, commit, Optional.empty());
+    write(files, tags);
+    requireSubmodules(files);
+  }
+
+  /// The same without the submodules that cannot be fetched.
+  void write(FetchedTree files, List<String> tags) throws IOException {
+    writeFiles(files);
     writeHistory(
         Set.of(commit.id()),
         tags.stream().map(tag -> new Refs.Ref(tag, commit.id(), commit.id())).toList());
@@ -58,7 +65,9 @@ public final class CommitCheckout {
 
   /// The same with its recent ancestors and their tags, which the repository's owner can change.
   public void writeWithHistory() throws IOException {
-    writeFiles();
+    FetchedTree files = new FetchedTree(repository, commit, Optional.empty());
+    writeFiles(files);
+    requireSubmodules(files);
     Set<String> commits = new HashSet<>();
     repository.history(
         List.of(new Refs.Ref("", commit.id(), commit.id())),
@@ -70,10 +79,7 @@ public final class CommitCheckout {
         repository.refs().tags().stream().filter(tag -> commits.contains(tag.commit())).toList());
   }
 
-  private void writeFiles() throws IOException {
-    FetchedTree files = new FetchedTree(repository, commit, Optional.empty());
-    files.export(target);
-    writeGitFolder();
+  private void requireSubmodules(FetchedTree files) {
     for (CommitTree.Submodule inner : files.submodules()) {
       if (inner.unavailable().isPresent()) {
         throw repository.refusal(
@@ -82,6 +88,16 @@ public final class CommitCheckout {
                 + " cannot be fetched ("
                 + inner.unavailable().get()
                 + ")");
+      }
+    }
+  }
+
+  private void writeFiles(FetchedTree files) throws IOException {
+    files.export(target);
+    writeGitFolder();
+    for (CommitTree.Submodule inner : files.submodules()) {
+      if (inner.unavailable().isPresent()) {
+        continue;
       }
       Clone copy = files.owner(inner.path());
       CommitCheckout checkout =

@@ -1,5 +1,6 @@
 package org.asaman.engine.git;
 
+import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.Collection;
@@ -68,4 +69,8 @@ public interface CommitTree {
 
   /// Writes all files and links into an empty folder, with those of the available submodules.
   void export(Path target);
+
+  /// The same with a `.git` folder that has these tags. Returns whether every submodule was
+  /// available.
+  boolean checkOut(Path target, List<String> tags) throws IOException;
 }

@@ -1,5 +1,6 @@
 package org.asaman.engine.git;
 
+import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayDeque;
@@ -221,5 +222,11 @@ final class FetchedTree implements CommitTree {
   @Override
   public void export(Path target) {
     new TreeExport(this, this::owner, target, root.copy().cache().mostBytes()).run();
+  }
+
+  @Override
+  public boolean checkOut(Path target, List<String> tags) throws IOException {
+    new CommitCheckout(root.copy(), commit, target).write(this, tags);
+    return submodules().stream().allMatch(one -> one.unavailable().isEmpty());
   }
 }

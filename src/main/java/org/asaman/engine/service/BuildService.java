@@ -351,7 +351,7 @@ public final class BuildService implements AutoCloseable {
   }
 
   /// Shows each note and warning once.
-  private static Listener once(Listener listener) {
+  public static Listener once(Listener listener) {
     Set<Event> seen = ConcurrentHashMap.newKeySet();
     return event -> {
       if (!(event instanceof Event.Note || event instanceof Event.Warning) || seen.add(event)) {

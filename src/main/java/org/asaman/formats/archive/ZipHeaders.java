@@ -9,8 +9,6 @@ import java.nio.charset.StandardCharsets;
 /// Reads the two headers of each member of a ZIP archive: the one in the central directory, and the
 /// local one before the content, which must say the same.
 record ZipHeaders(FileChannel channel, ArchiveReading reading) {
-  private static final int UNIX = 3;
-  private static final int MAC_OS_X = 19;
   private static final int REGULAR = 0100000;
   private static final int DIRECTORY = 0040000;
   private static final int KNOWN_FLAGS =
@@ -42,7 +40,7 @@ record ZipHeaders(FileChannel channel, ArchiveReading reading) {
             directory ? name.substring(0, name.length() - 1) : name,
             directory,
             madeBy,
-            madeBy == UNIX || madeBy == MAC_OS_X ? ZipFormat.u16(head, 40) : 0,
+            ZipFormat.u16(head, 40),
             flags,
             ZipFormat.u16(head, 10),
             head.getInt(12),

@@ -6,7 +6,7 @@ import java.time.LocalDateTime;
 ///
 /// @param name without the slash that ends a folder's name
 /// @param system the number of the system that the member says it was made on: 3 is Unix, 0 FAT
-/// @param unixMode type and permission bits, 0 where the archive was not made on a Unix
+/// @param mode type and permission bits as stated, on whatever system
 /// @param flags the general purpose flags of the headers
 /// @param method 0 stored, 8 deflated
 /// @param centralOffset where the member's header in the central directory starts
@@ -15,7 +15,7 @@ public record ZipMember(
     String name,
     boolean directory,
     int system,
-    int unixMode,
+    int mode,
     int flags,
     int method,
     int dosTime,
@@ -29,8 +29,26 @@ public record ZipMember(
   static final int TYPE = 0170000;
   static final int LINK = 0120000;
 
+  private static final int UNIX = 3;
+  private static final int MAC_OS_X = 19;
+
+  /// Type and permission bits, 0 where the archive was not made on a Unix.
+  public int unixMode() {
+    return system == UNIX || system == MAC_OS_X ? mode : 0;
+  }
+
+  /// pip wants the type of a regular file, and ignores the system.
+  public boolean executableForPip() {
+    return (mode & TYPE) == 0100000 && (mode & 0111) != 0;
+  }
+
+  /// uv wants the system Unix, and ignores the type.
+  public boolean executableForUv() {
+    return system == UNIX && (mode & 0111) != 0;
+  }
+
   public boolean symlink() {
-    return (unixMode & TYPE) == LINK;
+    return (unixMode() & TYPE) == LINK;
   }
 
   public boolean regular() {
@@ -38,7 +56,7 @@ public record ZipMember(
   }
 
   public boolean executable() {
-    return regular() && (unixMode & 0111) != 0;
+    return regular() && (unixMode() & 0111) != 0;
   }
 
   /// 1980-01-01 where the archive holds no valid date.
@@ -57,7 +75,7 @@ public record ZipMember(
         name,
         directory,
         system,
-        unixMode,
+        mode,
         flags,
         method,
         dosTime,

@@ -26,6 +26,7 @@ public enum Refusal {
   OTHER_FILE("is about another file"),
   OTHER_CONTENT("is about a file of this name with other bytes"),
   RESULT("does not say how the published wheel compares"),
+  OLD_RULES("is from rules that leave out notes, so a strict check needs a new signature"),
   LEFT_OUT("ignores differences that were chosen for this package");
 
   private final String sentence;

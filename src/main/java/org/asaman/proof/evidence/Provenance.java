@@ -19,6 +19,7 @@ import org.asaman.formats.evidence.Statement;
 import org.asaman.formats.evidence.VerifyingKey;
 import org.asaman.proof.model.RepositoryOutcome;
 import org.asaman.proof.model.Result;
+import org.asaman.proof.model.Rule;
 import org.asaman.proof.recipe.Rebuilt;
 import org.asaman.proof.recipe.Recipe;
 import tools.jackson.databind.JsonNode;
@@ -66,9 +67,11 @@ public record Provenance(
 
   /// A published wheel.
   ///
-  /// @param result with inert files counted, so that no reader takes it for more than it is
+  /// @param result with notes counted, so that no reader takes it for more than it is
   /// @param what differs, in one line
   /// @param lenient the result without them, if that is better
+  /// @param notes one line for each; they are signed, but never read
+  /// @param rules the version of the rules, or 0 where a statement names none
   /// @param repository is signed, but never read: each user compares with the repository
   public record Published(
       String file,
@@ -76,9 +79,11 @@ public record Provenance(
       Result result,
       String what,
       Optional<Result> lenient,
+      List<String> notes,
+      int rules,
       Optional<RepositoryOutcome> repository) {
     public Published(String file, String sha256, Result result, String what) {
-      this(file, sha256, result, what, Optional.empty(), Optional.empty());
+      this(file, sha256, result, what, Optional.empty(), List.of(), Rule.VERSION, Optional.empty());
     }
   }
 
@@ -148,7 +153,9 @@ public record Provenance(
     compared
         .putObject("annotations")
         .put("result", published.result().toString())
-        .put("what", published.what());
+        .put("what", published.what())
+        .put("rules", published.rules());
+    published.notes().forEach(note -> compared.withArray("/annotations/notes").add(note));
     published
         .lenient()
         .ifPresent(
@@ -181,7 +188,8 @@ public record Provenance(
     run.putObject("builder")
         .put("id", author.id())
         .putObject("version")
-        .put("asaman", author.version());
+        .put("asaman", author.version())
+        .put("rules", String.valueOf(Rule.VERSION));
     run.putObject("metadata").put("finishedOn", author.time().toString());
     return predicate;
   }
@@ -270,7 +278,11 @@ public record Provenance(
                 said.file(),
                 said.sha256(),
                 said.identical() ? Result.MATCH : Result.REPACKED,
-                "equivalent to a build from the repository")));
+                "equivalent to a build from the repository",
+                Optional.empty(),
+                List.of(),
+                0,
+                Optional.empty())));
   }
 
   private static boolean isSha256(String text) {
@@ -297,6 +309,8 @@ public record Provenance(
         result.orElseThrow(),
         text(file, "/annotations/what"),
         result(file.at("/annotations/" + LENIENT).asString("")),
+        List.of(),
+        file.at("/annotations/rules").asInt(0),
         Optional.empty());
   }
 

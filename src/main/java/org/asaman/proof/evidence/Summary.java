@@ -8,6 +8,7 @@ import org.asaman.formats.evidence.Statement;
 import org.asaman.formats.wheel.WheelName;
 import org.asaman.proof.model.RepositoryOutcome;
 import org.asaman.proof.model.Result;
+import org.asaman.proof.model.Rule;
 import org.asaman.proof.model.Votes;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ArrayNode;
@@ -42,7 +43,8 @@ final class Summary {
         .putObject("verifier")
         .put("id", author.id())
         .putObject("version")
-        .put("asaman", author.version());
+        .put("asaman", author.version())
+        .put("rules", String.valueOf(Rule.VERSION));
     predicate.put("timeVerified", author.time().toString());
     predicate.put(
         "resourceUri", Provenance.purl("pypi", wheel.name().value(), wheel.version().toString()));

@@ -40,7 +40,7 @@ import tools.jackson.databind.node.MissingNode;
 ///
 /// @param require the worst result with which a builder agrees
 /// @param machineCode whether `equivalent` counts as such, and not as `compiled`
-/// @param strict whether inert files count
+/// @param strict whether notes count
 /// @param index fetches their evidence
 /// @param keep takes the statements that count, for those who pass them on
 /// @param silent builders whose evidence cannot be fetched: they are not asked again
@@ -85,6 +85,9 @@ public record Witnesses(
         .forEach(
             start -> listener.on(new Event.Warning(start + "the place that your settings name")));
   }
+
+  /// Before this version, a rule could overrule a build without a note.
+  private static final int RULES_WITH_NOTES = 8;
 
   /// How a sentence on evidence begins that does not count.
   public static final String REFUSED = "its evidence ";
@@ -232,7 +235,12 @@ public record Witnesses(
       Provenance.Published published = said.published().get();
       unless(published.sha256().equals(asked.sha256()), Refusal.OTHER_CONTENT);
       Result signed = published.lenient().filter(_ -> !strict).orElse(published.result());
-      noted = signed != published.result();
+      boolean mayHideNotes =
+          published.rules() < RULES_WITH_NOTES
+              && signed != Result.MATCH
+              && signed.isAsGoodAs(Result.COMPILED);
+      unless(!(strict && mayHideNotes), Refusal.OLD_RULES);
+      noted = mayHideNotes || signed != published.result();
       result = machineCode ? signed : signed.withoutProof();
       String summary = result == signed ? published.what() : ResultText.OTHER_COMPILER;
       what = result == Result.MATCH ? summary : result + ": " + summary;

@@ -27,8 +27,7 @@ public enum Concern {
   COMPILED,
   /// The published wheel has machine code with other bytes, and the same instructions and data.
   EQUIVALENT,
-  /// The published wheel has a text that the source does not explain, and that nothing runs or
-  /// loads.
+  /// A note: the wheel differs in a way that a rule calls harmless.
   INERT,
   /// The published wheel has a file packed with gzip, or has it not, and the same is in it.
   COMPRESSED,

@@ -15,12 +15,12 @@ public enum FileRole {
   DATA;
 
   private static final String STARTUP_NAME =
-      "([^/]*\\.pth|(__pycache__/)?(site|user)customize[./].*)";
+      "([^/]*\\.(pth|start)|(__pycache__/)?(site|user)customize[./].*)";
   private static final Pattern RUN_AT_START =
       Pattern.compile("(?s)([^/]+\\.data/(purelib|platlib|data(/.*-packages)?)/)?" + STARTUP_NAME);
   private static final Pattern RUNS =
       Pattern.compile(
-          "(?is).*\\.(py[cwodz]?|pth|so(\\.[0-9.]+)?|dll|dylib|exe|sh|bat|ps1|[cm]?js|wasm|jar|egg|whl|zip|pkl|pickle)"
+          "(?is).*\\.(py[cwodz]?|pth|start|so(\\.[0-9.]+)?|dll|dylib|exe|sh|bat|ps1|[cm]?js|wasm|jar|egg|whl|zip|pkl|pickle)"
               + "|[^/]+\\.data/(scripts|data/bin)/.*|.*-info/entry_points\\.txt");
 
   private static final String TEST_FOLDER = "_?tests?";
@@ -51,7 +51,7 @@ public enum FileRole {
 
   /// Whether Python reads it line by line at its start, if it is in `site-packages`.
   public static boolean isSiteFile(String path) {
-    return path.endsWith(".pth");
+    return path.endsWith(".pth") || path.endsWith(".start");
   }
 
   /// The name of the test package or test module that a path is in.

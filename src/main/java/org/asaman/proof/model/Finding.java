@@ -73,10 +73,23 @@ public record Finding(
   static List<Finding> strictly(List<Finding> all) {
     return all.stream().noneMatch(Finding::isNote)
         ? all
-        : all.stream()
-            .map(one -> one.isNote() ? one.as(one.rule, one.rule.concern()) : one)
-            .sorted(WORST_FIRST)
-            .toList();
+        : all.stream().map(Finding::counted).sorted(WORST_FIRST).toList();
+  }
+
+  /// A note as the difference that it is, whichever rule explains it.
+  public Finding counted() {
+    if (!isNote()) {
+      return this;
+    }
+    Concern bySides =
+        !published ? Concern.LESS : expected ? Concern.OTHER_CODE : Concern.NOT_IN_SDIST;
+    return as(rule, rule.concern().result() == Result.DIFFERS ? rule.concern() : bySides);
+  }
+
+  /// A note as if the rule that explains it were the last word. That guides the search for a
+  /// recipe, and decides no result.
+  public Finding excused() {
+    return isNote() && rule.concern().result() != Result.DIFFERS ? as(rule, rule.concern()) : this;
   }
 
   /// The same under another rule. A note stays one.
@@ -119,7 +132,7 @@ public record Finding(
   }
 
   /// The same file with only these lines to show.
-  public Finding with(List<Difference> lines) {
+  public Finding showingOnly(List<Difference> lines) {
     return new Finding(
         rule, concern, member, fact, published, expected, lines, Optional.empty(), code, identity);
   }
@@ -177,7 +190,8 @@ public record Finding(
     return rule == Rule.CHANGED_FILE
         || rule == Rule.CHANGED_SINCE_COMMIT
         || rule == Rule.CHANGED_SINCE_ACCEPTED
-        || rule == Rule.INSTALLED_CHANGED;
+        || rule == Rule.INSTALLED_CHANGED
+        || (rule == Rule.NOT_BUILT_FROM_COMMIT && published && expected);
   }
 
   /// Whether something that is installed differs, beside what `.dist-info` tells.

@@ -26,6 +26,9 @@ public final class Preview {
 
   /// A diff of a changed file, or the code of an added one.
   public static List<Line> of(Finding finding, int count) {
+    if (finding.isNote()) {
+      return of(finding.counted(), count);
+    }
     List<String> dropped = side(finding, "+");
     List<String> added = codeFirst(published(finding));
     int fromSource = Math.min(dropped.size(), Math.max(count / 2, count - added.size()));
@@ -48,11 +51,17 @@ public final class Preview {
   }
 
   private static List<String> published(Finding finding) {
-    Optional<String> fact = finding.fact().filter(Fact.AddedLine.class::isInstance).map(Fact::text);
+    Optional<String> fact =
+        finding
+            .fact()
+            .filter(one -> one instanceof Fact.AddedLine && finding.rule() != Rule.NOT_IN_COMMIT)
+            .map(Fact::text);
     if (finding.rule() == Rule.INSTALLED_CHANGED) {
       return fact.stream().toList();
     }
-    if (finding.concern() != Concern.NOT_IN_SDIST && finding.rule() != Rule.INSTALLED_STRAY) {
+    if (finding.concern() != Concern.NOT_IN_SDIST
+        && !(finding.rule() == Rule.NOT_BUILT_FROM_COMMIT && !finding.expected())
+        && finding.rule() != Rule.INSTALLED_STRAY) {
       return side(finding, "-");
     }
     List<String> text =

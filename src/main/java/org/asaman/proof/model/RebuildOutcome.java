@@ -23,7 +23,7 @@ public record RebuildOutcome(
   /// With notes, the wheel differs. A server's list has no findings, so the summary tells of them.
   WheelOutcome strictly() {
     List<Finding> all = Finding.strictly(findings);
-    return summary.startsWith(ResultText.NOTED)
+    return ResultText.isNoted(summary)
         ? WheelOutcome.of(
             Result.DIFFERS, all.isEmpty() ? summary : ResultText.worst(all), causes, remarks, all)
         : with(all);

@@ -155,6 +155,11 @@ public record RepositoryOutcome(
     return new RepositoryOutcome(source, obstacles, others, remarks, compared);
   }
 
+  public RepositoryOutcome plus(List<Finding> more) {
+    return with(
+        Stream.concat(findings.stream(), more.stream()).sorted(Finding.WORST_FIRST).toList());
+  }
+
   public RepositoryOutcome without(Predicate<Finding> accepted, Predicate<Obstacle> settled) {
     return new RepositoryOutcome(
         source,
@@ -174,7 +179,7 @@ public record RepositoryOutcome(
   }
 
   public List<Finding> unchecked() {
-    return findings.stream().filter(one -> one.rule() == Rule.NOT_CHECKED).toList();
+    return withoutNotes().stream().filter(one -> one.rule() == Rule.NOT_CHECKED).toList();
   }
 
   /// Every file that keeps the release from being verified, the worst first.

@@ -24,14 +24,19 @@ public final class ResultText {
   static final String COPIED = "except for timestamps";
 
   /// Starts the summary of a rebuild that passes with notes. A server keeps only that line.
-  static final String NOTED = "inert files differ; otherwise ";
+  static final String NOTED = "passes with notes; otherwise ";
 
   public static final String OTHER_COMPILER =
       "only machine code differs, as it does with another compiler";
 
+  /// Rules before version 8 had other words for it.
+  static boolean isNoted(String summary) {
+    return summary.startsWith(NOTED) || summary.startsWith("inert files differ; ");
+  }
+
   /// Gives a new summary the start of an earlier one, if that tells of notes.
   public static String notedLike(String earlier, String summary) {
-    return earlier.startsWith(NOTED) ? NOTED + summary : summary;
+    return isNoted(earlier) ? NOTED + summary : summary;
   }
 
   /// What to look at, in one line.
@@ -125,6 +130,17 @@ public final class ResultText {
       case HIDDEN_FILE -> "is a hidden file that only a rebuild has";
       case LINE_ENDS -> "differs only in line ends";
       case FILE_TYPE -> "is a link in only one of the two wheels";
+      case EXECUTABLE_BIT -> "has another executable bit than its source gives";
+      case EMPTY_FOLDER ->
+          member.published()
+              ? "is an empty folder that the source does not give"
+              : "is missing, but a build has this empty folder";
+      case NOT_BUILT_FROM_COMMIT ->
+          !member.expected()
+              ? "gets installed, but a build of the commit lacks it"
+              : member.published()
+                  ? change(member, "a build of the commit")
+                  : "is missing, but a build of the commit installs it";
       case FOREIGN_RECORD ->
           "is malformed, or lists files of others, which uninstalling would delete";
       case MISPLACED_FILE ->
@@ -180,7 +196,7 @@ public final class ResultText {
             .filter(line -> line.startsWith("+") && !line.substring(1).isBlank())
             .map(line -> line.substring(1).strip())
             .findFirst();
-    if (file.fact().isPresent()) {
+    if (file.fact().filter(Fact.AddedLine.class::isInstance).isPresent()) {
       return "has a line that " + other + " does not give: " + file.fact().get().text();
     }
     if (all.isEmpty() || all.getFirst().kind() != Difference.Kind.TEXT) {

@@ -7,6 +7,9 @@ public enum Rule {
   ADDED_FILE(Concern.NOT_IN_SDIST),
   CHANGED_FILE(Concern.OTHER_CODE),
   FILE_TYPE(Concern.OTHER_CODE),
+  EXECUTABLE_BIT(Concern.OTHER_CODE),
+  EMPTY_FOLDER(Concern.OTHER_CODE),
+  NOT_BUILT_FROM_COMMIT(Concern.OTHER_CODE),
   FOREIGN_RECORD(Concern.OTHER_CODE),
   MACHINE_CODE(Concern.MACHINE_CODE),
   BUNDLED_LIBRARY(Concern.GRAFTED),
@@ -55,6 +58,10 @@ public enum Rule {
   OTHER_BUILDER(Concern.OTHER_CODE),
   /// From a stored report that names no rule.
   UNNAMED(Concern.OTHER_CODE);
+
+  /// The version of the rules. Raise it when they get stricter: stored results are then checked
+  /// again.
+  public static final int VERSION = 8;
 
   private final Concern concern;
 

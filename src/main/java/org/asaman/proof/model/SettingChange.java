@@ -31,7 +31,7 @@ public record SettingChange(Kind kind, String file, String subject, String befor
     public static final Kind INDEX = new Kind("index", "other indexes");
 
     public static Kind turnedOff(VerifySwitch option) {
-      return new Kind(option + "-off", option + " turned off");
+      return new Kind(option + (option.selectsPackages() ? "" : "-off"), option + " turned off");
     }
   }
 

@@ -119,7 +119,7 @@ public record VerificationResult(
   /// Changes the findings of every check.
   public VerificationResult withFindings(UnaryOperator<List<Finding>> change) {
     return with(outcome.with(change.apply(outcome.findings())))
-        .after(screening.map(one -> one.with(change.apply(one.findings()))))
+        .withScreening(screening.map(one -> one.with(change.apply(one.findings()))))
         .withSource(
             source instanceof RepositoryOutcome one
                 ? one.with(change.apply(one.findings()))
@@ -160,7 +160,7 @@ public record VerificationResult(
         artifact, outcome, other, screening, attempt, publication, votes, listedAt);
   }
 
-  public VerificationResult after(Optional<Screening> other) {
+  public VerificationResult withScreening(Optional<Screening> other) {
     return new VerificationResult(
         artifact, outcome, source, other, attempt, publication, votes, listedAt);
   }

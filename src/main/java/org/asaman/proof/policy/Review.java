@@ -28,14 +28,16 @@ public record Review(List<Objection> open, Map<Objection, Accepted> accepted) {
     String name = wheel.artifact().project();
     List<Accepted> own = decisions.stream().filter(one -> one.name().value().equals(name)).toList();
     Map<Accepted.Subject, List<Accepted>> bySubject =
-        own.stream().collect(Collectors.groupingBy(Accepted::subject));
+        own.stream().collect(Collectors.groupingBy(one -> withoutSource(one.subject())));
     List<Accepted> patterns =
         own.stream().filter(one -> one.subject() instanceof Accepted.Paths).toList();
     List<Objection> open = new ArrayList<>();
     Map<Objection, Accepted> accepted = new LinkedHashMap<>();
     for (Objection objection : objections) {
       Stream.concat(
-              bySubject.getOrDefault(objection.subject(), List.of()).stream()
+              bySubject.getOrDefault(withoutSource(objection.subject()), List.of()).stream()
+                  .filter(one ->
+                      one.subject().equals(objection.subject()) || isOfSameRebuild(wheel, one))
                   .filter(one -> !hasLostSdist(wheel, one)),
               patterns.stream()
                   .filter(one ->
@@ -46,6 +48,21 @@ public record Review(List<Objection> open, Map<Objection, Accepted> accepted) {
           .ifPresentOrElse(one -> accepted.put(objection, one), () -> open.add(objection));
     }
     return new Review(open, accepted);
+  }
+
+  private static Accepted.Subject withoutSource(Accepted.Subject subject) {
+    return subject instanceof Accepted.File(String path, String sha256, _)
+        ? new Accepted.File(path, sha256, "")
+        : subject;
+  }
+
+  /// What a build writes may depend on the machine. So a decision on a rebuild holds for its own
+  /// release, whatever another rebuild has there.
+  private static boolean isOfSameRebuild(VerificationResult wheel, Accepted decision) {
+    return decision.check() == Accepted.Check.REBUILD
+        && WheelName.tryParse(decision.seenIn())
+            .map(WheelName::release)
+            .equals(wheel.artifact().release());
   }
 
   /// Whether a release has had a source distribution since the one that was accepted without.

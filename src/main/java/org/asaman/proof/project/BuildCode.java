@@ -4,6 +4,7 @@ import java.util.ArrayDeque;
 import java.util.Collections;
 import java.util.Deque;
 import java.util.HashSet;
+import java.util.IdentityHashMap;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Function;
@@ -22,9 +23,16 @@ public final class BuildCode {
   private static final int MOST_SCRIPTS = 1000;
   private static final Pattern WORD = Pattern.compile("[\\w.-]+");
 
+  private static final Pattern COMMENT = Pattern.compile("#\\[(=*+)\\[(?s:.*?)(?:]\\1]|\\z)|#.*");
+  private static final Pattern WRITES =
+      Pattern.compile(
+          "write(_text|_bytes|lines)?|dump|copy(2|file|tree|_file|_tree)|move|rename|unlink|rmtree|system|[pP]open|check_call|(shutil|subprocess|fileinput)\\.\\w+|os\\.(remove|replace)");
+
   private final ProjectFolder folder;
   private final Set<String> files = new TreeSet<>();
   private final Set<String> words = new HashSet<>();
+  private final Set<String> mentioned = new HashSet<>();
+  private boolean writes;
   private final Set<String> literals = new HashSet<>();
   private final Set<String> imported = new HashSet<>();
   private final Set<String> helpers = new TreeSet<>();
@@ -49,6 +57,7 @@ public final class BuildCode {
   /// Notes a module that the build imports.
   void imports(String module) {
     words.add(FilePaths.topName(module));
+    mentioned.add(FilePaths.topName(module));
   }
 
   /// The files that a build starts with.
@@ -61,6 +70,18 @@ public final class BuildCode {
   public boolean mayUse(String name) {
     read();
     return words.contains(name);
+  }
+
+  /// The same outside comments and docstrings, so this may grant something.
+  public boolean mentions(String name) {
+    read();
+    return mentioned.contains(name);
+  }
+
+  /// Whether the code may change files before the backend copies them.
+  public boolean mayWrite() {
+    read();
+    return writes;
   }
 
   /// Whether the code has exactly this string.
@@ -86,7 +107,7 @@ public final class BuildCode {
         .filter(path -> !path.endsWith(".py"))
         .limit(MOST_SCRIPTS)
         .forEach(path ->
-            WORD.matcher(folder.tree.text(FilePaths.normal(path)).replaceAll("#.*", ""))
+            WORD.matcher(withoutComments(folder.tree.text(FilePaths.normal(path))))
                 .results()
                 .forEach(word -> texts.add(word.group())));
     return texts.stream().flatMap(text -> Stream.of(text.split("/"))).collect(Collectors.toSet());
@@ -100,17 +121,54 @@ public final class BuildCode {
         String text = folder.tree.text(path);
         PythonParser.parse(path.endsWith(".py") ? text : "(")
             .ifPresentOrElse(
-                script -> script.all().forEach(node -> note(node, files.contains(path))),
-                () -> note(text));
+                script -> read(script, files.contains(path)),
+                () -> {
+                  note(text, words);
+                  note(withoutComments(text), mentioned);
+                });
       }
     }
     unread.clear();
   }
 
-  private void note(Node node, boolean isEntry) {
+  private static String withoutComments(String script) {
+    return COMMENT.matcher(script).replaceAll("");
+  }
+
+  private void read(Node script, boolean isEntry) {
+    Set<Node> statements = Collections.newSetFromMap(new IdentityHashMap<>());
+    for (Node node : script.all()) {
+      if (node.kind() == Node.Kind.BLOCK) {
+        statements.addAll(node.parts());
+      }
+      writes |= node.kind() == Node.Kind.CALL && isWriting(node);
+      note(node, isEntry, statements.contains(node));
+    }
+  }
+
+  private static boolean isWriting(Node call) {
+    Node function = call.part(0);
+    String owner = function.kind() == Node.Kind.ATTRIBUTE ? function.part(0).text() : "";
+    if (function.text().equals("open")) {
+      return call.parts().stream()
+          .skip(1)
+          .map(argument -> argument.kind() == Node.Kind.KEYWORD ? argument.part(0) : argument)
+          .anyMatch(
+              mode -> mode.kind() == Node.Kind.STRING && mode.text().matches("[rbt]*[wax+][bt+]*"));
+    }
+    return !owner.matches("std(out|err)")
+        && (WRITES.matcher(function.text()).matches()
+            || WRITES.matcher(owner + "." + function.text()).matches());
+  }
+
+  private void note(Node node, boolean isEntry, boolean isStatement) {
     if (node.kind() == Node.Kind.STRING || node.kind() == Node.Kind.FORMAT) {
-      literals.add(node.text());
-      note(node.text().replaceAll("https?://\\S+", ""));
+      String text = node.text().replaceAll("https?://\\S+", "");
+      note(text, words);
+      if (!isStatement) {
+        literals.add(node.text());
+        note(text, mentioned);
+      }
     } else if (node.kind() == Node.Kind.IMPORT && isEntry) {
       String module = node.part(0).text().replace('.', '/');
       imports(module);
@@ -122,7 +180,7 @@ public final class BuildCode {
     }
   }
 
-  private void note(String text) {
+  private static void note(String text, Set<String> words) {
     WORD.matcher(text).results().forEach(word -> words.add(word.group()));
   }
 }

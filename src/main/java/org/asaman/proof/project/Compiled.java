@@ -3,6 +3,7 @@ package org.asaman.proof.project;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.asaman.proof.model.FileRole;
 import org.asaman.proof.tree.FilePaths;
 
@@ -19,6 +20,9 @@ public final class Compiled {
 
   /// Programs in the folder of scripts.
   final Set<String> programs = new TreeSet<>();
+
+  /// The files that extension modules are compiled from.
+  final Set<String> sources = new TreeSet<>();
 
   /// mypyc adds modules of its own, whose names end in `__mypyc`.
   boolean mypyc;
@@ -59,5 +63,15 @@ public final class Compiled {
         && modules.containsAll(other.modules)
         && fromPython.containsAll(other.fromPython)
         && programs.containsAll(other.programs);
+  }
+
+  /// The sources that a pattern selects here, and not in another tree. An sdist may have Cython's
+  /// output in place of a `.pyx` file.
+  public Stream<String> sourcesBeyond(Compiled other) {
+    return sources.stream()
+        .filter(path ->
+            SOURCE.matcher(path).matches()
+                && !path.endsWith(".pyx")
+                && !other.sources.contains(path));
   }
 }

@@ -6,6 +6,7 @@ import java.util.Optional;
 import org.asaman.formats.requirements.MetadataHeaders;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
+import org.asaman.formats.wheel.EntryPoints;
 import org.asaman.proof.tree.CommitFiles;
 import org.asaman.proof.tree.FilePaths;
 import org.asaman.proof.tree.FileTree;

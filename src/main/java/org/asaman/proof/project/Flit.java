@@ -6,6 +6,7 @@ import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.asaman.formats.toml.Table;
+import org.asaman.formats.wheel.EntryPoints;
 
 /// flit installs one module or package whole, and a folder of external data.
 final class Flit implements Backend {

@@ -25,7 +25,7 @@ final class FromPython {
 
   /// The same for Python code that imports a compiler.
   static void byCode(Build build) {
-    if (build.code().mayUse("mypyc")
+    if (build.code().mentions("mypyc")
         && build.tools().stream().anyMatch(tool -> tool.startsWith("mypy"))) {
       all(build);
     } else if (build.plan().compiled.unnamed) {

@@ -6,6 +6,7 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 import org.asaman.formats.requirements.SpecifierSet;
 import org.asaman.formats.toml.Table;
+import org.asaman.formats.wheel.EntryPoints;
 
 /// What a project declares about itself.
 ///

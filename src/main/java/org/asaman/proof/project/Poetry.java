@@ -36,7 +36,9 @@ final class Poetry implements Backend {
             path -> Map.entry(path, List.<String>of()),
             entry -> Map.entry(entry.text("path"), entry.textOrTexts("format")))
         .stream()
-        .filter(entry -> entry.getValue().isEmpty() || entry.getValue().contains("wheel"))
+        .filter(entry ->
+            (entry.getValue().isEmpty() && mayBeVersionOne(build))
+                || entry.getValue().contains("wheel"))
         .forEach(entry ->
             files(folder, entry.getKey()).forEach(path -> included.put(path, entry.getValue())));
     Set<String> excluded =
@@ -100,6 +102,19 @@ final class Poetry implements Backend {
     return build.module().equals("poetry_dynamic_versioning")
         ? metadata.withoutVersion()
         : metadata;
+  }
+
+  /// Version 1 needs a name in its own table, and ignores `[project]`.
+  private static boolean mayBeVersionOne(Build build) {
+    return build.pyproject().at("tool.poetry").has("name")
+        && build.pyproject().at("build-system").texts("requires").stream()
+            .map(Requires::parse)
+            .filter(
+                line -> line.target().name().matches("poetry(-core)?") && line.markers().isEmpty())
+            .flatMap(line -> line.versions().stream())
+            .allMatch(versions ->
+                RequirementSet.probes("2 " + versions)
+                    .anyMatch(one -> one.matches("[01](\\..*)?") && versions.contains(one)));
   }
 
   private static boolean isFor(String format, Table entry) {

@@ -11,6 +11,7 @@ import java.util.stream.Stream;
 import org.asaman.formats.otherlocks.PoetryConstraint;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.toml.Table;
+import org.asaman.formats.wheel.EntryPoints;
 
 /// The requirements and entry points of `[tool.poetry]`.
 final class PoetryMetadata {

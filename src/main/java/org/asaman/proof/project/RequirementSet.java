@@ -2,18 +2,16 @@ package org.asaman.proof.project;
 
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.asaman.formats.requirements.Marker;
 import org.asaman.formats.requirements.ProjectName;
@@ -22,15 +20,14 @@ import org.asaman.formats.requirements.Version;
 
 /// Compares requirements by what they install, since backends rewrite versions and markers.
 ///
-/// Two markers are compared in every environment that their own values can tell apart.
+/// [MarkerForms] compares the markers.
 public final class RequirementSet {
-  private static final int MOST_CASES = 20_000;
+  private static final int MOST_WORK = 4_000_000;
   private static final int MOST_ALIKE = 200;
   private static final int MOST_LINES = 20_000;
   private static final int MOST_DEPTH = 6;
   private static final Pattern VERSION = Pattern.compile("\\d[\\w.!+-]*");
   private static final Pattern NUMBERS = Pattern.compile("\\d{1,9}(\\.\\d{1,9}){0,5}");
-  private static final Set<String> PYTHON = Set.of("python_version", "python_full_version");
 
   private static final Marker ALWAYS = Marker.parse("python_version >= '0'");
   private static final Marker NEVER = Marker.parse("python_version < '0'");
@@ -63,10 +60,20 @@ public final class RequirementSet {
         .toList();
   }
 
+  /// The same for published lines. A backend may drop a line that no supported Python needs, but it
+  /// adds none.
+  public List<Requires> undeclared(List<Requires> published) {
+    Set<Requires> lacking = new HashSet<>(lacks(published));
+    return published.stream()
+        .filter(line ->
+            lacking.contains(line) || (!isOwn(line) && !byTarget.containsKey(line.target())))
+        .toList();
+  }
+
   private boolean isOwn(Requires line) {
     return line.target().name().equals(project)
         && line.target().url().isEmpty()
-        && line.isOptional();
+        && !line.mayApplyWithoutExtras();
   }
 
   /// hatchling replaces a project's own extras by their requirements.
@@ -109,7 +116,7 @@ public final class RequirementSet {
 
   /// Beyond the limit of work, only equal markers count as equal.
   private boolean isExhausted() {
-    return work > 200L * MOST_CASES;
+    return work > MOST_WORK;
   }
 
   private static Marker withExtra(Marker marker, String extra) {
@@ -138,94 +145,10 @@ public final class RequirementSet {
                 : other.markers().equals(line.markers()))) {
       return true;
     }
-    try {
-      return cases(line, alike)
-          .filter(cases ->
-              cases.stream()
-                  .allMatch(values ->
-                      !holds(line, values)
-                          || alike.stream().anyMatch(other -> holds(other, values))))
-          .isPresent();
-    } catch (IllegalArgumentException _) {
-      return false;
-    }
-  }
-
-  private boolean holds(Requires line, Map<String, String> values) {
-    work++;
-    return line.markers().stream().allMatch(marker -> marker.evaluate(values));
-  }
-
-  /// Empty if there are too many, or if they cannot show every difference.
-  private Optional<List<Map<String, String>>> cases(Requires line, List<Requires> alike) {
-    Set<Marker.Comparison> known =
-        alike.stream().flatMap(Requires::comparisons).collect(Collectors.toSet());
-    Map<String, Set<String>> literals = new TreeMap<>();
-    for (Marker.Comparison one : Stream.concat(known.stream(), line.comparisons()).toList()) {
-      String variable =
-          PYTHON.contains(Requires.variable(one)) ? "python_version" : Requires.variable(one);
-      // No sample of texts can stand for every text that holds a given part.
-      boolean sampled =
-          one.left().isVariable() != one.right().isVariable()
-              && (variable.equals("python_version")
-                  ? one.left().isVariable()
-                      && (one.operator().endsWith("in")
-                          ? one.left().text().equals(variable)
-                          : Requires.literal(one).matches("\\d\\w*(\\.(\\w+|\\*))*"))
-                  : one.operator().matches("==|!="));
-      if (!sampled && !known.contains(one)) {
-        return Optional.empty();
-      }
-      literals.computeIfAbsent(variable, _ -> new TreeSet<>()).add(Requires.literal(one));
-    }
-    List<Map<String, String>> cases = List.of(Map.of());
-    for (Map.Entry<String, Set<String>> variable : literals.entrySet()) {
-      List<Map<String, String>> values = values(variable.getKey(), variable.getValue());
-      if ((long) cases.size() * values.size() * (1 + known.size() / 20) > MOST_CASES
-          || isExhausted()) {
-        return Optional.empty();
-      }
-      work += (long) cases.size() * values.size();
-      cases =
-          cases.stream()
-              .flatMap(before ->
-                  values.stream()
-                      .<Map<String, String>>map(value -> {
-                        Map<String, String> both = new HashMap<>(before);
-                        both.putAll(value);
-                        return both;
-                      }))
-              .toList();
-    }
-    return Optional.of(cases);
-  }
-
-  private List<Map<String, String>> values(String variable, Set<String> literals) {
-    if (!variable.equals("python_version")) {
-      return Stream.concat(
-              Stream.of("", "0", "999", "other " + String.join(" ", literals)),
-              literals.stream()
-                  .flatMap(text -> Stream.concat(Stream.of(text), Stream.of(text.split("[ ,]+")))))
-          .distinct()
-          .map(value -> Map.of(variable, value))
-          .toList();
-    }
-    work += literals.size() * 100L;
-    return Stream.concat(
-            IntStream.rangeClosed(0, 20).mapToObj(minor -> "3." + minor),
-            probes(String.join(" ", literals) + " " + pythons.map(Object::toString).orElse("")))
-        .map(text -> (text + ".0.0").split("\\."))
-        .map(parts -> parts[0] + "." + parts[1] + "." + parts[2])
-        .distinct()
-        .filter(full ->
-            NUMBERS.matcher(full).matches() && pythons.map(set -> set.contains(full)).orElse(true))
-        .map(full ->
-            Map.of(
-                "python_full_version",
-                full,
-                "python_version",
-                full.substring(0, full.lastIndexOf('.'))))
-        .toList();
+    MarkerForms forms = new MarkerForms(pythons);
+    boolean implied = !isExhausted() && forms.implies(line, alike);
+    work += forms.steps();
+    return implied;
   }
 
   /// Whether two sets of alternatives allow the same versions.
@@ -251,7 +174,7 @@ public final class RequirementSet {
   }
 
   /// The versions in a text, and their neighbours on both sides.
-  private static Stream<String> probes(String text) {
+  static Stream<String> probes(String text) {
     Set<String> probes = new TreeSet<>(Set.of("0.0.1", "99999999"));
     VERSION
         .matcher(text)

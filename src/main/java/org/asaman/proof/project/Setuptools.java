@@ -7,6 +7,7 @@ import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.asaman.formats.python.Node;
+import org.asaman.formats.wheel.EntryPoints;
 import org.asaman.proof.model.FileRole;
 import org.asaman.proof.tree.FilePaths;
 

@@ -41,6 +41,7 @@ record SetuptoolsExtensions(Build build, SetupOptions options) {
           FromPython.all(build);
         }
         fromPython(values.inputs(sources));
+        values.inputs(sources).stream().map(FilePaths::normal).forEach(compiled.sources::add);
       }
     }
     if (custom) {

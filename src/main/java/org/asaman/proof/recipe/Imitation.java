@@ -3,6 +3,7 @@ package org.asaman.proof.recipe;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonSetter;
 import com.fasterxml.jackson.annotation.Nulls;
+import java.time.Instant;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -41,7 +42,8 @@ public record Imitation(
   /// Where cibuildwheel has the source.
   private static final String PROJECT = "/project";
 
-  /// What Python says of every file on Windows.
+  /// What Python says of most files on Windows. No wheel may choose to lose an executable bit that
+  /// way.
   private static final int WINDOWS_MODE = 0666;
 
   /// What a search may have found out: no other option of `bdist_wheel` is handed on.
@@ -116,8 +118,29 @@ public record Imitation(
     }
   }
 
-  /// The build that goes about its work like this.
-  public BuildVariant variant(SourcePackage source, SdistListing listing) {
+  /// Builds in this way.
+  ///
+  /// @param listing gives the source's files their modes and times
+  /// @param asOf the moment of the publisher's build
+  public RecipeBuilds.Made build(
+      RecipeBuilds builds,
+      SourcePackage source,
+      SdistListing listing,
+      RecipeBuilds.Tools tools,
+      Optional<Instant> asOf,
+      Optional<Compilation> compilation)
+      throws InterruptedException {
+    BuildVariant variant = variant(source, listing);
+    RecipeBuilds.Made made =
+        compilation.isEmpty()
+            ? builds.build(source, tools, variant)
+            : builds
+                .with(compilation.get().pinned())
+                .build(source, tools, compilation.get().applyTo(variant, source.cargo(), asOf));
+    return canonicalTime.map(time -> builds.canonical(source, made, time)).orElse(made);
+  }
+
+  private BuildVariant variant(SourcePackage source, SdistListing listing) {
     BuildVariant variant =
         BuildVariant.NONE
             .withUmask(umask)
@@ -170,7 +193,7 @@ public record Imitation(
 
   private int mode(int stated) {
     return zipSystem == 0
-        ? WINDOWS_MODE
+        ? WINDOWS_MODE | (stated & 0111)
         : sourceFiles == SourceFiles.FILTERED ? stated & ~022 : stated;
   }
 

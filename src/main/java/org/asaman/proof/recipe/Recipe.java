@@ -9,9 +9,12 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import org.asaman.engine.build.RecipeBuilds;
 import org.asaman.engine.environment.BuildPin;
 import org.asaman.engine.environment.ToolWheel;
+import org.asaman.engine.fetch.SourcePackage;
 import org.asaman.engine.index.DistributionFile;
+import org.asaman.engine.source.SdistListing;
 import org.asaman.engine.toolchain.PinnedToolchain;
 import org.asaman.formats.buildrecord.BuildRecord;
 import org.asaman.formats.problem.AsamanException;
@@ -165,5 +168,14 @@ public record Recipe(
         imitation.withoutRepair(),
         Optional.of(other),
         hermetic);
+  }
+
+  /// Builds a source in this way, with these tools.
+  public RecipeBuilds.Made build(
+      RecipeBuilds builds, SourcePackage source, SdistListing listing, RecipeBuilds.Tools with)
+      throws InterruptedException {
+    return hermetic.isPresent()
+        ? hermetic.get().build(builds, source, with)
+        : imitation.build(builds, source, listing, with, asOf, compilation);
   }
 }

@@ -27,7 +27,7 @@ public final class DeclaredCode implements FileRule {
   private static final Pattern NAME =
       Pattern.compile(
           "(?is).*\\.(so(\\.\\d[\\w.+-]*)?|pyd|dll|dylib|exe|a|lib)|(.*/)?[^./]+|[^/]+\\.(dy)?libs/[^/]+");
-  private static final Pattern PYTHON = Pattern.compile("(?is).*\\.(py[cwz]?|pth)");
+  private static final Pattern PYTHON = Pattern.compile("(?is).*\\.(py[cwz]?|pth|start)");
   private static final List<String> MAGIC =
       List.of(
           "7f454c46",
@@ -74,7 +74,7 @@ public final class DeclaredCode implements FileRule {
       return compiled.hasProgram(name)
           || (compiled.isUnnamed()
               && (ProjectName.normalise(name).startsWith(sides.release().name().value())
-                  || sides.project().code().mayUse(name)
+                  || sides.project().code().mentions(name)
                   || sides.project().uses("meson-python", "scikit-build-core")));
     }
     return isLibrary(sides.release(), path)
@@ -84,7 +84,7 @@ public final class DeclaredCode implements FileRule {
             && (own || !path.contains("/"))
             && FilePaths.topName(FilePaths.name(path)).endsWith("__mypyc"))
         || (compiled.isUnnamed()
-            && (own || (top.startsWith("_") && sides.project().code().mayUse(top))));
+            && (own || (top.startsWith("_") && sides.project().code().mentions(top))));
   }
 
   @Override
@@ -93,7 +93,7 @@ public final class DeclaredCode implements FileRule {
   }
 
   /// Whether a file is in the folder that auditwheel, delocate or delvewheel adds.
-  static boolean isLibrary(Release release, String path) {
+  public static boolean isLibrary(Release release, String path) {
     String folder = FilePaths.folder(path);
     return folder.matches("[^/]+\\.(dy)?libs/")
         && ProjectName.normalise(folder.substring(0, folder.lastIndexOf('.')))

@@ -13,10 +13,10 @@ import org.asaman.formats.requirements.MetadataHeaders;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.SpecifierSet;
 import org.asaman.formats.requirements.Version;
+import org.asaman.formats.wheel.CoreMetadata;
+import org.asaman.formats.wheel.EntryPoints;
 import org.asaman.proof.model.Rule;
-import org.asaman.proof.project.CoreMetadata;
 import org.asaman.proof.project.Declared;
-import org.asaman.proof.project.EntryPoints;
 import org.asaman.proof.project.Metadata;
 import org.asaman.proof.project.RequirementSet;
 import org.asaman.proof.project.Requires;
@@ -198,7 +198,7 @@ final class DeclaredMetadata {
     // The sdists of older backends list none.
     boolean silent = sides.link == Link.SOURCE && found.isEmpty();
     return new Mismatch(
-        texts(new RequirementSet(declared.possible(), name, pythons).lacks(found)),
+        texts(new RequirementSet(declared.possible(), name, pythons).undeclared(found)),
         silent
             ? List.of()
             : texts(new RequirementSet(found, name, pythons).lacks(declared.certain())),

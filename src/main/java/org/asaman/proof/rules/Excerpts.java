@@ -14,12 +14,13 @@ import org.asaman.formats.problem.AsamanException;
 import org.asaman.proof.model.Excerpt;
 import org.asaman.proof.model.FileRole;
 import org.asaman.proof.model.Finding;
-import org.asaman.proof.model.Result;
 import org.asaman.proof.tree.Content;
 import org.asaman.proof.tree.FileTree;
 
 /// Adds the text of suspicious files to their findings. The worst findings get theirs first.
 public final class Excerpts {
+  private static final int NOTE_BYTES = 1024;
+
   private Excerpts() {}
 
   private interface Source {
@@ -52,7 +53,7 @@ public final class Excerpts {
     List<Finding> shown = new ArrayList<>();
     int left = Excerpt.WHEEL_KIB << 10;
     for (Finding finding : findings.stream().sorted(Finding.WORST_FIRST).toList()) {
-      int limit = Math.min(left, Excerpt.FILE_KIB << 10);
+      int limit = Math.min(left, finding.isNote() ? NOTE_BYTES : Excerpt.FILE_KIB << 10);
       Optional<byte[]> text = text(finding, source, limit + 1);
       shown.add(finding.showing(text.map(bytes -> excerpt(bytes, limit))));
       left -= Math.min(limit, text.map(bytes -> bytes.length).orElse(0));
@@ -61,7 +62,8 @@ public final class Excerpts {
   }
 
   private static Optional<byte[]> text(Finding finding, Source source, int count) {
-    if (finding.concern().result() != Result.DIFFERS) {
+    // A note on a file that both sides have shows its changed lines.
+    if (!finding.differs() && !(finding.isNote() && !finding.expected())) {
       return Optional.empty();
     }
     try {

@@ -56,7 +56,9 @@ public final class InertFile {
   /// format, but Python finds a zip file by its end, and imports any folder.
   private static boolean isLitter(Sides sides, String path) {
     String name = FilePaths.name(path);
-    return !FileRole.runsAtStart(name)
+    // Whatever reads all files with one suffix reads `._a.txt` too.
+    return !(name.startsWith("._") && !name.endsWith(".py") && sides.isInstalled(path))
+        && !FileRole.runsAtStart(name)
         && !path.startsWith(WheelTree.DATA)
         && sides.expected.hasFolder(FilePaths.folder(path))
         && LITTER.entrySet().stream()

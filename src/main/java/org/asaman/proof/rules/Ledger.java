@@ -81,7 +81,13 @@ public final class Ledger {
     String own =
         release.has(finding.member()) ? release.fingerprint(finding.member()).sha256() : "";
     boolean byContent =
-        !Set.of(Rule.LINK, Rule.FILE_TYPE, Rule.NOT_DECLARED_IN_COMMIT).contains(finding.rule());
+        !Set.of(
+                Rule.LINK,
+                Rule.EXECUTABLE_BIT,
+                Rule.EMPTY_FOLDER,
+                Rule.FILE_TYPE,
+                Rule.NOT_DECLARED_IN_COMMIT)
+            .contains(finding.rule());
     return finding.identified(
         new Identity(
             path,

@@ -213,6 +213,15 @@ public final class Sides {
   /// @param release has the finding's member, unless that is missing
   public Finding identify(Finding finding, FileTree release, String path) {
     FileTree files = project().files();
+    // A decision holds only while the build writes the same there, or in the module that the file
+    // hides.
+    Optional<Fingerprint> built =
+        link != Link.REBUILD
+            ? Optional.empty()
+            : Optional.of(path)
+                .filter(expected::has)
+                .or(() -> hidden(path))
+                .map(expected::fingerprint);
     return DeclaredMetadata.digest(this, path)
         .map(lines -> finding.identified(new Identity(path, lines, "")))
         .orElseGet(() ->
@@ -220,15 +229,17 @@ public final class Sides {
                 finding,
                 release,
                 path,
-                source(path)
-                    .map(files::fingerprint)
+                built
+                    .or(() -> source(path).map(files::fingerprint))
                     .or(() -> hidden(path).map(expected::fingerprint))));
   }
 
   /// A module of the trusted side that Python would no longer import.
   private Optional<String> hidden(String path) {
     return Stream.concat(
-            rivals(path).filter(other -> other.endsWith(".py") && expected.has(other)),
+            rivals(path)
+                .filter(other ->
+                    (link == Link.REBUILD || other.endsWith(".py")) && expected.has(other)),
             FilePaths.module(path).filter(_ -> hidesFolder(path)).stream()
                 .map(module -> expected.below(module + "/").first()))
         .min(Comparator.naturalOrder());

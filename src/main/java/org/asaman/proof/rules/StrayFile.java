@@ -22,6 +22,11 @@ final class StrayFile implements FileRule {
       Pattern.compile(
           "(?is)[^/]*\\.(toml|cfg|conf|ini|in)(\\..*)?|(.*/)?(\\.(git|hg).*|PKG-INFO|\\.\\w*ignore)|build/.*");
 
+  /// Backends and their plug-ins load these by name, in any case of letters.
+  private static final Pattern LOADED =
+      Pattern.compile(
+          "(?iu)(-info|\\.eggs?|\\.egg-link)(/|$)|^\\.(pdm-build|cargo|(git|hg)(ignore|attributes|modules|_archival\\.txt)?)(/|$)");
+
   private static final Set<String> LOCKS = Set.of("uv.lock", "poetry.lock", "pdm.lock");
   private static final Pattern PLAIN_TOOLS =
       Pattern.compile(
@@ -34,7 +39,7 @@ final class StrayFile implements FileRule {
     if (!sides.found.has(path)
         || sides.isInstalled(path)
         || FileRole.isSiteFile(path)
-        || path.contains("-info/")
+        || LOADED.matcher(path).find()
         || project.code().mayUse(top)) {
       return false;
     }
@@ -69,6 +74,6 @@ final class StrayFile implements FileRule {
             && FileRole.of(path) == FileRole.DATA
             && !project.plan().compiled().anything()
             && !SETTINGS.matcher(path).matches())
-        || (plain && top.startsWith(".") && !top.matches("(?i)\\.(git|hg)(ignore)?"));
+        || (plain && top.startsWith("."));
   }
 }

@@ -9,6 +9,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.asaman.formats.python.Node;
+import org.asaman.formats.python.PythonParser;
 import org.asaman.formats.requirements.Version;
 import org.asaman.proof.model.FileRole;
 import org.asaman.proof.model.Rule;
@@ -59,6 +61,9 @@ final class VersionFile implements FileRule {
            {4}return json\\.loads\\(version_json\\)\
           """);
 
+  private static final Pattern LIKE_CODE =
+      Pattern.compile("[=;]|\\((?![\\w.+ -]+\\))|\\w\\(|(?m:^\\W*(from \\S+ )?import )");
+
   /// Another encoding, such as UTF-7, can turn a comment into code.
   private static final Pattern UNSAFE = Pattern.compile("[^ -~\n]|coding[:=](?! ?utf-8\\s)");
 
@@ -79,7 +84,7 @@ final class VersionFile implements FileRule {
       return false;
     }
     Plan plan = sides.project().plan();
-    if (!isNamed(sides, path) || sides.shadows(path)) {
+    if (!isNamed(sides, path) || sides.shadows(path) || hasFreeText(sides, path)) {
       return false;
     }
     return sides.expected.has(path)
@@ -93,6 +98,27 @@ final class VersionFile implements FileRule {
                         && names(sides.found.text(path)).containsAll(names(Content.text(old))))
             .isPresent()
         : sides.link == Link.SOURCE || plan.owns(path) || path.matches("_\\w*version\\w*\\.py");
+  }
+
+  /// Whether a new comment or docstring holds more than prose. Build scripts cut a line out of such
+  /// a file, and run it.
+  static boolean hasFreeText(Sides sides, String path) {
+    String text = sides.found.text(path);
+    String old = sides.expected.has(path) ? sides.expected.text(path) : "";
+    Set<String> known = old.lines().collect(Collectors.toSet());
+    Stream<String> comments =
+        text.lines()
+            .filter(
+                line -> sides.link == Link.SOURCE && line.contains("#") && !known.contains(line))
+            .map(line -> line.substring(line.indexOf('#')));
+    Stream<String> docstrings =
+        PythonParser.parse(text).stream()
+            .flatMap(script -> script.parts().stream())
+            .filter(statement -> statement.kind() == Node.Kind.STRING)
+            .map(Node::text);
+    return Stream.concat(comments, docstrings)
+        .filter(free -> !old.contains(free))
+        .anyMatch(LIKE_CODE.asPredicate());
   }
 
   /// Whether the trusted settings name the file.

@@ -44,7 +44,7 @@ final class VersionModule implements FileRule {
             .flatMap(VersionModule::script)
             .flatMap(VersionModule::literals)
             .filter(names -> statesVersion(names, sides.release().version()));
-    if (found.isEmpty() || sides.shadows(path)) {
+    if (found.isEmpty() || VersionFile.hasFreeText(sides, path) || sides.shadows(path)) {
       return false;
     }
     return sides.expected.has(path)
@@ -66,6 +66,8 @@ final class VersionModule implements FileRule {
     // An optional import of anything else may be one of local settings.
     boolean imported =
         !taken.isEmpty()
+            && (!taken.contains("")
+                || found.keySet().stream().allMatch(DESCRIBES.asMatchPredicate()))
             && taken.stream()
                 .allMatch(name -> name.matches("\\*?") || DESCRIBES.matcher(name).matches());
     return (named || imported || sides.project().code().names(FilePaths.name(path)))
@@ -142,9 +144,16 @@ final class VersionModule implements FileRule {
   private static Optional<Map<String, Node>> literals(Node script) {
     Map<String, Node> names = new HashMap<>();
     for (Node statement : script.parts()) {
-      if (statement.kind() == Node.Kind.STRING
-          || (statement.kind() == Node.Kind.IMPORT
-              && statement.part(0).text().matches("__future__\\.annotations|typing\\.[A-Z]\\w*"))) {
+      if (statement.kind() == Node.Kind.STRING) {
+        continue;
+      }
+      if (statement.kind() == Node.Kind.IMPORT
+          && statement
+              .part(0)
+              .text()
+              .matches("__future__\\.annotations|typing\\.(Final|Tuple|Optional|Union)")
+          && statement.part(0).text().endsWith("." + statement.text())
+          && !names.containsKey(statement.text())) {
         continue;
       }
       if (statement.kind() != Node.Kind.ASSIGN || !statement.text().isEmpty()) {

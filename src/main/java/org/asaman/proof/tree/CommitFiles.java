@@ -293,4 +293,14 @@ public final class CommitFiles implements FileTree {
             .filter(entry -> release.withId(entry.id()).isEmpty())
             .toList());
   }
+
+  @Override
+  public boolean isExecutable(String path) {
+    return Objects.requireNonNull(files.get(path), path).mode() == Mode.EXECUTABLE;
+  }
+
+  @Override
+  public boolean isLink(String path) {
+    return link(path).isPresent();
+  }
 }

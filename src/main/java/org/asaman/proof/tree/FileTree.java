@@ -6,8 +6,10 @@ import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.NavigableSet;
 import java.util.Optional;
+import java.util.SortedSet;
 import org.asaman.formats.problem.AsamanException;
 
 /// The files of a commit, a source distribution or a wheel. A folder ends with a slash, and the top
@@ -23,6 +25,17 @@ public interface FileTree {
 
   /// Empty if the file is missing or larger than `most` bytes. A source gives 4 MiB at most.
   Optional<byte[]> content(String path, int most);
+
+  /// Whether any installer makes the file executable. The file must exist.
+  boolean isExecutable(String path);
+
+  /// Whether the tree has a symbolic link at this path.
+  boolean isLink(String path);
+
+  /// The folders that have an entry, and no file below them. Git has none.
+  default SortedSet<String> emptyFolders() {
+    return Collections.emptySortedSet();
+  }
 
   /// Announces that these files will be read. A commit then fetches them in one request.
   default void prefetch(Collection<String> paths) {}

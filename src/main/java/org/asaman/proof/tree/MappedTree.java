@@ -6,11 +6,19 @@ import java.util.NavigableMap;
 import java.util.NavigableSet;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.TreeMap;
 
 /// Files of another tree under other paths, such as those at which they get installed.
 ///
 /// @param origins the path in `files` of each path
 public record MappedTree(FileTree files, NavigableMap<String, String> origins) implements FileTree {
+  /// The files of one folder, from its top.
+  public static MappedTree below(FileTree files, String folder) {
+    NavigableMap<String, String> origins = new TreeMap<>();
+    files.below(folder).forEach(path -> origins.put(path.substring(folder.length()), path));
+    return new MappedTree(files, origins);
+  }
+
   public String origin(String path) {
     return Objects.requireNonNull(origins.get(path), path);
   }
@@ -38,5 +46,15 @@ public record MappedTree(FileTree files, NavigableMap<String, String> origins) i
   @Override
   public void prefetch(Collection<String> paths) {
     files.prefetch(paths.stream().filter(this::has).map(this::origin).toList());
+  }
+
+  @Override
+  public boolean isExecutable(String path) {
+    return files.isExecutable(origin(path));
+  }
+
+  @Override
+  public boolean isLink(String path) {
+    return has(path) && files.isLink(origin(path));
   }
 }

@@ -11,14 +11,19 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.Collections;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.NavigableSet;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
+import java.util.SortedSet;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import org.asaman.engine.store.Store;
 import org.asaman.formats.archive.Limits;
 import org.asaman.formats.archive.MemberSink;
@@ -47,6 +52,9 @@ public final class SdistTree implements FileTree, AutoCloseable {
   private final Map<Fingerprint, byte[]> kept = new HashMap<>();
   private final Map<Fingerprint, Long> offsets = new HashMap<>();
   private final Fingerprint.Reader fingerprints = new Fingerprint.Reader();
+  private final Set<String> executables = new HashSet<>();
+  private final Set<String> symbolicLinks = new HashSet<>();
+  private final Set<String> folders = new HashSet<>();
   private long keptBytes;
   private @Nullable Path copy;
 
@@ -101,6 +109,23 @@ public final class SdistTree implements FileTree, AutoCloseable {
     }
   }
 
+  @Override
+  public boolean isExecutable(String path) {
+    return executables.contains(path);
+  }
+
+  @Override
+  public boolean isLink(String path) {
+    return symbolicLinks.contains(path);
+  }
+
+  @Override
+  public SortedSet<String> emptyFolders() {
+    return folders.stream()
+        .filter(folder -> !hasFolder(folder))
+        .collect(Collectors.toCollection(TreeSet::new));
+  }
+
   private Path copy() throws IOException {
     if (copy == null) {
       copy = store.temporaryFolder("sdist");
@@ -141,7 +166,11 @@ public final class SdistTree implements FileTree, AutoCloseable {
         if (++count > MOST_LINKED) {
           throw refused(link.getKey(), "links to more than " + MOST_LINKED + " files");
         }
-        files.put(link.getKey() + path.substring(target.length()), fingerprint(path));
+        String linked = link.getKey() + path.substring(target.length());
+        files.put(linked, fingerprint(path));
+        if (isExecutable(path)) {
+          executables.add(linked);
+        }
       }
     }
   }
@@ -166,16 +195,22 @@ public final class SdistTree implements FileTree, AutoCloseable {
           private String top = "";
 
           @Override
-          public void directory(String path) {}
+          public void directory(String path) {
+            folders.add(FilePaths.asFolder((path + "/").split("/", 2)[1]));
+          }
 
           @Override
           public void file(String path, boolean executable, InputStream content)
               throws IOException {
+            if (executable) {
+              executables.add(inner(path));
+            }
             reader.read(inner(path), content);
           }
 
           @Override
           public void symlink(String path, String target) {
+            symbolicLinks.add(inner(path));
             found.put(inner(path), FilePaths.normal(FilePaths.folder(inner(path)) + target));
           }
 

@@ -11,9 +11,12 @@ import java.util.NavigableMap;
 import java.util.NavigableSet;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.SortedSet;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import org.asaman.formats.archive.Limits;
 import org.asaman.formats.archive.ZipArchive;
 import org.asaman.formats.archive.ZipMember;
@@ -56,6 +59,26 @@ public final class WheelTree implements FileTree, AutoCloseable {
     return members.navigableKeySet();
   }
 
+  /// The file must exist.
+  public ZipMember member(String path) {
+    return Objects.requireNonNull(members.get(path), path);
+  }
+
+  @Override
+  public boolean isExecutable(String path) {
+    return member(path).executableForPip() || member(path).executableForUv();
+  }
+
+  @Override
+  public SortedSet<String> emptyFolders() {
+    return archive.members().stream()
+        .filter(ZipMember::directory)
+        .map(folder -> folder.name() + "/")
+        .filter(folder -> !hasFolder(folder))
+        .collect(Collectors.toCollection(TreeSet::new));
+  }
+
+  @Override
   public boolean isLink(String path) {
     ZipMember member = members.get(path);
     return member != null && member.symlink();
@@ -121,7 +144,7 @@ public final class WheelTree implements FileTree, AutoCloseable {
 
   @Override
   public InputStream open(String path) {
-    return archive.read(Objects.requireNonNull(members.get(path)));
+    return archive.read(member(path));
   }
 
   @Override

@@ -1,6 +1,7 @@
 package org.asaman.proof.verify;
 
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -55,7 +56,7 @@ record CheckSequence(
       throws InterruptedException {
     RunProgress progress = new RunProgress(listener, options.policy());
 
-    // 1. Screen each published wheel, unless the cache, a recipe or trusted builders answer for it.
+    // First screen each published wheel, unless the cache, a recipe or trusted builders answer.
     Map<Original, VerificationResult> screened = new ConcurrentHashMap<>();
     List<List<Original>> unscreened =
         Parallel.fetch(
@@ -70,41 +71,44 @@ record CheckSequence(
               return wheels;
             });
     DownloadNotice.of(unscreened, index).ifPresent(listener::on);
-    List<List<VerificationResult>> results =
-        Parallel.build(
-            DOWNLOADS_AT_ONCE,
-            IntStream.range(0, plans.size()).boxed().toList(),
-            i -> {
-              ReleasePlan plan = plans.get(i);
-              screened.putAll(screens.check(unscreened.get(i)));
-              Heap.trim();
-              if (options.quick()) {
-                return progress.finished(plan, check(plan, screened, Map.of(), depth));
-              }
-              progress.screened(
-                  plan.wheels().stream()
-                      .filter(wheel -> rebuilds.cache().latest(wheel).isEmpty())
-                      .flatMap(wheel -> Stream.ofNullable(screened.get(wheel))));
-              return List.of();
-            });
+    List<Integer> all = IntStream.range(0, plans.size()).boxed().toList();
+    Parallel.Work<Integer, ReleasePlan> screen =
+        i -> {
+          screened.putAll(screens.check(unscreened.get(i)));
+          Heap.trim();
+          return plans.get(i);
+        };
 
-    // 2. Rebuild. Wheels with a build record are built together, as `asaman build` built them.
-    if (!options.quick()) {
-      List<RecordedWheel> recorded =
-          plans.stream().flatMap(plan -> plan.recorded().stream()).toList();
-      Map<RecordedWheel, VerificationResult> rebuilt =
-          recorded.isEmpty() ? Map.of() : records.get().rebuild(recorded);
-      results =
-          LongestFirst.run(
-              options.request().settings().jobs(),
-              plans,
-              index.store(),
-              plan -> progress.finished(plan, check(plan, screened, rebuilt, depth)));
+    // Then check both links. A quick run does so at once, and any other shows all screens before it
+    // builds.
+    Map<RecordedWheel, VerificationResult> rebuilt = new HashMap<>();
+    Parallel.Work<ReleasePlan, List<VerificationResult>> check =
+        plan -> progress.finished(plan, check(plan, screened, rebuilt, depth));
+    if (options.quick()) {
+      return joined(Parallel.build(DOWNLOADS_AT_ONCE, all, i -> check.on(screen.on(i))));
     }
-    return results.stream().flatMap(List::stream).toList();
+    for (ReleasePlan plan : Parallel.build(DOWNLOADS_AT_ONCE, all, screen)) {
+      progress.screened(
+          plan.wheels().stream()
+              .filter(wheel -> rebuilds.cache().latest(wheel).isEmpty())
+              .flatMap(wheel -> Stream.ofNullable(screened.get(wheel))));
+    }
+
+    // Wheels with a build record are rebuilt together, as `asaman build` built them.
+    List<RecordedWheel> recorded =
+        plans.stream().flatMap(plan -> plan.recorded().stream()).toList();
+    if (!recorded.isEmpty()) {
+      rebuilt.putAll(records.get().rebuild(recorded));
+    }
+    return joined(
+        LongestFirst.run(options.request().settings().jobs(), plans, index.store(), check));
   }
 
-  /// 3. Gives each wheel of a release its outcome, and then compares its source with the commit.
+  private static List<VerificationResult> joined(List<List<VerificationResult>> releases) {
+    return releases.stream().flatMap(List::stream).toList();
+  }
+
+  /// Gives each wheel of a release its outcome, and then compares its source with the commit.
   private List<VerificationResult> check(
       ReleasePlan plan,
       Map<Original, VerificationResult> screened,
@@ -125,7 +129,8 @@ record CheckSequence(
     for (Original wheel : plan.wheels()) {
       VerificationResult result =
           outcome(wheel, Optional.ofNullable(screened.get(wheel)), depth.apply(wheel), siblings);
-      results.add(sources.isPresent() ? result.withSource(sources.get().ofWheel(wheel)) : result);
+      results.add(
+          sources.isPresent() ? result.withSource(sources.get().ofWheel(wheel, result)) : result);
     }
     return results.stream().map(plan::describe).toList();
   }
@@ -155,7 +160,9 @@ record CheckSequence(
                     "is for another system, which has to verify it"
                         + (options.machineCode() ? "; " + CodeReport.ONLY_X86_64 : ""));
           };
-      return result.has(Cause.NO_SDIST) ? withEarlierSdist(wheel, result) : result.after(screening);
+      return result.has(Cause.NO_SDIST)
+          ? withEarlierSdist(wheel, result)
+          : result.withScreening(screening);
     } catch (AsamanException e) {
       throw e; // a fault of the run: those of a release are results already
     } catch (RuntimeException | StackOverflowError e) {

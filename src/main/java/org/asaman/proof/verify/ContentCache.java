@@ -5,6 +5,7 @@ import java.util.Optional;
 import org.asaman.engine.store.Store;
 import org.asaman.formats.digest.Digest;
 import org.asaman.proof.input.Original;
+import org.asaman.proof.model.Rule;
 import org.asaman.proof.model.Screening;
 import tools.jackson.databind.json.JsonMapper;
 
@@ -50,7 +51,7 @@ record ContentCache(Store store, String program) {
     return Digest.ofUtf8(
         String.join(
             "\n",
-            "contents by rules " + Verifier.RULES,
+            "contents by rules " + Rule.VERSION,
             program,
             wheel.filename(),
             wheel.sha256(),

@@ -59,7 +59,8 @@ public record RepositoryJson(
 
   /// As much as the policy needs: all but the lines of the files.
   public static String brief(RepositoryOutcome outcome) {
-    List<Finding> bare = outcome.findings().stream().map(file -> file.with(List.of())).toList();
+    List<Finding> bare =
+        outcome.findings().stream().map(file -> file.showingOnly(List.of())).toList();
     return JsonMapper.shared().writeValueAsString(of(outcome.with(bare)));
   }
 

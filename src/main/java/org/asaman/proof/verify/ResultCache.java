@@ -12,6 +12,7 @@ import org.asaman.formats.digest.Digest;
 import org.asaman.proof.input.Original;
 import org.asaman.proof.model.Cause;
 import org.asaman.proof.model.Result;
+import org.asaman.proof.model.Rule;
 import org.asaman.proof.model.VerificationResult;
 
 /// Remembers the results of rebuilds, by the wheel, its source, the rules and the conditions.
@@ -55,7 +56,7 @@ record ResultCache(Store store, String conditions, String scope, Supplier<String
     return identity(wheel)
         .map(text ->
             Digest.ofUtf8(
-                String.join("\n", "latest rebuild by rules " + Verifier.RULES, scope, text)));
+                String.join("\n", "latest rebuild by rules " + Rule.VERSION, scope, text)));
   }
 
   private static Optional<String> identity(Original wheel) {
@@ -84,7 +85,7 @@ record ResultCache(Store store, String conditions, String scope, Supplier<String
     return Digest.ofUtf8(
         String.join(
             "\n",
-            "rebuild by rules " + Verifier.RULES,
+            "rebuild by rules " + Rule.VERSION,
             conditions,
             identity,
             good ? "" : LocalDate.now(ZoneOffset.UTC) + toolchain.get()));

@@ -17,6 +17,7 @@ import org.asaman.formats.requirements.ProjectName;
 import org.asaman.proof.input.WheelSelector;
 import org.asaman.proof.model.Coverage;
 import org.asaman.proof.model.Dependency;
+import org.asaman.proof.model.Rule;
 import tools.jackson.databind.json.JsonMapper;
 
 /// Remembers which wheels the hashes of a dependency stand for. The index is asked again each day,
@@ -46,7 +47,7 @@ final class SelectionCache {
         Digest.ofUtf8(
             String.join(
                 "\n",
-                "complete selection by rules " + Verifier.RULES,
+                "complete selection by rules " + Rule.VERSION,
                 conditions,
                 dependency.release() + " " + dependency.hashes() + dependency.files()));
     Optional<Entry> known =

@@ -4,11 +4,14 @@ import java.util.List;
 import java.util.Optional;
 import org.asaman.engine.build.RecordedWheel;
 import org.asaman.engine.store.Store;
+import org.asaman.formats.problem.Printable;
 import org.asaman.proof.evidence.EvidenceFolder;
 import org.asaman.proof.evidence.Provenance;
 import org.asaman.proof.model.Artifact;
 import org.asaman.proof.model.Publication;
 import org.asaman.proof.model.Result;
+import org.asaman.proof.model.ResultText;
+import org.asaman.proof.model.Rule;
 import org.asaman.proof.model.Screening;
 import org.asaman.proof.model.VerificationResult;
 import org.asaman.proof.model.Votes;
@@ -20,6 +23,7 @@ import org.asaman.proof.recipe.RebuildAttempt;
 /// @param store has the statements of others
 public record SignedResults(
     List<VerificationResult> wheels, List<RecordedWheel> recorded, Store store) {
+  private static final int MAX_NOTES = 100;
 
   /// Of a wheel that is not the published one, or that could not be rebuilt, there is nothing to
   /// sign.
@@ -47,6 +51,11 @@ public record SignedResults(
               strict.result(),
               strict.summary(),
               Optional.of(wheel.result()).filter(result -> result != strict.result()),
+              wheel.notes().stream()
+                  .limit(MAX_NOTES)
+                  .map(note -> Printable.cut(note.member() + " " + ResultText.what(note), 500))
+                  .toList(),
+              Rule.VERSION,
               strict.repository()),
           votes);
     } else if (built.isPresent()) {

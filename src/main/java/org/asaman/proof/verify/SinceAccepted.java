@@ -95,7 +95,7 @@ record SinceAccepted(HostedWheels hosted, Policy policy) {
                     finding
                         .as(Rule.CHANGED_SINCE_ACCEPTED)
                         .naming(Ledger.addedLine(text, old))
-                        .with(TextLines.ignoringLineEnds(finding.member(), text, old))))
+                        .showingOnly(TextLines.ignoringLineEnds(finding.member(), text, old))))
         .filter(changed -> !changed.differences().isEmpty());
   }
 

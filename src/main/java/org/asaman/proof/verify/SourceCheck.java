@@ -7,9 +7,10 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.stream.Stream;
+import org.asaman.engine.build.RecipeBuilds;
 import org.asaman.engine.index.DistributionFile;
 import org.asaman.engine.index.Sdist;
 import org.asaman.engine.index.SdistFinder;
@@ -22,6 +23,7 @@ import org.asaman.formats.problem.Wording;
 import org.asaman.formats.requirements.Hash;
 import org.asaman.formats.requirements.Release;
 import org.asaman.proof.check.repository.RepositoryCheck;
+import org.asaman.proof.check.source.CommitProof;
 import org.asaman.proof.check.source.InstalledStrays;
 import org.asaman.proof.check.source.SourceComparison;
 import org.asaman.proof.input.HostedWheels;
@@ -30,51 +32,61 @@ import org.asaman.proof.model.Cause;
 import org.asaman.proof.model.Dependency;
 import org.asaman.proof.model.Failure;
 import org.asaman.proof.model.Finding;
+import org.asaman.proof.model.NotRun;
+import org.asaman.proof.model.RebuildOutcome;
 import org.asaman.proof.model.RepositoryOutcome;
+import org.asaman.proof.model.Screening;
+import org.asaman.proof.model.VerificationResult;
+import org.asaman.proof.recipe.RebuildAttempt;
 import org.asaman.proof.tree.WheelTree;
 
-/// Chooses the file that stands for a release, and compares each such file with its repository
-/// once.
+/// Chooses the file that stands for a release, and compares it with its commit: once file by file,
+/// and for each wheel by a build.
 final class SourceCheck {
   private final HostedWheels hosted;
   private final RepositoryCheck check;
-  private final RepositoryCheck.FileComparison comparison;
-  private final Map<RepositoryOutcome.Compared, Checked> done = new ConcurrentHashMap<>();
+  private final Config config;
 
-  private record Checked(RepositoryOutcome outcome, InstalledStrays strays) {}
+  /// Empty if the run builds nothing.
+  private final List<RecipeBuilds> pythons;
+
+  private final Map<RepositoryOutcome.Compared, ScreenedSource> done = new ConcurrentHashMap<>();
+
+  /// What is left to check of one commit.
+  private record Rest(InstalledStrays strays, Optional<CommitProof> proof) {}
+
+  private record ScreenedSource(RepositoryOutcome outcome, Rest rest) {}
 
   SourceCheck(BuildService service, BuildService.HostedBuilds builds, VerifyOptions options) {
-    this.hosted = new HostedWheels(service.store(), builds.index());
-    this.check =
+    hosted = new HostedWheels(service.store(), builds.index());
+    check =
         new RepositoryCheck(
             service.store(),
             builds.index(),
             options.policy().config().repository(),
             service.environment());
-    Config config =
+    config =
         builds.inputs().stream().map(RequirementsInput::config).findFirst().orElse(Config.NONE);
-    this.comparison =
-        options.quick() || options.rebuild() == RebuildMode.NEVER
-            ? SourceComparison::compare
-            : (release, files, commit, folder) ->
-                SourceComparison.compare(release, files, commit, folder, builds.builds(), config);
+    pythons =
+        options.quick() || options.rebuild() == RebuildMode.NEVER ? List.of() : builds.builds();
   }
 
   /// Compares the source distribution that the wheel must come from, or else the wheel.
-  RepositoryOutcome ofWheel(Original wheel) throws InterruptedException {
+  RepositoryOutcome ofWheel(Original wheel, VerificationResult result) throws InterruptedException {
     try {
-      DistributionFile file = hosted.sdistOrWheel(wheel);
-      Checked source = compare(wheel.release(), file);
-      return source.strays().byContent().isEmpty()
-          ? source.outcome()
-          : source
-              .outcome()
-              .with(
-                  Stream.concat(
-                          source.outcome().findings().stream(),
-                          installed(source.strays(), wheel).stream())
-                      .sorted(Finding.WORST_FIRST)
-                      .toList());
+      ScreenedSource source = screen(wheel.release(), hosted.sdistOrWheel(wheel));
+      List<Finding> more = new ArrayList<>(installed(source.rest().strays(), wheel));
+      if (source.rest().proof().isPresent()) {
+        CommitProof proof = source.rest().proof().get();
+        more.addAll(
+            switch (result.outcome()) {
+              case Screening _ -> List.of();
+              case NotRun _ when !result.has(Cause.NO_SDIST) ->
+                  proof.notBuilt("the wheel was not rebuilt");
+              case NotRun _, RebuildOutcome _ -> proof.compare(result.attempt());
+            });
+      }
+      return source.outcome().plus(more);
     } catch (RuntimeException | StackOverflowError e) {
       return unreadable(Failure.problemOf(wheel.release(), e));
     }
@@ -89,16 +101,27 @@ final class SourceCheck {
       for (Sdist sdist :
           new SdistFinder(hosted.index()).pinned(release.name(), release.version(), hashes)) {
         Digest content = hosted.index().download(sdist.file(), hashes, hosted.store());
+        ScreenedSource source =
+            screen(release, sdist.file().with(new Hash("sha256", content.hash())));
+        Optional<CommitProof> proof = source.rest().proof();
         outcomes.add(
-            compare(release, sdist.file().with(new Hash("sha256", content.hash()))).outcome());
+            source
+                .outcome()
+                .plus(proof.isPresent() ? proof.get().compare(RebuildAttempt.NONE) : List.of()));
       }
-      return Collections.max(outcomes, Comparator.comparing(RepositoryOutcome::status));
+      return Collections.max(
+          outcomes,
+          Comparator.comparing(RepositoryOutcome::status)
+              .thenComparing(one -> one.findings().size()));
     } catch (RuntimeException | StackOverflowError e) {
       return unreadable(Failure.problemOf(release, e));
     }
   }
 
   private List<Finding> installed(InstalledStrays strays, Original wheel) {
+    if (strays.byContent().isEmpty()) {
+      return List.of();
+    }
     Path file =
         wheel instanceof Original.OnDisk own
             ? own.path()
@@ -111,38 +134,54 @@ final class SourceCheck {
     }
   }
 
-  private Checked compare(Release release, DistributionFile file) throws InterruptedException {
+  private ScreenedSource screen(Release release, DistributionFile file)
+      throws InterruptedException {
     Digest content =
         file.sha256()
             .flatMap(hosted.store()::named)
             .orElseGet(() -> hosted.fetch(release.name(), file));
     RepositoryOutcome.Compared compared =
         new RepositoryOutcome.Compared(file.filename(), content.hash());
-    Checked checked = done.get(compared);
-    if (checked == null) {
-      Path archive = hosted.store().path(content);
-      Map<String, InstalledStrays> strays = new HashMap<>();
+    ScreenedSource source = done.get(compared);
+    if (source == null) {
+      Map<List<String>, Rest> candidates = new HashMap<>();
       RepositoryOutcome outcome =
           check.check(
               release,
               file,
-              archive,
+              hosted.store().path(content),
               (_, files, commit, folder) -> {
-                SourceComparison.Outcome found = comparison.compare(release, files, commit, folder);
-                strays.put(commit.commit(), found.strays());
+                SourceComparison.Outcome found =
+                    SourceComparison.compare(release, files, commit, folder, pythons, config);
+                Optional<CommitProof> proof =
+                    pythons.stream()
+                        .findFirst()
+                        .map(builds -> CommitProof.read(commit, folder, release, builds, config))
+                        .map(read ->
+                            new CommitProof(
+                                release,
+                                file.filename(),
+                                content,
+                                read,
+                                found.screened(),
+                                pythons,
+                                config));
+                candidates.put(List.of(commit.commit(), folder), new Rest(found.strays(), proof));
                 return found;
               });
-      checked =
-          new Checked(
-              outcome.about(compared),
-              outcome
-                  .source()
-                  .flatMap(RepositoryOutcome.Source::commit)
-                  .map(strays::get)
-                  .orElse(InstalledStrays.NONE));
-      done.put(compared, checked);
+      Rest rest =
+          outcome
+              .source()
+              .flatMap(chosen ->
+                  chosen
+                      .commit()
+                      .map(id ->
+                          Objects.requireNonNull(candidates.get(List.of(id, chosen.folder())))))
+              .orElse(new Rest(InstalledStrays.NONE, Optional.empty()));
+      source = new ScreenedSource(outcome.about(compared), rest);
+      done.put(compared, source);
     }
-    return checked;
+    return source;
   }
 
   private static RepositoryOutcome unreadable(Problem problem) {

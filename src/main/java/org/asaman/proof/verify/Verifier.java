@@ -7,6 +7,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import org.asaman.engine.build.RecordedWheel;
 import org.asaman.engine.event.Listener;
 import org.asaman.engine.index.PackageIndex;
 import org.asaman.engine.python.Interpreter;
@@ -39,9 +40,6 @@ import org.asaman.proof.verify.CheckSequence.Depth;
 
 /// The one way to verify wheels, for `asaman verify`, `evidence` and `serve`.
 public record Verifier(BuildService service, VerifyOptions options, Listener listener) {
-  /// The version of the rules. Raise it when they get stricter: stored results are then checked
-  /// again.
-  public static final int RULES = 7;
 
   /// Checks all targets, and has the policy decide on each result.
   public Verification verify(VerifyTargets targets) throws InterruptedException {
@@ -86,12 +84,19 @@ public record Verifier(BuildService service, VerifyOptions options, Listener lis
     }
     results.addAll(0, targets.unknown);
     if (!targets.recorded.isEmpty()) {
-      try (BuildService.HostedBuilds builds = builds(options.policy().requiresRepository())) {
-        List<ReleasePlan> plans = targets.recorded.stream().map(ReleasePlan::of).toList();
-        results.addAll(checks(builds).run(plans, _ -> Depth.REBUILD, listener));
-      }
+      results.addAll(
+          new Verifier(service, options, BuildService.once(listener))
+              .verifyRecorded(targets.recorded));
     }
     return options.policy().decide(onceEach(results), coverage);
+  }
+
+  private List<VerificationResult> verifyRecorded(List<RecordedWheel> wheels)
+      throws InterruptedException {
+    try (BuildService.HostedBuilds builds = builds(options.policy().requiresRepository())) {
+      return checks(builds)
+          .run(wheels.stream().map(ReleasePlan::of).toList(), _ -> Depth.REBUILD, listener);
+    }
   }
 
   /// Compares an environment with the user's own wheels.

@@ -56,7 +56,7 @@ const fileFinding = (each) =>
     differences(each.differences.filter((difference) => !each.excerpt || difference.kind !== "member")),
     each.excerpt && excerpt(each.excerpt));
 
-const noteItem = (note) => make("li", note.member, make("span.none", " ", note.what));
+const noteItem = (note) => make("li", note.member, make("span.none", " ", note.what), preview(note));
 
 /* The comparison with the repository */
 
@@ -117,7 +117,7 @@ const VERIFIED = {
     block(["New in this update", "The release before could not do this. These are signs to look at, and no proof."],
       wheels.filter((wheel) => wheel.news?.length > 0).map((wheel) => card(wheel, some(wheel.news, 20, "ul.members", noteItem)))),
     block(["Yanked"], wheels.filter((wheel) => wheel.yanked !== undefined).map((wheel) => make("p", code(wheel.filename), " ", wheel.yanked))),
-    block(["Inert files", "The source does not explain these, but nothing runs or loads them. --strict fails them."],
+    block(["Notes", "These look harmless, but no build confirms them. --strict fails them."],
       wheels.filter((wheel) => wheel.notes?.length > 0).map((wheel) =>
         folded(`${wheel.filename}: ${count(wheel.notes.length, "note")}`, wheel.notes, noteItem))),
     block(["Left out", "This run says nothing about these."],
@@ -157,14 +157,14 @@ const VERIFIED = {
       make("p", summary(wheel)),
       result === "unknown" && wheel.causes.map(guide),
       block(["What differs", sides], some(findings(wheel), 50, "div", fileFinding)),
-      block(["Inert files"], some(wheel.notes ?? [], 50, "ul.members", noteItem)),
+      block(["Notes"], some(wheel.notes ?? [], 50, "ul.members", noteItem)),
       repositorySection(wheel),
       block(["Origins", "The quick check compares each file with the source distribution, without a build."],
         wheel.contents && origins(wheel.contents)),
       block(["Builders", "What those whom you trust say of this wheel."], wheel.votes && facts(
         ...wheel.votes.votes.map(({ builder, result, what }) => [builder, (result === "match" && what ? `match, ${what}` : what) || result || "no evidence"]))),
       block(["Causes"], !isQuick(wheel) && wheel.causes.length > 0 && facts(...wheel.causes.map((cause) => [cause, meaning(cause)]))),
-      block(["Notes"], some(wheel.detail, 50, "div", (text) => make("p", text))),
+      block(["Remarks"], some(wheel.detail, 50, "div", (text) => make("p", text))),
       block(["Check it yourself"], (wheel.tries > 0 || isQuick(wheel)) && make("p", code(`asaman verify ${wheel.name}==${wheel.version}${wheel.repository ? " --repository" : ""}`))),
       acceptance(wheel),
       block(["More"], data.site && [

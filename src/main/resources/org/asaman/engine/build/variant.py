@@ -169,7 +169,7 @@ def write_files_as_on_windows():
 
     def windows_chmod(path, mode, **options):
         if not os.path.isdir(path):
-            plain_chmod(path, 0o666 if mode & 0o200 else 0o444, **options)
+            plain_chmod(path, (0o666 if mode & 0o200 else 0o444) | (mode & os.stat(path).st_mode & 0o111), **options)
 
     os.chmod = windows_chmod
 

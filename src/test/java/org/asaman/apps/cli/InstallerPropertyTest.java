@@ -9,9 +9,11 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.SplittableRandom;
 import org.asaman.apps.cli.ReleaseWorld.Upload;
+import org.asaman.engine.git.Repositories;
 import org.asaman.testing.Commands;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -144,6 +146,68 @@ class InstallerPropertyTest {
       }
     }
     assertThat(wrong).isEmpty();
+  }
+
+  @Test
+  void whatPassesAStrictProofInstallsWhatTheCommitBuilds() throws Exception {
+    int first = Integer.getInteger("seed", 0);
+    int count = Integer.getInteger("cases", 12);
+    Path top = folder.resolve("changed");
+    assertThat(
+            new ProcessBuilder(
+                    world.python,
+                    "-B",
+                    "src/test/python/changed_releases.py",
+                    top.toString(),
+                    "" + first,
+                    "" + count)
+                .redirectError(ProcessBuilder.Redirect.INHERIT)
+                .start()
+                .waitFor())
+        .isZero();
+    Repositories.commit(top.resolve("commit"));
+    Repositories.git(top.resolve("commit"), "tag", "v1.0");
+    for (String name : List.of("guard", "helper")) {
+      String wheel = name + "-1.0-py3-none-any.whl";
+      world.index.add(name, wheel, Files.readAllBytes(top.resolve("dependencies/" + wheel)));
+    }
+    Commands.Result honest = prove(top.resolve("honest"));
+    assertThat(honest.exitCode()).as("%s", honest).isZero();
+    List<Map<String, String>> expected = installed();
+    assertThat(expected.getLast())
+        .containsKeys("uv/bin/tool3.11", "uv/helper-1.0.dist-info", "pip/helper-1.0.dist-info");
+    List<String> wrong = new ArrayList<>();
+    for (int seed = first; seed < first + count; seed++) {
+      Path release = top.resolve("" + seed);
+      int exitCode = prove(release).exitCode();
+      String outcome =
+          "seed %d: exit code %d; %s"
+              .formatted(seed, exitCode, Files.readString(release.resolve("changes.txt")));
+      System.out.println(outcome);
+      if (exitCode == 0 ? !installed().equals(expected) : exitCode != 1) {
+        wrong.add(outcome);
+      }
+    }
+    assertThat(wrong).isEmpty();
+  }
+
+  private static Commands.Result prove(Path release) throws IOException {
+    List<Upload> files = new ArrayList<>();
+    for (String name : List.of("tool-1.0.tar.gz", "tool-1.0-py3-none-any.whl")) {
+      files.add(new Upload(name, Files.readAllBytes(release.resolve(name))));
+    }
+    world.publish(files);
+    Path input = world.requirements("tool==1.0", files);
+    Files.writeString(
+        input.resolveSibling("asaman.toml"),
+        "[verify.repositories]\ntool = '" + release.resolveSibling("commit") + "'\n");
+    return world.verify(input, "--repository", "--strict", "--tries", "2");
+  }
+
+  private static List<Map<String, String>> installed() throws Exception {
+    return List.of(
+        installers.installed(world.requirements("tool==1.0", List.of())),
+        installers.installed(world.requirements("tool[more]==1.0", List.of())));
   }
 
   private record Case(Path input, List<String> groups, boolean marked) {}

@@ -5,11 +5,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.stream.Stream;
+import org.asaman.testing.FakeIndex;
 import org.asaman.testing.Needed;
 
 /// An old pip, the newest pip and uv, which install wheels from the index of a [ReleaseWorld].
@@ -68,8 +71,8 @@ final class Installers implements AutoCloseable {
     return builder;
   }
 
-  /// The installers that install the marked module from a requirements file or `uv.lock`.
-  List<String> takingMarked(Path input, List<String> groups)
+  /// Installs a requirements file or `uv.lock`, and returns the folder of each installer.
+  private Map<String, Path> install(Path input, List<String> groups)
       throws IOException, InterruptedException {
     Map<String, Path> targets = new TreeMap<>();
     List<String> command = new ArrayList<>(List.of(uv));
@@ -94,7 +97,6 @@ final class Installers implements AutoCloseable {
                     "--disable-pip-version-check",
                     "--no-cache-dir",
                     "--no-compile",
-                    "--no-deps",
                     "--only-binary=:all:",
                     "--target=" + target,
                     "-r",
@@ -112,8 +114,33 @@ final class Installers implements AutoCloseable {
         .redirectOutput(input.resolveSibling("uv.log").toFile())
         .start()
         .waitFor();
+    return targets;
+  }
+
+  /// Every file and folder that each installer writes, dependencies included. Metadata counts by
+  /// what the installer makes of it, and all else by its bytes.
+  Map<String, String> installed(Path input) throws IOException, InterruptedException {
+    Map<String, String> all = new TreeMap<>();
+    for (Path target : install(input, List.of()).values()) {
+      try (Stream<Path> files = Files.walk(Files.createDirectories(target))) {
+        for (Path file : files.toList()) {
+          String name = input.getParent().relativize(file).toString();
+          boolean hasBytes = Files.isRegularFile(file) && !name.contains(".dist-info/");
+          all.put(
+              name,
+              Files.getAttribute(file, "unix:mode", LinkOption.NOFOLLOW_LINKS)
+                  + (hasBytes ? " " + FakeIndex.sha256(Files.readAllBytes(file)) : ""));
+        }
+      }
+    }
+    return all;
+  }
+
+  /// The installers that install the marked module.
+  List<String> takingMarked(Path input, List<String> groups)
+      throws IOException, InterruptedException {
     List<String> taking = new ArrayList<>();
-    for (var target : targets.entrySet()) {
+    for (var target : install(input, groups).entrySet()) {
       Path module = target.getValue().resolve("tool.py");
       if (Files.exists(module) && Files.readString(module).equals(ReleaseWorld.MARKED)) {
         taking.add(target.getKey());

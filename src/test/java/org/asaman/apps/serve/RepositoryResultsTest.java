@@ -17,6 +17,7 @@ import org.asaman.formats.requirements.Hash;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.proof.model.RepositoryOutcome;
 import org.asaman.proof.model.Result;
+import org.asaman.proof.policy.Policy;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -44,7 +45,8 @@ final class RepositoryResultsTest {
             Optional.empty(),
             OptionalLong.empty());
     return new UnprovenFiles(
-            Result.MATCH, VerifyConfig.NONE.with(VerifySwitch.REPOSITORY, required))
+            new Policy(Result.MATCH, VerifyConfig.NONE.with(VerifySwitch.REPOSITORY, required)),
+            _ -> Optional.empty())
         .objections(
             new Project(ProjectName.of("tool"), "here", List.of(file), Optional.empty()),
             Map.of(SHA256, known))

@@ -15,10 +15,10 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import org.asaman.proof.model.Cause;
 import org.asaman.proof.model.Result;
+import org.asaman.proof.model.Rule;
 import org.asaman.proof.model.VerificationResult;
 import org.asaman.proof.model.WheelOutcome;
 import org.asaman.proof.verify.ResultJson;
-import org.asaman.proof.verify.Verifier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -208,11 +208,11 @@ abstract class WheelsTest {
       ask(i, 0);
       wheels.done(wheels.take("a").orElseThrow(), "a", results.get(i), "", false, "{}");
     }
-    wheels.history().retireBefore(Verifier.RULES);
+    wheels.history().retireBefore(Rule.VERSION);
     assertThat(wheels.waiting()).isZero();
 
-    wheels.history().retireBefore(Verifier.RULES + 1);
-    wheels.history().retireBefore(Verifier.RULES + 1);
+    wheels.history().retireBefore(Rule.VERSION + 1);
+    wheels.history().retireBefore(Rule.VERSION + 1);
 
     assertThat(wheels.queue(9)).map(Wheel::version).containsExactlyInAnyOrder("1.0", "1.1");
     assertThat(wheels.results()).containsOnlyKeys(Result.MATCH, Result.DIFFERS);

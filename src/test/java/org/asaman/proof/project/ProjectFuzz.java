@@ -18,6 +18,16 @@ public final class ProjectFuzz {
 
   private record InMemory(TreeMap<String, byte[]> files) implements FileTree {
     @Override
+    public boolean isExecutable(String path) {
+      return false;
+    }
+
+    @Override
+    public boolean isLink(String path) {
+      return false;
+    }
+
+    @Override
     public NavigableSet<String> paths() {
       return files.navigableKeySet();
     }

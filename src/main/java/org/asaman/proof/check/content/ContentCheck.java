@@ -20,6 +20,7 @@ import org.asaman.proof.model.Screening;
 import org.asaman.proof.project.Plan;
 import org.asaman.proof.project.Project;
 import org.asaman.proof.rules.DeclaredCode;
+import org.asaman.proof.rules.Entries;
 import org.asaman.proof.rules.Excerpts;
 import org.asaman.proof.rules.FileRules;
 import org.asaman.proof.rules.Ledger;
@@ -72,6 +73,16 @@ public final class ContentCheck {
       }
     }
     findMissing();
+    found
+        .origins()
+        .forEach((path, member) -> {
+          if (!ledger.has(member) && Entries.becameExecutable(sides, path)) {
+            ledger.add(Entries.executableBit(member, true));
+          }
+        });
+    wheel.emptyFolders().stream()
+        .filter(folder -> !DeclaredCode.isLibrary(source.release(), folder))
+        .forEach(folder -> ledger.add(Entries.emptyFolder(folder, true)));
     Map<String, String> places = new HashMap<>();
     found.origins().forEach((path, member) -> places.put(member, path));
     String stem = info.replace(WheelTree.INFO, "");
@@ -89,7 +100,7 @@ public final class ContentCheck {
     return new Screening(
         Excerpts.attach(ledger.all(), wheel),
         List.copyOf(origins.values()),
-        source.plan().isOpen());
+        source.plan().isOpen() || source.code().mayWrite());
   }
 
   private void trace(String path, String member) {

@@ -264,7 +264,7 @@ public record InstalledFiles(Path root, Path packages, String python) {
     }
     try (Stream<Path> all = Files.walk(root, 2)) {
       return all.map(file -> PortablePath.between(root, file))
-          .filter(path -> path.matches("(?i)[^/]+\\.(pth|py[cwd]?)|[^/]+/__init__\\.[^/]+"))
+          .filter(path -> path.matches("(?i)[^/]+\\.(pth|start|py[cwd]?)|[^/]+/__init__\\.[^/]+"))
           .map("../../"::concat)
           .toList();
     }

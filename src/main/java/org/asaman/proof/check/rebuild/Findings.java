@@ -15,16 +15,18 @@ import org.asaman.proof.model.Difference;
 import org.asaman.proof.model.Fact;
 import org.asaman.proof.model.FileRole;
 import org.asaman.proof.model.Finding;
-import org.asaman.proof.model.Result;
 import org.asaman.proof.model.Rule;
+import org.asaman.proof.rules.Entries;
 import org.asaman.proof.rules.Excerpts;
 import org.asaman.proof.rules.FileRules;
+import org.asaman.proof.same.WheelComparison.Aspect;
+import org.asaman.proof.same.WheelComparison.Mismatch;
 
-/// Names each difference between a published wheel and its rebuild. What none of the [FileRules]
-/// excuses makes the wheel differ.
+/// Words what [WheelComparison] finds. Each mismatch makes the wheel differ, or is a note if a rule
+/// explains it. Only compiled machine code gets a result of its own.
 ///
 /// @param roots the folders of the sdist whose files a build installs
-record Findings(WheelPair wheels, WheelFacts hosted, Set<String> roots) {
+record Findings(WheelPair wheels, WheelFacts hosted, Set<String> roots, Set<Mismatch> mismatches) {
   /// Every difference, the worst first. Hashes decide which files differ, since `details` may be
   /// cut short.
   static List<Finding> of(
@@ -49,16 +51,44 @@ record Findings(WheelPair wheels, WheelFacts hosted, Set<String> roots) {
         made.files().entrySet().stream()
             .flatMap(file -> wheels.sdist.roots(file.getValue(), installed(file.getKey())).stream())
             .collect(Collectors.toSet());
-    Findings findings = new Findings(wheels, hosted, roots);
-    return Excerpts.attach(
-        byMember.entrySet().stream()
-            .map(entry -> findings.finding(entry.getKey(), entry.getValue()))
-            .sorted(Finding.WORST_FIRST.thenComparing(Finding::member))
-            .toList(),
-        wheels.published);
+    Findings findings = new Findings(wheels, hosted, roots, wheels.mismatches());
+    List<Finding> found = new ArrayList<>();
+    byMember.forEach((path, differences) -> found.add(findings.finding(path, differences)));
+    found.addAll(findings.ofModesAndFolders(found));
+    found.sort(Finding.WORST_FIRST.thenComparing(Finding::member));
+    return Excerpts.attach(found, wheels.published);
+  }
+
+  /// auditwheel changes the mode of compiled modules, and may leave its folder for libraries empty.
+  /// Both belong to the result for that machine code.
+  private List<Finding> ofModesAndFolders(List<Finding> ofContent) {
+    Set<String> compiled =
+        ofContent.stream()
+            .filter(Finding::isMachineCode)
+            .map(Finding::member)
+            .filter(WheelFacts::isMachineCode)
+            .collect(Collectors.toSet());
+    Set<String> folders = wheels.published.emptyFolders();
+    List<Finding> found = new ArrayList<>();
+    for (Mismatch mismatch : mismatches) {
+      String path = mismatch.path();
+      if (mismatch.aspect() == Aspect.EXECUTABLE_BIT && !compiled.contains(path)) {
+        found.add(Entries.executableBit(path, wheels.published.isExecutable(path)));
+      } else if (mismatch.aspect() == Aspect.EMPTY_FOLDER
+          && (compiled.isEmpty() || !wheels.isForLibraries(path))) {
+        found.add(Entries.emptyFolder(path, folders.contains(path)));
+      }
+    }
+    return found.stream().map(wheels::identify).toList();
   }
 
   private Finding finding(String path, List<Difference> differences) {
+    boolean published = wheels.published.has(path);
+    boolean rebuilt = wheels.rebuilt.has(path);
+    if (!mismatches.contains(new Mismatch(path, Aspect.CONTENT))
+        && !mismatches.contains(new Mismatch(path, Aspect.LINK))) {
+      return new Finding(sameMeaning(path), path, published, rebuilt, differences);
+    }
     Optional<FileRules.Explanation> excuse =
         wheels.differsInType(path) ? Optional.empty() : wheels.excuse(path);
     Rule rule =
@@ -76,17 +106,27 @@ record Findings(WheelPair wheels, WheelFacts hosted, Set<String> roots) {
               wheels.unexplainedCode(path).stream().findFirst().map(Fact.Ability::new);
           default -> excuse.map(one -> new Fact.ExplainedBy(one.name()));
         };
-    Finding finding =
-        new Finding(rule, path, wheels.published.has(path), wheels.rebuilt.has(path), differences)
-            .naming(fact);
-    return rule.concern().result() != Result.DIFFERS
+    Finding finding = new Finding(rule, path, published, rebuilt, differences).naming(fact);
+    return rule == Rule.OTHER_COMPILER
         ? finding
-        : wheels.identify(wheels.isInert(path) ? finding.asNote() : finding);
+        : wheels.identify(excuse.isPresent() || wheels.isInert(path) ? finding.asNote() : finding);
+  }
+
+  /// Names a difference that the comparison allows.
+  private Rule sameMeaning(String path) {
+    return switch (wheels.infoName(path)) {
+      case "" -> Rule.ARCHIVE;
+      case "METADATA" -> Rule.METADATA;
+      case "entry_points.txt" -> Rule.ENTRY_POINTS_FORMAT;
+      case "WHEEL" -> Rule.WHEEL_TAGS;
+      case "RECORD" -> Rule.RECORD;
+      case String name -> name.startsWith("sboms/") ? Rule.SBOM : Rule.BUILD_NOTE;
+    };
   }
 
   private Rule unexcused(String path, List<Difference> differences) {
-    if (path.isEmpty() || wheels.differsInType(path)) {
-      return path.isEmpty() ? Rule.ARCHIVE : Rule.FILE_TYPE;
+    if (wheels.differsInType(path)) {
+      return Rule.FILE_TYPE;
     }
     return switch (wheels.infoName(path)) {
       case "METADATA" -> Rule.REQUIREMENTS;

@@ -69,12 +69,12 @@ record Guesses(
       return new Guess(other, tools, imitation);
     }
 
-    Guess withPins(List<String> pins, boolean instead) {
-      return new Guess(python, new Tools.Resolved(pins, instead, tools.asOf()), imitation);
+    Guess withPins(List<String> pins) {
+      return new Guess(python, new Tools.Resolved(pins, tools.asOf()), imitation);
     }
 
     Guess withAsOf(Instant asOf) {
-      return new Guess(python, new Tools.Resolved(tools.pins(), tools.instead(), asOf), imitation);
+      return new Guess(python, new Tools.Resolved(tools.pins(), asOf), imitation);
     }
 
     Guess with(Imitation other) {
@@ -87,7 +87,7 @@ record Guesses(
     List<String> pins = wheel.generator().map(g -> g.pins(source.buildSystem())).orElse(List.of());
     return new Guess(
         pythons.getFirst(),
-        new Tools.Resolved(pins, false, date.moment()),
+        new Tools.Resolved(pins, date.moment()),
         new Imitation(
             FrontEnd.PEP517,
             List.of(),
@@ -114,7 +114,7 @@ record Guesses(
     return wheel
         .style()
         .filter(_ -> !pins.isEmpty() && !wheel.hasMachineCode())
-        .map(style -> plain.withPins(List.of(pins.getFirst(), style.pin), false));
+        .map(style -> plain.withPins(List.of(pins.getFirst(), style.pin)));
   }
 
   /// Whether a rebuild has all that the choice of tools can give.
@@ -166,12 +166,12 @@ record Guesses(
         .map(guess::withAsOf)
         .ifPresent(later -> {
           next.add(later);
-          next.add(later.withPins(List.of(), false));
+          next.add(later.withPins(List.of()));
         });
     if (problem instanceof Problem.Unresolved) {
-      next.add(guess.withPins(instead(guess.tools().pins()), true));
+
       next.add(guess.withAsOf(date.moment().plus(Duration.ofDays(30))));
-      next.add(guess.withPins(List.of(), false));
+      next.add(guess.withPins(List.of()));
     }
     otherPythons(guess).limit(3).forEach(next::add);
     if (usesSetuptools()) {
@@ -179,16 +179,6 @@ record Guesses(
     }
     date.daysBefore().stream().skip(2).map(days -> before(guess, days)).forEach(next::add);
     return next;
-  }
-
-  /// What the source asks for, the pins in place of what it says of the same projects.
-  private List<String> instead(List<String> pins) {
-    Set<ProjectName> pinned = names(pins);
-    return Stream.concat(
-            source.requires().stream()
-                .filter(text -> !pinned.contains(Requirement.parse(text).name())),
-            pins.stream())
-        .toList();
   }
 
   /// What the wheel names as its tools, and a guess does without.
@@ -216,7 +206,7 @@ record Guesses(
     setuptools
         .apply(guess.tools().asOf().minus(Duration.ofDays(days)))
         .ifPresent(version -> pins.add("setuptools==" + version));
-    return guess.withPins(pins, guess.tools().instead());
+    return guess.withPins(pins);
   }
 
   private Guess before(Guess guess, int days) {
@@ -257,10 +247,11 @@ record Guesses(
       permissions.alternatives(imitation).forEach(other -> next.add(guess.with(other)));
     }
     if (imitation.sourceDateEpoch().filter(time -> time % 2 == 0).isPresent()
-        && judged.members().stream().anyMatch(Finding::isInstalled)) {
+        && Judged.likeness(judged.members()).stream().anyMatch(Finding::isInstalled)) {
       // The time often explains a changed file, but rarely an added or missing one.
       boolean changed =
-          judged.members().stream().anyMatch(m -> m.isInstalled() && m.published() && m.expected());
+          Judged.likeness(judged.members()).stream()
+              .anyMatch(m -> m.isInstalled() && m.published() && m.expected());
       next.add(changed ? 0 : next.size(), guess.with(imitation.oneSecondLater()));
     }
     if (hasRightTools(judged) || judged.onlyHasMore()) {
@@ -269,11 +260,11 @@ record Guesses(
     List<String> pins = guess.tools().pins();
     if (wheel.generator().filter(Generator::usesInstalledWheel).isPresent()
         && pins.stream().anyMatch(pin -> pin.startsWith("setuptools=="))) {
-      OLDER_WHEELS.forEach(
-          older -> next.add(guess.withPins(List.of(pins.getFirst(), older), false)));
+      OLDER_WHEELS.forEach(older -> next.add(guess.withPins(List.of(pins.getFirst(), older))));
     }
     boolean anySetuptools = pins.isEmpty() || pins.getFirst().startsWith("wheel==");
-    if (anySetuptools || judged.members().stream().anyMatch(Finding::isInstalled)) {
+    if (anySetuptools
+        || Judged.likeness(judged.members()).stream().anyMatch(Finding::isInstalled)) {
       date.daysBefore()
           .forEach(
               days -> next.add(anySetuptools ? olderSetuptools(guess, days) : before(guess, days)));
@@ -293,9 +284,7 @@ record Guesses(
     // The backend's two hooks would run mypyc twice in one process, which mypy's own setup.py does
     // not survive.
     boolean once = usesSetuptools() && names.stream().anyMatch(name -> name.contains("MYPYC"));
-    return guess
-        .withPins(pins, guess.tools().instead())
-        .with(once ? asked.byBdistWheel(asked.options()) : asked);
+    return guess.withPins(pins).with(once ? asked.byBdistWheel(asked.options()) : asked);
   }
 
   /// Some projects change to setuptools and mypyc only when they publish.
@@ -304,10 +293,7 @@ record Guesses(
     pins.addAll(List.of("setuptools", "mypy"));
     return Optional.of(mypyc.get())
         .filter(modules -> !modules.isEmpty())
-        .map(modules ->
-            guess
-                .withPins(pins, guess.tools().instead())
-                .with(guess.imitation().withMypyc(modules)));
+        .map(modules -> guess.withPins(pins).with(guess.imitation().withMypyc(modules)));
   }
 
   private boolean usesSetuptools() {

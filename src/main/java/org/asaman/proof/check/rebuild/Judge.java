@@ -1,7 +1,6 @@
 package org.asaman.proof.check.rebuild;
 
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
@@ -9,13 +8,13 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.asaman.engine.build.RecipeBuilds;
 import org.asaman.engine.store.Store;
-import org.asaman.formats.archive.ZipTimes;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.proof.compare.Comparer;
 import org.asaman.proof.model.Cause;
 import org.asaman.proof.model.Concern;
 import org.asaman.proof.model.Finding;
 import org.asaman.proof.project.Project;
+import org.asaman.proof.same.WheelComparison;
 import org.asaman.proof.tree.WheelTree;
 
 /// Holds wheels that were made against a hosted one.
@@ -59,7 +58,10 @@ record Judge(Store store, HostedWheel hosted, SdistContent sdist, Supplier<Proje
   private Judged judge(RecipeBuilds.Made result, Path file, WheelPair wheels, boolean proves)
       throws IOException {
     boolean identical = result.wheel().equals(hosted.digest());
-    boolean sameButTimes = identical || identicalWithClock(file);
+    boolean sameButTimes =
+        identical
+            || WheelComparison.isSameButForTimes(
+                hosted.file(), file, file.resolveSibling("clock.whl"));
     WheelFacts made = sameButTimes ? hosted.facts() : WheelFacts.of(file);
     List<Finding> members =
         Findings.of(
@@ -84,11 +86,11 @@ record Judge(Store store, HostedWheel hosted, SdistContent sdist, Supplier<Proje
     } else if (sameButTimes) {
       grade = sameName ? Grade.IDENTICAL_WITH_CLOCK : Grade.EQUIVALENT;
     } else {
-      grade = grade(members);
+      grade = grade(Judged.likeness(members));
     }
     List<Cause> causes =
         new Causes(hosted.facts(), made, sdist, wheels)
-            .of(grade, members, hostedName, result.fileName());
+            .of(grade, Judged.likeness(members), hostedName, result.fileName());
     boolean withAnyTools =
         members.stream()
             .anyMatch(member ->
@@ -98,15 +100,6 @@ record Judge(Store store, HostedWheel hosted, SdistContent sdist, Supplier<Proje
                         && sdist.has(made.sha256(member.member()))));
     return new Judged(
         grade, members, causes, result, sameName, made.hasMachineCode(), withAnyTools);
-  }
-
-  private boolean identicalWithClock(Path file) throws IOException {
-    if (Files.size(file) != Files.size(hosted.file())) {
-      return false;
-    }
-    Path clocked = file.resolveSibling("clock.whl");
-    ZipTimes.copy(file, hosted.file(), clocked);
-    return Files.mismatch(clocked, hosted.file()) < 0;
   }
 
   private static Grade grade(List<Finding> members) {

@@ -48,6 +48,15 @@ record Judged(
     };
   }
 
+  /// The findings as the search for a recipe weighs them. Modes and folders show among the
+  /// differences of the archive.
+  static List<Finding> likeness(List<Finding> findings) {
+    return findings.stream()
+        .filter(one -> one.rule() != Rule.EXECUTABLE_BIT && one.rule() != Rule.EMPTY_FOLDER)
+        .map(Finding::excused)
+        .toList();
+  }
+
   /// How many lines differ, for what is alike in all else.
   private int lines() {
     return members.stream()
@@ -62,7 +71,7 @@ record Judged(
     return members.stream()
             .map(Finding::concern)
             .anyMatch(Set.of(Concern.MACHINE_CODE, Concern.COMPILED)::contains)
-        && members.stream()
+        && likeness(members).stream()
             .allMatch(member ->
                 switch (member.concern()) {
                   case MACHINE_CODE, COMPILED, GRAFTED, INERT, RECORD, ARCHIVE -> true;
@@ -74,7 +83,7 @@ record Judged(
   /// Whether the hosted wheel only has more files, of which the source has none and which no tool
   /// generates.
   boolean onlyHasMore() {
-    return members.stream()
+    return likeness(members).stream()
         .allMatch(member ->
             switch (member.concern()) {
               case RECORD, ARCHIVE -> true;
@@ -89,7 +98,7 @@ record Judged(
 
   /// Whether the files differ only in the order or spelling of the same requirements.
   boolean onlyListsRequirementsDifferently() {
-    return members.stream()
+    return likeness(members).stream()
         .allMatch(member ->
             switch (member.rule()) {
               case RECORD, ARCHIVE -> true;

@@ -15,7 +15,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import org.asaman.engine.build.BuildVariant;
 import org.asaman.engine.build.RecipeBuilds;
 import org.asaman.engine.build.RecipeBuilds.Tools;
 import org.asaman.engine.environment.AsOf;
@@ -113,43 +112,22 @@ public record Reproducer(
 
     RecipeBuilds.Made build(RecipeBuilds builds, Guess guess, Optional<Compilation> compilation)
         throws InterruptedException {
-      return build(
-          builds, guess.tools(), Optional.of(guess.tools().asOf()), guess.imitation(), compilation);
-    }
-
-    private RecipeBuilds.Made build(
-        RecipeBuilds builds,
-        Tools tools,
-        Optional<Instant> asOf,
-        Imitation imitation,
-        Optional<Compilation> compilation)
-        throws InterruptedException {
-      BuildVariant variant = imitation.variant(source, listing);
-      RecipeBuilds.Made made =
-          compilation.isEmpty()
-              ? builds.build(source, tools, variant)
-              : builds
-                  .with(compilation.get().pinned())
-                  .build(source, tools, compilation.get().applyTo(variant, source.cargo(), asOf));
-      return imitation
-          .canonicalTime()
-          .map(time -> builds.canonical(source, made, time))
-          .orElse(made);
+      return guess
+          .imitation()
+          .build(
+              builds,
+              source,
+              listing,
+              guess.tools(),
+              Optional.of(guess.tools().asOf()),
+              compilation);
     }
 
     /// @param from names the recipe in messages
     RecipeBuilds.Made build(RecipeBuilds builds, Recipe recipe, Path from)
         throws InterruptedException {
       List<BuildPin> pins = recipe.tools().stream().map(Recipe.Tool::pin).toList();
-      if (recipe.hermetic().isPresent()) {
-        return recipe.hermetic().get().build(builds, source, new Tools.Exact(pins, from));
-      }
-      return build(
-          builds,
-          new Tools.Exact(pins, from),
-          recipe.asOf(),
-          recipe.imitation(),
-          recipe.compilation());
+      return recipe.build(builds, source, listing, new Tools.Exact(pins, from));
     }
   }
 
@@ -401,7 +379,7 @@ public record Reproducer(
         listener.on(new Event.Phase(task.source().subject(), "recipe " + ++tries));
         RecipeBuilds.Made made;
         try {
-          made = build.build(pythons.any(), source, new Tools.Resolved(List.of(), false, asOf));
+          made = build.build(pythons.any(), source, new Tools.Resolved(List.of(), asOf));
         } catch (AsamanException e) {
           if (tried.isEmpty() || e.problem().mayPass()) {
             throw e;
@@ -436,7 +414,7 @@ public record Reproducer(
       Guess guess =
           new Guess(
               recipe.pythonMinor(),
-              new Tools.Resolved(pins.get(), false, recipe.asOf().orElseThrow()),
+              new Tools.Resolved(pins.get(), recipe.asOf().orElseThrow()),
               recipe.imitation());
       try {
         tries++;
@@ -609,14 +587,14 @@ public record Reproducer(
           .ifPresent(remarks::add);
       if (!result.leftOut().isEmpty()) {
         String tools = String.join(", ", result.leftOut());
-        remarks.add("was rebuilt without " + tools + ", which cannot be installed any more");
+        remarks.add("was rebuilt without " + tools + ", which the source forbids or no index has");
       }
       if (!judged.sameName()) {
         remarks.add("the rebuilt wheel is called " + judged.made().fileName());
       }
       if (judged.grade().compareTo(Grade.EQUIVALENT) > 0) {
         int all = wheel.facts().files().size();
-        long others = judged.members().stream().filter(Finding::published).count();
+        long others = Judged.likeness(judged.members()).stream().filter(Finding::published).count();
         remarks.add(all - others + " of " + all + " files are identical");
       }
       buildDate.filter(_ -> published).flatMap(BuildDate::remark).ifPresent(remarks::add);
@@ -702,6 +680,7 @@ public record Reproducer(
         List<Finding> members,
         List<String> remarks,
         Optional<Nearest> nearest) {
+      nearest.ifPresent(found -> store.makeFindable(found.judged().made().wheel()));
       Artifact artifact =
           asked
               .map(wheel -> Artifact.of(wheel.name(), wheel.digest().hash()))

@@ -4,7 +4,9 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Supplier;
+import org.asaman.formats.requirements.Release;
 import org.asaman.formats.wheel.WheelName;
 import org.asaman.proof.compare.CodeReports;
 import org.asaman.proof.machine.Bundle;
@@ -13,10 +15,12 @@ import org.asaman.proof.machine.CodeProof;
 import org.asaman.proof.model.Finding;
 import org.asaman.proof.model.Rule;
 import org.asaman.proof.project.Project;
+import org.asaman.proof.rules.DeclaredCode;
 import org.asaman.proof.rules.FileRules;
 import org.asaman.proof.rules.InertFile;
 import org.asaman.proof.rules.RebuiltCode;
 import org.asaman.proof.rules.Sides;
+import org.asaman.proof.same.WheelComparison;
 import org.asaman.proof.tree.FilePaths;
 import org.asaman.proof.tree.MappedTree;
 import org.asaman.proof.tree.WheelTree;
@@ -28,6 +32,7 @@ final class WheelPair {
   final WheelTree rebuilt;
   final SdistContent sdist;
   private final Sides sides;
+  private final Release release;
   private final List<String> infoFolders;
 
   /// Where each file gets installed. One whose place is not clear has no entry.
@@ -42,6 +47,7 @@ final class WheelPair {
     this.published = published;
     this.rebuilt = rebuilt;
     this.sdist = sdist;
+    release = name.release();
     MappedTree found = published.installed(name.release());
     MappedTree expected = rebuilt.installed(name.release());
     sides = Sides.ofRebuild(name, found, expected, source);
@@ -51,7 +57,15 @@ final class WheelPair {
     found.origins().forEach((path, member) -> places.put(member, path));
   }
 
-  /// The rule that makes a difference harmless.
+  Set<WheelComparison.Mismatch> mismatches() {
+    return WheelComparison.mismatches(release, published, rebuilt);
+  }
+
+  boolean isForLibraries(String folder) {
+    return DeclaredCode.isLibrary(release, folder);
+  }
+
+  /// The rule that makes a difference a note.
   Optional<FileRules.Explanation> excuse(String member) {
     return Optional.ofNullable(places.get(member)).flatMap(path -> FileRules.explain(sides, path));
   }

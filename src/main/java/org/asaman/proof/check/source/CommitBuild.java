@@ -1,7 +1,6 @@
 package org.asaman.proof.check.source;
 
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -10,7 +9,6 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.asaman.engine.build.BuildVariant;
-import org.asaman.engine.build.ProjectSettings;
 import org.asaman.engine.build.RecipeBuilds;
 import org.asaman.engine.fetch.SourcePackage;
 import org.asaman.formats.config.Config;
@@ -19,10 +17,10 @@ import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Wording;
 import org.asaman.formats.requirements.Release;
+import org.asaman.formats.wheel.CoreMetadata;
+import org.asaman.formats.wheel.EntryPoints;
 import org.asaman.proof.model.Finding;
 import org.asaman.proof.model.Rule;
-import org.asaman.proof.project.CoreMetadata;
-import org.asaman.proof.project.EntryPoints;
 import org.asaman.proof.project.Requires;
 import org.asaman.proof.tree.CommitFiles;
 import org.asaman.proof.tree.Content;
@@ -40,17 +38,19 @@ record CommitBuild(
   void run(Config config) throws InterruptedException {
     Path work = builds.store().temporaryFolder("commit");
     try {
-      Path tree = Files.createDirectory(work.resolve("tree"));
-      project.commit().export(tree);
+
       Set<String> built = Set.of();
-      try (ReleaseFiles made = build(builds.source(tree, release, inFolder(config), work), work)) {
+      try (ReleaseFiles made =
+          build(
+              builds.source(project.commit(), release, settings(config, release, project.folder())),
+              work)) {
         built = made.files().paths();
         compare(made);
       } catch (AsamanException e) {
         failed(e);
       }
       try {
-        new CythonRun(release, files, project, builds, left).run(tree, built, work);
+        new CythonRun(release, files, project, builds, left).run(built, work);
       } catch (AsamanException e) {
         failed(e);
       }
@@ -69,22 +69,17 @@ record CommitBuild(
   }
 
   private ReleaseFiles build(SourcePackage source, Path work) throws InterruptedException {
-    BuildVariant variant = BuildVariant.NONE;
-    // The build sees no `.git`.
-    for (String name : ProjectSettings.VERSION_VARIABLES) {
-      variant = variant.withVariable(name, release.version().toString());
-    }
+
     RecipeBuilds.Tools.Resolved tools =
         new RecipeBuilds.Tools.Resolved(
             Stream.concat(source.config().extraBuildRequires().stream(), cython().stream())
                 .toList(),
-            false,
             project.commit().time().plus(Duration.ofDays(1)));
     if (files.isWheel()) {
-      RecipeBuilds.Made made = builds.build(source, tools, variant);
+      RecipeBuilds.Made made = builds.build(source, tools, BuildVariant.NONE);
       return ReleaseFiles.read(made.fileName(), builds.store().path(made.wheel()), builds.store());
     }
-    Path made = builds.sdist(source, tools, variant, work);
+    Path made = builds.sdist(source, tools, BuildVariant.NONE, work);
     return ReleaseFiles.read(String.valueOf(made.getFileName()), made, builds.store());
   }
 
@@ -99,7 +94,7 @@ record CommitBuild(
 
   /// Keeps the user's tools and variables for the package. Patches and extra sources are not the
   /// commit's.
-  private PackageConfig inFolder(Config config) {
+  static PackageConfig settings(Config config, Release release, String folder) {
     PackageConfig own = config.of(release.name(), release.version());
     return new PackageConfig(
         own.buildRequires(),
@@ -108,7 +103,7 @@ record CommitBuild(
         own.configSettings(),
         List.of(),
         List.of(),
-        FilePaths.normal(project.folder()),
+        FilePaths.normal(folder),
         own.timeout(),
         own.network(),
         own.libraries());
@@ -120,18 +115,21 @@ record CommitBuild(
       String path = found.member();
       Fingerprint file = made.files().has(path) ? made.files().fingerprint(path) : null;
       // An equal copy does not show that both builds install it.
-      if (found.rule() == Rule.NOT_DECLARED_IN_COMMIT && !isMetadata(path) && project.has(path)) {
+      if (found.rule() == Rule.EXECUTABLE_BIT
+          || (found.rule() == Rule.NOT_DECLARED_IN_COMMIT
+              && !isMetadata(path)
+              && project.has(path))) {
         continue;
       }
       if (file == null
-          ? !found.published() && !dependsOnGit()
+          ? !found.published()
           : files.files().has(path) && file.equals(files.files().fingerprint(path))) {
-        left.ledger.explained(path);
+        left.explained(path);
       } else if (file != null
           && meaning(made.files(), path)
               .filter(one -> meaning(files.files(), path).equals(Optional.of(one)))
               .isPresent()) {
-        left.ledger.explained(path);
+        left.explained(path);
       } else if (found.rule() == Rule.NOT_CHECKED) {
         left.ledger.notChecked(
             path,
@@ -140,12 +138,6 @@ record CommitBuild(
                 : "a build of the commit gives other content");
       }
     }
-  }
-
-  /// setuptools-scm asks git which files to pack, so a build without `.git` may lack some.
-  private boolean dependsOnGit() {
-    return (project.text("pyproject.toml") + project.text("setup.py"))
-        .matches("(?s).*setuptools[-_]scm.*");
   }
 
   static boolean isMetadata(String path) {

@@ -48,9 +48,8 @@ record CythonRun(
     }
   }
 
-  /// @param tree the exported commit, which this moves
   /// @param built the paths that the commit's own build gives, and so decides
-  void run(Path tree, Set<String> built, Path work) throws IOException, InterruptedException {
+  void run(Set<String> built, Path work) throws IOException, InterruptedException {
     List<Job> jobs = jobs(built);
     if (jobs.isEmpty()) {
       return;
@@ -61,9 +60,8 @@ record CythonRun(
     RecipeBuilds.Tools.Resolved tools =
         new RecipeBuilds.Tools.Resolved(
             List.of("cython==" + cython, "setuptools"),
-            true,
             project.commit().time().plus(Duration.ofDays(1)));
-    Path wrapper = wrap(tree, work);
+    Path wrapper = wrap(work);
     for (String level : LANGUAGE_LEVELS) {
       Files.write(wrapper.resolve("jobs"), jobs.stream().map(job -> job.line(level)).toList());
       Path out = Files.createTempDirectory(work, "out");
@@ -83,7 +81,7 @@ record CythonRun(
       for (Job job : List.copyOf(jobs)) {
         Fingerprint file = made.get(job.output());
         if (file != null && file.equals(files.files().fingerprint(job.output()))) {
-          left.ledger.explained(job.output());
+          left.explained(job.output());
           jobs.remove(job);
         } else if (file != null) {
           left.ledger.notChecked(job.output(), "Cython " + cython + " gives other content");
@@ -122,9 +120,9 @@ record CythonRun(
   }
 
   /// Puts the commit inside a project whose backend runs the jobs.
-  private Path wrap(Path tree, Path work) throws IOException {
+  private Path wrap(Path work) throws IOException {
     Path wrapper = Files.createDirectory(work.resolve("cython"));
-    Files.move(tree, wrapper.resolve("tree"));
+    project.commit().export(Files.createDirectory(wrapper.resolve("tree")));
     try (InputStream backend =
         Objects.requireNonNull(CythonRun.class.getResourceAsStream(BACKEND))) {
       Files.copy(backend, wrapper.resolve(BACKEND));

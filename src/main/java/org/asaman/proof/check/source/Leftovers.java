@@ -1,14 +1,17 @@
 package org.asaman.proof.check.source;
 
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.asaman.engine.git.CommitTree;
 import org.asaman.proof.model.Finding;
+import org.asaman.proof.model.Identity;
 import org.asaman.proof.model.RepositoryOutcome;
 import org.asaman.proof.model.ResultText;
 import org.asaman.proof.model.Rule;
@@ -23,7 +26,18 @@ final class Leftovers {
   final Ledger ledger = new Ledger();
   private final Set<String> strays = new TreeSet<>();
   private final Set<RepositoryOutcome.Obstacle> obstacles = new LinkedHashSet<>();
+  private final Set<String> explained = new HashSet<>();
   private Optional<String> failure = Optional.empty();
+
+  /// Notes a difference that a rule or a build explains.
+  void explained(String path) {
+    ledger.explained(path);
+    explained.add(path);
+  }
+
+  boolean isStray(String path) {
+    return strays.contains(path);
+  }
 
   void stray(String path) {
     strays.add(path);
@@ -62,6 +76,19 @@ final class Leftovers {
         all.stream().filter(found -> found.rule() != Rule.NOT_CHECKED).toList(),
         all.stream().filter(found -> found.rule() == Rule.NOT_CHECKED).toList(),
         notes,
-        InstalledStrays.of(strays, release, commit));
+        InstalledStrays.of(strays, release, commit),
+        new ScreenedFiles(
+            keys(all.stream()),
+            keys(
+                explained.stream()
+                    .map(path ->
+                        Ledger.identify(Finding.of(Rule.TEMPLATE, path), release, commit)))));
+  }
+
+  private static Set<Identity> keys(Stream<Finding> files) {
+    return files
+        .flatMap(file -> file.identity().stream())
+        .map(ScreenedFiles::key)
+        .collect(Collectors.toSet());
   }
 }

@@ -15,6 +15,7 @@ import org.asaman.proof.project.Metadata;
 import org.asaman.proof.project.Plan;
 import org.asaman.proof.project.Project;
 import org.asaman.proof.project.RequirementSet;
+import org.asaman.proof.rules.Entries;
 import org.asaman.proof.rules.FileRules;
 import org.asaman.proof.rules.Sides;
 import org.asaman.proof.tree.CommitFiles;
@@ -41,6 +42,7 @@ record SdistComparison(SdistTree sdist, CommitFiles commit, Project trusted, Lef
     comparePlans(sides, published.plan());
     compareSettings(published);
     requirePins();
+    compareEntries(sides);
     left.ledger.identify(finding -> sides.identify(finding, sdist, finding.member()));
   }
 
@@ -58,7 +60,9 @@ record SdistComparison(SdistTree sdist, CommitFiles commit, Project trusted, Lef
     Optional<Rule> rule = FileRules.explain(sides, path).map(FileRules.Explanation::rule);
     if (rule.equals(Optional.of(Rule.STRAY_FILE))) {
       left.stray(path);
-    } else if (rule.isPresent() || left.ledger.metadata(sides, path, path)) {
+    } else if (rule.isPresent()) {
+      left.explained(path);
+    } else if (left.ledger.metadata(sides, path, path)) {
       return;
     } else if (commit.has(path)) {
       left.ledger.changed(Rule.CHANGED_SINCE_COMMIT, sides, path, path);
@@ -76,12 +80,28 @@ record SdistComparison(SdistTree sdist, CommitFiles commit, Project trusted, Lef
   }
 
   private void checkLink(String path, String target) {
-    if (!sdist.has(path)
+    // Code that asks where it is gets the place of a link's target.
+    if (sdist.isLink(path)
+        && !left.isStray(path)
         && !commit
             .link(path)
             .map(text -> FilePaths.join(FilePaths.folder(path), text))
             .equals(Optional.of(target))) {
       undeclared(path, "a link to " + target);
+    }
+  }
+
+  private void compareEntries(Sides sides) {
+    sdist.paths().stream()
+        .filter(path -> !left.ledger.has(path) && Entries.becameExecutable(sides, path))
+        .forEach(path -> left.ledger.add(Entries.executableBit(path, true)));
+    for (String folder : sdist.emptyFolders()) {
+      String path = FilePaths.normal(folder);
+      if (!commit.hasFolder(folder)
+          && !commit.isSubmodule(path)
+          && trusted.code().mayUse(FilePaths.name(path))) {
+        left.ledger.add(Entries.emptyFolder(folder, true).asNote());
+      }
     }
   }
 
@@ -95,6 +115,10 @@ record SdistComparison(SdistTree sdist, CommitFiles commit, Project trusted, Lef
             undeclared(entry.source(), "the source distribution installs it as " + installed);
           }
         });
+    plan.compiled()
+        .sourcesBeyond(published.compiled())
+        .filter(path -> commit.has(path) && !sdist.has(path))
+        .forEach(path -> left.ledger.missing(Rule.ONLY_IN_COMMIT, path));
     plan.files()
         .forEach((installed, entry) -> {
           String source = entry.source();

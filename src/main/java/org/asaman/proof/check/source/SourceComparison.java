@@ -40,7 +40,8 @@ public final class SourceComparison {
       List<Finding> findings,
       List<Finding> unchecked,
       List<String> notes,
-      InstalledStrays strays) {
+      InstalledStrays strays,
+      ScreenedFiles screened) {
     public boolean isExplained() {
       return obstacles.isEmpty()
           && findings.stream().allMatch(Finding::isNote)

@@ -1,4 +1,4 @@
-package org.asaman.proof.project;
+package org.asaman.formats.wheel;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
@@ -57,13 +57,13 @@ public record EntryPoints(Map<String, Map<String, String>> groups) {
         .toList();
   }
 
-  static Stream<String> lines(String group, Map<String, String> entries) {
+  public static Stream<String> lines(String group, Map<String, String> entries) {
     return entries.entrySet().stream()
         .map(entry ->
             "[" + group + "] " + entry.getKey().strip() + " = " + target(entry.getValue()));
   }
 
-  static Stream<String> lines(Table groups) {
+  public static Stream<String> lines(Table groups) {
     return groups.keys().stream().flatMap(group -> lines(group, groups.table(group).pairs()));
   }
 

@@ -1,4 +1,4 @@
-package org.asaman.proof.project;
+package org.asaman.formats.wheel;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 

@@ -1,0 +1,99 @@
+package org.asaman.proof.same;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.BiFunction;
+import java.util.function.Predicate;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.asaman.formats.requirements.MetadataHeaders;
+import org.asaman.formats.wheel.CoreMetadata;
+import org.asaman.formats.wheel.EntryPoints;
+import org.asaman.formats.wheel.WheelMetadata;
+import org.asaman.proof.tree.Content;
+import org.asaman.proof.tree.WheelTree;
+
+/// The closed list of files in `.dist-info` that may differ, and how far.
+///
+/// @param folder that of the built wheel
+record DistInfo(String folder, WheelTree published, WheelTree built) {
+  private static final int MAX_BYTES = 16 << 20;
+
+  /// The fields of METADATA that only describe a package, and those that [CoreMetadata] compares
+  /// after parsing.
+  private static final Pattern FREE_FIELD =
+      Pattern.compile(
+          "(?i)Metadata-Version|Summary|Description(-Content-Type)?|Keywords|Classifier|Platform|Dynamic|"
+              + "Home-page|(Download|Project)-URL|(Author|Maintainer)(-email)?|License(-Expression|-File)?|"
+              + "Name|Requires-Dist|Requires-Python|Provides-Extra");
+
+  /// pip also ends a row of RECORD at some of these.
+  private static final Pattern CONTROL = Pattern.compile("[\\p{Cc}\\p{Zl}\\p{Zp}&&[^\r\n]]");
+
+  /// Whether a file with other bytes, or in only one wheel, changes nothing that gets installed.
+  boolean meansTheSame(String path) {
+    if (!path.startsWith(folder)) {
+      return false;
+    }
+    String name = path.substring(folder.length());
+    return switch (name) {
+      case "METADATA" -> same(path, (_, content) -> Optional.of(metadata(content)));
+      case "entry_points.txt" -> same(path, (_, content) -> EntryPoints.parse(content));
+      case "WHEEL" -> same(path, (_, content) -> Optional.of(layout(content)));
+      case "RECORD" -> same(path, DistInfo::wrongRows);
+      case "top_level.txt" ->
+          isOnly(path, content -> Content.text(content).matches("[\\w./\r\n-]*"));
+      default -> name.matches("sboms/\\w[\\w.+-]*\\.json") && isOnly(path, Content::isJson);
+    };
+  }
+
+  /// A missing file reads as an empty one. One that cannot be read equals nothing.
+  private boolean same(String path, BiFunction<WheelTree, byte[], Optional<?>> meaning) {
+    Optional<?> found = content(published, path).flatMap(bytes -> meaning.apply(published, bytes));
+    return found.isPresent()
+        && found.equals(content(built, path).flatMap(bytes -> meaning.apply(built, bytes)));
+  }
+
+  private static Optional<byte[]> content(WheelTree wheel, String path) {
+    return wheel.has(path) ? wheel.content(path, MAX_BYTES) : Optional.of(new byte[0]);
+  }
+
+  /// For a file that no installer reads.
+  private boolean isOnly(String path, Predicate<byte[]> format) {
+    return !published.has(path) || published.content(path, MAX_BYTES).filter(format).isPresent();
+  }
+
+  /// Requirements count by their form after parsing, and unknown fields by their text.
+  private static List<?> metadata(byte[] content) {
+    return List.of(
+        CoreMetadata.parse(content),
+        MetadataHeaders.parse(content).fields().stream()
+            .filter(field -> !FREE_FIELD.matcher(field.name()).matches())
+            .toList());
+  }
+
+  /// The lines of WHEEL that say how to install it. Installers take the tags from the file's name.
+  private static List<String> layout(byte[] content) {
+    return Stream.of(Content.text(content).split("\r?\n"))
+        .filter(line -> !line.matches("(Generator|Tag|Build): [ -~]*"))
+        .toList();
+  }
+
+  /// What RECORD lists and the wheel lacks, and the reverse. Uninstalling deletes what it lists.
+  private static Optional<Set<String>> wrongRows(WheelTree wheel, byte[] content) {
+    if (CONTROL.matcher(new String(content, UTF_8)).find()) {
+      return Optional.empty();
+    }
+    return WheelMetadata.recordedPaths(content)
+        .map(rows -> {
+          Set<String> wrong = new HashSet<>(wheel.paths());
+          rows.forEach(wrong::remove);
+          rows.stream().filter(row -> !wheel.has(row)).forEach(wrong::add);
+          return wrong;
+        });
+  }
+}
