@@ -104,7 +104,8 @@ class VerifyCommand extends ProgramCommand {
 
   @Option(
       names = "--strict",
-      description = "Fail on notes too, such as a licence text or a header that the source lacks.")
+      description =
+          "Fail on notes too. After a rebuild, the wheel must install exactly what its source builds.")
   boolean strict;
 
   @Mixin MachineCodeOption machineCode = new MachineCodeOption();

@@ -126,6 +126,12 @@ public final class RequirementSet {
       case Marker.Comparison one
           when Requires.variable(one).equals("extra") && one.operator().matches("==|!=") ->
           Requires.literal(one).equals(extra) == one.operator().equals("==") ? ALWAYS : NEVER;
+      // It now speaks of another extra than the user's, so it equals no other comparison.
+      case Marker.Comparison one when Requires.variable(one).equals("extra") ->
+          new Marker.Comparison(
+              new Marker.Operand(true, "extra " + extra),
+              "==",
+              new Marker.Operand(false, one.toString()));
       case Marker.Comparison one -> one;
     };
   }

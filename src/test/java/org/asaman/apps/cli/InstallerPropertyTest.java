@@ -170,10 +170,15 @@ class InstallerPropertyTest {
     for (String name : List.of("guard", "helper")) {
       String wheel = name + "-1.0-py3-none-any.whl";
       world.index.add(name, wheel, Files.readAllBytes(top.resolve("dependencies/" + wheel)));
+      world.index.page(
+          "/simple/" + name + "/",
+          "text/html",
+          "<!DOCTYPE html><a href='/files/%1$s'>%1$s</a>".formatted(wheel));
     }
     Commands.Result honest = prove(top.resolve("honest"));
     assertThat(honest.exitCode()).as("%s", honest).isZero();
     List<Map<String, String>> expected = installed();
+
     assertThat(expected.getLast())
         .containsKeys("uv/bin/tool3.11", "uv/helper-1.0.dist-info", "pip/helper-1.0.dist-info");
     List<String> wrong = new ArrayList<>();

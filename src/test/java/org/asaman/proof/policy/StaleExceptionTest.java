@@ -67,7 +67,7 @@ class StaleExceptionTest {
     VerificationResult wheel =
         TRACED
             .with(WheelOutcome.of(Result.MATCH, ""))
-            .after(
+            .withScreening(
                 Optional.of(
                     new Screening(
                         List.of(Finding.of(Rule.ADDED_FILE, "made.py")), List.of(), false)));

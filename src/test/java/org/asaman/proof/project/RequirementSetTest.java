@@ -30,6 +30,11 @@ class RequirementSetTest {
               a | b; '.12.1' in python_full_version | false
               a>=2 | a>=2,>=1a0 | false
               a; extra ~= 'x' | demo[x]; extra == 'y' | false
+              a; os_name == 'nt' | a; implementation_version == '3.*' and implementation_version == '3.11.*' | false
+              a; os_name == 'nt' | a; python_full_version == '3.14.0rc1' | false
+              a; implementation_version != '3.*' or implementation_version != '3.11.*' | a | false
+              a; os_name != 'nt' | a; os_name == 'posix' | true
+              a; extra == 'x_y' | demo[x_y]; extra != 'other' | false
               a | a @ https://example.org/a.zip | false
           """)
   void comparesWhatGetsInstalled(String declared, String found, boolean covered) {

@@ -20,6 +20,7 @@ import org.asaman.engine.store.Store;
 import org.asaman.formats.wheel.WheelName;
 import org.asaman.proof.model.Fact;
 import org.asaman.proof.model.FileOrigin;
+import org.asaman.proof.model.FileRole;
 import org.asaman.proof.model.Finding;
 import org.asaman.proof.model.Rule;
 import org.asaman.proof.model.Screening;
@@ -103,6 +104,41 @@ class ContentCheckTest {
     }
     finds(Rule.ADDED_FILE, "sitecustomize.py", CODE);
     finds(Rule.ADDED_FILE, "hook.pth", CODE);
+  }
+
+  @Test
+  void aStartFileCountsLikeAPthFile() throws IOException {
+    sdist.put("src/tool.start", "tool:marker\n");
+    assertThat(finds(Rule.ADDED_FILE, "tool.start", "tool:marker\n").role())
+        .isEqualTo(FileRole.STARTUP);
+  }
+
+  @Test
+  void aCommentOfCmakeDeclaresNoModule() throws IOException {
+    tag = "cp312-abi3-linux_x86_64";
+    sdist.put("pyproject.toml", "[build-system]\nbuild-backend = 'scikit_build_core.build'\n");
+    sdist.put("CMakeLists.txt", "add_library(_core a.c) # _one\n#[=[\n_two\n]=]\n");
+    accepts("_core.abi3.so", ELF);
+    finds(Rule.UNEXPECTED_MACHINE_CODE, "_one.abi3.so", ELF);
+    finds(Rule.UNEXPECTED_MACHINE_CODE, "_two.abi3.so", ELF);
+  }
+
+  @Test
+  void aScriptThatWritesFilesHasNoExactPlan() throws IOException {
+    sdist.remove("pyproject.toml");
+    String setup =
+        "\nfrom setuptools import setup\nsetup(name='tool', packages=['tool'], package_dir={'': 'src'})\n";
+    sdist.put("setup.py", "open('PKG-INFO').read()" + setup);
+    assertThat(compare().openPlan()).isFalse();
+    for (String code :
+        List.of(
+            "print(1, file=open(a, mode='w'))",
+            "Path(a).write_text(b)",
+            "shutil.copy(a, b)",
+            "os.remove(a)")) {
+      sdist.put("setup.py", code + setup);
+      assertThat(compare().openPlan()).as(code).isTrue();
+    }
   }
 
   @Test

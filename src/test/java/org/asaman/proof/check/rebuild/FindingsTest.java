@@ -122,7 +122,8 @@ class FindingsTest {
 
   @Test
   void archive() throws IOException {
-    assertThat(withMode(0100755)).isEqualTo(Rule.ARCHIVE);
+    assertThat(withMode(0100664)).isEqualTo(Rule.ARCHIVE);
+    assertThat(withMode(0100755)).isEqualTo(Rule.EXECUTABLE_BIT);
     assertThat(withMode(0120777)).isEqualTo(Rule.FILE_TYPE);
   }
 
