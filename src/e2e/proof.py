@@ -79,9 +79,19 @@ def check_commit():
     broken.gives("which a strict check fails", "--repository --strict", 1, "repository-unknown")
 
 
+def check_without_wheel():
+    fields = FILES["fields.txt"].replace("2.1", "2.4")
+    commit = {"backend.py": BACKEND.replace('root / "PKG-INFO", root / "fields.txt"', 'root / "fields.txt",'),
+              "fields.txt": fields + "Requires-Dist: guard\n", "pyproject.toml": FILES["pyproject.toml"] + 'dependencies = ["guard"]\n'}
+    Release(commit, {"PKG-INFO": fields}).without("*.whl").gives("uv trusts PKG-INFO, so it must agree with the build", "--repository", 1, "guard")
+    stamped = Release({"backend.py": BACKEND.replace('(root / "debug").is_dir()', "os.urandom(8)")}).without("*.whl")
+    stamped.gives("a file that differs in every build is a note", "--repository -v", 0, "tool/config.py")
+
+
 def check_notes():
     noted = Release(wheel={"tool/config.py": "DEBUG = True\n"})
-    noted.run("key", "generate", "--no-passphrase", "-o", "key.pem")
+    os.environ["ASAMAN_KEY_PASSPHRASE"] = "a phrase for the test"
+    noted.run("key", "new", "key.pem")
     noted.gives("a rule makes a note that shows the lines", "-v --sign key.pem", 0, "note: tool/config.py", "| DEBUG = True", "| DEBUG = False")
     noted.gives("which a strict check fails", "--strict", 1, "| DEBUG = True")
     bundle = json.loads(next(noted.folder.rglob("rebuild-*.sigstore.json")).read_text())
@@ -108,11 +118,17 @@ def check_hint():
                                "WHEEL": "Wheel-Version: 1.0\nRoot-Is-Purelib: true\nTag: py3-none-any\n"}.items():
                 tool.writestr(f"hatchling-{version}.dist-info/{name}", text)
     hinted.gives("a wheel cannot choose a backend that its source forbids", "--json -", 0, "hatchling-2-py3-none-any.whl")
+    backend = BACKEND.replace("Generator: steered", "Generator: hatchling 1")
+    unasked = Release({"backend.py": backend.replace("def collect", "import sys\nassert not any(pathlib.Path(one, 'hatchling-1.dist-info').exists() "
+                                                                    "for one in sys.path)\ndef collect")})
+    shutil.copy(hinted.files / "hatchling-1-py3-none-any.whl", unasked.files)
+    unasked.gives("nor add a tool that its source does not ask for", "--repository --strict", 0)
 
 
 with tempfile.TemporaryDirectory(prefix="asaman-proof.") as scratch:
     os.chdir(scratch)
     check_commit()
+    check_without_wheel()
     check_notes()
     check_accepted()
     check_hint()

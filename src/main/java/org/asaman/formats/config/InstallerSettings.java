@@ -140,6 +140,12 @@ public record InstallerSettings(List<Setting> all) {
         all.stream().filter(one -> List.of(kinds).contains(one.kind())).toList());
   }
 
+  public InstallerSettings plus(Kind kind, List<String> values) {
+    return new InstallerSettings(
+        Stream.concat(all.stream(), values.stream().map(value -> new Setting(kind, value)))
+            .toList());
+  }
+
   public List<String> facts() {
     return all.stream().map(Setting::toString).toList();
   }

@@ -26,7 +26,7 @@ public final class BuildCode {
   private static final Pattern COMMENT = Pattern.compile("#\\[(=*+)\\[(?s:.*?)(?:]\\1]|\\z)|#.*");
   private static final Pattern WRITES =
       Pattern.compile(
-          "write(_text|_bytes|lines)?|dump|copy(2|file|tree|_file|_tree)|move|rename|unlink|rmtree|system|[pP]open|check_call|(shutil|subprocess|fileinput)\\.\\w+|os\\.(remove|replace)");
+          "write(_text|_bytes|lines)?|dump|copy(2|file|tree|_file|_tree)|move|rename|unlink|rmtree|touch|truncate|system|[pP]open|check_call|(shutil|subprocess|fileinput)\\.\\w+|os\\.(copy|remove|replace|run|call)");
 
   private final ProjectFolder folder;
   private final Set<String> files = new TreeSet<>();
@@ -148,7 +148,12 @@ public final class BuildCode {
 
   private static boolean isWriting(Node call) {
     Node function = call.part(0);
-    String owner = function.kind() == Node.Kind.ATTRIBUTE ? function.part(0).text() : "";
+    // A plain name may be imported from a module such as `os`.
+    String owner = function.kind() == Node.Kind.ATTRIBUTE ? function.part(0).text() : "os";
+    // That of a string takes two arguments, that of a path one.
+    if (function.text().equals("replace") && call.parts().size() == 2) {
+      return true;
+    }
     if (function.text().equals("open")) {
       return call.parts().stream()
           .skip(1)

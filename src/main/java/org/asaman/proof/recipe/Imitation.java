@@ -4,9 +4,11 @@ import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonSetter;
 import com.fasterxml.jackson.annotation.Nulls;
 import java.time.Instant;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.asaman.engine.build.BuildVariant;
@@ -87,6 +89,22 @@ public record Imitation(
         Optional.of(epoch));
   }
 
+  /// The build that pip makes: the files keep the modes and times of the sdist.
+  public static Imitation ofInstaller() {
+    return new Imitation(
+        FrontEnd.PEP517,
+        List.of(),
+        Optional.of(Settings.DEFAULT_EPOCH),
+        "022",
+        SourceFiles.FILTERED,
+        3,
+        true,
+        List.of(),
+        List.of(),
+        Optional.empty(),
+        Optional.empty());
+  }
+
   /// What is called to build a wheel.
   public enum FrontEnd {
     /// The backend's hooks (PEP 517), as pip and build do.
@@ -132,12 +150,26 @@ public record Imitation(
       throws InterruptedException {
     BuildVariant variant = variant(source, listing);
     RecipeBuilds.Made made =
-        compilation.isEmpty()
-            ? builds.build(source, tools, variant)
-            : builds
-                .with(compilation.get().pinned())
-                .build(source, tools, compilation.get().applyTo(variant, source.cargo(), asOf));
+        compilation
+            .map(one -> builds.with(one.pinned()))
+            .orElse(builds)
+            .build(
+                ToolVersions.constrain(source, tools),
+                ToolVersions.added(source, tools, neededTools(source)),
+                compilation.map(one -> one.applyTo(variant, source.cargo(), asOf)).orElse(variant));
     return canonicalTime.map(time -> builds.canonical(source, made, time)).orElse(made);
+  }
+
+  /// The tools that this way of building needs, even if the source does not name them.
+  private Set<String> neededTools(SourcePackage source) {
+    Set<String> tools = new HashSet<>(PackagePins.tools(switches, source.name()));
+    if (!mypyc.isEmpty()) {
+      tools.add("mypy");
+    }
+    if (!mypyc.isEmpty() || source.buildSystem().backend().startsWith("setuptools")) {
+      tools.addAll(List.of("setuptools", "wheel"));
+    }
+    return tools;
   }
 
   private BuildVariant variant(SourcePackage source, SdistListing listing) {

@@ -9,6 +9,7 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import org.asaman.engine.build.RecipeBuilds;
 import org.asaman.engine.environment.BuildPin;
 import org.asaman.engine.environment.ToolWheel;
@@ -175,7 +176,12 @@ public record Recipe(
       RecipeBuilds builds, SourcePackage source, SdistListing listing, RecipeBuilds.Tools with)
       throws InterruptedException {
     return hermetic.isPresent()
-        ? hermetic.get().build(builds, source, with)
+        ? hermetic
+            .get()
+            .build(
+                builds,
+                ToolVersions.constrain(source, with),
+                ToolVersions.added(source, with, Set.of()))
         : imitation.build(builds, source, listing, with, asOf, compilation);
   }
 }

@@ -62,7 +62,7 @@ final class VersionFile implements FileRule {
           """);
 
   private static final Pattern LIKE_CODE =
-      Pattern.compile("[=;]|\\((?![\\w.+ -]+\\))|\\w\\(|(?m:^\\W*(from \\S+ )?import )");
+      Pattern.compile("[=;]|\\((?!\\d+\\.[\\d.]+\\))|\\w\\(|(?m:^\\W*(from \\S+ )?import )");
 
   /// Another encoding, such as UTF-7, can turn a comment into code.
   private static final Pattern UNSAFE = Pattern.compile("[^ -~\n]|coding[:=](?! ?utf-8\\s)");

@@ -27,17 +27,20 @@ import org.asaman.proof.same.WheelComparison.Mismatch;
 ///
 /// @param roots the folders of the sdist whose files a build installs
 record Findings(WheelPair wheels, WheelFacts hosted, Set<String> roots, Set<Mismatch> mismatches) {
-  /// Every difference, the worst first. Hashes decide which files differ, since `details` may be
-  /// cut short.
+  /// Every difference, the worst first. `details` only describe them, and may be cut short.
   static List<Finding> of(
       WheelPair wheels, WheelFacts hosted, WheelFacts made, List<Difference> details) {
     Map<String, List<Difference>> byMember = new LinkedHashMap<>();
+    Set<Mismatch> mismatches = wheels.mismatches();
+    mismatches.stream()
+        .filter(one -> one.aspect() == Aspect.CONTENT || one.aspect() == Aspect.LINK)
+        .forEach(one -> byMember.put(one.path(), new ArrayList<>()));
     Map<String, String> paths = new HashMap<>();
     Set<String> all = new TreeSet<>(hosted.files().keySet());
     all.addAll(made.files().keySet());
     for (String path : all) {
       paths.put(Printable.of(path), path);
-      if (!hosted.sha256(path).equals(made.sha256(path)) || wheels.differsInType(path)) {
+      if (!hosted.sha256(path).equals(made.sha256(path))) {
         byMember.put(path, new ArrayList<>());
       }
     }
@@ -51,7 +54,7 @@ record Findings(WheelPair wheels, WheelFacts hosted, Set<String> roots, Set<Mism
         made.files().entrySet().stream()
             .flatMap(file -> wheels.sdist.roots(file.getValue(), installed(file.getKey())).stream())
             .collect(Collectors.toSet());
-    Findings findings = new Findings(wheels, hosted, roots, wheels.mismatches());
+    Findings findings = new Findings(wheels, hosted, roots, mismatches);
     List<Finding> found = new ArrayList<>();
     byMember.forEach((path, differences) -> found.add(findings.finding(path, differences)));
     found.addAll(findings.ofModesAndFolders(found));
@@ -73,7 +76,7 @@ record Findings(WheelPair wheels, WheelFacts hosted, Set<String> roots, Set<Mism
     for (Mismatch mismatch : mismatches) {
       String path = mismatch.path();
       if (mismatch.aspect() == Aspect.EXECUTABLE_BIT && !compiled.contains(path)) {
-        found.add(Entries.executableBit(path, wheels.published.isExecutable(path)));
+        found.add(Entries.executableBit(path, !wheels.rebuilt.isExecutable(path)));
       } else if (mismatch.aspect() == Aspect.EMPTY_FOLDER
           && (compiled.isEmpty() || !wheels.isForLibraries(path))) {
         found.add(Entries.emptyFolder(path, folders.contains(path)));

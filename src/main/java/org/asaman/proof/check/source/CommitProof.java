@@ -1,22 +1,17 @@
 package org.asaman.proof.check.source;
 
 import java.nio.file.Path;
-import java.time.Duration;
-import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
-import org.asaman.engine.build.BuildVariant;
+import java.util.stream.Collectors;
 import org.asaman.engine.build.RecipeBuilds;
-import org.asaman.engine.build.RecipeBuilds.Tools;
-import org.asaman.engine.environment.PythonReleases;
 import org.asaman.engine.fetch.SourcePackage;
 import org.asaman.engine.git.CommitTree;
 import org.asaman.engine.index.Lazy;
-import org.asaman.engine.source.SdistListing;
 import org.asaman.engine.store.Store;
 import org.asaman.formats.config.Config;
 import org.asaman.formats.config.InstallerSettings;
@@ -26,7 +21,6 @@ import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.problem.Wording;
 import org.asaman.formats.requirements.Release;
-import org.asaman.formats.requirements.Requirement;
 import org.asaman.formats.wheel.WheelName;
 import org.asaman.proof.check.rebuild.TwoWheels;
 import org.asaman.proof.model.Artifact;
@@ -35,12 +29,12 @@ import org.asaman.proof.model.Finding;
 import org.asaman.proof.model.Rule;
 import org.asaman.proof.project.Project;
 import org.asaman.proof.recipe.RebuildAttempt;
-import org.asaman.proof.recipe.Rebuilt;
-import org.asaman.proof.recipe.Recipe;
 import org.asaman.proof.rules.Ledger;
+import org.asaman.proof.same.WheelComparison;
 import org.asaman.proof.tree.FilePaths;
 import org.asaman.proof.tree.MappedTree;
 import org.asaman.proof.tree.SdistTree;
+import org.asaman.proof.tree.WheelTree;
 
 /// Builds the commit's wheel, and compares it with the wheel that the release gives. Whatever in an
 /// sdist steers its build shows here.
@@ -58,49 +52,6 @@ public record CommitProof(
     ScreenedFiles screened,
     List<RecipeBuilds> pythons,
     Config config) {
-  /// What the search for a recipe may install beside the source's own requirements.
-  private static final Set<String> OF_PUBLISHERS = Set.of("setuptools", "wheel", "cython", "mypy");
-
-  private static final SdistListing PLAIN_FILES = new SdistListing(new TreeMap<>(), Set.of());
-
-  /// The release's wheel, and how another source is built in the same way.
-  ///
-  /// @param versions a requirement for each of its tools
-  private record Reference(
-      String name,
-      Digest wheel,
-      List<String> versions,
-      Instant asOf,
-      RecipeBuilds builds,
-      Optional<Recipe> recipe) {
-    Tools.Resolved tools(SourcePackage source) {
-      Stream<String> added =
-          versions.stream()
-              .filter(pin ->
-                  recipe.isPresent()
-                      && OF_PUBLISHERS.contains(Requirement.parse(pin).name().value()));
-      return new Tools.Resolved(
-          Stream.concat(source.config().extraBuildRequires().stream(), added).toList(), asOf);
-    }
-
-    /// As constraints, the versions can add no tool and override no requirement.
-    SourcePackage constrained(SourcePackage source) {
-      return source.with(
-          new InstallerSettings(
-              versions.stream()
-                  .map(pin ->
-                      new InstallerSettings.Setting(
-                          InstallerSettings.Kind.BUILD_CONSTRAINT_DEPENDENCIES, pin))
-                  .toList()));
-    }
-
-    RecipeBuilds.Made build(SourcePackage source) throws InterruptedException {
-      return recipe.isPresent()
-          ? recipe.get().build(builds, constrained(source), PLAIN_FILES, tools(source))
-          : builds.build(constrained(source), tools(source), BuildVariant.NONE);
-    }
-  }
-
   /// Reads a commit while its repository is open.
   public static Supplier<SourcePackage> read(
       CommitTree tree, String folder, Release release, RecipeBuilds builds, Config config) {
@@ -121,21 +72,54 @@ public record CommitProof(
   public List<Finding> compare(RebuildAttempt attempt) throws InterruptedException {
     try {
       SourcePackage source = commit.get();
-      Reference reference = reference(attempt, source);
-      RecipeBuilds.Made made = reference.build(source);
-      if (!WheelName.tryParse(made.fileName())
-          .map(WheelName::release)
-          .equals(Optional.of(release))) {
-        return notBuilt("it gives " + made.fileName());
+      ReleaseBuild reference = reference(attempt, source);
+      try {
+        return compare(reference, source);
+      } catch (AsamanException e) {
+        // A version that the release names must not keep the commit from being built.
+        Problem _ = unlessTemporary(e);
+        return compare(reference.withAnyVersions(), source);
       }
-      List<Finding> direct = differences(reference, made, source);
-      return direct.isEmpty()
-          ? direct
-          : throughSdist(reference, source)
-              .filter(other -> weight(other) < weight(direct))
-              .orElse(direct);
     } catch (AsamanException e) {
       return notBuilt(Wording.lines(unlessTemporary(e)).getFirst());
+    }
+  }
+
+  private List<Finding> compare(ReleaseBuild reference, SourcePackage source)
+      throws InterruptedException {
+    RecipeBuilds.Made made = reference.build(source);
+    if (!WheelName.tryParse(made.fileName()).map(WheelName::release).equals(Optional.of(release))) {
+      return notBuilt("it gives " + made.fileName());
+    }
+    try (SdistTree tree =
+        SdistTree.read(source.sdist().fileName(), store().path(source.sdist().digest()), store())) {
+      Supplier<Project> project =
+          new Lazy<>(() ->
+              Project.read(
+                  MappedTree.below(tree, FilePaths.asFolder(source.config().directory())),
+                  release));
+      List<Finding> found = new ArrayList<>(differences(reference, made, project));
+      if (!found.stream().allMatch(Finding::isNote)) {
+        Set<String> serious =
+            throughSdist(reference, source)
+                .map(other -> differences(reference, other, project))
+                .orElse(found)
+                .stream()
+                .filter(one -> !one.isNote())
+                .map(Finding::member)
+                .collect(Collectors.toCollection(HashSet::new));
+        if (!serious.isEmpty()) {
+          unstable(reference, source, made).forEach(serious::remove);
+        }
+        found.replaceAll(one -> serious.contains(one.member()) ? one : one.asNote());
+      }
+      if (Artifact.isSdist(file) && reference.recipe().isEmpty()) {
+        try (SdistTree sdist = SdistTree.read(file, store().path(content), store());
+            WheelTree built = open(made)) {
+          StaticMetadata.compare(reference.name(), sdist, built, project).ifPresent(found::add);
+        }
+      }
+      return found;
     }
   }
 
@@ -147,91 +131,33 @@ public record CommitProof(
             .asNote());
   }
 
-  private Reference reference(RebuildAttempt attempt, SourcePackage source)
+  private ReleaseBuild reference(RebuildAttempt attempt, SourcePackage source)
       throws InterruptedException {
     RecipeBuilds first = pythons.getFirst();
-    Instant asOf = source.sdist().uploadTime().orElseThrow().plus(Duration.ofDays(1));
     if (!Artifact.isSdist(file)) {
-      List<String> hints = TwoWheels.hintedTools(store().path(content), source.buildSystem());
-      return new Reference(file, content, hints, usable(asOf), first, Optional.empty());
+      return ReleaseBuild.ofWheel(file, content, source, first);
     }
-    if (attempt.recipe().isEmpty()) {
-      SourcePackage sdist =
-          first.source(file, content, release, CommitBuild.settings(config, release, ""));
-      RecipeBuilds.Made made =
-          first.build(
-              sdist,
-              new Tools.Resolved(sdist.config().extraBuildRequires(), usable(asOf)),
-              BuildVariant.NONE);
-      return new Reference(
-          made.fileName(),
-          made.wheel(),
-          versions(made.installed().stream().map(Recipe.Tool::of)),
-          usable(asOf),
-          first,
-          Optional.empty());
-    }
-    Recipe recipe = attempt.recipe().get();
-    Rebuilt rebuilt = attempt.rebuilt().orElseThrow();
-    RecipeBuilds builds =
-        pythons.stream()
-            .filter(one -> one.interpreter().minorVersion().equals(recipe.pythonMinor()))
-            .findFirst()
-            .orElse(first);
-    Optional<Digest> wheel = store().named(rebuilt.sha256());
-    if (wheel.isEmpty()) {
-      Tools exact =
-          new Tools.Exact(recipe.tools().stream().map(Recipe.Tool::pin).toList(), Path.of(file));
-      wheel =
-          Optional.of(
-              recipe
-                  .build(
-                      builds,
-                      builds.source(file, content, release, PackageConfig.NONE),
-                      SdistListing.read(file, content, store()),
-                      exact)
-                  .wheel());
-    }
-    return new Reference(
-        rebuilt.filename(),
-        wheel.get(),
-        versions(recipe.tools().stream()),
-        recipe.asOf().orElse(asOf),
-        builds,
-        attempt.recipe());
+    return attempt.recipe().isEmpty()
+        ? ReleaseBuild.ofSdist(sdist(file, content), source, first)
+        : ReleaseBuild.ofRebuild(
+            attempt, first.source(file, content, release, PackageConfig.NONE), source, pythons);
   }
 
-  /// Tools that are older than the Python here may not run on it.
-  private Instant usable(Instant asOf) {
-    return PythonReleases.first(pythons.getFirst().interpreter().minorVersion())
-        .filter(asOf::isBefore)
-        .orElse(asOf);
-  }
-
-  private static List<String> versions(Stream<Recipe.Tool> tools) {
-    return tools.map(tool -> tool.name() + "==" + tool.version()).toList();
+  private SourcePackage sdist(String name, Digest archive) {
+    return pythons
+        .getFirst()
+        .source(name, archive, release, CommitBuild.settings(config, release, ""));
   }
 
   /// Most publishers build an sdist first, and the wheel from that. Such a wheel lacks what the
   /// settings leave out of the sdist.
-  private Optional<List<Finding>> throughSdist(Reference reference, SourcePackage source)
+  private Optional<RecipeBuilds.Made> throughSdist(ReleaseBuild reference, SourcePackage source)
       throws InterruptedException {
     Path work = store().temporaryFolder("commit");
     try {
-      Path made =
-          reference
-              .builds()
-              .sdist(
-                  reference.constrained(source), reference.tools(source), BuildVariant.NONE, work);
-      SourcePackage sdist =
-          reference
-              .builds()
-              .source(
-                  String.valueOf(made.getFileName()),
-                  store().putFile(made),
-                  release,
-                  CommitBuild.settings(config, release, ""));
-      return Optional.of(differences(reference, reference.build(sdist), sdist));
+      Path made = reference.buildSdist(source, work);
+      return Optional.of(
+          reference.build(sdist(String.valueOf(made.getFileName()), store().putFile(made))));
     } catch (AsamanException e) {
       Problem _ = unlessTemporary(e);
       return Optional.empty();
@@ -240,26 +166,34 @@ public record CommitProof(
     }
   }
 
-  private static long weight(List<Finding> findings) {
-    return findings.stream().mapToLong(one -> one.isNote() ? 1 : Integer.MAX_VALUE).sum();
+  /// The files that differ between two builds of the commit, such as one that holds the time.
+  private List<String> unstable(
+      ReleaseBuild reference, SourcePackage source, RecipeBuilds.Made made)
+      throws InterruptedException {
+    // The variable keeps the cache from answering.
+    SourcePackage again =
+        source.with(
+            source
+                .installer()
+                .plus(InstallerSettings.Kind.EXTRA_BUILD_VARIABLES, List.of("SECOND_BUILD=1")));
+    try (WheelTree second = open(reference.build(again));
+        WheelTree first = open(made)) {
+      return WheelComparison.mismatches(release, first, second).stream()
+          .map(WheelComparison.Mismatch::path)
+          .toList();
+    }
+  }
+
+  private WheelTree open(RecipeBuilds.Made made) {
+    return new WheelTree(made.fileName(), store().path(made.wheel()));
   }
 
   private List<Finding> differences(
-      Reference reference, RecipeBuilds.Made made, SourcePackage source) {
-    try (SdistTree tree =
-        SdistTree.read(source.sdist().fileName(), store().path(source.sdist().digest()), store())) {
-      Supplier<Project> project =
-          new Lazy<>(() ->
-              Project.read(
-                  MappedTree.below(tree, FilePaths.asFolder(source.config().directory())),
-                  release));
-      return TwoWheels.compare(
-              WheelName.parse(reference.name()), reference.wheel(), made, project, store())
-          .stream()
-          .filter(one -> !screened.reports(one))
-          .map(this::restated)
-          .toList();
-    }
+      ReleaseBuild reference, RecipeBuilds.Made made, Supplier<Project> project) {
+    return TwoWheels.compare(reference.name(), reference.wheel(), made, project, store()).stream()
+        .filter(one -> !screened.reports(one, project.get().plan()))
+        .map(this::restated)
+        .toList();
   }
 
   /// Built machine code has no digest that holds on other machines, so a decision on it holds for

@@ -78,17 +78,19 @@ final class Leftovers {
         notes,
         InstalledStrays.of(strays, release, commit),
         new ScreenedFiles(
-            keys(all.stream()),
-            keys(
-                explained.stream()
-                    .map(path ->
-                        Ledger.identify(Finding.of(Rule.TEMPLATE, path), release, commit)))));
+            identities(all.stream()).collect(Collectors.toSet()),
+            identities(
+                    Stream.concat(
+                        all.stream()
+                            .filter(found -> found.isNote() || found.rule() == Rule.NOT_CHECKED),
+                        explained.stream()
+                            .map(path ->
+                                Ledger.identify(Finding.of(Rule.TEMPLATE, path), release, commit))))
+                .map(ScreenedFiles::key)
+                .collect(Collectors.toSet())));
   }
 
-  private static Set<Identity> keys(Stream<Finding> files) {
-    return files
-        .flatMap(file -> file.identity().stream())
-        .map(ScreenedFiles::key)
-        .collect(Collectors.toSet());
+  private static Stream<Identity> identities(Stream<Finding> files) {
+    return files.flatMap(file -> file.identity().stream());
   }
 }

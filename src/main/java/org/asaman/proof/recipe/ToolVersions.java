@@ -1,0 +1,39 @@
+package org.asaman.proof.recipe;
+
+import java.time.Instant;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.asaman.engine.build.RecipeBuilds;
+import org.asaman.engine.fetch.SourcePackage;
+import org.asaman.formats.config.InstallerSettings;
+import org.asaman.formats.requirements.Requirement;
+
+/// The versions of build tools that a wheel or an earlier build names. They are constraints, so
+/// they override no requirement of the source.
+public final class ToolVersions {
+  private ToolVersions() {}
+
+  public static SourcePackage constrain(SourcePackage source, RecipeBuilds.Tools tools) {
+    return tools instanceof RecipeBuilds.Tools.Resolved resolved
+        ? source.with(
+            source
+                .installer()
+                .plus(InstallerSettings.Kind.BUILD_CONSTRAINT_DEPENDENCIES, resolved.pins()))
+        : source;
+  }
+
+  /// What is installed beside the source's requirements: the user's tools, and those `allowed`.
+  static RecipeBuilds.Tools added(
+      SourcePackage source, RecipeBuilds.Tools tools, Set<String> allowed) {
+    return tools instanceof RecipeBuilds.Tools.Resolved(List<String> pins, Instant asOf)
+        ? new RecipeBuilds.Tools.Resolved(
+            Stream.concat(
+                    source.config().extraBuildRequires().stream(),
+                    pins.stream()
+                        .filter(pin -> allowed.contains(Requirement.parse(pin).name().value())))
+                .toList(),
+            asOf)
+        : tools;
+  }
+}
