@@ -39,8 +39,19 @@ publish() {
     tar -xf /source/*.tar.gz --strip-components 1 -C /project
     cd /project
     /opt/python/cp311-cp311/bin/python -m pip wheel -q --no-deps -w /built .
-    auditwheel repair --plat manylinux_2_28_x86_64 -w /repaired /built/*.whl'
-  cp image/repaired/*.whl published || return
+    auditwheel repair --plat manylinux_2_28_x86_64 -w /repaired /built/*.whl
+    # Other publishers use other folders. One twin has a marker: it leaves ">" as it is.
+    for folder in io elsewhere marked; do
+      mkdir /$folder
+      cd /$folder
+      tar -xf /source/*.tar.gz --strip-components 1
+      [ $folder != marked ] || { cp src/markupsafe/_speedups.c twin.c; sed -i "s/case .>.:/case 63:/" twin.c; sed -i s,src/markupsafe/_speedups.c,twin.c, setup.py; }
+      /opt/python/cp311-cp311/bin/python -m pip wheel -q --no-deps -w /built/$folder .
+      auditwheel repair --plat manylinux_2_28_x86_64 -w /repaired/$folder /built/$folder/*.whl
+      cd /
+      rm -r "./$folder"
+    done'
+  cp -R image/repaired/* published || return
   rm -r image/usr/bin/python3 image/wheels image/source image/project image/built image/repaired
   tar --exclude='*rust*' --exclude='*LLVM*' --exclude=usr/share --exclude=usr/local -cf system.tar -C image etc usr bin lib lib64 sbin
   tar --zstd -cf tools.tar.zst -C image opt usr/local
@@ -74,6 +85,13 @@ step 'docker save gives the same image' sh -c '
 step 'so does an OCI layout' sh -c '
   crane pull --insecure --format oci "$1/wheels:1" layout && "$2" verify published/*.whl --root layout --require match' \
   sh "$registry" "$asaman"
+in_root() { "$asaman" verify --root "oci://$registry/wheels@$digest" "$@"; }
+step 'a wheel that was built in /io matches too' in_root published/io/*.whl --require match
+step 'in any other folder, its machine code is proven' in_root published/elsewhere/*.whl --machine-code --require equivalent --json proof.json
+check 'with the compiler of the image' grep -q '"toolchain" : "image"' proof.json
+in_root published/marked/*.whl --machine-code --json marked.json > log 2>&1 || :
+check 'a twin with a marker is not' grep -q '"not-proven"' marked.json
+check 'and gets a way forward' grep -q -- 'asaman build --hermetic' log
 step 'outside the image the machine code agrees, and no more' \
   "$asaman" verify published/*.whl --json compiled.json
 check 'which is called compiled' grep -q '"result" : "compiled"' compiled.json

@@ -79,6 +79,14 @@ def check_commit():
     broken.gives("which a strict check fails", "--repository --strict", 1, "repository-unknown")
 
 
+def check_broken_sdist():
+    commit = {"backend.py": BACKEND.replace("    write(pathlib", "    assert not os.path.exists('PKG-INFO')\n    write(pathlib")}
+    broken = Release(commit)
+    broken.gives("an sdist that does not build is unknown", "", 1, "unknown")
+    broken.gives("and its commit can take its place", "--repository --strict", 0, "compared with a build of its commit")
+    Release(commit, wheel={"tool/strict.py": "CHECK = False\n"}).gives("which a changed wheel fails", "--repository", 1, "CHECK = False")
+
+
 def check_without_wheel():
     fields = FILES["fields.txt"].replace("2.1", "2.4")
     commit = {"backend.py": BACKEND.replace('root / "PKG-INFO", root / "fields.txt"', 'root / "fields.txt",'),
@@ -128,6 +136,7 @@ def check_hint():
 with tempfile.TemporaryDirectory(prefix="asaman-proof.") as scratch:
     os.chdir(scratch)
     check_commit()
+    check_broken_sdist()
     check_without_wheel()
     check_notes()
     check_accepted()

@@ -33,7 +33,7 @@ def named(names: str) -> list[int]:
 VECTORS = named(" ".join(f"xmm{number}" for number in range(16)))
 PRESERVED = named("rbx rsp rbp r12 r13 r14 r15")
 SCRATCH = named("rax rcx rdx rsi rdi r8 r9 r10 r11 eflags") + VECTORS
-ARGUMENTS = named("rdi rsi rdx rcx r8 r9") + VECTORS[:8]
+ARGUMENTS = named("rdi rsi rdx rcx r8 r9 r10") + VECTORS[:8]
 RESULTS = named("rax rdx xmm0 xmm1")
 
 

@@ -93,11 +93,15 @@ record SummaryLines(Verification run, Counts counts, List<String> lines) {
     name(
         "not published yet, so compared with the source distribution beside it: ",
         all().filter(wheel -> wheel.publication().status() == Publication.Status.NOT_YET));
+    name(
+        "compared with a build of its commit, as its source distribution does not build: ",
+        all().filter(wheel -> wheel.has(Cause.FROM_COMMIT)));
     name("compiled, which is no proof: ", passing().filter(one -> one.result() == Result.COMPILED));
     for (VerificationResult wheel : unproven) {
       String why = wheel.outcome().remarks().stream().findFirst().orElse(wheel.summary());
       once("  " + wheel.subject() + ": " + why + "; -v shows more");
     }
+    waysToAProof();
     all().forEach(this::publisher);
     all()
         .filter(VerificationResult::isAltered)
@@ -108,6 +112,23 @@ record SummaryLines(Verification run, Counts counts, List<String> lines) {
     }
     all().forEach(this::yanked);
     WheelGroup.alike(all(), VerificationResult::subject).forEach(this::news);
+  }
+
+  private void waysToAProof() {
+    all()
+        .forEach(wheel ->
+            wheel
+                .attempt()
+                .image()
+                .ifPresent(image ->
+                    once(
+                        "%s names the compiler of %s; choose such an image, and run asaman verify %s --machine-code --root oci://REGISTRY/pypa/%2$s_x86_64@sha256:DIGEST"
+                            .formatted(
+                                wheel.subject(), image, wheel.subject().replace(" ", "==")))));
+    if (all().anyMatch(wheel -> wheel.has(Cause.NOT_PROVEN))) {
+      lines.add(
+          "to do without unproven machine code, build those wheels yourself with asaman build --hermetic");
+    }
   }
 
   private String nothing() {
@@ -148,7 +169,9 @@ record SummaryLines(Verification run, Counts counts, List<String> lines) {
     return good
         + ofAll
         + (one ? " matches its" : " match their")
-        + " source distribution"
+        + (all().anyMatch(wheel -> wheel.has(Cause.FROM_COMMIT))
+            ? " source"
+            : " source distribution")
         + except
         + rest;
   }

@@ -19,6 +19,7 @@ import org.asaman.engine.hermetic.SourceNeeds;
 import org.asaman.engine.index.DistributionFile;
 import org.asaman.engine.index.Hashes;
 import org.asaman.engine.installer.InstallerConfig;
+import org.asaman.engine.source.CommitArchive;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;

@@ -85,9 +85,14 @@ final class PackageCrates {
   Map<Crate, Digest> files(SourcePackage source, LockedCrates locked, PinFile lock)
       throws InterruptedException {
     Map<Crate, Digest> files = new TreeMap<>();
-    vendored(source, locked, lock)
-        .crates()
-        .forEach(crate -> files.put(crate, store.named(crate.sha256()).orElseThrow()));
+    Vendored found = vendored(source, locked, lock);
+    if (found.usesGit()) {
+      throw AsamanException.badFile(
+          source.subject(),
+          "has a crate from git, which a bundle cannot hold",
+          "leave it out, and build it with a network");
+    }
+    found.crates().forEach(crate -> files.put(crate, store.named(crate.sha256()).orElseThrow()));
     return files;
   }
 

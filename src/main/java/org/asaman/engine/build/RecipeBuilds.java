@@ -20,6 +20,7 @@ import org.asaman.engine.fetch.SdistRequest;
 import org.asaman.engine.fetch.SourcePackage;
 import org.asaman.engine.git.CommitTree;
 import org.asaman.engine.python.Interpreter;
+import org.asaman.engine.source.CommitArchive;
 import org.asaman.engine.store.Store;
 import org.asaman.engine.toolchain.CondaForge;
 import org.asaman.engine.toolchain.PinnedToolchain;

@@ -79,7 +79,10 @@ record BareSource(Store store) {
 
   /// Nothing in a lock may be an address but the name of the registry, however it is written.
   private static String lock(String text) {
-    String plain = text.replaceAll("(?m)^#.*", "");
+    String plain =
+        text.replaceAll("(?m)^#.*", "")
+            .replaceAll("(?m)^source = \"git\\+.*", "# from git")
+            .replaceAll(" \\(git\\+[^\\s\"()]+\\)", "");
     boolean harmless =
         SOURCE.splitAsStream(plain).noneMatch(part -> part.contains(":") || part.contains("\\"));
     boolean known =

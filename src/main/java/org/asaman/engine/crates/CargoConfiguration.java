@@ -39,10 +39,10 @@ record CargoConfiguration(List<Table> own) {
         .anyMatch(text -> text.contains("target-cpu=native"));
   }
 
-  byte[] text(List<String> flags) {
+  byte[] text(List<String> flags, String repositories) {
     // Cargo heeds the flags of [build] only where no [target] has any.
     String text =
-        (vendors() ? "" : CRATES)
+        (vendors() ? "" : CRATES + repositories)
             + (targetHasFlags() ? "[target.'cfg(all())']\n" : "[build]\n")
             + "rustflags = "
             + TomlText.array(flags)

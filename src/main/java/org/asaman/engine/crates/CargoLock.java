@@ -4,8 +4,8 @@ import java.util.List;
 import java.util.Optional;
 import org.asaman.formats.toml.Table;
 
-/// Reads the crates that a `Cargo.lock` takes from a registry; those of the source itself are left
-/// out.
+/// Reads the crates that a `Cargo.lock` takes from a registry or from git; those of the source
+/// itself are left out.
 final class CargoLock {
   private static final String HINT = "tell the maintainers of the package";
 
@@ -16,21 +16,29 @@ final class CargoLock {
     Optional<Table> metadata = root.tableIfAny("metadata");
     return root.tables("package").stream()
         .flatMap(entry ->
-            entry.textIfAny("source").map(source -> crate(entry, source, metadata)).stream())
+            entry
+                .textIfAny("source")
+                .filter(source -> !source.startsWith("git+"))
+                .map(source -> crate(entry, source, metadata))
+                .stream())
         .distinct()
         .sorted()
         .toList();
   }
 
+  static List<GitCrate> fromGit(String shown, String text) {
+    return !text.contains("git+")
+        ? List.of()
+        : Table.parse(shown, text, HINT).tables("package").stream()
+            .filter(entry -> entry.textIfAny("source").orElse("").startsWith("git+"))
+            .map(entry -> entry.parsed("source", source -> GitCrate.of(entry.text("name"), source)))
+            .toList();
+  }
+
   private static Crate crate(Table entry, String source, Optional<Table> metadata) {
     String name = entry.text("name");
     String version = entry.text("version");
-    if (source.startsWith("git+")) {
-      throw entry.refuse(
-          "source",
-          "the crate " + name + " comes from a git repository, of which no checksum is known",
-          "use a release of the package whose crates come from a registry");
-    }
+
     // Until 2020 checksums stood in a table of their own.
     String key = "checksum " + name + " " + version + " (" + source + ")";
     String checksum =

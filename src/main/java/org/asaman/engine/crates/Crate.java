@@ -11,7 +11,7 @@ public record Crate(String name, String version, String sha256) implements Compa
   public static final String FOLDER =
       "([A-Za-z][\\w-]{0,63}?)-(\\d{1,9}\\.\\d{1,9}\\.\\d{1,9}(?:-[A-Za-z0-9.]{1,40})?)(?:\\+[A-Za-z0-9.-]{1,60})?";
 
-  private static final Pattern NAME = Pattern.compile("[A-Za-z0-9_-]{1,64}");
+  static final Pattern NAME = Pattern.compile("[A-Za-z0-9_-]{1,64}");
   private static final Pattern VERSION = Pattern.compile("[0-9][0-9A-Za-z.+-]{0,127}");
   private static final Pattern SHA256 = Pattern.compile("[0-9a-f]{64}");
   private static final Pattern TEXT = Pattern.compile("(\\S+) (\\S+) sha256:(\\S+)");
@@ -38,7 +38,7 @@ public record Crate(String name, String version, String sha256) implements Compa
   }
 
   /// The folder that holds it among others; also the name of its one top folder.
-  String folder() {
+  public String folder() {
     return name + "-" + version;
   }
 

@@ -187,7 +187,7 @@ record CrateFetch(
       return "its Cargo.lock wants a newer Cargo: install a newer Rust";
     }
     if (log.contains("specified without providing")) {
-      return "one of its crates comes from git or a private registry: use a release whose"
+      return "one of its crates comes from git without a Cargo.lock, or from a private registry: use a release whose"
           + " crates come from Cargo's own registry";
     }
     return log.contains("failed to select a version")

@@ -2,6 +2,7 @@ package org.asaman.engine.crates;
 
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
@@ -71,6 +72,7 @@ public record Crates(
     CargoConfiguration configuration = new CargoConfiguration(configurations(order, texts));
     SortedMap<String, Digest> madeLocks = new TreeMap<>();
     TreeSet<Crate> crates = new TreeSet<>();
+    List<GitCrate> fromGit = new ArrayList<>();
     if (!configuration.vendors()) {
       SortedMap<String, Digest> locks = new TreeMap<>();
       order.files().locks().forEach(path -> locks.put(path, file(order, path)));
@@ -78,8 +80,11 @@ public record Crates(
         madeLocks.putAll(order.madeLocks().isEmpty() ? makeLocks(order) : order.madeLocks());
         locks.putAll(madeLocks);
       }
-      locks.forEach((path, content) ->
-          crates.addAll(CargoLock.read(order.shown() + ": " + path, texts.read(path, content))));
+      locks.forEach((path, content) -> {
+        String text = texts.read(path, content);
+        crates.addAll(CargoLock.read(order.shown() + ": " + path, text));
+        fromGit.addAll(CargoLock.fromGit(order.shown() + ": " + path, text));
+      });
       fetch(order, crates, locks.keySet(), madeLocks);
     }
     Tree tree = new Tree();
@@ -98,10 +103,13 @@ public record Crates(
                           .formatted(crate.name(), crate.version())));
       tree.directory(crate.folder(), unpacked(crate, file));
     }
+    String repositories =
+        new GitCrates(store, environment, offline).addTo(tree, fromGit, order.shown());
     return new Vendored(
         List.copyOf(crates),
+        !fromGit.isEmpty(),
         tree.store(store),
-        store.put(configuration.text(order.flags())),
+        store.put(configuration.text(order.flags(), repositories)),
         configuration.isForOwnProcessor(),
         madeLocks);
   }

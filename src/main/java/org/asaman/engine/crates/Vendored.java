@@ -6,7 +6,7 @@ import org.asaman.formats.digest.Digest;
 
 /// What a build with Cargo gets beside its source.
 ///
-/// @param crates all that its locks pin, sorted
+/// @param crates all that its locks pin in a registry, sorted
 /// @param tree a directory of the store with a folder for each crate, as Cargo's directory sources
 ///   have them
 /// @param configuration a `config.toml` for Cargo that names that directory
@@ -15,6 +15,7 @@ import org.asaman.formats.digest.Digest;
 /// @param madeLocks every `Cargo.lock` that the source lacks, by its path in the source
 public record Vendored(
     List<Crate> crates,
+    boolean usesGit,
     Digest tree,
     Digest configuration,
     boolean ownProcessor,

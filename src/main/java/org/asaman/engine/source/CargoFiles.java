@@ -60,4 +60,8 @@ public record CargoFiles(List<String> manifests, List<String> locks, List<String
   public boolean isEmpty() {
     return manifests.isEmpty();
   }
+
+  public boolean lacksLock() {
+    return !isEmpty() && locks.isEmpty();
+  }
 }

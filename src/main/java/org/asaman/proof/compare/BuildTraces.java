@@ -20,10 +20,12 @@ import org.asaman.formats.requirements.Version;
 
 /// What an ELF file says of its own build. A publisher can forge all of it.
 ///
+/// @param unstableRust such as `1.93.0-nightly`
 /// @param options of GCC; empty without debug information
 /// @param source the folder in which the compiler ran
 /// @param headers the folder of Python's headers
 /// @param crates the folder in which Cargo unpacked crates
+/// @param checkouts the same for each repository with crates
 /// @param crateVersions the folders of the crates that its messages name, such as `memchr-2.7.5`
 /// @param cython the version of Cython that wrote the C source
 /// @param mypyc the Python modules that mypyc compiled into it, in their order and as C names
@@ -33,10 +35,12 @@ public record BuildTraces(
     Optional<String> gcc,
     Optional<String> rust,
     Optional<String> clang,
+    Optional<String> unstableRust,
     List<String> options,
     Optional<String> source,
     Optional<String> headers,
     Optional<String> crates,
+    List<String> checkouts,
     List<String> crateVersions,
     Optional<String> cython,
     List<String> mypyc,
@@ -53,6 +57,8 @@ public record BuildTraces(
   private static final Pattern PRODUCER = Pattern.compile("^GNU C\\S* " + VERSION);
   private static final Pattern GCC = Pattern.compile("GCC: \\([^\0]{1,100}?\\) " + VERSION);
   private static final Pattern RUST = Pattern.compile("rustc version " + VERSION);
+  private static final Pattern UNSTABLE_RUST =
+      Pattern.compile("rustc version ([\\d.]{5,9}-(?:nightly|beta|dev))");
   private static final Pattern CLANG = Pattern.compile("clang version " + VERSION);
   private static final Pattern CRATE =
       Pattern.compile("/registry/src/[\\w.-]{1,80}/(" + Crate.FOLDER + ")/");
@@ -62,15 +68,20 @@ public record BuildTraces(
   private static final Pattern PYTHON = Pattern.compile("[/-](3\\.\\d{1,2}\\.\\d{1,2})[/-]");
 
   /// Rust's strings have no end mark, so only known beginnings show where a path starts.
-  private static final Pattern CRATES =
-      Pattern.compile(
-          "((?:/root|/home/[\\w.-]{1,32}|/github/home|/usr/local|/opt)/\\.?cargo/registry/src/[\\w.-]{1,80})/");
+  private static final String CARGO_HOME =
+      "(?:/root|/home/[\\w.-]{1,32}|/github/home|/usr/local|/opt)/\\.?cargo";
 
+  private static final Pattern CRATES =
+      Pattern.compile("(" + CARGO_HOME + "/registry/src/[\\w.-]{1,80})/");
+  private static final Pattern CHECKOUT =
+      Pattern.compile("(" + CARGO_HOME + "/git/checkouts/[\\w.-]{1,80}/[0-9a-f]{7,40})/");
   private static final Pattern CYTHON =
       Pattern.compile("_cython_(\\d{1,2}_\\d{1,2}_\\d{1,2})[.\0]");
 
   /// A name in a table of symbols, or a piece of code.
   public enum Link {
+    /// The manylinux images have its GCC.
+    RED_HAT(".comment", " (Red Hat "),
     THREADS(".dynstr", "libpthread.so.0\0"),
     ASSERTIONS(".dynstr", "__assert_fail\0"),
     /// `std::string` in the layout from before C++11.
@@ -130,12 +141,14 @@ public record BuildTraces(
                 .or(() -> all(GCC, comment).max(Comparator.comparing(Version::parse))),
             all(RUST, comment).findFirst(),
             all(CLANG, comment).findFirst(),
+            all(UNSTABLE_RUST, comment).findFirst(),
             Stream.of(producer.split(" ")).filter(word -> word.startsWith("-")).toList(),
             unit.map(CompileUnit::folder),
             Stream.of(".debug_line_str", ".debug_line", ".rodata")
                 .flatMap(name -> all(HEADERS, text.apply(name)))
                 .findFirst(),
             all(CRATES, strings).findFirst(),
+            all(CHECKOUT, strings).distinct().limit(MOST_FILES).toList(),
             all(CRATE, strings).distinct().limit(MOST_NAMES).toList(),
             all(CYTHON, strings).findFirst().map(name -> name.replace('_', '.')),
             all(MYPYC, strings).distinct().limit(MOST_NAMES).toList(),

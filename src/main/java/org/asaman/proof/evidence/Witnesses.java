@@ -86,8 +86,9 @@ public record Witnesses(
             start -> listener.on(new Event.Warning(start + "the place that your settings name")));
   }
 
-  /// Before this version, a rule could overrule a build without a note.
-  private static final int RULES_WITH_NOTES = 8;
+  /// Before this version, a rule could overrule a build without a note, and the proof of machine
+  /// code had known holes.
+  private static final int STRICT_RULES = 8;
 
   /// How a sentence on evidence begins that does not count.
   public static final String REFUSED = "its evidence ";
@@ -236,12 +237,13 @@ public record Witnesses(
       unless(published.sha256().equals(asked.sha256()), Refusal.OTHER_CONTENT);
       Result signed = published.lenient().filter(_ -> !strict).orElse(published.result());
       boolean mayHideNotes =
-          published.rules() < RULES_WITH_NOTES
+          published.rules() < STRICT_RULES
               && signed != Result.MATCH
               && signed.isAsGoodAs(Result.COMPILED);
       unless(!(strict && mayHideNotes), Refusal.OLD_RULES);
       noted = mayHideNotes || signed != published.result();
-      result = machineCode ? signed : signed.withoutProof();
+
+      result = machineCode && published.rules() >= STRICT_RULES ? signed : signed.withoutProof();
       String summary = result == signed ? published.what() : ResultText.OTHER_COMPILER;
       what = result == Result.MATCH ? summary : result + ": " + summary;
     } else if (!said.sha256().equals(asked.sha256())) {

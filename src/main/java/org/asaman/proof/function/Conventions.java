@@ -11,7 +11,7 @@ public interface Conventions {
   /// @param takesCount whether `al` may tell it the number of vector arguments
   record Callee(long reads, long writes, long keeps, boolean takesCount, boolean returns) {
     public static final Callee UNKNOWN =
-        new Callee(Registers.ARGUMENTS, Registers.SCRATCH, 0, true, true);
+        new Callee(Registers.POINTER_ARGUMENTS, Registers.SCRATCH, 0, true, true);
   }
 
   Callee callee(long address);

@@ -7,6 +7,7 @@ import com.github.icedland.iced.x86.MemorySize;
 import com.github.icedland.iced.x86.Mnemonic;
 import com.github.icedland.iced.x86.OpKind;
 import com.github.icedland.iced.x86.Register;
+import com.github.icedland.iced.x86.RflagsBits;
 import com.github.icedland.iced.x86.info.InstructionInfo;
 import com.github.icedland.iced.x86.info.InstructionInfoFactory;
 import com.github.icedland.iced.x86.info.OpAccess;
@@ -81,6 +82,8 @@ final class Effects {
           state.write(instruction.getOp0Register(), offset(instruction));
       default -> compute(instruction);
     }
+    // No known instruction reads the auxiliary carry.
+    state.undefined |= instruction.getRflagsUndefined() & ~RflagsBits.AF;
     if (state.get(Registers.RSP) != stack) {
       var _ =
           happen("stack", List.of(state.get(Registers.RSP))); // a signal overwrites what lies below

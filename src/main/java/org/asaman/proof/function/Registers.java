@@ -5,7 +5,7 @@ import com.github.icedland.iced.x86.Register;
 /// Sets of registers as bits: 16 general ones in the processor's order, 16 vector registers, and
 /// the flags.
 public final class Registers {
-  static final int RAX = 0;
+
   static final int RSP = 4;
   static final int GENERAL = 16;
   static final int ALL = 32;
@@ -18,6 +18,9 @@ public final class Registers {
 
   /// rcx, rdx, rsi, rdi, r8, r9 and xmm0 to xmm7.
   public static final long ARGUMENTS = 0xff_03c6;
+
+  /// A call through a pointer may also pass the frame of an outer function, in r10.
+  public static final long POINTER_ARGUMENTS = ARGUMENTS | 1 << 10;
 
   /// rax, rdx, xmm0 and xmm1.
   public static final long RESULTS = 0x3_0005;

@@ -21,7 +21,7 @@ public final class SameFunction {
   private static final int STEPS_FOR_AN_INSTRUCTION = 300;
   private static final int MOST_PLACES = 50_000;
 
-  private record Place(long rebuilt, long published) {}
+  private record Place(long rebuilt, long published, int undefinedFlags) {}
 
   private final Function rebuilt;
   private final Function published;
@@ -34,7 +34,10 @@ public final class SameFunction {
   private final Map<Place, int[]> known = new HashMap<>();
 
   private final NavigableSet<Place> open =
-      new TreeSet<>(Comparator.comparingLong(Place::rebuilt).thenComparingLong(Place::published));
+      new TreeSet<>(
+          Comparator.comparingLong(Place::rebuilt)
+              .thenComparingLong(Place::published)
+              .thenComparingInt(Place::undefinedFlags));
   private final Set<Long> reachedRebuilt = new HashSet<>();
   private final Set<Long> reachedPublished = new HashSet<>();
   private final Set<Long> followed = new HashSet<>();
@@ -54,7 +57,7 @@ public final class SameFunction {
 
   private void walk() {
     arrive(
-        new Place(rebuilt.entry(), published.entry()),
+        new Place(rebuilt.entry(), published.entry(), 0),
         IntStream.range(0, 2 * State.PLACES).map(place -> -1 - place % State.PLACES).toArray());
     for (int steps = 0; !open.isEmpty(); ) {
       NotSame.require(
@@ -77,11 +80,9 @@ public final class SameFunction {
 
   /// Returns the number of steps.
   private int compare(Place place) {
-    int[] classes = Objects.requireNonNull(known.get(place));
 
-    Stretch ours = new Stretch(rebuilt, conventions, terms, facts, state(classes, 0));
-    Stretch theirs =
-        new Stretch(published, conventions, terms, facts, state(classes, State.PLACES));
+    Stretch ours = new Stretch(rebuilt, conventions, terms, facts, state(place, 0));
+    Stretch theirs = new Stretch(published, conventions, terms, facts, state(place, State.PLACES));
     ours.run(place.rebuilt, reachedRebuilt);
     theirs.run(place.published, reachedPublished);
     if (!ours.effects.events.equals(theirs.effects.events)
@@ -95,7 +96,8 @@ public final class SameFunction {
       Stretch.Next other = theirs.next.get(i);
       Map<Integer, Integer> numbers = new HashMap<>();
       arrive(
-          new Place(one.address(), other.address()),
+          new Place(
+              one.address(), other.address(), one.state().undefined | other.state().undefined),
           IntStream.concat(Arrays.stream(one.state().places), Arrays.stream(other.state().places))
               .map(term ->
                   terms.isFixed(term)
@@ -107,7 +109,8 @@ public final class SameFunction {
   }
 
   /// A class that holds the half of a register has at most four bytes, wherever else it occurs.
-  private State state(int[] classes, int from) {
+  private State state(Place at, int from) {
+    int[] classes = Objects.requireNonNull(known.get(at));
     Set<Integer> halves =
         IntStream.range(0, classes.length)
             .filter(place -> State.isHalf(place % State.PLACES))
@@ -124,7 +127,7 @@ public final class SameFunction {
                   terms.result("value", terms.constant(number)),
                   halves.contains(number) ? Integer.BYTES : Long.BYTES);
         });
-    return new State(terms, places);
+    return new State(terms, places, at.undefinedFlags);
   }
 
   /// Keeps equal only what is equal on this path too.

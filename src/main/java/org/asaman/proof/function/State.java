@@ -28,15 +28,20 @@ final class State {
   record Condition(int term, boolean negated) {}
 
   final int[] places;
+
+  /// The flags that an instruction has left undefined. Processors differ in them.
+  int undefined;
+
   private final Terms terms;
 
-  State(Terms terms, int[] places) {
+  State(Terms terms, int[] places, int undefined) {
+    this.undefined = undefined;
     this.terms = terms;
     this.places = places;
   }
 
   State copy() {
-    return new State(terms, places.clone());
+    return new State(terms, places.clone(), undefined);
   }
 
   static boolean isHalf(int place) {
@@ -99,6 +104,7 @@ final class State {
   }
 
   void setFlags(int mnemonic, int bytes, int changed, int left, int right) {
+    undefined &= ~changed;
     places[EARLIER] = (changed & ALL_FLAGS) == ALL_FLAGS ? terms.zero : get(Registers.ALL);
     places[KIND] = terms.of(new Terms.Symbol(new Setter(mnemonic, bytes, changed)));
     places[LEFT] = left;
@@ -107,6 +113,7 @@ final class State {
 
   /// The term of some flags.
   int flags(int read) {
+    NotSame.require((read & undefined) == 0, "it reads an undefined flag");
     if (!(terms.get(places[KIND]) instanceof Terms.Symbol(Setter setter))
         || (read & ~setter.changed) != 0) {
       return get(Registers.ALL);

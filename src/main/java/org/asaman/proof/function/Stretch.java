@@ -154,9 +154,9 @@ final class Stretch {
 
   /// A switch adds an entry of its table to the table's address.
   private Optional<Long> table(int target) {
-    if (terms.get(target) instanceof Terms.Sum sum && sum.factors().size() == 2) {
-      for (int summand : sum.factors().keySet()) {
-        if (terms.get(summand) instanceof Terms.Symbol(Function.Target table)
+    if (terms.get(target) instanceof Terms.Sum sum && sum.summands().size() == 2) {
+      for (Terms.Summand summand : sum.summands()) {
+        if (terms.get(summand.term()) instanceof Terms.Symbol(Function.Target table)
             && function.tables().containsKey(table.address())) {
           return Optional.of(table.address());
         }

@@ -1,13 +1,15 @@
 package org.asaman.proof.function;
 
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.SortedMap;
-import java.util.TreeMap;
 
 /// Gives equal terms the same number. It rewrites a term only by laws that hold for all values.
+///
+/// No term cancels against another: `x + y - y` is not `x`. So if two values ever got one term by
+/// mistake, a publisher still could not add their difference to anything.
 final class Terms {
   /// A longer sum stays a term of its own, so that the work stays bounded.
   private static final int MOST_SUMMANDS = 8;
@@ -27,7 +29,9 @@ final class Terms {
   record Result(Object name, List<Integer> inputs) implements Term {}
 
   /// A sum of multiples, in so many bytes.
-  record Sum(int bytes, SortedMap<Integer, Long> factors, long constant) implements Term {}
+  record Sum(int bytes, List<Summand> summands, long constant) implements Term {}
+
+  record Summand(int term, long factor) {}
 
   /// The lowest bytes of a term.
   record Low(int of, int bytes) implements Term {}
@@ -100,7 +104,7 @@ final class Terms {
       case Halves(int low, _) -> low(low, bytes);
       case Patched(_, int low, int own) when own >= bytes -> low(low, bytes);
       case Patched _ when bytes == Integer.BYTES -> term;
-      case Sum sum -> sum.bytes <= bytes ? term : sum(bytes, sum.factors, sum.constant);
+      case Sum sum -> sum.bytes <= bytes ? term : sum(bytes, sum.summands, sum.constant);
       case High _ when bytes == Integer.BYTES -> term;
       case Symbol _, Result _, High _, Patched _ -> of(new Low(term, bytes));
     };
@@ -128,34 +132,32 @@ final class Terms {
   }
 
   int plus(int bytes, int one, int other, long factor) {
-    SortedMap<Integer, Long> factors = new TreeMap<>(Map.of(one, 1L));
-    factors.merge(other, factor, Long::sum);
-    return sum(bytes, factors, 0);
+    return sum(bytes, List.of(new Summand(one, 1), new Summand(other, factor)), 0);
   }
 
-  private int sum(int bytes, Map<Integer, Long> summands, long constant) {
-    SortedMap<Integer, Long> factors = new TreeMap<>();
+  private int sum(int bytes, List<Summand> summands, long constant) {
+    List<Summand> all = new ArrayList<>();
     long fixed = constant;
-    for (var summand : summands.entrySet()) {
-      int term = low(summand.getKey(), bytes);
-      long factor = summand.getValue();
+    for (Summand summand : summands) {
+      int term = low(summand.term, bytes);
+      long factor = summand.factor;
       switch (get(term)) {
         case Constant(long value) -> fixed += factor * value;
-        case Sum inner when inner.bytes == bytes && inner.factors.size() < MOST_SUMMANDS -> {
-          inner.factors.forEach((part, times) -> factors.merge(part, factor * times, Long::sum));
+        case Sum inner when inner.bytes == bytes && inner.summands.size() < MOST_SUMMANDS -> {
+          inner.summands.forEach(
+              part -> all.add(new Summand(part.term, cut(factor * part.factor, bytes))));
           fixed += factor * inner.constant;
         }
-        default -> factors.merge(term, factor, Long::sum);
+        default -> all.add(new Summand(term, cut(factor, bytes)));
       }
     }
-    factors.replaceAll((_, factor) -> cut(factor, bytes));
-    factors.values().removeIf(factor -> factor == 0);
-    if (factors.isEmpty()) {
+    if (all.isEmpty()) {
       return constant(cut(fixed, bytes));
     }
-    return (cut(fixed, bytes) == 0 && factors.size() == 1 && factors.firstEntry().getValue() == 1)
-        ? factors.firstKey()
-        : of(new Sum(bytes, factors, cut(fixed, bytes)));
+    all.sort(Comparator.comparingInt(Summand::term).thenComparingLong(Summand::factor));
+    return (cut(fixed, bytes) == 0 && all.size() == 1 && all.getFirst().factor == 1)
+        ? all.getFirst().term
+        : of(new Sum(bytes, all, cut(fixed, bytes)));
   }
 
   private static long cut(long value, int bytes) {

@@ -4,7 +4,9 @@ import static org.asaman.proof.machine.CodeComparison.Cause.LINKING;
 import static org.asaman.proof.machine.NoProof.require;
 
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Map;
+import java.util.Set;
 import org.asaman.proof.machine.Relocations.Relocation;
 import org.asaman.proof.machine.Unwind.Frame;
 import org.jspecify.annotations.Nullable;
@@ -18,6 +20,7 @@ final class Plt {
   private final Image image;
   private final Relocations relocations;
   private final Map<Long, String> stubs = new HashMap<>();
+  private final Set<String> symbols = new HashSet<>();
   private long head = -1;
 
   Plt(Image image, Dynamic dynamic, Relocations relocations) {
@@ -81,6 +84,10 @@ final class Plt {
           if (stub == null
               || slot == null
               || (slot.type() != Relocations.JUMP_SLOT && slot.type() != Relocations.GLOB_DAT)) {
+            return null;
+          }
+          // Two stubs of one symbol would have two addresses, and one meaning.
+          if (!symbols.add(slot.symbol().key())) {
             return null;
           }
           image.explain(address, stub.end() - address);

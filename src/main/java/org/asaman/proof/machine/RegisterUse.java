@@ -40,6 +40,7 @@ final class RegisterUse {
           "((?!.*(Format|[pP]rintf|Arg|Build|Call|Pack|Sys_|Warn|Error|Emit|Writer_))_?Py\\w+|mem(cpy|move|set|cmp|chr)|str(len|n?cmp|chr)|[mc]alloc|realloc|free|_Z\\w*[^z@])(@.*)?");
 
   private static final int MOST_STEPS = 200_000;
+  private static final long RAX = 1;
 
   /// @param reads what may be read before it is written
   /// @param passes what may still be unwritten at a return
@@ -65,6 +66,7 @@ final class RegisterUse {
   private final InstructionInfoFactory facts = new InstructionInfoFactory();
   private final Map<Long, Conventions.Callee> callees = new HashMap<>();
   private final Set<Block> runningOn;
+  private final Map<String, Long> exports = new HashMap<>();
 
   /// For each function, the instructions of other functions that lead into it: the address after
   /// each call, and each jump negated.
@@ -73,6 +75,9 @@ final class RegisterUse {
   RegisterUse(Correspondence pair) {
     this.pair = pair;
     image = pair.rebuilt.image();
+    pair.rebuilt.symbols().stream()
+        .filter(Symbols.Symbol::defined)
+        .forEach(symbol -> exports.put(symbol.key(), symbol.value()));
     runningOn =
         pair.functions.stream()
             .filter(code -> code.end() == Code.End.RUNS_ON)
@@ -128,13 +133,21 @@ final class RegisterUse {
                 uses.reads, changes.atMost(), uses.passes & mayKeep, false, true);
           }
           String symbol = pair.rebuilt.plt().knownStub(address);
+          // A name says nothing about a function that this file defines.
+          Long own = export(address);
+          long reads = own == null ? 0 : uses(List.of(own), true).reads;
           return new Conventions.Callee(
-              Registers.ARGUMENTS,
+              Registers.ARGUMENTS | (reads & Registers.POINTER_ARGUMENTS),
               Registers.SCRATCH,
               0,
-              symbol == null || !FIXED_ARGUMENTS.matcher(symbol).matches(),
-              symbol == null || !NO_RETURN.matcher(symbol).matches());
+              symbol == null || (reads & RAX) != 0 || !FIXED_ARGUMENTS.matcher(symbol).matches(),
+              symbol == null || own != null || !NO_RETURN.matcher(symbol).matches());
         });
+  }
+
+  /// The file's own function that a stub leads to, unless another file has one of that name.
+  private @Nullable Long export(long stub) {
+    return pair.structure.isStub(stub) ? exports.get(pair.rebuilt.plt().symbol(stub)) : null;
   }
 
   /// The function that holds an address. A stub of a symbol that this file defines may lead to
@@ -226,11 +239,17 @@ final class RegisterUse {
               ? function(instruction.getNearBranchTarget()) == null
               : flow == FlowControl.INDIRECT_CALL || flow == FlowControl.INDIRECT_BRANCH;
       boolean calls = flow == FlowControl.CALL || flow == FlowControl.INDIRECT_CALL;
-      found |= leaves && asCallee ? left & Registers.ARGUMENTS : 0;
+      found |=
+          leaves && asCallee
+              ? left & (direct ? Registers.ARGUMENTS : Registers.POINTER_ARGUMENTS)
+              : 0;
       passes |= flow == FlowControl.RETURN || flow == FlowControl.INDIRECT_BRANCH ? left : 0;
       List<Long> ways = new ArrayList<>();
       if (direct) {
         ways.add(instruction.getNearBranchTarget());
+        Optional.ofNullable(export(instruction.getNearBranchTarget()))
+            .filter(_ -> asCallee)
+            .ifPresent(ways::add);
       } else if (flow == FlowControl.INDIRECT_BRANCH) {
         pair.tables(block).values().forEach(ways::addAll);
       } else if (flow == FlowControl.RETURN && !asCallee) {

@@ -74,7 +74,7 @@ final class RewrittenFunctions {
 
   /// Notes in the correspondence each of these functions that does the same in both files.
   static void prove(Correspondence pair, List<Code> unequal) {
-    if (unequal.isEmpty()) {
+    if (unequal.isEmpty() || CodeArithmetic.isIn(pair)) {
       return;
     }
     RewrittenFunctions functions = new RewrittenFunctions(pair);
@@ -140,6 +140,9 @@ final class RewrittenFunctions {
                         reference.target(), address -> counterpart(references, address)),
                     entry)),
         registers.of(entry));
+    if (Set.copyOf(found.values()).size() < found.size()) {
+      throw new NotSame("two addresses have one counterpart");
+    }
     pair.rewritten(entry, sizes, tables);
   }
 

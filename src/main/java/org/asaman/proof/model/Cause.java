@@ -14,6 +14,8 @@ public enum Cause {
   GENERATED("a file that the build generates has different content"),
   EXTENSION_MODULES("only one of the two wheels contains machine code"),
   COMPILER("machine code was made by another compiler or linker, or on another system"),
+  FROM_COMMIT(
+      "its source distribution does not build, so it was compared with a build of its commit"),
   NOT_PROVEN("--machine-code did not prove all of its machine code"),
   REPAIRED("auditwheel changed the wheel after its build: it set the tag and wrote the archive"),
   GRAFTED("shared libraries of another system were added after the build"),

@@ -12,6 +12,7 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.asaman.engine.build.BuildVariant;
+import org.asaman.engine.build.RecipeBuilds;
 import org.asaman.engine.crates.Crate;
 import org.asaman.engine.crates.WantedCrates;
 import org.asaman.engine.source.CargoFiles;
@@ -20,12 +21,13 @@ import org.asaman.engine.toolchain.PinnedToolchain;
 /// How a rebuild imitates the publisher's compiler. The values come from a published file or a
 /// recipe, so each is checked.
 ///
-/// @param toolchain as `--toolchain` takes it
+/// @param toolchain as `--toolchain` takes it, or [#OF_IMAGE]
 /// @param packages of the toolchain, with their hashes
 /// @param source the folder that the code names for its source
 /// @param headers the same for Python's headers
 /// @param crates the same for Rust's crates
-/// @param crateVersions crates as `NAME-VERSION`, for a source without `Cargo.lock`
+/// @param checkouts the same for each repository with crates
+/// @param crateVersions what Cargo chose for a source without `Cargo.lock`, as `NAME-VERSION`
 /// @param python the version of Python's headers
 /// @param linked for each module of several files, their names in the linker's order
 public record Compilation(
@@ -35,6 +37,8 @@ public record Compilation(
     Optional<String> source,
     Optional<String> headers,
     Optional<String> crates,
+    @JsonInclude(JsonInclude.Include.NON_EMPTY) @JsonSetter(nulls = Nulls.AS_EMPTY)
+        List<String> checkouts,
     @JsonInclude(JsonInclude.Include.NON_EMPTY) @JsonSetter(nulls = Nulls.AS_EMPTY)
         List<String> crateVersions,
     Optional<String> python,
@@ -66,8 +70,15 @@ public record Compilation(
   /// A folder only becomes text, in `__FILE__` and debug information. asaman does not open it.
   public static final String FOLDER = "/[\\w./+-]{1,200}";
 
+  /// Stands for the compilers of `--root`, with the options of its Python.
+  public static final String OF_IMAGE = "image";
+
   public Compilation {
-    PinnedToolchain _ = PinnedToolchain.parse(toolchain, packages);
+    if (!toolchain.equals(OF_IMAGE)) {
+      PinnedToolchain _ = PinnedToolchain.parse(toolchain, packages);
+    }
+    checkouts = List.copyOf(checkouts);
+    checkouts.forEach(folder -> Recipe.check(folder, FOLDER));
     options = List.copyOf(options);
     crateVersions = List.copyOf(crateVersions);
     crateVersions.forEach(crate -> Recipe.check(crate, Crate.FOLDER));
@@ -83,21 +94,39 @@ public record Compilation(
     python.ifPresent(version -> Recipe.check(version, "3\\.\\d{1,2}\\.\\d{1,2}"));
   }
 
-  public PinnedToolchain pinned() {
-    return PinnedToolchain.parse(toolchain, packages);
+  public Optional<PinnedToolchain> pinned() {
+    return toolchain.equals(OF_IMAGE)
+        ? Optional.empty()
+        : Optional.of(PinnedToolchain.parse(toolchain, packages));
   }
 
   public Compilation with(Adjustment more) {
-    return with(linked, Stream.concat(adjustments.stream(), Stream.of(more)).toList());
+    return with(
+        crateVersions, linked, Stream.concat(adjustments.stream(), Stream.of(more)).toList());
   }
 
   public Compilation linking(List<List<String>> order) {
-    return with(order, adjustments);
+    return with(crateVersions, order, adjustments);
   }
 
-  private Compilation with(List<List<String>> order, List<Adjustment> all) {
+  /// Lists the crates that a build has chosen, so that the next one takes the same.
+  public Compilation withCratesOf(RecipeBuilds.Made made, CargoFiles cargo) {
+    return cargo.lacksLock()
+        ? with(
+            made.crates().stream()
+                .map(Crate::parse)
+                .map(Crate::folder)
+                .filter(one -> one.matches(Crate.FOLDER))
+                .toList(),
+            linked,
+            adjustments)
+        : this;
+  }
+
+  private Compilation with(List<String> versions, List<List<String>> order, List<Adjustment> all) {
     return new Compilation(
-        toolchain, packages, options, source, headers, crates, crateVersions, python, order, all);
+        toolchain, packages, options, source, headers, crates, checkouts, versions, python, order,
+        all);
   }
 
   /// Adds the compiler's settings to a build.
@@ -105,9 +134,7 @@ public record Compilation(
   /// @param asOf the moment of the publisher's build
   public BuildVariant applyTo(BuildVariant plain, CargoFiles cargo, Optional<Instant> asOf) {
     BuildVariant variant =
-        !cargo.isEmpty() && cargo.locks().isEmpty()
-            ? plain.with(new WantedCrates(crateVersions, asOf))
-            : plain;
+        cargo.lacksLock() ? plain.with(new WantedCrates(crateVersions, asOf)) : plain;
     Map<String, String> facts = new TreeMap<>();
     Map.of("source", source, "headers", headers, "crates", crates, "python", python)
         .forEach((name, value) -> value.ifPresent(text -> facts.put(name, text)));
@@ -125,6 +152,12 @@ public record Compilation(
     }
     if (adjustments.contains(Adjustment.LONG_START_UP)) {
       facts.put("padding", "9");
+    }
+    if (toolchain.equals(OF_IMAGE)) {
+      facts.put("image", "yes");
+    }
+    if (!checkouts.isEmpty()) {
+      facts.put("checkouts", String.join(" ", checkouts));
     }
     if (!linked.isEmpty()) {
       facts.put(

@@ -28,6 +28,7 @@ import org.asaman.engine.toolchain.PackagePins;
 /// @param mypyc the modules that mypyc compiles, where the source has no switch for that
 /// @param platform the tag that the root's auditwheel repairs the wheel to, as cibuildwheel has it
 /// @param canonicalTime the time of all files, if asaman wrote the wheel in its canonical form
+/// @param folder where the publisher had the source in its image, if not in `/project`
 public record Imitation(
     FrontEnd frontEnd,
     List<String> options,
@@ -40,9 +41,12 @@ public record Imitation(
     @JsonInclude(JsonInclude.Include.NON_EMPTY) @JsonSetter(nulls = Nulls.AS_EMPTY)
         List<String> mypyc,
     Optional<String> platform,
-    @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Long> canonicalTime) {
-  /// Where cibuildwheel has the source.
-  private static final String PROJECT = "/project";
+    @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Long> canonicalTime,
+    @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<String> folder) {
+  /// Where publishers have the source in an image: cibuildwheel, and scripts for manylinux.
+  public static final List<String> FOLDERS = List.of("/project", "/io");
+
+  public static final String STABLE_ABI = "--py-limited-api";
 
   /// What Python says of most files on Windows. No wheel may choose to lose an executable bit that
   /// way.
@@ -70,6 +74,7 @@ public record Imitation(
       throw new IllegalArgumentException("no wheel has that time");
     }
     Recipe.check(umask, "0[0-7]{2}");
+    folder.ifPresent(path -> Recipe.check(path, Compilation.FOLDER));
     platform.ifPresent(tag -> Recipe.check(tag, PLATFORM));
   }
 
@@ -86,7 +91,8 @@ public record Imitation(
         List.of(),
         List.of(),
         Optional.empty(),
-        Optional.of(epoch));
+        Optional.of(epoch),
+        Optional.empty());
   }
 
   /// The build that pip makes: the files keep the modes and times of the sdist.
@@ -101,6 +107,7 @@ public record Imitation(
         true,
         List.of(),
         List.of(),
+        Optional.empty(),
         Optional.empty(),
         Optional.empty());
   }
@@ -151,7 +158,8 @@ public record Imitation(
     BuildVariant variant = variant(source, listing);
     RecipeBuilds.Made made =
         compilation
-            .map(one -> builds.with(one.pinned()))
+            .flatMap(Compilation::pinned)
+            .map(builds::with)
             .orElse(builds)
             .build(
                 ToolVersions.constrain(source, tools),
@@ -183,6 +191,12 @@ public record Imitation(
     if (frontEnd == FrontEnd.BDIST_WHEEL) {
       variant = variant.telling("bdist_wheel", options);
     }
+    if (options.contains(STABLE_ABI)) {
+      variant =
+          variant
+              .withVariable("EXTENSION_HELPERS_PY_LIMITED_API", options.getLast())
+              .withVariable("SKBUILD_WHEEL_PY_API", options.getLast());
+    }
     if (sourceDateEpoch.isPresent()) {
       variant = variant.withVariable("SOURCE_DATE_EPOCH", sourceDateEpoch.get().toString());
     }
@@ -203,7 +217,10 @@ public record Imitation(
               .telling("platform", platform.get())
               .withVariable(
                   "CPPFLAGS",
-                  "-ffile-prefix-map=" + RecipeBuilds.sourceFolder(source) + "=" + PROJECT);
+                  "-ffile-prefix-map="
+                      + RecipeBuilds.sourceFolder(source)
+                      + "="
+                      + folder.orElse(FOLDERS.getFirst()));
     }
     return variant;
   }
@@ -247,7 +264,24 @@ public record Imitation(
         switches,
         modules,
         platform,
-        canonicalTime);
+        canonicalTime,
+        folder);
+  }
+
+  public Imitation in(String other) {
+    return new Imitation(
+        frontEnd,
+        options,
+        sourceDateEpoch,
+        umask,
+        sourceFiles,
+        zipSystem,
+        extensions,
+        switches,
+        mypyc,
+        platform,
+        canonicalTime,
+        Optional.of(other));
   }
 
   public Imitation withoutEpoch() {
@@ -277,7 +311,8 @@ public record Imitation(
         switches,
         mypyc,
         tag,
-        canonicalTime);
+        canonicalTime,
+        folder);
   }
 
   public Imitation withModes(String mask, SourceFiles files) {
@@ -292,7 +327,8 @@ public record Imitation(
         switches,
         mypyc,
         platform,
-        canonicalTime);
+        canonicalTime,
+        folder);
   }
 
   /// As if the package had no extension modules, or as if they had been asked for by these
@@ -309,6 +345,7 @@ public record Imitation(
         asked,
         mypyc,
         platform,
-        canonicalTime);
+        canonicalTime,
+        folder);
   }
 }

@@ -7,8 +7,19 @@ import java.util.Optional;
 ///
 /// @param backend what the published wheel says it was written by
 /// @param recipe the one that came nearest
+/// @param image the family of manylinux images whose compiler an unproven wheel names
 public record RebuildAttempt(
-    String backend, Optional<Recipe> recipe, Optional<Rebuilt> rebuilt, int tries, Duration time) {
+    String backend,
+    Optional<Recipe> recipe,
+    Optional<Rebuilt> rebuilt,
+    Optional<String> image,
+    int tries,
+    Duration time) {
   public static final RebuildAttempt NONE =
-      new RebuildAttempt("", Optional.empty(), Optional.empty(), 0, Duration.ZERO);
+      new RebuildAttempt(
+          "", Optional.empty(), Optional.empty(), Optional.empty(), 0, Duration.ZERO);
+
+  public RebuildAttempt withoutRecipe() {
+    return new RebuildAttempt(backend, Optional.empty(), Optional.empty(), image, tries, time);
+  }
 }

@@ -112,7 +112,7 @@ public record Recipe(
 
   /// The packages of conda-forge that it builds with.
   public Optional<PinnedToolchain> toolchain() {
-    return hermetic.map(HermeticBuild::pinned).or(() -> compilation.map(Compilation::pinned));
+    return hermetic.map(HermeticBuild::pinned).or(() -> compilation.flatMap(Compilation::pinned));
   }
 
   public JsonNode json() {
@@ -183,5 +183,10 @@ public record Recipe(
                 ToolVersions.constrain(source, with),
                 ToolVersions.added(source, with, Set.of()))
         : imitation.build(builds, source, listing, with, asOf, compilation);
+  }
+
+  /// Its own tools; `from` names the recipe in messages.
+  public RecipeBuilds.Tools exactTools(Path from) {
+    return new RecipeBuilds.Tools.Exact(tools.stream().map(Tool::pin).toList(), from);
   }
 }

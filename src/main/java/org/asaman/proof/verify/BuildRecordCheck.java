@@ -179,6 +179,11 @@ record BuildRecordCheck(
                 List.of()))
         .with(
             new RebuildAttempt(
-                "", Optional.empty(), Optional.empty(), verdict.rebuilds().size(), verdict.time()));
+                "",
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty(),
+                verdict.rebuilds().size(),
+                verdict.time()));
   }
 }

@@ -14,6 +14,7 @@ import java.util.stream.Stream;
 import org.asaman.engine.build.Parallel;
 import org.asaman.engine.build.RecordedWheel;
 import org.asaman.engine.event.Listener;
+import org.asaman.engine.fetch.SourcePackage;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.proof.check.rebuild.Reproducer;
 import org.asaman.proof.input.HostedWheels;
@@ -160,6 +161,9 @@ record CheckSequence(
                     "is for another system, which has to verify it"
                         + (options.machineCode() ? "; " + CodeReport.ONLY_X86_64 : ""));
           };
+      if (result.has(Cause.BUILD_FAILS) && sources.isPresent()) {
+        result = fromCommit(wheel, result);
+      }
       return result.has(Cause.NO_SDIST)
           ? withEarlierSdist(wheel, result)
           : result.withScreening(screening);
@@ -168,6 +172,17 @@ record CheckSequence(
     } catch (RuntimeException | StackOverflowError e) {
       return screens.failed(wheel, Failure.problemOf(wheel.release(), e));
     }
+  }
+
+  /// The commit takes the place of an sdist that does not build, unless builders must agree.
+  private VerificationResult fromCommit(Original wheel, VerificationResult failed)
+      throws InterruptedException {
+    Optional<SourcePackage> commit = sources.orElseThrow().commit(wheel);
+    if (commit.isEmpty() || failed.votes().isPresent()) {
+      return failed;
+    }
+    VerificationResult result = rebuilds.reproducer().reproduce(wheel, commit.get());
+    return result.has(Cause.FROM_COMMIT) ? result : failed;
   }
 
   /// An earlier or trusted rebuild takes the screen's place if it found a difference, or passes

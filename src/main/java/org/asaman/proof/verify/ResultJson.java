@@ -53,6 +53,7 @@ public record ResultJson(
     double seconds,
     Optional<Publisher> publisher,
     Optional<Rebuilt> rebuilt,
+    @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<String> image,
     @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Instant> uploaded,
     @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Votes> votes,
     @JsonInclude(JsonInclude.Include.NON_ABSENT) @JsonProperty("listed-at")
@@ -124,6 +125,7 @@ public record ResultJson(
         attempt.time().toMillis() / 1000.0,
         publication.publisher(),
         attempt.rebuilt(),
+        attempt.image(),
         publication.uploaded(),
         wheel.votes(),
         wheel.listedAt(),
@@ -158,6 +160,7 @@ public record ResultJson(
             backend,
             recipe.filter(JsonNode::isObject).map(Recipe::of),
             rebuilt,
+            image,
             tries,
             Duration.ofMillis(Math.round(seconds * 1000))),
         new Publication(

@@ -11,6 +11,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import org.asaman.engine.build.RecipeBuilds;
+import org.asaman.engine.fetch.SourcePackage;
 import org.asaman.engine.index.DistributionFile;
 import org.asaman.engine.index.Sdist;
 import org.asaman.engine.index.SdistFinder;
@@ -81,6 +82,7 @@ final class SourceCheck {
         more.addAll(
             switch (result.outcome()) {
               case Screening _ -> List.of();
+              case RebuildOutcome _ when result.has(Cause.FROM_COMMIT) -> List.of();
               case NotRun _ when !result.has(Cause.NO_SDIST) ->
                   proof.notBuilt("the wheel was not rebuilt");
               case NotRun _, RebuildOutcome _ -> proof.compare(result.attempt());
@@ -89,6 +91,20 @@ final class SourceCheck {
       return source.outcome().plus(more);
     } catch (RuntimeException | StackOverflowError e) {
       return unreadable(Failure.problemOf(wheel.release(), e));
+    }
+  }
+
+  /// The commit of a wheel's release as a source, if nothing casts doubt on that commit.
+  Optional<SourcePackage> commit(Original wheel) throws InterruptedException {
+    try {
+      ScreenedSource source = screen(wheel.release(), hosted.sdistOrWheel(wheel));
+      return source
+          .rest()
+          .proof()
+          .filter(_ -> source.outcome().obstacles().isEmpty())
+          .map(proof -> proof.commit().get());
+    } catch (RuntimeException | StackOverflowError _) {
+      return Optional.empty(); // the comparison with the commit reports it
     }
   }
 

@@ -58,7 +58,8 @@ movabs rdi, 0x0101010101010101; imul rax, rdi; shr rax, 56; ret
 
 
 def imitate(work: Path, options: "list[str]", link_options: "list[str]", facts: "dict[str, str]") -> None:
-    replace_python_options(options, link_options, work / "tmp" / "python-options")
+    if "image" not in facts:
+        replace_python_options(options, link_options, work / "tmp" / "python-options")
     flags = []
     if "source" in facts:
         flags.append(f"-ffile-prefix-map={work / 'src'}={facts['source']}")
@@ -82,6 +83,10 @@ def imitate(work: Path, options: "list[str]", link_options: "list[str]", facts: 
     os.environ["PATH"] = f"{wrappers}:{os.environ['PATH']}"
     # RUSTFLAGS would replace the project's own flags, and a changed profile would change the names of symbols.
     remap = [f"--remap-path-prefix={work / 'crates'}={facts['crates']}"] if "crates" in facts else []
+    for checkout in facts.get("checkouts", "").split():
+        # Cargo names a checkout by the start of its commit.
+        for link in sorted(work.glob(f"crates/.{Path(checkout).name}*/.asaman/*")):
+            remap.append(f"--remap-path-prefix={link}={checkout}{os.readlink(link)[2:]}")
     wrap(wrappers / "rust", program=[], first=[], last=["-Cstrip=none", *remap])
     os.environ["RUSTC_WRAPPER"] = str(wrappers / "rust")
 

@@ -17,6 +17,8 @@ import tempfile
 # A dependency that no platform has: it only takes part in the choice of versions.
 PIN = '\n[target."cfg(any())".dependencies.asaman-%d]\npackage = "%s"\nversion = "=%s"\ndefault-features = false\n'
 PACKAGE = b'[package]\nname = "asaman-listed"\nversion = "0.0.0"\n[lib]\npath = "none.rs"\n[workspace]\n'
+# It stands in the place of a repository, which Cargo must not contact. The other crates are then fetched by their list.
+FROM_GIT = "# from git"
 LOCKED = re.compile(r'name = "([\w-]+)"\nversion = "(\d[^"+]*).*\nsource')
 
 
@@ -64,14 +66,16 @@ def pinning(crates):
 
 def fetch(manifest):
     """maturin leaves members of a workspace out of an sdist, but their crates stay in the lock. Such a lock may only shrink."""
-    code = cargo("fetch", "--locked", "--manifest-path", manifest)
+    with open(lock_of(manifest), encoding="utf-8") as file:
+        from_git = FROM_GIT in file.read()
+    code = from_git or cargo("fetch", "--locked", "--manifest-path", manifest)
     if not code:
         return 0
     listed = locked(manifest)
     whole = os.path.join(tempfile.mkdtemp(dir="."), "Cargo.toml")
     shutil.copyfile(lock_of(manifest), lock_of(whole))
     os.chmod(lock_of(manifest), 0o644)
-    if cargo("update", "--workspace", "--quiet", "--manifest-path", manifest) or not locked(manifest) <= listed:
+    if not from_git and (cargo("update", "--workspace", "--quiet", "--manifest-path", manifest) or not locked(manifest) <= listed):
         return code
     with open(whole, "wb") as file:
         file.write(PACKAGE + pinning(listed))
@@ -110,7 +114,12 @@ def of_date(name, version, date):
                 releases += [json.loads(part) for part in file.read().split(b"\0") if part.startswith(b"{")]
     old = [one["vers"].partition("+")[0] for one in releases if (one.get("pubtime") or "") <= date and not one.get("yanked")]
     fitting = [one for one in old if re.fullmatch(r"[\d.]+", one) and (one + ".").startswith(series)]
-    return [] if version in old or not fitting else [(name, max(fitting, key=lambda one: [int(part) for part in one.split(".")]))]
+    fitting = [one for one in fitting if numbers(one) < numbers(version)]  # a requirement may forbid later ones
+    return [] if version in old or not fitting else [(name, max(fitting, key=numbers))]
+
+
+def numbers(version):
+    return [int(part) for part in re.findall(r"\d+", version)[:3]]
 
 
 def main():

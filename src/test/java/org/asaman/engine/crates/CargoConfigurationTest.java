@@ -34,7 +34,7 @@ class CargoConfigurationTest {
   }
 
   private static String text(String own) {
-    byte[] text = configuration(own).text(List.of("-C", "x"));
+    byte[] text = configuration(own).text(List.of("-C", "x"), "");
     assertThat(Table.parse("", new String(text, UTF_8), "").table("source").keys())
         .containsExactly("crates-io", "asaman");
     return new String(text, UTF_8);

@@ -3,6 +3,7 @@ package org.asaman.engine.crates;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.util.List;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Wording;
 import org.junit.jupiter.api.Test;
@@ -52,13 +53,13 @@ class CargoLockTest {
   }
 
   @Test
-  void aCrateOutOfGitIsRefusedWithItsPlace() {
+  void aCrateOfAnUnknownHostIsRefusedWithItsPlace() {
     assertRefused(
         """
         [[package]]
         name = "fork"
         version = "1.0.0"
-        source = "git+https://host.invalid/fork#0123"
+        source = "git+https://host.invalid/fork#0123456789012345678901234567890123456789"
         """,
         "p.tar.gz: Cargo.lock:4",
         "the crate fork comes from a git repository");
@@ -91,7 +92,10 @@ class CargoLockTest {
   }
 
   private static void assertRefused(String text, String... words) {
-    assertThatThrownBy(() -> CargoLock.read("p.tar.gz: Cargo.lock", text))
+    assertThatThrownBy(() ->
+            List.of(
+                CargoLock.read("p.tar.gz: Cargo.lock", text),
+                CargoLock.fromGit("p.tar.gz: Cargo.lock", text)))
         .isInstanceOfSatisfying(
             AsamanException.class, e -> assertThat(Wording.oneLine(e.problem())).contains(words));
   }

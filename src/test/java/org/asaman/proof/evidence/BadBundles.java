@@ -34,10 +34,10 @@ final class BadBundles {
   private static final JsonMapper JSON = JsonMapper.shared();
 
   private final Path folder;
-  private final SigningKey key = SigningKey.generate();
+  final SigningKey key = SigningKey.generate();
   private final SigningKey other = SigningKey.generate();
 
-  private BadBundles(Path folder) {
+  BadBundles(Path folder) {
     this.folder = folder;
   }
 
@@ -75,6 +75,15 @@ final class BadBundles {
       run(statement).remove("byproducts");
     }
     return statement;
+  }
+
+  /// A signed result from before signatures named their rules.
+  byte[] withoutRules(Result result) {
+    ObjectNode statement = statement(Kind.REBUILD);
+    at(statement, "/predicate/runDetails/byproducts/0/annotations")
+        .put("result", result.toString())
+        .remove("rules");
+    return bundle(statement.toString().getBytes(UTF_8)).toString().getBytes(UTF_8);
   }
 
   private static ObjectNode at(JsonNode node, String pointer) {

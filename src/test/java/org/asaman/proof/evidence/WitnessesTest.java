@@ -99,6 +99,29 @@ final class WitnessesTest {
   }
 
   @Test
+  void aStrictReaderRefusesOlderRulesUnlessTheWheelMatches() throws IOException {
+    for (Result result : List.of(Result.MATCH, Result.REPACKED)) {
+      BadBundles old = new BadBundles(folder);
+      write(folder, old.key.verifying(), Kind.REBUILD, old.withoutRules(result));
+      Witnesses reader = witnesses(1, builder("lab", List.of(old.key.verifying()), folder));
+      Witnesses.Question question = question(Kind.REBUILD, BadBundles.SHA256);
+      assertThat(reader.with(false, false).ask(question).suffice()).isTrue();
+      assertThat(reader.with(false, true).ask(question).suffice())
+          .isEqualTo(result == Result.MATCH);
+    }
+  }
+
+  @Test
+  void aProofOfMachineCodeByOlderRulesCountsAsCompiled() throws IOException {
+    BadBundles old = new BadBundles(folder);
+    write(folder, old.key.verifying(), Kind.REBUILD, old.withoutRules(Result.EQUIVALENT));
+    Witnesses reader =
+        witnesses(1, builder("lab", List.of(old.key.verifying()), folder)).with(true, false);
+    assertThat(reader.ask(question(Kind.REBUILD, BadBundles.SHA256)).result())
+        .isEqualTo(Result.COMPILED);
+  }
+
+  @Test
   void aHugeFileIsNotRead() throws IOException {
     byte[] huge = Arrays.copyOf(good(Kind.BUILD), Statement.LIMIT + 100);
     assertThat(vote(Kind.BUILD, huge).what()).endsWith("(too-large)");

@@ -23,14 +23,13 @@ class JudgedTest {
   private static final int SAMPLE = 40;
 
   private record Pair(TestFunction rebuilt, TestFunction published) {
-    /// Both were assembled, they differ, and the assumptions of checker and emulator hold.
+    /// Both were assembled, they differ, and the assumptions of the emulator hold.
     boolean counts() {
       return !rebuilt.hex().isEmpty()
           && !published.hex().isEmpty()
           && !rebuilt.hex().equals(published.hex())
           && rebuilt.hasUsualPrefixes()
-          && published.hasUsualPrefixes()
-          && !rebuilt.readsUndefinedFlags();
+          && published.hasUsualPrefixes();
     }
   }
 
@@ -83,6 +82,33 @@ class JudgedTest {
             .map(pair ->
                 random.nextInt(3) == 0 ? new Pair(pair.rebuilt, withOtherByte(pair.rebuilt)) : pair)
             .toList());
+  }
+
+  /// A value, a change of other state, the value again, and a subtraction.
+  @Test
+  void acceptsNoValuesThatOnlySeemToCancel() throws Exception {
+    List<String> texts = new ArrayList<>();
+    for (int i = 0; i < 2 * CASES; i++) {
+      String value =
+          code.fill(
+              "mov r11, %rq; {bt r11, 0|imul r11, %rq|bsf r11, %rq|shl r11, cl|adc r11, 1|mov r11, %mq|inc r11}{|; set%c r11b}");
+      String both =
+          "%s; mov r10, r11; %s; %s; sub r11, r10"
+              .formatted(value, code.fill("{cmp %r, %i|%*}"), value);
+      texts.addAll(List.of(both + "; ret", both + code.fill("; add {rax|rax|rdx|r9}, r11; ret")));
+    }
+    List<Pair> pairs = pairs(texts);
+    assertThat(pairs)
+        .filteredOn(pair -> pair.counts() && !pair.published.toString().contains("add r9,r11"))
+        .noneMatch(pair -> pair.rebuilt.accepts(pair.published));
+    List<Pair> accepted =
+        pairs.stream()
+            .filter(pair -> pair.counts() && pair.rebuilt.accepts(pair.published))
+            .toList();
+    assertThat(accepted).isNotEmpty();
+    assertThat(differences(accepted)).isEmpty();
+    assertThat(differences(pairs.stream().filter(Pair::counts).limit(SAMPLE).toList()))
+        .isNotEmpty();
   }
 
   private TestFunction withOtherByte(TestFunction function) {

@@ -27,7 +27,7 @@ class SameFunctionTest {
           mov rax, [rsp+8]; mov rdx, [rsp+16] | mov rdx, [rsp+16]; mov rax, [rsp+8]
           mov rcx, [rip+constant] | nop
           mov edi, 1; mov esi, 2; call callee | mov esi, 2; mov edi, 1; call callee
-          mov r10d, 1; call callee | call callee
+          mov r11d, 1; call callee | call callee
           mov ecx, 1; lock xadd [rdi], ecx; mov eax, ecx | mov eax, 1; lock xadd [rdi], eax
           movaps xmm2, xmm0; addsd xmm2, xmm1; movaps xmm0, xmm2 | addsd xmm0, xmm1
           """)
@@ -52,6 +52,13 @@ class SameFunctionTest {
           cmp edi, 1; shld esi, edx, 0; sete al | cmp edi, 2; shld esi, edx, 0; sete al
           cmp edi, 1; rol esi, 1; sete al | cmp edi, 2; rol esi, 1; sete al
           cmp eax, 1; repe cmpsb; sete al | cmp eax, 2; repe cmpsb; sete al
+          bt edi, 0; sets al | bt edi, 0; sets al; nop
+          imul edi, esi; jo @a; sete al; @a: | imul esi, edi; jo @a; sete al; @a:
+          bsf ecx, edi; inc ecx; adc eax, 0 | bsf ecx, edi; inc ecx; adc eax, 0; nop
+          # Nothing cancels
+          add rax, rdi; sub rax, rdi | nop
+          mov rcx, rax; lea rax, [rax+rax]; sub rax, rcx | nop
+          lea ecx, [rdi*8]; lea ecx, [rcx*8]; lea ecx, [rcx*8]; add al, cl | mov al, al
           # Parts of registers
           mov eax, eax | nop
           mov al, cl | mov ah, cl
@@ -92,6 +99,8 @@ class SameFunctionTest {
           xchg [rdi], rcx | mov rsi, [rdi]; mov [rdi], rcx
           mfence | nop
           # Calls
+          mov r10d, 1; call rbx | mov r10d, 2; call rbx
+          mov r10d, 1; je callee | je callee
           mov r9d, 1; call callee | mov r9d, 2; call callee
           movaps xmm7, xmm0; je callee | je callee
           mov eax, 1; call callee | mov eax, 2; call callee

@@ -3,12 +3,10 @@ package org.asaman.proof.function;
 import com.github.icedland.iced.x86.Instruction;
 import com.github.icedland.iced.x86.dec.Decoder;
 import com.github.icedland.iced.x86.dec.DecoderOptions;
-import java.util.HashSet;
 import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.regex.Pattern;
 
 /// Machine code at the address where `emulator.py` runs it. What it refers to lies at a fixed
@@ -77,25 +75,6 @@ final class TestFunction implements Function {
     return instructions.keySet().stream()
         .allMatch(address ->
             USUAL_PREFIXES.matcher(hex.substring(2 * (int) (address - CODE))).lookingAt());
-  }
-
-  /// The checker assumes that a rebuilt function does not.
-  boolean readsUndefinedFlags() {
-    return readsUndefinedFlags(CODE, 0, new HashSet<>());
-  }
-
-  private boolean readsUndefinedFlags(long address, int undefined, Set<List<Long>> seen) {
-    Instruction one = instructions.get(address);
-    if (one == null || !seen.add(List.of(address, (long) undefined))) {
-      return false;
-    }
-    // A count of 0 in cl or rcx leaves the flags as they are.
-    boolean mayKeep = one.isStringInstruction() || one.toString().matches("(s[ah]|ro).*,cl");
-    int after =
-        (mayKeep ? undefined : undefined & ~one.getRflagsModified()) | one.getRflagsUndefined();
-    return (one.getRflagsRead() & undefined) != 0
-        || readsUndefinedFlags(one.getNextIP(), after, seen)
-        || readsUndefinedFlags(one.getNearBranchTarget(), after, seen);
   }
 
   @Override

@@ -136,6 +136,9 @@ final class RewrittenFunctionsTest {
           """
           double g(double x, int c) { return c ? x : 7; } long f(int c) { return g(1, c); } | call\\tg | xorps %xmm0,%xmm0; $0
           long g(char *s) { long r; asm volatile("syscall" : "=a"(r) : "a"(1), "S"(s)); return r; } long f(char *s) { return g(s) + 1; } | call\\tg | inc %rdx; $0
+          long PyOwn(long x, ...) { __builtin_va_list l; __builtin_va_start(l, x); return __builtin_va_arg(l, double); } long f() { return PyOwn(1, 2.5) + 1; } | call\\tPyOwn | xor %eax,%eax; $0
+          long f(long (*p)()) { return __builtin_call_with_static_chain(p(), (void *) 41) + 1; } | \\$41 | \\$42
+          long f() { return getuid() + getuid(); } | (?s)call\\tgetuid@PLT(.*) | call 1f $1; .text; 1: jmp *getuid@GOTPCREL(%rip)
           int one(), printf(const char *, ...); long f() { if (__builtin_expect(one() == 1, 1)) printf("%f", 2.5); return 1; } | call\\tprintf | xor %eax,%eax; $0
           long g(long k) { static void *const t[] = {&&a, &&b}; asm volatile(""); goto *t[k & 1]; a: return 0; b: return k - 1; } long f(long a, long b) { return g(a) + b; } | call\\tg | inc %rsi; $0
           long g(int k, long (*p)()) { switch (k) { case 0: return *(long *) p; case 1: return 1[(int *) p]; case 2: return 2[(char *) p]; case 3: return 3[(long *) p]; case 4: return p(); } return 0; } long f(long c, void *p) { return g(getpid(), p) + c; } | (?s)(call\\tg\\n.*?addq\\t)(%rb.) | mov $2,%r11; $1%r11
@@ -170,5 +173,35 @@ final class RewrittenFunctionsTest {
             CodeProof.compare(Samples.published(folder, marked), Samples.rebuilt(folder, source))
                 .proven())
         .isFalse();
+  }
+
+  /// With a longer `first`, each of these would lead into its middle.
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "lea first(%rip), %rax; add $second-first, %rax; jmp *%rax",
+        "lea second(%rip), %rax; lea first(%rip), %rdx; sub %rdx, %rax",
+        "mov pointer(%rip), %rax; mov %rax, -8(%rsp); jmp 1f; 1: mov -8(%rsp), %rdx; lea 16(%rdx), %rax",
+        "lea first(%rip), %rdi; call second",
+        "lea first(%rip), %rax; movzbl 1(%rax), %eax",
+        "mov (%rdi), %rax; add $second-first, %rax; call *%rax"
+      })
+  void refusesOtherInstructionsWhereCodeComputesWithAFunctionsSize(String code) throws Exception {
+    assertThat(withLongerFunction("lea first(%rip), %rax; call *%rax; add $1, %rax"))
+        .matches(CodeComparison::proven);
+    assertThat(withLongerFunction(code).cause()).isEqualTo(CodeComparison.Cause.FUNCTIONS);
+  }
+
+  private static CodeComparison withLongerFunction(String user) throws Exception {
+    String function =
+        ".p2align 4; .type %1$s,@function\n%1$s: .cfi_startproc\n%2$s; ret; .cfi_endproc; .size %1$s,.-%1$s\n";
+    String source =
+        "\t.file \"own\"\n.text\n"
+            + function.formatted("first", "mov $1, %eax")
+            + function.formatted("second", "lea 16(%rdi), %rax")
+            + function.formatted("user", ".globl user; mov pointer(%rip), %r8; " + user)
+            + ".data; .p2align 3; pointer: .quad first\n.section .note.GNU-stack,\"\",@progbits\n";
+    return CodeProof.compare(
+        Samples.published(folder, rewritten(source, "first")), Samples.rebuilt(folder, source));
   }
 }

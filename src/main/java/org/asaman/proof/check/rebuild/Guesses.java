@@ -90,7 +90,10 @@ record Guesses(
         new Tools.Resolved(pins, date.moment()),
         new Imitation(
             FrontEnd.PEP517,
-            List.of(),
+            tagOptions("")
+                .filter(
+                    options -> options.contains(Imitation.STABLE_ABI) && source.cargo().isEmpty())
+                .orElse(List.of()),
             wheel
                 .lastTime()
                 .filter(time -> wheel.times().size() == 1 && !CONSTANT_TIMES.contains(time))
@@ -103,7 +106,8 @@ record Guesses(
             List.of(),
             List.of(),
             platform(name).filter(_ -> repairs),
-            canonicalTime));
+            canonicalTime,
+            Optional.empty()));
   }
 
   /// The first guess with the tool that the style of METADATA points to. A style can mislead, so
@@ -216,6 +220,11 @@ record Guesses(
   /// What may be meant if this one came so near.
   List<Guess> after(Guess guess, Judged judged) {
     List<Guess> next = new ArrayList<>();
+    if (judged.machineCodeAlone() && guess.imitation().platform().isPresent()) {
+      Imitation.FOLDERS.stream()
+          .skip(1)
+          .forEach(folder -> next.add(guess.with(guess.imitation().in(folder))));
+    }
     if (judged.grade() == Grade.IDENTICAL || judged.machineCodeAlone()) {
       return next; // each further try would compile it all again
     }
@@ -310,8 +319,9 @@ record Guesses(
       return Optional.empty();
     }
     String language = languages.iterator().next();
-    if (name.tags().stream().allMatch(tag -> tag.abi().equals("abi3"))) {
-      return Optional.of(List.of("--py-limited-api", language));
+    if (language.matches(Imitation.LANGUAGE)
+        && name.tags().stream().allMatch(tag -> tag.abi().equals("abi3"))) {
+      return Optional.of(List.of(Imitation.STABLE_ABI, language));
     }
     return madeName.contains("-" + language + "-") || !language.matches(Imitation.LANGUAGE)
         ? Optional.empty()

@@ -1,5 +1,9 @@
 package org.asaman.proof.check.rebuild;
 
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -27,10 +31,12 @@ import org.asaman.proof.recipe.Recipe;
 
 /// Builds a wheel again with the toolchains nearest to its publisher's, until its machine code is
 /// proven.
-record ProofSearch(Judge judge, RecipeBuilds builds, Rebuilder rebuilder, Listener listener) {
+record ProofSearch(
+    Judge judge, RecipeBuilds builds, Rebuilder rebuilder, CrateChoice crates, Listener listener) {
   /// Builds as a recipe says.
   interface Rebuilder {
-    RecipeBuilds.Made build(Recipe recipe) throws InterruptedException;
+    RecipeBuilds.Made build(Recipe recipe, Optional<Instant> cratesAsOf)
+        throws InterruptedException;
   }
 
   /// @param remark says how far the proof came
@@ -43,33 +49,18 @@ record ProofSearch(Judge judge, RecipeBuilds builds, Rebuilder rebuilder, Listen
     if (!CondaForge.isSupported() || publisher.modules().isEmpty()) {
       return unproven(recipe, ordinary, CodeReport.ONLY_X86_64, false);
     }
-    Optional<Outcome> best = Optional.empty();
+    // An image that could not build the wheel has been replaced by a toolchain already.
+    boolean inImage = recipe.root().isPresent() && recipe.compilation().isEmpty();
+
+    List<Outcome> tried = new ArrayList<>();
     Optional<Problem> failure = Optional.empty();
     try {
-      for (ToolchainSpec spec : publisher.toolchains(builds.condaForge()::versions)) {
-        phase("toolchain");
-        PinnedToolchain toolchain = builds.condaForge().resolve(spec);
-        // Wheels that need the same toolchain share one download.
-        var _ = builds.condaForge().install(toolchain);
-        List<Compilation> ways = publisher.with(toolchain, recipe.pythonMinor());
-        // maturin's action gives Cargo a target, and setuptools-rust does not.
-        boolean maturin = recipe.tools().stream().anyMatch(tool -> tool.name().equals("maturin"));
-        for (Compilation plain : maturin ? ways : ways.reversed()) {
-          Compilation compilation =
-              mayHoldLibrary(ordinary)
-                  ? plain.with(Compilation.Adjustment.SYSTEM_LIBRARIES)
-                  : plain;
-          Outcome outcome = attempt(recipe, compilation);
-          if (distance(outcome) > 0 && isLinkedOtherwise(publisher, outcome)) {
-            Outcome other = attempt(recipe, compilation.linking(publisher.linked()));
-            outcome = distance(other) < distance(outcome) ? other : outcome;
-          }
-          if (best.isEmpty() || distance(outcome) < distance(best.get())) {
-            best = Optional.of(outcome);
-          }
-          if (reports(outcome.judged())
-              .allMatch(code -> code.cause().isEmpty() || !code.libraries().isEmpty())) {
-            return conclude(recipe, ordinary, outcome, false); // no other try can do better
+      if (inImage) {
+        tryEach(publisher.inImage(), publisher, recipe, tried);
+      } else {
+        for (ToolchainSpec spec : publisher.toolchains(builds.condaForge()::versions)) {
+          if (tried.stream().noneMatch(ProofSearch::isFinal)) {
+            tryEach(ways(spec, publisher, recipe, ordinary), publisher, recipe, tried);
           }
         }
       }
@@ -77,33 +68,103 @@ record ProofSearch(Judge judge, RecipeBuilds builds, Rebuilder rebuilder, Listen
       failure = Optional.of(e.problem());
     }
     boolean temporary = failure.filter(Problem::mayPass).isPresent();
-    return best.isPresent()
-        ? conclude(recipe, ordinary, best.get(), temporary)
-        : unproven(
-            recipe,
-            ordinary,
-            failure
-                .map(problem -> "no rebuild with its compiler: " + Wording.oneLine(problem))
-                .orElse("its machine code does not name GCC, Clang or rustc"),
-            temporary);
+    if (tried.isEmpty()) {
+      return unproven(
+          recipe,
+          ordinary,
+          failure
+              .map(problem -> "no rebuild with its compiler: " + Wording.oneLine(problem))
+              .orElse("its machine code does not name GCC, Clang or rustc"),
+          temporary);
+    }
+    Outcome nearest =
+        isFinal(tried.getLast())
+            ? tried.getLast()
+            : Collections.min(tried, Comparator.comparingInt(ProofSearch::distance));
+    Outcome outcome = conclude(recipe, ordinary, nearest, temporary);
+    return new Outcome(
+        outcome.recipe(),
+        CrateChoice.marked(outcome.judged(), otherCrates(publisher, nearest), judge.hosted()),
+        outcome.remark());
   }
 
-  private Outcome attempt(Recipe recipe, Compilation compilation) throws InterruptedException {
-    Recipe next = recipe.with(compilation);
-    Outcome outcome = compare(next, rebuilder.build(next));
-    if (!differsOnlyInData(outcome)) {
-      return outcome;
+  private List<Compilation> ways(
+      ToolchainSpec spec, PublisherCompiler publisher, Recipe recipe, Judged ordinary)
+      throws InterruptedException {
+    phase("toolchain");
+    PinnedToolchain toolchain = builds.condaForge().resolve(spec);
+    // Wheels that need the same toolchain share one download.
+    var _ = builds.condaForge().install(toolchain);
+    List<Compilation> ways =
+        publisher.with(toolchain, recipe.pythonMinor()).stream()
+            .map(way ->
+                mayHoldLibrary(ordinary) ? way.with(Compilation.Adjustment.SYSTEM_LIBRARIES) : way)
+            .toList();
+    // maturin's action gives Cargo a target, and setuptools-rust does not.
+    return recipe.tools().stream().anyMatch(tool -> tool.name().equals("maturin"))
+        ? ways
+        : ways.reversed();
+  }
+
+  private void tryEach(
+      List<Compilation> ways, PublisherCompiler publisher, Recipe recipe, List<Outcome> tried)
+      throws InterruptedException {
+    for (Compilation way : ways) {
+      Outcome outcome = attempt(publisher, recipe, way);
+      if (distance(outcome) > 0 && isLinkedOtherwise(publisher, outcome)) {
+        Outcome other = attempt(publisher, recipe, way.linking(publisher.linked()));
+        outcome = distance(other) < distance(outcome) ? other : outcome;
+      }
+      tried.add(outcome);
+      if (isFinal(outcome)) {
+        return;
+      }
     }
-    Recipe moved = recipe.with(compilation.with(Compilation.Adjustment.RED_HAT_START_UP));
-    return compare(moved, rebuilder.build(moved));
+  }
+
+  /// Whether no other try can do better.
+  private static boolean isFinal(Outcome outcome) {
+    return reports(outcome.judged())
+        .allMatch(code -> code.cause().isEmpty() || !code.libraries().isEmpty());
+  }
+
+  private Outcome attempt(PublisherCompiler publisher, Recipe recipe, Compilation way)
+      throws InterruptedException {
+    Optional<Instant> date = crates.upload();
+    Outcome outcome = build(recipe, way, date);
+    if (!otherCrates(publisher, outcome).isEmpty()) {
+      Outcome earlier = build(recipe, way, crates.dayBefore());
+      if (otherCrates(publisher, earlier).isEmpty()) {
+        outcome = earlier;
+        date = crates.dayBefore();
+      }
+    }
+    return differsOnlyInData(outcome) && way.pinned().isPresent()
+        ? build(recipe, way.with(Compilation.Adjustment.RED_HAT_START_UP), date)
+        : outcome;
+  }
+
+  private Outcome build(Recipe recipe, Compilation way, Optional<Instant> cratesAsOf)
+      throws InterruptedException {
+    RecipeBuilds.Made made = rebuilder.build(recipe.with(way), cratesAsOf);
+    return compare(recipe.with(way.withCratesOf(made, crates.cargo())), made);
+  }
+
+  private List<String> otherCrates(PublisherCompiler publisher, Outcome outcome) {
+    List<String> chosen = outcome.recipe().compilation().orElseThrow().crateVersions();
+    return chosen.isEmpty()
+        ? List.of()
+        : CrateChoice.others(publisher.crates(), rebuilt(outcome).crates(), chosen);
+  }
+
+  private PublisherCompiler rebuilt(Outcome outcome) {
+    return PublisherCompiler.of(
+        judge.hosted().name(), judge.store().path(outcome.judged().made().wheel()));
   }
 
   /// Whether a rebuilt module names the files of a published one in another order.
   private boolean isLinkedOtherwise(PublisherCompiler publisher, Outcome outcome) {
-    return PublisherCompiler.of(
-            publisher.wheel(), judge.store().path(outcome.judged().made().wheel()))
-        .linked()
-        .stream()
+    return rebuilt(outcome).linked().stream()
         .anyMatch(ours ->
             publisher.linked().stream()
                 .anyMatch(
@@ -123,7 +184,11 @@ record ProofSearch(Judge judge, RecipeBuilds builds, Rebuilder rebuilder, Listen
         recipe,
         judged,
         "with "
-            + recipe.compilation().orElseThrow().toolchain()
+            + recipe
+                .compilation()
+                .filter(one -> one.pinned().isPresent())
+                .map(Compilation::toolchain)
+                .orElse("the compiler of the image")
             + ", "
             + (reports.isEmpty()
                 ? "no functions were compared"
@@ -133,7 +198,8 @@ record ProofSearch(Judge judge, RecipeBuilds builds, Rebuilder rebuilder, Listen
   private static Outcome conclude(
       Recipe recipe, Judged ordinary, Outcome nearest, boolean temporary) {
     List<Finding> found = nearest.judged().members();
-    if (Finding.isOwnCodeProven(found)
+    // The image's auditwheel may have bundled the very same libraries.
+    if ((ordinary.result() == Result.DIFFERS && Finding.isOwnCodeProven(found))
         || nearest.judged().result().compareTo(Result.EQUIVALENT) <= 0) {
       return nearest;
     }

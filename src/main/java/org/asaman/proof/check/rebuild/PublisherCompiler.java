@@ -122,11 +122,8 @@ record PublisherCompiler(WheelName wheel, List<BuildTraces> modules) {
                 folder(BuildTraces::source),
                 folder(BuildTraces::headers),
                 folder(BuildTraces::crates),
-                modules.stream()
-                    .flatMap(module -> module.crateVersions().stream())
-                    .distinct()
-                    .sorted()
-                    .toList(),
+                checkouts(),
+                List.of(),
                 first(BuildTraces::python),
                 List.of(),
                 target ? List.of(Compilation.Adjustment.CARGO_TARGET) : List.of()))
@@ -142,6 +139,69 @@ record PublisherCompiler(WheelName wheel, List<BuildTraces> modules) {
             links(BuildTraces.Link.PLAIN_BIT_COUNT) && !toolchain.spec().hasRust()
                 ? one.with(Compilation.Adjustment.PLAIN_HELPERS)
                 : one)
+        .toList();
+  }
+
+  /// The ways to use the compilers of an image. Only debug information names the source's folder.
+  List<Compilation> inImage() {
+    List<List<Compilation.Adjustment>> targets =
+        first(BuildTraces::rust).isPresent()
+            ? List.of(List.of(Compilation.Adjustment.CARGO_TARGET), List.of())
+            : List.of(List.of());
+    return folder(BuildTraces::source).map(List::of).orElse(Imitation.FOLDERS).stream()
+        .flatMap(source ->
+            targets.stream()
+                .map(target ->
+                    new Compilation(
+                        Compilation.OF_IMAGE,
+                        List.of(),
+                        List.of(),
+                        Optional.of(source),
+                        Optional.empty(),
+                        folder(BuildTraces::crates),
+                        checkouts(),
+                        List.of(),
+                        Optional.empty(),
+                        List.of(),
+                        target)))
+        .toList();
+  }
+
+  /// The family of the manylinux images that has the modules' GCC.
+  Optional<String> image() {
+    return first(BuildTraces::gcc)
+        .filter(_ -> links(BuildTraces.Link.RED_HAT))
+        .map(Version::parse)
+        .map(gcc ->
+            switch (major(gcc)) {
+              case "4" -> "manylinux1";
+              case "8" -> "manylinux2010";
+              case "9", "10" -> "manylinux2014";
+              default -> "manylinux_" + sysroot(Optional.of(gcc)).replace('.', '_');
+            });
+  }
+
+  /// Says so if the modules name a Rust that is no release.
+  Optional<String> lacksRust() {
+    return first(BuildTraces::unstableRust)
+        .map(version ->
+            "its publisher used Rust " + version + ", and conda-forge has only stable releases");
+  }
+
+  /// The crates that the modules name, as `NAME-VERSION`.
+  List<String> crates() {
+    return modules.stream()
+        .flatMap(module -> module.crateVersions().stream())
+        .distinct()
+        .sorted()
+        .toList();
+  }
+
+  private List<String> checkouts() {
+    return modules.stream()
+        .flatMap(module -> module.checkouts().stream())
+        .distinct()
+        .limit(MOST_MODULES)
         .toList();
   }
 

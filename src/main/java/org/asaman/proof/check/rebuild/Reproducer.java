@@ -18,7 +18,6 @@ import java.util.Set;
 import org.asaman.engine.build.RecipeBuilds;
 import org.asaman.engine.build.RecipeBuilds.Tools;
 import org.asaman.engine.environment.AsOf;
-import org.asaman.engine.environment.BuildPin;
 import org.asaman.engine.event.Event;
 import org.asaman.engine.event.Listener;
 import org.asaman.engine.fetch.SdistRequest;
@@ -62,6 +61,8 @@ import org.asaman.proof.recipe.Imitation;
 import org.asaman.proof.recipe.RebuildAttempt;
 import org.asaman.proof.recipe.Rebuilt;
 import org.asaman.proof.recipe.Recipe;
+import org.asaman.proof.tree.FilePaths;
+import org.asaman.proof.tree.MappedTree;
 import org.asaman.proof.tree.SdistTree;
 
 /// Makes hosted wheels again: tries recipes, each nearer to the wheel than the one before, until
@@ -96,38 +97,47 @@ public record Reproducer(
   /// @param unexplained the files that the comparison without a build could not explain
   public VerificationResult reproduce(Original original, Siblings siblings, Set<String> unexplained)
       throws InterruptedException {
-    OneWheel wheel = new OneWheel(original, siblings, unexplained);
+    return reproduce(new OneWheel(original, siblings, unexplained), Optional.empty());
+  }
+
+  /// The same with a commit in the place of the sdist. No recipe can name that.
+  public VerificationResult reproduce(Original original, SourcePackage commit)
+      throws InterruptedException {
+    VerificationResult result =
+        reproduce(new OneWheel(original, new Siblings(), Set.of()), Optional.of(commit));
+    return result.with(result.attempt().withoutRecipe());
+  }
+
+  private static VerificationResult reproduce(OneWheel wheel, Optional<SourcePackage> commit)
+      throws InterruptedException {
     try {
-      return wheel.reproduce();
+      return wheel.reproduce(commit);
     } catch (AsamanException e) {
       return wheel.failed(e.problem());
     } catch (OutOfMemoryError _) {
-      return wheel.failed(Problem.tooLarge(original.release().subject()));
+      return wheel.failed(Problem.tooLarge(wheel.original.release().subject()));
     }
   }
 
   /// What is known of a wheel before it is built.
   private record Task(
-      HostedWheels.Files files, SourcePackage source, SdistListing listing, Judge judge) {
+      HostedWheels.Files files,
+      SourcePackage source,
+      SdistListing listing,
+      CrateChoice crates,
+      Judge judge) {
 
     RecipeBuilds.Made build(RecipeBuilds builds, Guess guess, Optional<Compilation> compilation)
         throws InterruptedException {
       return guess
           .imitation()
-          .build(
-              builds,
-              source,
-              listing,
-              guess.tools(),
-              Optional.of(guess.tools().asOf()),
-              compilation);
+          .build(builds, source, listing, guess.tools(), crates.upload(), compilation);
     }
 
     /// @param from names the recipe in messages
     RecipeBuilds.Made build(RecipeBuilds builds, Recipe recipe, Path from)
         throws InterruptedException {
-      List<BuildPin> pins = recipe.tools().stream().map(Recipe.Tool::pin).toList();
-      return recipe.build(builds, source, listing, new Tools.Exact(pins, from));
+      return recipe.build(builds, source, listing, recipe.exactTools(from));
     }
   }
 
@@ -145,6 +155,8 @@ public record Reproducer(
     private boolean published = true;
     private boolean unusedPins;
     private int tries;
+    private Optional<String> unstableRust = Optional.empty();
+    private Optional<String> image = Optional.empty();
 
     /// The Python to install, if the tools of the wheel's time failed and only newer ones are here.
     private Optional<String> olderPython = Optional.empty();
@@ -155,7 +167,7 @@ public record Reproducer(
       this.original = original;
     }
 
-    VerificationResult reproduce() throws InterruptedException {
+    VerificationResult reproduce(Optional<SourcePackage> commit) throws InterruptedException {
       HostedWheels.Files files = hostedWheels.find(original);
 
       uploaded = files.wheel().flatMap(DistributionFile::uploadTime);
@@ -164,16 +176,17 @@ public record Reproducer(
       }
       ProjectName project = original.release().name();
       SourcePackage source =
-          pythons
-              .any()
-              .source(
-                  new SdistRequest.ForBuild(
-                      new Release(
-                          project,
-                          files.sdist().version(project).orElse(original.release().version())),
-                      List.of(),
-                      Config.NONE,
-                      Optional.of(files.sdist())));
+          commit.orElseGet(() ->
+              pythons
+                  .any()
+                  .source(
+                      new SdistRequest.ForBuild(
+                          new Release(
+                              project,
+                              files.sdist().version(project).orElse(original.release().version())),
+                          List.of(),
+                          Config.NONE,
+                          Optional.of(files.sdist()))));
       SdistListing listing =
           siblings.listings.computeIfAbsent(
               source.sdist().digest(),
@@ -202,6 +215,9 @@ public record Reproducer(
                 files,
                 source,
                 listing,
+                new CrateChoice(
+                    source.cargo(),
+                    pythons.any().askedDate().or(() -> uploaded).or(this::lockedTime)),
                 new Judge(
                     store,
                     model,
@@ -212,7 +228,12 @@ public record Reproducer(
                               source.sdist().fileName(),
                               store.path(source.sdist().digest()),
                               store));
-                      return Project.read(opened.getLast(), original.release());
+                      return Project.read(
+                          commit.isPresent()
+                              ? MappedTree.below(
+                                  opened.getLast(), FilePaths.asFolder(source.config().directory()))
+                              : opened.getLast(),
+                          original.release());
                     })));
         Nearest result =
             original instanceof Original.ByRecipe byRecipe ? exact(byRecipe, task) : search(task);
@@ -231,6 +252,10 @@ public record Reproducer(
         opened.forEach(SdistTree::close);
         store.discard(folder);
       }
+    }
+
+    private Optional<Instant> lockedTime() {
+      return original instanceof Original.Published listed ? listed.lockedTime() : Optional.empty();
     }
 
     private Nearest exact(Original.ByRecipe byRecipe, Task task) throws InterruptedException {
@@ -269,8 +294,7 @@ public record Reproducer(
     private Nearest search(Task task) throws InterruptedException {
       HostedWheel wheel = task.judge().hosted();
       DistributionFile sdist = task.files().sdist();
-      Optional<Instant> locked =
-          original instanceof Original.Published listed ? listed.lockedTime() : Optional.empty();
+
       Optional<Long> canonicalTime =
           CanonicalWheel.timeOf(wheel.file(), wheel.file().resolveSibling("canonical"));
       SourceNeeds hints = new SourceNeeds(task.source(), store);
@@ -290,7 +314,7 @@ public record Reproducer(
                   .or(() ->
                       canonicalTime.flatMap(time -> BuildDate.ofRelease(time, task.listing())))
                   .or(() -> uploaded)
-                  .or(() -> locked),
+                  .or(this::lockedTime),
               wheel.facts(),
               sdist,
               task.listing());
@@ -352,6 +376,7 @@ public record Reproducer(
           throw e;
         }
         PublisherCompiler publisher = PublisherCompiler.of(wheel);
+        unstableRust = publisher.lacksRust();
         CondaForge channel = pythons.any().condaForge();
         ToolchainSpec spec =
             publisher.toolchains(channel::versions).stream().findFirst().orElseThrow(() -> e);
@@ -550,7 +575,7 @@ public record Reproducer(
               .filter(_ -> hermetic.isEmpty())
               .map(root -> root.digest().toString()),
           imitation,
-          compilation,
+          compilation.map(one -> one.withCratesOf(made, source.cargo())),
           hermetic);
     }
 
@@ -572,7 +597,21 @@ public record Reproducer(
         ProofSearch.Outcome proof = prove(task, wheel, recipe, judged);
         recipe = proof.recipe();
         judged = proof.judged();
-        remarks.addFirst(proof.remark());
+        if (judged.causes().contains(Cause.NOT_PROVEN) && recipe.root().isEmpty()) {
+          PublisherCompiler publisher = PublisherCompiler.of(wheel);
+          image = publisher.image();
+          unstableRust = publisher.lacksRust();
+        }
+        remarks.addFirst(unstableRust.map(why -> why + "; ").orElse("") + proof.remark());
+        recipe
+            .compilation()
+            .map(Compilation::crateVersions)
+            .filter(crates -> !crates.isEmpty())
+            .ifPresent(crates ->
+                remarks.add("it has no Cargo.lock, so Cargo chose " + String.join(", ", crates)));
+      }
+      if (task.source().kind() == SourcePackage.Kind.COMMIT) {
+        judged = judged.with(judged.members(), List.of(Cause.FROM_COMMIT));
       }
       recipe.hermetic().map(HermeticBuild::remark).ifPresent(remarks::add);
       if (unusedPins && judged.members().stream().anyMatch(Finding::isMachineCode)) {
@@ -615,7 +654,17 @@ public record Reproducer(
           new ProofSearch(
               task.judge().of(wheel),
               builds,
-              other -> task.build(builds, other, Path.of(wheel.name().fileName())),
+              (other, date) ->
+                  other
+                      .imitation()
+                      .build(
+                          builds,
+                          task.source(),
+                          task.listing(),
+                          other.exactTools(Path.of(wheel.name().fileName())),
+                          date,
+                          other.compilation()),
+              task.crates(),
               listener);
       return original instanceof Original.ByRecipe && recipe.compilation().isPresent()
           ? proof.check(recipe, judged)
@@ -637,6 +686,9 @@ public record Reproducer(
           .ifPresent(minor ->
               lines.set(
                   0, lines.getFirst() + "; it is older than your Python, so " + howToGet(minor)));
+      unstableRust
+          .filter(_ -> cause == Cause.BUILD_FAILS)
+          .ifPresent(why -> lines.set(0, lines.getFirst() + "; " + why));
       buildDate.flatMap(BuildDate::remark).ifPresent(lines::add);
       return notCompared(cause, other, lines);
     }
@@ -711,6 +763,7 @@ public record Reproducer(
                       .orElse(""),
                   nearest.map(Nearest::recipe),
                   nearest.map(found -> Rebuilt.of(found.judged().made())),
+                  image,
                   tries,
                   Duration.ofNanos(System.nanoTime() - began)));
     }

@@ -72,10 +72,7 @@ record ReleaseBuild(
             .findFirst()
             .orElse(pythons.getFirst());
     Optional<Digest> wheel = builds.store().named(rebuilt.sha256());
-    Tools exact =
-        new Tools.Exact(
-            recipe.tools().stream().map(Recipe.Tool::pin).toList(),
-            Path.of(sdist.sdist().fileName()));
+    Tools exact = recipe.exactTools(Path.of(sdist.sdist().fileName()));
     return new ReleaseBuild(
         WheelName.parse(rebuilt.filename()),
         wheel.isPresent()

@@ -36,6 +36,7 @@ final class PermissionsTest {
             List.of(),
             List.of(),
             Optional.empty(),
+            Optional.empty(),
             Optional.empty());
     assertThat(of(0644, 0644, 0600).alternatives(any))
         .map(one -> one.umask() + " " + one.sourceFiles())

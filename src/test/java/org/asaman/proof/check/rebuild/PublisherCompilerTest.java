@@ -41,15 +41,17 @@ final class PublisherCompilerTest {
                 Optional.of(gcc),
                 Optional.empty(),
                 Optional.empty(),
+                Optional.empty(),
                 List.of(options),
                 Optional.of(folder),
                 Optional.empty(),
                 Optional.empty(),
                 List.of(),
+                List.of(),
                 Optional.empty(),
                 List.of(),
                 List.of(),
-                Set.of())));
+                Set.of(BuildTraces.Link.RED_HAT))));
   }
 
   @Test
@@ -95,6 +97,7 @@ final class PublisherCompilerTest {
                 none,
                 none,
                 none,
+                List.of(),
                 List.of(),
                 none,
                 List.of(),
@@ -194,5 +197,19 @@ final class PublisherCompilerTest {
             publisher.withItsCython(
                 List.of(new Recipe.Tool("cython", "3.1.2", "", "0".repeat(64)), wheel)))
         .contains(List.of("cython==3.1.1", "wheel==1"));
+  }
+
+  @Test
+  void namesTheFamilyOfImagesByTheCompiler() {
+    assertThat(publisher("10.2.1", "").image()).contains("manylinux2014");
+    assertThat(publisher("14.2.1", "").image()).contains("manylinux_2_28");
+  }
+
+  @Test
+  void namesANightlyRustAndNoImageForAnotherGcc(@TempDir Path folder) throws Exception {
+    PublisherCompiler publisher =
+        compiled(folder, "#ident \"rustc version 1.93.0-nightly (0123abcde 2025-11-01)\"\nint a;");
+    assertThat(publisher.lacksRust().orElseThrow()).contains("1.93.0-nightly");
+    assertThat(publisher.image()).isEmpty();
   }
 }

@@ -1,4 +1,4 @@
-package org.asaman.engine.build;
+package org.asaman.engine.source;
 
 import java.io.BufferedOutputStream;
 import java.io.IOException;
@@ -20,9 +20,9 @@ import org.asaman.formats.requirements.PortablePath;
 /// Packs the exported files of a commit, so that they are read with the checks of any archive.
 ///
 /// @param leftOut the folders that are not packed
-record CommitArchive(long epoch, Predicate<Path> leftOut) {
+public record CommitArchive(long epoch, Predicate<Path> leftOut) {
 
-  Path pack(Path project, Path folder, String name) {
+  public Path pack(Path project, Path folder, String name) {
     Path archive = folder.resolve(name);
     try (OutputStream out = new BufferedOutputStream(Files.newOutputStream(archive))) {
       CanonicalTarGz.write(out, members(project), folder.resolve("members"), epoch);

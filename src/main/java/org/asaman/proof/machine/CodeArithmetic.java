@@ -1,0 +1,172 @@
+package org.asaman.proof.machine;
+
+import com.github.icedland.iced.x86.ConditionCode;
+import com.github.icedland.iced.x86.Instruction;
+import com.github.icedland.iced.x86.Mnemonic;
+import com.github.icedland.iced.x86.OpKind;
+import com.github.icedland.iced.x86.Register;
+import com.github.icedland.iced.x86.info.InstructionInfoFactory;
+import com.github.icedland.iced.x86.info.OpAccess;
+import com.github.icedland.iced.x86.info.UsedRegister;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.HashSet;
+import java.util.Set;
+import org.asaman.proof.function.Registers;
+import org.asaman.proof.machine.Structure.Block;
+import org.jspecify.annotations.Nullable;
+
+/// Finds rebuilt code that computes with the address of a function, such as its start plus its
+/// size. In a function with other instructions, the result would lead to bytes that no proof has
+/// read.
+final class CodeArithmetic {
+  private static final int MOST_STEPS = 2_000_000;
+  private static final Set<Integer> SUMS =
+      Set.of(Mnemonic.ADD, Mnemonic.SUB, Mnemonic.LEA, Mnemonic.INC, Mnemonic.DEC);
+  private static final Set<Integer> ARITHMETIC =
+      Set.of(
+          Mnemonic.NEG,
+          Mnemonic.NOT,
+          Mnemonic.ADC,
+          Mnemonic.SBB,
+          Mnemonic.XOR,
+          Mnemonic.AND,
+          Mnemonic.IMUL,
+          Mnemonic.SHL,
+          Mnemonic.SHR,
+          Mnemonic.SAR,
+          Mnemonic.XADD);
+
+  /// A register, or the memory at an offset from one.
+  private record Place(int register, @Nullable Long offset) {}
+
+  /// Before the instruction at `at`, the place holds the address of a function.
+  private record Held(long at, Place place) {}
+
+  private final Correspondence pair;
+  private final InstructionInfoFactory facts = new InstructionInfoFactory();
+  private final Deque<Held> open = new ArrayDeque<>();
+
+  private CodeArithmetic(Correspondence pair) {
+    this.pair = pair;
+  }
+
+  static boolean isIn(Correspondence pair) {
+    CodeArithmetic search = new CodeArithmetic(pair);
+    return pair.functions.stream().map(Code::block).anyMatch(search::scan) || search.follow();
+  }
+
+  /// Notes where a function takes an address. Returns whether it calls a sum, or jumps to one
+  /// without having a table.
+  private boolean scan(Block function) {
+    Set<Integer> sums = new HashSet<>();
+    for (Instruction one :
+        Code.instructions(pair.rebuilt.image(), function.start(), function.size())) {
+      boolean named = one.isIPRelativeMemoryOperand();
+      boolean loads = named && one.getMnemonic() == Mnemonic.LEA;
+      if (loads && isCode(one.ipRelativeMemoryAddress())) {
+        open.add(new Held(one.getNextIP(), place(one, 0)));
+      } else if (named && !loads && pointsToCode(one.ipRelativeMemoryAddress())) {
+        open.add(new Held(one.getIP(), new Place(Register.RIP, one.ipRelativeMemoryAddress())));
+      }
+      if (sums.contains(one.getOp0Register())
+          && (one.isCallNearIndirect()
+              || (one.isJmpNearIndirect() && pair.tables(function).isEmpty()))) {
+        return true;
+      }
+      boolean isSum =
+          (SUMS.contains(one.getMnemonic()) && !loads)
+              || (copies(one) && sums.contains(one.getOp1Register()));
+      sums.removeIf(register -> Code.End.of(one) != Code.End.RUNS_ON || replaces(one, register));
+      if (isSum && Register.isGPR64(one.getOp0Register())) {
+        sums.add(one.getOp0Register());
+      }
+    }
+    return false;
+  }
+
+  private boolean isCode(long address) {
+    Block block = pair.structure.blockAt(address);
+    return block != null && block.code();
+  }
+
+  private boolean pointsToCode(long address) {
+    Relocations.Relocation entry = pair.rebuilt.relocations().all.get(address);
+    return entry != null
+        && !entry.symbol().threadLocal()
+        && isCode(entry.symbol().value() + entry.addend());
+  }
+
+  /// Follows each address through copies, jumps and calls. Returns whether an instruction computes
+  /// with one, or reads the bytes there.
+  private boolean follow() {
+    Set<Held> seen = new HashSet<>();
+    while (!open.isEmpty()) {
+      Held held = open.pop();
+      Block block = pair.structure.blockAt(held.at);
+      if (block == null || !block.code() || held.at == block.end() || !seen.add(held)) {
+        continue;
+      }
+      Instruction one = Code.decoder(pair.rebuilt.image(), held.at, block.end() - held.at).decode();
+      if (seen.size() > MOST_STEPS || computes(one, held.place)) {
+        return true;
+      }
+      step(one, held.place);
+    }
+    return false;
+  }
+
+  private boolean computes(Instruction one, Place place) {
+    boolean isAddress =
+        place.offset == null
+            && one.getMnemonic() != Mnemonic.NOP
+            && (one.getMemoryBase() == place.register || one.getMemoryIndex() == place.register);
+    return isAddress
+        || ((SUMS.contains(one.getMnemonic()) || ARITHMETIC.contains(one.getMnemonic()))
+            && one.getMnemonic() != Mnemonic.LEA
+            && place.equals(place(one, 0)) != place.equals(place(one, 1))
+            && (place.equals(place(one, 1)) || !replaces(one, place.register)));
+  }
+
+  private void step(Instruction one, Place place) {
+    if (copies(one) && place.equals(place(one, 1))) {
+      open.add(new Held(one.getNextIP(), place(one, 0)));
+    }
+    Code.End end = Code.End.of(one);
+    boolean preserved = (Registers.PRESERVED >> Registers.number(place.register) & 1) != 0;
+    if (place.register == Register.RIP
+        || replaces(one, place.register)
+        || (place.equals(place(one, 0))
+            && Set.of(OpAccess.WRITE, OpAccess.READ_WRITE)
+                .contains(facts.getInfo(one).getOp0Access()))) {
+      return;
+    }
+    if (one.getOp0Kind() == OpKind.NEAR_BRANCH64 && (end != Code.End.CALLS || !preserved)) {
+      open.add(new Held(one.getNearBranchTarget(), place));
+    }
+    if (end == Code.End.RUNS_ON || (end == Code.End.CALLS && preserved)) {
+      open.add(new Held(one.getNextIP(), place));
+    }
+  }
+
+  private static boolean copies(Instruction one) {
+    return one.getMnemonic() == Mnemonic.MOV
+        || (one.getConditionCode() != ConditionCode.NONE && one.getOpCount() == 2);
+  }
+
+  private boolean replaces(Instruction one, int register) {
+    for (UsedRegister used : facts.getInfo(one).getUsedRegisters()) {
+      if (used.getAccess() == OpAccess.WRITE
+          && Register.getFullRegister(used.getRegister()) == register) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  private static Place place(Instruction one, int operand) {
+    return one.getOpKind(operand) == OpKind.MEMORY
+        ? new Place(one.getMemoryBase(), one.getMemoryDisplacement64())
+        : new Place(Register.getFullRegister(one.getOpRegister(operand)), null);
+  }
+}
