@@ -26,7 +26,13 @@ def build_wheel(folder, *_, **__):
     write(pathlib.Path(folder, "{WHEEL}"), {{name: (content, 0o100644, 3) for name, content in files.items()}})
     return "{WHEEL}"
 """
-HELPER = 'pub fn word() -> *const u8 { concat!("%s ", file!()).as_ptr() }'
+# The large table keeps symbols off the last page of code, which the proof would refuse.
+LIBRARY = """#![no_std]
+#[panic_handler] fn stop(_: &core::panic::PanicInfo) -> ! { loop {} }
+#[no_mangle] pub static mut TABLE: [usize; 1024] = [1; 1024];
+#[no_mangle] pub extern "C" fn word() -> *const u8 { helper::word() }
+"""
+HELPER = '#![no_std] pub fn word() -> *const u8 { concat!("%s ", file!()).as_ptr() }'
 
 
 class Registry(http.server.SimpleHTTPRequestHandler):
@@ -61,10 +67,10 @@ def asaman(words):
 
 
 def project(folder, dependency):
-    write(folder, {"PKG-INFO": FIELDS, "backend.py": BACKEND, "src/lib.rs": '#[no_mangle] pub extern "C" fn word() -> *const u8 { helper::word() }',
+    write(folder, {"PKG-INFO": FIELDS, "backend.py": BACKEND, "src/lib.rs": LIBRARY,
                    "pyproject.toml": '[build-system]\nrequires = ["maturin"]\nbuild-backend = "backend"\nbackend-path = ["."]\n',
                    "Cargo.toml": '[package]\nname = "tool"\nversion = "1.0.0"\nedition = "2021"\n[lib]\ncrate-type = ["cdylib"]\n'
-                                 f"[dependencies]\nhelper = {dependency}\n"})
+                                 f'[profile.release]\npanic = "abort"\nlto = true\n[dependencies]\nhelper = {dependency}\n'})
 
 
 def start_registry():
@@ -105,7 +111,8 @@ def check_versions():
         pack("unlocked", f"{version}/files/tool-1.0.tar.gz", "tool-1.0")
         shell(version, f"cargo generate-lockfile -q && cargo update -q helper --precise {version} && "
                        """RUSTFLAGS=--remap-path-prefix=$CARGO_HOME=/root/.cargo python3 -c 'import backend; backend.build_wheel("files")' 2>&1""")
-        found, log = asaman(f"verify {version}/files/{WHEEL} --machine-code --exclude-newer 2025-03-01T12:00:00Z --tries 1 -v")
+        write(version, {"requirements.txt": "-f files\ntool==1.0\n"})
+        found, log = asaman(f"verify {version}/requirements.txt --machine-code --require equivalent --exclude-newer 2025-03-01T12:00:00Z -v")
         report(found == code and text in log, name, log)
 
 

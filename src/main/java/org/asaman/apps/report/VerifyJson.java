@@ -37,7 +37,7 @@ public final class VerifyJson {
   public static String of(String program, Report report) {
     Verification run = report.run();
     Coverage coverage = report.coverage();
-    Map<DecidedWheel, Integer> places = new IdentityHashMap<>();
+    IdentityHashMap<DecidedWheel, Integer> places = new IdentityHashMap<>();
     List<DecidedJson> worstFirst = new ArrayList<>();
     Map<String, String> meanings = new TreeMap<>();
     Stream<DecidedWheel> failing = report.failures().stream().flatMap(one -> one.wheels().stream());

@@ -5,7 +5,6 @@ import java.util.TreeSet;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.asaman.proof.model.FileRole;
-import org.asaman.proof.tree.FilePaths;
 
 /// What a project declares to compile. Modules are paths, as [FilePaths#module] gives them.
 public final class Compiled {

@@ -128,7 +128,7 @@ final class SourceCheck {
       return Collections.max(
           outcomes,
           Comparator.comparing(RepositoryOutcome::status)
-              .thenComparing(one -> one.findings().size()));
+              .thenComparingInt(one -> one.findings().size()));
     } catch (RuntimeException | StackOverflowError e) {
       return unreadable(Failure.problemOf(release, e));
     }
