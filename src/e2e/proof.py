@@ -84,7 +84,7 @@ def check_broken_sdist():
     broken = Release(commit)
     broken.gives("an sdist that does not build is unknown", "", 1, "unknown")
     broken.gives("and its commit can take its place", "--repository --strict", 0, "compared with a build of its commit")
-    Release(commit, wheel={"tool/strict.py": "CHECK = False\n"}).gives("which a changed wheel fails", "--repository", 1, "CHECK = False")
+    Release(commit, wheel={"tool/strict.py": "CHECK = False\n"}).gives("which a changed wheel fails", "--repository", 1, "a rebuild changes it")
 
 
 def check_without_wheel():

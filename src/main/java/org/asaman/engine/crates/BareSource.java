@@ -77,7 +77,8 @@ record BareSource(Store store) {
     }
   }
 
-  /// Nothing in a lock may be an address but the name of the registry, however it is written.
+  /// Nothing in a lock may be an address but the name of the registry, however it is written. A
+  /// comment takes the place of each repository, and `fetch.py` looks for it.
   private static String lock(String text) {
     String plain =
         text.replaceAll("(?m)^#.*", "")

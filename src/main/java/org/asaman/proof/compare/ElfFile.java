@@ -67,6 +67,7 @@ final class ElfFile {
     if (content.length <= 16 || ByteBuffer.wrap(content).getInt() != MAGIC) {
       throw new IOException("is no ELF file");
     }
+    Heap.trim();
     try {
       return new ElfFile(content).sections();
     } catch (IndexOutOfBoundsException | ArithmeticException e) {

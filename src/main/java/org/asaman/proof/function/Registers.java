@@ -37,7 +37,7 @@ public final class Registers {
         : -1;
   }
 
-  static boolean has(long set, int register) {
+  public static boolean has(long set, int register) {
     return (set >> register & 1) != 0;
   }
 }

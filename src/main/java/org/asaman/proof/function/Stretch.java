@@ -198,7 +198,8 @@ final class Stretch {
     }
     if (unwinding.handler() != 0) {
       State thrown = state.copy();
-      List.of(0, 2)
+      // The unwinder sets rax and rdx, and takes pushed arguments off the stack.
+      List.of(0, 2, Registers.RSP)
           .forEach(register ->
               thrown.set(register, terms.result("thrown", call, terms.constant(register))));
       next.add(new Next(unwinding.handler(), thrown));

@@ -17,6 +17,7 @@
 /// 5. No other thread writes to its stack frame between two of its stores.
 /// 6. Only a call throws an exception.
 /// 7. It computes with the address of a function only where `CodeArithmetic` sees that.
+/// 8. Between its own functions it leaves the convention only as compilers do by themselves.
 ///
 /// Whatever the checker does not know fails the proof, such as x87, MMX and AVX.
 package org.asaman.proof.function;

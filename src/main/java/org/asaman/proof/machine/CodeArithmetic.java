@@ -11,6 +11,7 @@ import com.github.icedland.iced.x86.info.UsedRegister;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Set;
 import org.asaman.proof.function.Registers;
 import org.asaman.proof.machine.Structure.Block;
@@ -56,27 +57,44 @@ final class CodeArithmetic {
     return pair.functions.stream().map(Code::block).anyMatch(search::scan) || search.follow();
   }
 
-  /// Notes where a function takes an address. Returns whether it calls a sum, or jumps to one
-  /// without having a table.
+  /// Notes where a function takes an address, and returns whether it plainly computes with one.
   private boolean scan(Block function) {
-    Set<Integer> sums = new HashSet<>();
-    for (Instruction one :
-        Code.instructions(pair.rebuilt.image(), function.start(), function.size())) {
-      boolean named = one.isIPRelativeMemoryOperand();
-      boolean loads = named && one.getMnemonic() == Mnemonic.LEA;
-      if (loads && isCode(one.ipRelativeMemoryAddress())) {
-        open.add(new Held(one.getNextIP(), place(one, 0)));
-      } else if (named && !loads && pointsToCode(one.ipRelativeMemoryAddress())) {
-        open.add(new Held(one.getIP(), new Place(Register.RIP, one.ipRelativeMemoryAddress())));
+    List<Instruction> all =
+        Code.instructions(pair.rebuilt.image(), function.start(), function.size());
+    for (Instruction one : all) {
+      long named = one.isIPRelativeMemoryOperand() ? one.ipRelativeMemoryAddress() : 0;
+      if (one.getMnemonic() == Mnemonic.LEA) {
+        if (isCode(named)) {
+          open.add(new Held(one.getNextIP(), place(one, 0)));
+        }
+      } else if (isCode(named) || usesReturnAddress(one, function)) {
+        return true;
+      } else if (pointsToCode(named)) {
+        open.add(new Held(one.getIP(), new Place(Register.RIP, named)));
       }
+    }
+    return leadsToSum(all, !pair.tables(function).isEmpty());
+  }
+
+  /// A call into the function's own middle, as in a retpoline, or a return that moves the stack.
+  private static boolean usesReturnAddress(Instruction one, Block function) {
+    return one.isCallNear()
+        ? one.getNearBranchTarget() > function.start() && one.getNearBranchTarget() < function.end()
+        : one.getMnemonic() == Mnemonic.RET && one.getOpCount() > 0;
+  }
+
+  private boolean leadsToSum(List<Instruction> function, boolean hasTable) {
+    Set<Integer> sums = new HashSet<>();
+    for (Instruction one : function) {
       if (sums.contains(one.getOp0Register())
-          && (one.isCallNearIndirect()
-              || (one.isJmpNearIndirect() && pair.tables(function).isEmpty()))) {
+          && (one.isCallNearIndirect() || (one.isJmpNearIndirect() && !hasTable))) {
         return true;
       }
+      boolean isAddress = one.getMnemonic() == Mnemonic.LEA && one.isIPRelativeMemoryOperand();
       boolean isSum =
-          (SUMS.contains(one.getMnemonic()) && !loads)
-              || (copies(one) && sums.contains(one.getOp1Register()));
+          copies(one)
+              ? sums.contains(one.getOp1Register())
+              : SUMS.contains(one.getMnemonic()) && !isAddress;
       sums.removeIf(register -> Code.End.of(one) != Code.End.RUNS_ON || replaces(one, register));
       if (isSum && Register.isGPR64(one.getOp0Register())) {
         sums.add(one.getOp0Register());
@@ -121,11 +139,14 @@ final class CodeArithmetic {
         place.offset == null
             && one.getMnemonic() != Mnemonic.NOP
             && (one.getMemoryBase() == place.register || one.getMemoryIndex() == place.register);
-    return isAddress
-        || ((SUMS.contains(one.getMnemonic()) || ARITHMETIC.contains(one.getMnemonic()))
-            && one.getMnemonic() != Mnemonic.LEA
-            && place.equals(place(one, 0)) != place.equals(place(one, 1))
-            && (place.equals(place(one, 1)) || !replaces(one, place.register)));
+    boolean isArithmetic =
+        one.getMnemonic() != Mnemonic.LEA
+            && (SUMS.contains(one.getMnemonic()) || ARITHMETIC.contains(one.getMnemonic()));
+    boolean isFirst = place.equals(place(one, 0));
+    // With the same register twice, the instruction only clears it.
+    boolean isInput =
+        place.equals(place(one, 1)) ? !isFirst : isFirst && !replaces(one, place.register);
+    return isAddress || (isArithmetic && isInput);
   }
 
   private void step(Instruction one, Place place) {
@@ -133,7 +154,7 @@ final class CodeArithmetic {
       open.add(new Held(one.getNextIP(), place(one, 0)));
     }
     Code.End end = Code.End.of(one);
-    boolean preserved = (Registers.PRESERVED >> Registers.number(place.register) & 1) != 0;
+    boolean preserved = Registers.has(Registers.PRESERVED, Registers.number(place.register));
     if (place.register == Register.RIP
         || replaces(one, place.register)
         || (place.equals(place(one, 0))

@@ -1,5 +1,6 @@
 package org.asaman.proof.machine;
 
+import com.github.icedland.iced.x86.Instruction;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.Collections;
@@ -37,6 +38,9 @@ final class Correspondence {
 
   private final Set<Long> entries = new HashSet<>();
 
+  /// The tables that a function jumps through to places of its own.
+  final Set<Long> switches = new HashSet<>();
+
   /// The data that instructions refer to.
   final Set<Long> referenced = new HashSet<>();
 
@@ -64,6 +68,21 @@ final class Correspondence {
           tables.computeIfAbsent(code.block(), _ -> new TreeMap<>()).put(reference.target(), jumps);
         }
       }
+    }
+    tables.forEach(this::noteSwitches);
+  }
+
+  private void noteSwitches(Block function, Map<Long, List<Long>> own) {
+    if (Code.instructions(rebuilt.image(), function.start(), function.size()).stream()
+        .anyMatch(Instruction::isJmpNearIndirect)) {
+      own.forEach((table, targets) -> {
+        if (targets.stream()
+            .filter(target -> target != function.end())
+            .map(structure::blockAt)
+            .allMatch(block -> block != null && (block.equals(function) || block.isCold()))) {
+          switches.add(table);
+        }
+      });
     }
   }
 

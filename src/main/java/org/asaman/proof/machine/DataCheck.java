@@ -58,30 +58,37 @@ final class DataCheck {
     published.explain(start, block.size());
   }
 
-  /// An entry of a jump table counts from the start of the table, which code refers to.
+  /// An entry of a jump table counts from the start of the table, which code refers to. But code
+  /// also refers into a table, as in `array - 1` for the array behind it. Unless a switch starts
+  /// there, an entry must therefore hold for the earlier start too.
   private void checkDistances(Block block, long shift, BitSet addresses) {
     long table = -1;
     long previous = -1;
+    long earlier = -1;
     for (var entry : pair.structure.links.subMap(block.start(), block.end()).entrySet()) {
       if (!entry.getValue().relative()) {
         continue;
       }
       long at = entry.getKey();
       table = pair.referenced.contains(at) ? at : at == previous + 4 ? table : -1;
+      earlier = at == previous + 4 && earlier >= 0 && !pair.switches.contains(at) ? earlier : table;
       previous = at;
-      long base = table < 0 ? at : table;
+      boolean mayBeEarlier =
+          earlier != table && rebuilt.has(earlier + rebuilt.signed(at, 4), 1, Image.EXECUTE);
       expect(
           at + 4 <= block.end()
-              && (pair.followed.contains(at)
-                  || pair.same(
-                      at,
-                      base + rebuilt.signed(at, 4),
-                      base + shift + published.signed(at + shift, 4))),
+              && (pair.followed.contains(at) || leadsAlike(at, table < 0 ? at : table, shift))
+              && (!mayBeEarlier || leadsAlike(at, earlier, shift)),
           block,
           at);
       int offset = (int) (at - block.start());
       addresses.set(offset, offset + 4);
     }
+  }
+
+  private boolean leadsAlike(long at, long base, long shift) {
+    return pair.same(
+        at, base + rebuilt.signed(at, 4), base + shift + published.signed(at + shift, 4));
   }
 
   private static void expect(boolean holds, Block block, long address) {

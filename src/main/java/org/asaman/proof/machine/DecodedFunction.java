@@ -42,6 +42,7 @@ final class DecodedFunction implements Function {
         // AMD's processors read some prefixes otherwise than Intel's.
         if (instruction.isInvalid()
             || !instruction.equalsAllBits(amd.decode())
+            || (instruction.getMnemonic() == Mnemonic.PAUSE && instruction.getLength() != 2)
             || (instruction.getMnemonic() == Mnemonic.NOP
                 && Padding.noOperation(image, instruction.getIP(), instruction.getNextIP()) == 0)) {
           throw new NotSame("an unknown instruction");

@@ -186,10 +186,15 @@ final class RegisterUse {
     Set<Block> seen = new HashSet<>(Set.of(function));
     for (Deque<Block> open = new ArrayDeque<>(seen); !open.isEmpty(); ) {
       Block block = open.pop();
-      Optional.ofNullable(follower(block)).filter(seen::add).ifPresent(open::push);
+      // A compiler leads behind a function only where that never happens, and assembly means it.
+      jumpsAnywhere |= runningOn.contains(block);
       for (Instruction instruction : Code.instructions(image, block.start(), block.size())) {
         written |= registers(instruction, false);
         jumpsAnywhere |= instruction.getFlowControl() == FlowControl.INDIRECT_BRANCH;
+        if (!instruction.isCallNear() && instruction.getNearBranchTarget() == block.end()) {
+          jumpsAnywhere = true;
+          continue;
+        }
         Block target =
             instruction.getOp0Kind() == OpKind.NEAR_BRANCH64
                 ? function(instruction.getNearBranchTarget())
@@ -254,6 +259,9 @@ final class RegisterUse {
         pair.tables(block).values().forEach(ways::addAll);
       } else if (flow == FlowControl.RETURN && !asCallee) {
         ways.addAll(returnsOf(block));
+      }
+      if (instruction.getNextIP() == block.end()) {
+        Optional.ofNullable(follower(block)).map(Block::start).ifPresent(ways::add);
       }
       ways.forEach(way -> open.push(new long[] {way, left}));
       if (Code.End.of(instruction) != Code.End.STOPS) {

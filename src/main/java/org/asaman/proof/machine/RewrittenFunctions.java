@@ -1,6 +1,5 @@
 package org.asaman.proof.machine;
 
-import com.github.icedland.iced.x86.Instruction;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -49,7 +48,7 @@ final class RewrittenFunctions {
     Map<Block, Code> codes =
         pair.functions.stream().collect(Collectors.toMap(Code::block, code -> code));
     for (Code code : pair.functions) {
-      if (!isCold(code.block())) {
+      if (!code.block().isCold()) {
         List<Code> all =
             Stream.concat(
                     Stream.of(code),
@@ -59,17 +58,13 @@ final class RewrittenFunctions {
                                 .map(Reference::target),
                             pair.tables(code.block()).values().stream().flatMap(List::stream))
                         .map(pair.structure::blockAt)
-                        .filter(block -> block != null && isCold(block))
+                        .filter(block -> block != null && block.isCold())
                         .distinct()
                         .map(codes::get))
                 .toList();
         all.forEach(part -> parts.merge(part.block(), all, (_, _) -> List.of()));
       }
     }
-  }
-
-  private static boolean isCold(Block block) {
-    return block.name().matches(".*\\.cold(\\.\\d+)?");
   }
 
   /// Notes in the correspondence each of these functions that does the same in both files.
@@ -182,19 +177,9 @@ final class RewrittenFunctions {
   private void requireEnd(long end) {
     if (pair.structure.isDistance(end)
         && Objects.equals(pair.structure.blockAt(end - 1), pair.structure.blockAt(end))
-        && pair.functions.stream().map(Code::block).noneMatch(block -> isSwitchOf(block, end))) {
+        && !pair.switches.contains(end)) {
       throw new NotSame("the end of its table is not known");
     }
-  }
-
-  private boolean isSwitchOf(Block function, long table) {
-    List<Long> entries = pair.tables(function).get(table);
-    return entries != null
-        && entries.stream()
-            .map(pair.structure::blockAt)
-            .allMatch(block -> block != null && (block.equals(function) || isCold(block)))
-        && Code.instructions(pair.rebuilt.image(), function.start(), function.size()).stream()
-            .anyMatch(Instruction::isJmpNearIndirect);
   }
 
   private Function.Target target(Reference reference) {
@@ -211,7 +196,7 @@ final class RewrittenFunctions {
   /// that was rewritten too.
   private Function.Target allowed(Function.@Nullable Target target, Block entry) {
     Block code = target == null ? null : pair.structure.functions.get(target.part());
-    if (target == null || (code != null && (code.start() != target.address() || isCold(code)))) {
+    if (target == null || (code != null && (code.start() != target.address() || code.isCold()))) {
       throw new NotSame("a reference of " + entry.name() + " has no counterpart");
     }
     return target;

@@ -23,6 +23,11 @@ final class Structure {
     long end() {
       return start + size;
     }
+
+    /// Whether it is the rarely run part of a function, which GCC puts elsewhere.
+    boolean isCold() {
+      return name.matches(".*\\.cold(\\.\\d+)?");
+    }
   }
 
   /// An address that the linker filled in.

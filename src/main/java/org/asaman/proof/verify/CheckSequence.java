@@ -17,6 +17,7 @@ import org.asaman.engine.event.Listener;
 import org.asaman.engine.fetch.SourcePackage;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.proof.check.rebuild.Reproducer;
+import org.asaman.proof.compare.Heap;
 import org.asaman.proof.input.HostedWheels;
 import org.asaman.proof.input.Original;
 import org.asaman.proof.model.Cause;

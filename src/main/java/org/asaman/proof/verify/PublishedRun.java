@@ -20,6 +20,7 @@ import org.asaman.formats.problem.Problem;
 import org.asaman.formats.requirements.Release;
 import org.asaman.proof.check.installed.InstalledFiles;
 import org.asaman.proof.check.update.UpdateCheck;
+import org.asaman.proof.compare.Heap;
 import org.asaman.proof.evidence.Witnesses;
 import org.asaman.proof.input.HostedWheels;
 import org.asaman.proof.input.InputCoverage;

@@ -14,6 +14,7 @@ import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Wording;
 import org.asaman.formats.requirements.Hash;
 import org.asaman.formats.requirements.ProjectName;
+import org.asaman.proof.compare.Heap;
 import org.asaman.proof.input.WheelSelector;
 import org.asaman.proof.model.Coverage;
 import org.asaman.proof.model.Dependency;

@@ -68,7 +68,7 @@ def fetch(manifest):
     """maturin leaves members of a workspace out of an sdist, but their crates stay in the lock. Such a lock may only shrink."""
     with open(lock_of(manifest), encoding="utf-8") as file:
         from_git = FROM_GIT in file.read()
-    code = from_git or cargo("fetch", "--locked", "--manifest-path", manifest)
+    code = 1 if from_git else cargo("fetch", "--locked", "--manifest-path", manifest)
     if not code:
         return 0
     listed = locked(manifest)
@@ -88,6 +88,9 @@ def lock(manifest, wanted, date):
         own = file.read()
     os.chmod(manifest, 0o644)
     pins, tried = {tuple(crate.split()) for crate in wanted}, None
+    if date and b"rust-version" not in own:
+        # Or the Rust that a published module names would choose the crates that fit it.
+        os.environ["CARGO_RESOLVER_INCOMPATIBLE_RUST_VERSIONS"] = "allow"
     pinned = False
     while pins != tried and (pins or date):
         tried = set(pins)

@@ -15,6 +15,11 @@ final class RewrittenFunctionsTest {
   /// It changes nothing, and moves all that follows.
   private static final String IDLE = "\tmov %rdi, %rdi\n".repeat(8);
 
+  private static final String HEAD =
+      "\t.file \"own\"\n.section .note.GNU-stack,\"\",@progbits\n.text\n";
+  private static final String FUNCTION =
+      ".p2align 4; .type %1$s,@function\n%1$s: .cfi_startproc\n%2$s; ret; .cfi_endproc; .size %1$s,.-%1$s\n";
+
   @TempDir static Path folder;
   private static String assembly;
   private static byte[] rebuilt;
@@ -138,6 +143,8 @@ final class RewrittenFunctionsTest {
           long g(char *s) { long r; asm volatile("syscall" : "=a"(r) : "a"(1), "S"(s)); return r; } long f(char *s) { return g(s) + 1; } | call\\tg | inc %rdx; $0
           long PyOwn(long x, ...) { __builtin_va_list l; __builtin_va_start(l, x); return __builtin_va_arg(l, double); } long f() { return PyOwn(1, 2.5) + 1; } | call\\tPyOwn | xor %eax,%eax; $0
           long f(long (*p)()) { return __builtin_call_with_static_chain(p(), (void *) 41) + 1; } | \\$41 | \\$42
+          long f() { __builtin_ia32_pause(); return 1; } | 'rep nop|pause' | .byte 0xf3,0x49,0x90
+          long g(long k) { if (k < 0) { hook = 0; asm volatile("" ::: "memory"); __builtin_unreachable(); } return k * 3; } __attribute__((cold)) long h() { return g(getuid()) + 1; } long f(long x, long y) { return g(x) * y; } | (?s)(\\nf:.*?)call\\tg | $1inc %rsi; call g
           long f() { return getuid() + getuid(); } | (?s)call\\tgetuid@PLT(.*) | call 1f $1; .text; 1: jmp *getuid@GOTPCREL(%rip)
           int one(), printf(const char *, ...); long f() { if (__builtin_expect(one() == 1, 1)) printf("%f", 2.5); return 1; } | call\\tprintf | xor %eax,%eax; $0
           long g(long k) { static void *const t[] = {&&a, &&b}; asm volatile(""); goto *t[k & 1]; a: return 0; b: return k - 1; } long f(long a, long b) { return g(a) + b; } | call\\tg | inc %rsi; $0
@@ -183,6 +190,9 @@ final class RewrittenFunctionsTest {
         "lea second(%rip), %rax; lea first(%rip), %rdx; sub %rdx, %rax",
         "mov pointer(%rip), %rax; mov %rax, -8(%rsp); jmp 1f; 1: mov -8(%rsp), %rdx; lea 16(%rdx), %rax",
         "lea first(%rip), %rdi; call second",
+        "movzbl first(%rip), %eax",
+        "call 1f; 1: mov %rdi, (%rsp)",
+        "ret $8",
         "lea first(%rip), %rax; movzbl 1(%rax), %eax",
         "mov (%rdi), %rax; add $second-first, %rax; call *%rax"
       })
@@ -193,15 +203,55 @@ final class RewrittenFunctionsTest {
   }
 
   private static CodeComparison withLongerFunction(String user) throws Exception {
-    String function =
-        ".p2align 4; .type %1$s,@function\n%1$s: .cfi_startproc\n%2$s; ret; .cfi_endproc; .size %1$s,.-%1$s\n";
     String source =
-        "\t.file \"own\"\n.text\n"
-            + function.formatted("first", "mov $1, %eax")
-            + function.formatted("second", "lea 16(%rdi), %rax")
-            + function.formatted("user", ".globl user; mov pointer(%rip), %r8; " + user)
-            + ".data; .p2align 3; pointer: .quad first\n.section .note.GNU-stack,\"\",@progbits\n";
+        HEAD
+            + FUNCTION.formatted("first", "mov $1, %eax")
+            + FUNCTION.formatted("second", "lea 16(%rdi), %rax")
+            + FUNCTION.formatted("user", ".globl user; mov pointer(%rip), %r8; " + user)
+            + ".data; .p2align 3; pointer: .quad first\n";
     return CodeProof.compare(
         Samples.published(folder, rewritten(source, "first")), Samples.rebuilt(folder, source));
+  }
+
+  /// `array - 1` is also the last entry of the table before it. Counted from there, that entry
+  /// leads into a later function, which has moved.
+  @Test
+  void refusesAnEntryThatOnlyFitsAReferenceIntoItsTable() throws Exception {
+    String source =
+        HEAD
+            + FUNCTION.formatted(
+                "choose",
+                "lea table(%rip), %rdx; movslq (%rdx,%rdi,4), %rax; add %rdx, %rax; jmp *%rax; .Lcase: nop")
+            + FUNCTION.formatted("first", "mov $1, %eax")
+            + FUNCTION.formatted("user", ".globl user; lea array-4(%rip), %rax")
+            + ".section .rodata\ntable: .rept 8; .long .Lcase-table; .endr; .long .Lcase+0-table\narray: .quad 1, 2\n";
+    String marked = rewritten(source, "first").replace("+0", "+16");
+    byte[] honest = Samples.rebuilt(folder, source);
+    assertThat(CodeProof.compare(Samples.published(folder, source), honest).cause()).isNull();
+    assertThat(CodeProof.compare(Samples.published(folder, marked), honest).cause())
+        .isEqualTo(CodeComparison.Cause.DATA);
+  }
+
+  /// The unwinder takes pushed arguments off the stack, so an earlier copy of rsp is not rsp.
+  @Test
+  void refusesACopyOfTheStackPointerInAHandler() throws Exception {
+    String source =
+        HEAD
+            + FUNCTION.formatted(
+                "user",
+                ".globl user; .cfi_personality 0x9b, routine; .cfi_lsda 0x1b, handlers; mov %rsp, %rbx; 1: call getpid@PLT; 2: ret; 3: mov %rsp, %rax")
+            + ".section .gcc_except_table,\"a\"; handlers: .byte 255, 255, 1, 4, 1b-user, 2b-1b, 3b-user, 0\n.data; .p2align 3; routine: .quad __gcc_personality_v0\n";
+    byte[] honest = Samples.rebuilt(folder, source);
+    assertThat(
+            CodeProof.compare(
+                    Samples.published(folder, source.replace("3: mov %rsp", "3: lea (%rsp)")),
+                    honest)
+                .cause())
+        .isNull();
+    assertThat(
+            CodeProof.compare(
+                    Samples.published(folder, source.replace("3: mov %rsp", "3: mov %rbx")), honest)
+                .cause())
+        .isEqualTo(CodeComparison.Cause.FUNCTIONS);
   }
 }

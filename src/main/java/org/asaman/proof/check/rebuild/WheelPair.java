@@ -9,6 +9,7 @@ import java.util.function.Supplier;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.wheel.WheelName;
 import org.asaman.proof.compare.CodeReports;
+import org.asaman.proof.compare.Heap;
 import org.asaman.proof.machine.Bundle;
 import org.asaman.proof.machine.CodeComparison;
 import org.asaman.proof.machine.CodeProof;
@@ -113,6 +114,7 @@ final class WheelPair {
         || !RebuiltCode.isCompiled(sides, places.getOrDefault(path, ""))) {
       return finding;
     }
+    Heap.trim();
     byte[] left = published.content(path, RebuiltCode.MOST_BYTES).orElseThrow();
     byte[] right = rebuilt.content(path, RebuiltCode.MOST_BYTES).orElseThrow();
     Bundle bundle =

@@ -1,15 +1,15 @@
-package org.asaman.proof.verify;
+package org.asaman.proof.compare;
 
 /// Keeps a long run small. The JVM's serial collector lets the heap grow to its limit before it
-/// frees the lists of archives that are done.
-final class Heap {
+/// frees what is done: the lists of archives, and the copies of large modules.
+public final class Heap {
   private static final long SLACK = 64L << 20;
   private static long live;
 
   private Heap() {}
 
   /// Call it between two pieces of work.
-  static synchronized void trim() {
+  public static synchronized void trim() {
     if (used() > live + Math.max(SLACK, live / 2)) {
       System.gc();
       live = used();
