@@ -42,9 +42,9 @@ public record ZipMember(
     return (mode & TYPE) == 0100000 && (mode & 0111) != 0;
   }
 
-  /// uv wants the system Unix, and ignores the type.
+  /// uv ignores both the type and the system.
   public boolean executableForUv() {
-    return system == UNIX && (mode & 0111) != 0;
+    return (mode & 0111) != 0;
   }
 
   public boolean symlink() {

@@ -170,7 +170,7 @@ final class PublisherCompilerTest {
                 .map(crate -> "\"/root/.cargo/registry/src/any-1234/" + crate + "/src/lib.rs\"")
                 .collect(Collectors.joining("", "const char paths[] = ", ";")));
 
-    assertThat(publisher.with(PINNED, "3.11").getFirst().crateVersions())
+    assertThat(publisher.crates())
         .map(crate -> crate.replaceFirst(Crate.FOLDER, "$1 $2"))
         .containsExactly("a 1.0.0-rc.1", "toml 0.9.5", "utf-8 0.7.6");
   }
