@@ -47,7 +47,13 @@ final class RecipeSearchTest {
       addTool(world, "wheel", "0.37.1", new byte[0]);
       addTool(world, "setuptools", right, old("UNKNOWN", requires));
       addTool(world, "setuptools", wrong, old("any", requires));
-      Path sdist = new SdistBuilder("old", "1").file("backend/own.py", BACKEND).write(folder);
+      Path sdist =
+          new SdistBuilder("old", "1")
+              .file(
+                  "pyproject.toml",
+                  "[build-system]\nrequires = ['setuptools', 'wheel']\nbuild-backend = 'own'\nbackend-path = ['backend']\n")
+              .file("backend/own.py", BACKEND)
+              .write(folder);
       world.index.add("old", "old-1.tar.gz", Files.readAllBytes(sdist), UPLOADED);
       world.index.add(
           "old",

@@ -92,14 +92,17 @@ final class IndexServerTest {
     public VerificationResult verify(Wheel wheel) {
       if (wheel.project().equals("foreign")) {
         return VerificationResult.unknown(wheel.artifact(), "is for another system")
-            .with(
-                new Screening(
-                    wheel.version().equals("1.0")
-                        ? List.of()
-                        : List.of(new Finding(Rule.ADDED_FILE, "extra.py", true, false, List.of())),
-                    List.of(
-                        new FileOrigin("fast.pyd", FileOrigin.Kind.MACHINE_CODE, Optional.empty())),
-                    false));
+            .withScreening(
+                Optional.of(
+                    new Screening(
+                        wheel.version().equals("1.0")
+                            ? List.of()
+                            : List.of(
+                                new Finding(Rule.ADDED_FILE, "extra.py", true, false, List.of())),
+                        List.of(
+                            new FileOrigin(
+                                "fast.pyd", FileOrigin.Kind.MACHINE_CODE, Optional.empty())),
+                        false)));
       }
       boolean bad = wheel.filename().equals(BAD);
       return VerificationResult.of(

@@ -15,6 +15,7 @@ import java.util.zip.GZIPOutputStream;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipOutputStream;
 import org.asaman.engine.store.Store;
+import org.asaman.formats.archive.ZipMember;
 import org.asaman.formats.wheel.WheelName;
 import org.asaman.proof.compare.Comparer;
 import org.asaman.proof.model.Difference;
@@ -291,5 +292,15 @@ class FindingsTest {
   void lineEnds() throws IOException {
     assertThat(changed("tool/a.py", "a\r\nb\r\n", "a\nb\n")).isEqualTo(Rule.LINE_ENDS);
     assertThat(changed("tool/a.py", "#\r" + CODE, "#" + CODE)).isEqualTo(Rule.CHANGED_FILE);
+  }
+
+  @Test
+  void uvReadsTheModeOfAnySystem() {
+    for (int system : List.of(0, 3, 19)) {
+      assertThat(
+              new ZipMember("a", false, system, 0755, 0, 0, 0, 0, 0, 0, false, 0, 0, 0)
+                  .executableForUv())
+          .isTrue();
+    }
   }
 }
