@@ -71,7 +71,8 @@ public final class WheelComparison {
 
   private static boolean hasSameMode(ZipMember one, ZipMember other) {
     return one.executableForPip() == other.executableForPip()
-        && one.executableForUv() == other.executableForUv() && one.executable() == other.executable();
+        && one.executableForUv() == other.executableForUv()
+        && one.executable() == other.executable();
   }
 
   private static Set<String> union(Set<String> one, Set<String> other) {
