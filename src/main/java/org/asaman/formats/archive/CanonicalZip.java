@@ -25,7 +25,6 @@ public final class CanonicalZip {
   private static final int UNIX = 3;
   private static final int VERSION = 20;
   private static final int VERSION_64 = 45;
-  private static final int REGULAR = 0100000;
 
   private final FileChannel file;
   private final OutputStream out;
@@ -130,7 +129,7 @@ public final class CanonicalZip {
       central.putShort((short) 0); // comment length
       central.putShort((short) 0); // disk
       central.putShort((short) 0); // internal attributes
-      central.putInt((REGULAR | (item.executable() ? 0755 : 0644)) << 16);
+      central.putInt((ZipMember.REGULAR | (item.executable() ? 0755 : 0644)) << 16);
       return bytes(central.putInt((int) end).put(name));
     }
 

@@ -9,7 +9,7 @@ import java.nio.charset.StandardCharsets;
 /// Reads the two headers of each member of a ZIP archive: the one in the central directory, and the
 /// local one before the content, which must say the same.
 record ZipHeaders(FileChannel channel, ArchiveReading reading) {
-  private static final int REGULAR = 0100000;
+
   private static final int DIRECTORY = 0040000;
   private static final int KNOWN_FLAGS =
       ZipFormat.FLAGS_DEFLATE_LEVEL | ZipFormat.FLAG_DESCRIPTOR | ZipFormat.FLAG_UTF8;
@@ -95,7 +95,7 @@ record ZipHeaders(FileChannel channel, ArchiveReading reading) {
       throw reading.refused(name, "is stored with its size only after the content");
     }
     int type = member.unixMode() & ZipMember.TYPE;
-    if (type != 0 && type != REGULAR && type != DIRECTORY && type != ZipMember.LINK) {
+    if (type != 0 && type != ZipMember.REGULAR && type != DIRECTORY && type != ZipMember.LINK) {
       throw reading.refused(name, "is a device, FIFO or socket");
     }
     if (type != 0 && member.directory() != (type == DIRECTORY)) {

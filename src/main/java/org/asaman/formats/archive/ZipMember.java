@@ -27,6 +27,7 @@ public record ZipMember(
     long localOffset,
     long dataOffset) {
   static final int TYPE = 0170000;
+  static final int REGULAR = 0100000;
   static final int LINK = 0120000;
 
   private static final int UNIX = 3;
@@ -39,7 +40,7 @@ public record ZipMember(
 
   /// pip wants the type of a regular file, and ignores the system.
   public boolean executableForPip() {
-    return (mode & TYPE) == 0100000 && (mode & 0111) != 0;
+    return (mode & TYPE) == REGULAR && (mode & 0111) != 0;
   }
 
   /// uv ignores both the type and the system.

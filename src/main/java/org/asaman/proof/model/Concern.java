@@ -2,8 +2,8 @@ package org.asaman.proof.model;
 
 import java.util.Locale;
 
-/// What a difference between the published wheel and the one that was made again may mean, the
-/// gravest first: an attack looks like the first ones.
+/// The kinds of difference between a published wheel and its rebuild. The most serious come first,
+/// and an attack looks like those.
 public enum Concern {
   /// The published wheel has a file that is not in the sdist, and no build gave it.
   NOT_IN_SDIST,

@@ -151,7 +151,7 @@ public final class ResultText {
           "is machine code that nothing in the source distribution accounts for";
       case CRATE_VERSION ->
           "has a crate in a version that Cargo would not have chosen at its upload"
-              + member.fact().map(fact -> ": " + fact.text()).orElse("");
+              + detail(member);
       case MISSING_MODULE -> "is missing, but the source distribution has it";
       case GENERATED_FILE ->
           "does not follow from " + member.fact().map(Fact::text).orElse("its input");

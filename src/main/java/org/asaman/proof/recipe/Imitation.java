@@ -80,35 +80,27 @@ public record Imitation(
 
   /// The build that asaman makes by itself.
   public static Imitation canonical(long epoch) {
-    return new Imitation(
-        FrontEnd.PEP517,
-        List.of(),
-        Optional.of(epoch),
-        "022",
-        SourceFiles.PLAIN,
-        3,
-        true,
-        List.of(),
-        List.of(),
-        Optional.empty(),
-        Optional.of(epoch),
-        Optional.empty());
+    return plain(epoch, SourceFiles.PLAIN, Optional.of(epoch));
   }
 
   /// The build that pip makes: the files keep the modes and times of the sdist.
   public static Imitation ofInstaller() {
+    return plain(Settings.DEFAULT_EPOCH, SourceFiles.FILTERED, Optional.empty());
+  }
+
+  private static Imitation plain(long epoch, SourceFiles files, Optional<Long> canonicalTime) {
     return new Imitation(
         FrontEnd.PEP517,
         List.of(),
-        Optional.of(Settings.DEFAULT_EPOCH),
+        Optional.of(epoch),
         "022",
-        SourceFiles.FILTERED,
+        files,
         3,
         true,
         List.of(),
         List.of(),
         Optional.empty(),
-        Optional.empty(),
+        canonicalTime,
         Optional.empty());
   }
 

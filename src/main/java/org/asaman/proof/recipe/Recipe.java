@@ -29,8 +29,8 @@ import tools.jackson.databind.MapperFeature;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ObjectNode;
 
-/// How a published wheel can be made again: all that another machine needs to do it. Its file has
-/// the form `asaman/recipe/1`.
+/// Everything that another machine needs to rebuild a published wheel. The file format is
+/// `asaman/recipe/1`.
 ///
 /// @param python the version of the interpreter, such as `3.11.7`
 /// @param asOf the moment as of which the tools were resolved, for people: the tools are named

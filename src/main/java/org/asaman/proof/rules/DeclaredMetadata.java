@@ -60,9 +60,7 @@ final class DeclaredMetadata {
   /// other file, and where installers may read more in it.
   static Optional<String> digest(Sides sides, String path) {
     Optional<byte[]> content =
-        InfoFiles.name(sides, path).isEmpty()
-            ? Optional.empty()
-            : InfoFiles.content(sides.found, path);
+        InfoFiles.name(sides, path).isEmpty() ? Optional.empty() : sides.found.metadata(path);
     return content
         .flatMap(bytes ->
             path.endsWith("/entry_points.txt")
@@ -93,7 +91,9 @@ final class DeclaredMetadata {
         || !name.matches(sides.link == Link.SOURCE ? "PKG-INFO|requires\\.txt" : "METADATA")) {
       return Optional.empty();
     }
-    return InfoFiles.content(sides.found, path)
+    return sides
+        .found
+        .metadata(path)
         .flatMap(content -> {
           if (name.equals("requires.txt")) {
             return Optional.of(
@@ -128,8 +128,7 @@ final class DeclaredMetadata {
 
   private static Mismatch withRebuild(
       Sides sides, String path, CoreMetadata found, CoreMetadata.Reading reading) {
-    CoreMetadata rebuilt =
-        CoreMetadata.parse(InfoFiles.content(sides.expected, path).orElse(new byte[0]));
+    CoreMetadata rebuilt = CoreMetadata.parse(sides.expected.metadata(path).orElse(new byte[0]));
     if (rebuilt.equals(found)) {
       return new Mismatch(List.of(), List.of(), false);
     }
@@ -216,7 +215,7 @@ final class DeclaredMetadata {
       return Optional.empty();
     }
     Function<FileTree, Optional<List<String>>> read =
-        tree -> InfoFiles.content(tree, path).flatMap(EntryPoints::parse).map(EntryPoints::lines);
+        tree -> tree.metadata(path).flatMap(EntryPoints::parse).map(EntryPoints::lines);
     Optional<List<String>> found = read.apply(sides.found);
     if (found.isEmpty()) {
       return Optional.of(

@@ -3,7 +3,6 @@ package org.asaman.proof.rules;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.util.List;
-import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.regex.Pattern;
@@ -28,7 +27,6 @@ final class InfoFiles {
   static final NamedRule EGG_INFO_NOTE =
       new NamedRule("egg-info-note", Rule.BUILD_NOTE, Set.of(Link.SOURCE), InfoFiles::isEggNote);
 
-  private static final int MOST_BYTES = 16 << 20;
   private static final Pattern READ_BY_INSTALLERS =
       Pattern.compile(
           "(?i)METADATA|PKG-INFO|WHEEL|RECORD|(direct_url|variant|uv_\\w+)\\.json|(entry_points|requires|depends|namespace_packages|installed-files)\\.txt");
@@ -53,18 +51,13 @@ final class InfoFiles {
     return READ_BY_INSTALLERS.matcher(name).matches();
   }
 
-  /// A missing file is empty, and one that is too large has no content.
-  static Optional<byte[]> content(FileTree tree, String path) {
-    return tree.has(path) ? tree.content(path, MOST_BYTES) : Optional.of(new byte[0]);
-  }
-
   /// RECORD lists nothing outside the wheel's folders. Uninstalling deletes whatever it lists.
   static boolean isOwnRecord(Sides sides, String path) {
     return name(sides, path).equals("RECORD")
         && sides.found instanceof MappedTree(FileTree wheel, _)
         && sides
             .found
-            .content(path, MOST_BYTES)
+            .content(path, FileTree.MOST_METADATA)
             .flatMap(WheelMetadata::recordedPaths)
             .filter(rows -> rows.stream().allMatch(row -> isOwn(wheel, row.replace('\\', '/'))))
             .isPresent();
@@ -95,13 +88,13 @@ final class InfoFiles {
 
   static boolean isSbom(Sides sides, String path) {
     return name(sides, path).matches("sboms/.+\\.json")
-        && content(sides.found, path).filter(Content::isJson).isPresent();
+        && sides.found.metadata(path).filter(Content::isJson).isPresent();
   }
 
   static boolean isBuildNote(Sides sides, String path) {
     String name = name(sides, path);
     return !name.isEmpty()
-        && content(sides.found, path).filter(content -> isNote(sides, name, content)).isPresent();
+        && sides.found.metadata(path).filter(content -> isNote(sides, name, content)).isPresent();
   }
 
   private static boolean isNote(Sides sides, String name, byte[] content) {

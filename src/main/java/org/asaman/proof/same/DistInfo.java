@@ -21,7 +21,6 @@ import org.asaman.proof.tree.WheelTree;
 ///
 /// @param folder that of the built wheel
 record DistInfo(String folder, WheelTree published, WheelTree built) {
-  private static final int MAX_BYTES = 16 << 20;
 
   /// The fields of METADATA that only describe a package, and those that [CoreMetadata] compares
   /// after parsing.
@@ -53,18 +52,14 @@ record DistInfo(String folder, WheelTree published, WheelTree built) {
 
   /// A missing file reads as an empty one. One that cannot be read equals nothing.
   private boolean same(String path, BiFunction<WheelTree, byte[], Optional<?>> meaning) {
-    Optional<?> found = content(published, path).flatMap(bytes -> meaning.apply(published, bytes));
+    Optional<?> found = published.metadata(path).flatMap(bytes -> meaning.apply(published, bytes));
     return found.isPresent()
-        && found.equals(content(built, path).flatMap(bytes -> meaning.apply(built, bytes)));
-  }
-
-  private static Optional<byte[]> content(WheelTree wheel, String path) {
-    return wheel.has(path) ? wheel.content(path, MAX_BYTES) : Optional.of(new byte[0]);
+        && found.equals(built.metadata(path).flatMap(bytes -> meaning.apply(built, bytes)));
   }
 
   /// For a file that no installer reads.
   private boolean isOnly(String path, Predicate<byte[]> format) {
-    return !published.has(path) || published.content(path, MAX_BYTES).filter(format).isPresent();
+    return !published.has(path) || published.metadata(path).filter(format).isPresent();
   }
 
   /// Requirements count by their form after parsing, and unknown fields by their text.

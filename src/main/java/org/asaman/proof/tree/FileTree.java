@@ -18,6 +18,8 @@ public interface FileTree {
   /// The largest file that is read as a whole. Larger ones are only compared by hash.
   int MOST_TEXT = 4 << 20;
 
+  int MOST_METADATA = 16 << 20;
+
   NavigableSet<String> paths();
 
   /// The file must exist.
@@ -25,6 +27,11 @@ public interface FileTree {
 
   /// Empty if the file is missing or larger than `most` bytes. A source gives 4 MiB at most.
   Optional<byte[]> content(String path, int most);
+
+  /// A file of metadata, of at most [#MOST_METADATA] bytes. A missing one reads as empty.
+  default Optional<byte[]> metadata(String path) {
+    return has(path) ? content(path, MOST_METADATA) : Optional.of(new byte[0]);
+  }
 
   /// Whether any installer makes the file executable. The file must exist.
   boolean isExecutable(String path);

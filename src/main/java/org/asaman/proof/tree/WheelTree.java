@@ -66,7 +66,7 @@ public final class WheelTree implements FileTree, AutoCloseable {
 
   @Override
   public boolean isExecutable(String path) {
-    return member(path).executableForPip() || member(path).executableForUv();
+    return member(path).executableForUv(); // uv asks for less than pip
   }
 
   @Override

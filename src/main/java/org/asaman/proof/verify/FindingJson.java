@@ -70,7 +70,7 @@ public record FindingJson(
     Optional<Fact> typed =
         switch (kind) {
           case MISPLACED_FILE, GENERATED_FILE, INSTALLED_BYTECODE -> fact.map(Fact.SourceFile::new);
-          case REQUIREMENTS, ENTRY_POINTS, NOT_DECLARED_IN_COMMIT ->
+          case REQUIREMENTS, ENTRY_POINTS, NOT_DECLARED_IN_COMMIT, CRATE_VERSION ->
               fact.map(Fact.Declaration::new);
           case MACHINE_CODE, NEW_IN_UPDATE -> fact.map(Fact.Ability::new);
           case OTHER_BUILDER -> fact.map(Fact.Builder::new);

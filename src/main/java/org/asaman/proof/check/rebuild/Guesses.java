@@ -255,12 +255,12 @@ record Guesses(
     if (judged.causes().contains(Cause.MODES)) {
       permissions.alternatives(imitation).forEach(other -> next.add(guess.with(other)));
     }
+    List<Finding> installed =
+        Judged.likeness(judged.members()).stream().filter(Finding::isInstalled).toList();
     if (imitation.sourceDateEpoch().filter(time -> time % 2 == 0).isPresent()
-        && Judged.likeness(judged.members()).stream().anyMatch(Finding::isInstalled)) {
+        && !installed.isEmpty()) {
       // The time often explains a changed file, but rarely an added or missing one.
-      boolean changed =
-          Judged.likeness(judged.members()).stream()
-              .anyMatch(m -> m.isInstalled() && m.published() && m.expected());
+      boolean changed = installed.stream().anyMatch(m -> m.published() && m.expected());
       next.add(changed ? 0 : next.size(), guess.with(imitation.oneSecondLater()));
     }
     if (hasRightTools(judged) || judged.onlyHasMore()) {
@@ -272,8 +272,7 @@ record Guesses(
       OLDER_WHEELS.forEach(older -> next.add(guess.withPins(List.of(pins.getFirst(), older))));
     }
     boolean anySetuptools = pins.isEmpty() || pins.getFirst().startsWith("wheel==");
-    if (anySetuptools
-        || Judged.likeness(judged.members()).stream().anyMatch(Finding::isInstalled)) {
+    if (anySetuptools || !installed.isEmpty()) {
       date.daysBefore()
           .forEach(
               days -> next.add(anySetuptools ? olderSetuptools(guess, days) : before(guess, days)));

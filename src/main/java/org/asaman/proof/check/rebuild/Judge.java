@@ -64,11 +64,13 @@ record Judge(Store store, HostedWheel hosted, SdistContent sdist, Supplier<Proje
                 hosted.file(), file, file.resolveSibling("clock.whl"));
     WheelFacts made = sameButTimes ? hosted.facts() : WheelFacts.of(file);
     List<Finding> members =
-        Findings.of(
-            wheels,
-            hosted.facts(),
-            made,
-            identical ? List.of() : new Comparer().compare(hosted.file(), file).differences());
+        identical
+            ? List.of()
+            : Findings.of(
+                wheels,
+                hosted.facts(),
+                made,
+                new Comparer().compare(hosted.file(), file).differences());
     if (proves) {
       List<String> libraries =
           members.stream().filter(Finding::isBundled).map(Finding::member).toList();
@@ -80,17 +82,18 @@ record Judge(Store store, HostedWheel hosted, SdistContent sdist, Supplier<Proje
     }
     String hostedName = hosted.name().fileName();
     boolean sameName = result.fileName().equals(hostedName);
+    List<Finding> likeness = Judged.likeness(members);
     Grade grade;
     if (identical) {
       grade = sameName ? Grade.IDENTICAL : Grade.EQUIVALENT;
     } else if (sameButTimes) {
       grade = sameName ? Grade.IDENTICAL_WITH_CLOCK : Grade.EQUIVALENT;
     } else {
-      grade = grade(Judged.likeness(members));
+      grade = grade(likeness);
     }
     List<Cause> causes =
         new Causes(hosted.facts(), made, sdist, wheels)
-            .of(grade, Judged.likeness(members), hostedName, result.fileName());
+            .of(grade, likeness, hostedName, result.fileName());
     boolean withAnyTools =
         members.stream()
             .anyMatch(member ->

@@ -76,8 +76,10 @@ public record CommitProof(
       try {
         return compare(reference, source);
       } catch (AsamanException e) {
+        if (e.problem().mayPass() || reference.tools().pins().isEmpty()) {
+          throw e;
+        }
         // A version that the release names must not keep the commit from being built.
-        Problem _ = unlessTemporary(e);
         return compare(reference.withAnyVersions(), source);
       }
     } catch (AsamanException e) {

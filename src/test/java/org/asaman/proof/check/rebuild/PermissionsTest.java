@@ -2,7 +2,6 @@ package org.asaman.proof.check.rebuild;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -24,20 +23,7 @@ final class PermissionsTest {
 
   @Test
   void leavesOutSettingsThatCannotHelp() {
-    Imitation any =
-        new Imitation(
-            Imitation.FrontEnd.PEP517,
-            List.of(),
-            Optional.empty(),
-            "022",
-            SourceFiles.FILTERED,
-            3,
-            true,
-            List.of(),
-            List.of(),
-            Optional.empty(),
-            Optional.empty(),
-            Optional.empty());
+    Imitation any = Imitation.ofInstaller().withoutEpoch();
     assertThat(of(0644, 0644, 0600).alternatives(any))
         .map(one -> one.umask() + " " + one.sourceFiles())
         .containsExactly("022 filtered", "022 plain", "077 filtered", "077 plain");
