@@ -33,6 +33,7 @@ LIBRARY = """#![no_std]
 #[no_mangle] pub extern "C" fn word() -> *const u8 { helper::word() }
 """
 HELPER = '#![no_std] pub fn word() -> *const u8 { concat!("%s ", file!()).as_ptr() }'
+PUBLISH = """RUSTFLAGS=--remap-path-prefix=$CARGO_HOME=/root/.cargo python3 -c 'import backend; backend.build_wheel("files")' 2>&1"""
 
 
 class Registry(http.server.SimpleHTTPRequestHandler):
@@ -100,6 +101,11 @@ def check_git():
     pack("forked", "git/tool-1.0.tar.gz", "tool-1.0")
     code, log = asaman("build git/tool-1.0.tar.gz -o built")
     report(code == 0 and b"locked /" in zipfile.ZipFile(f"built/{WHEEL}").read("tool.so"), "a crate from git has its locked commit", log)
+    shutil.copytree("git", "forked/files")
+    shell("forked", PUBLISH)
+    write("forked", {"requirements.txt": "-f files\ntool==1.0\n"})
+    code, log = asaman("verify forked/requirements.txt --machine-code --require equivalent -v")
+    report(code == 0, "and a module that names its checkout is proven", log)
 
 
 def check_versions():
@@ -109,8 +115,7 @@ def check_versions():
                                       ("1.0.0", 1, "at its upload: helper 1.0.0", "any other version is a finding that names it")):
         shutil.copytree("unlocked", version)
         pack("unlocked", f"{version}/files/tool-1.0.tar.gz", "tool-1.0")
-        shell(version, f"cargo generate-lockfile -q && cargo update -q helper --precise {version} && "
-                       """RUSTFLAGS=--remap-path-prefix=$CARGO_HOME=/root/.cargo python3 -c 'import backend; backend.build_wheel("files")' 2>&1""")
+        shell(version, f"cargo generate-lockfile -q && cargo update -q helper --precise {version} && {PUBLISH}")
         write(version, {"requirements.txt": "-f files\ntool==1.0\n"})
         found, log = asaman(f"verify {version}/requirements.txt --machine-code --require equivalent --exclude-newer 2025-03-01T12:00:00Z -v")
         report(found == code and text in log, name, log)

@@ -71,6 +71,8 @@ def check_commit():
     steered = Release(sdist={"patches/strict.patch": None})
     steered.gives("an sdist that lacks a patch builds another wheel than its commit", "--repository", 1, "not-built-from-commit", "CHECK = False")
     steered.without("*.whl").gives("also in a release without a wheel", "--repository", 1, "not-built-from-commit")
+    once = Release({"backend.py": BACKEND + "assert 'SECOND_BUILD' not in os.environ\n"}, {"patches/strict.patch": None})
+    once.gives("a second build that fails excuses nothing", "--repository", 1, "not-built-from-commit")
     Release().without("*.whl").gives("its honest twin passes", "--repository --strict", 0)
     Release().without("*.gz").gives("a wheel without an sdist passes by the commit's build", "--repository --strict", 0)
     Release(wheel={"tool/strict.py": "CHECK = False\n"}).without("*.gz").gives("and fails with what that build replaces", "--repository", 1)

@@ -90,6 +90,9 @@ public record Witnesses(
   /// code had known holes.
   private static final int STRICT_RULES = 8;
 
+  /// Earlier rules called some machine code `equivalent` that is not.
+  private static final int PROOF_RULES = 9;
+
   /// How a sentence on evidence begins that does not count.
   public static final String REFUSED = "its evidence ";
 
@@ -243,7 +246,7 @@ public record Witnesses(
       unless(!(strict && mayHideNotes), Refusal.OLD_RULES);
       noted = mayHideNotes || signed != published.result();
 
-      result = machineCode && published.rules() >= STRICT_RULES ? signed : signed.withoutProof();
+      result = machineCode && published.rules() >= PROOF_RULES ? signed : signed.withoutProof();
       String summary = result == signed ? published.what() : ResultText.OTHER_COMPILER;
       what = result == Result.MATCH ? summary : result + ": " + summary;
     } else if (!said.sha256().equals(asked.sha256())) {

@@ -9,9 +9,13 @@ import com.github.icedland.iced.x86.info.InstructionInfoFactory;
 import com.github.icedland.iced.x86.info.OpAccess;
 import com.github.icedland.iced.x86.info.UsedRegister;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Deque;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import org.asaman.proof.function.Registers;
 import org.asaman.proof.machine.Structure.Block;
@@ -22,6 +26,10 @@ import org.jspecify.annotations.Nullable;
 /// read.
 final class CodeArithmetic {
   private static final int MOST_STEPS = 2_000_000;
+
+  /// The bytes of an array that are searched for addresses. Any index is taken to give one.
+  private static final int FIRST_ENTRY = 64;
+
   private static final Set<Integer> SUMS =
       Set.of(Mnemonic.ADD, Mnemonic.SUB, Mnemonic.LEA, Mnemonic.INC, Mnemonic.DEC);
   private static final Set<Integer> ARITHMETIC =
@@ -48,6 +56,9 @@ final class CodeArithmetic {
   private final InstructionInfoFactory facts = new InstructionInfoFactory();
   private final Deque<Held> open = new ArrayDeque<>();
 
+  /// The instructions that name each variable, and the calls and jumps to each function.
+  private final Map<Long, List<Instruction>> users = new HashMap<>();
+
   private CodeArithmetic(Correspondence pair) {
     this.pair = pair;
   }
@@ -63,9 +74,18 @@ final class CodeArithmetic {
         Code.instructions(pair.rebuilt.image(), function.start(), function.size());
     for (Instruction one : all) {
       long named = one.isIPRelativeMemoryOperand() ? one.ipRelativeMemoryAddress() : 0;
+      long used = one.getOp0Kind() == OpKind.NEAR_BRANCH64 ? one.getNearBranchTarget() : named;
+      if (named != 0 || pair.structure.functions.containsKey(used)) {
+        users.computeIfAbsent(used, _ -> new ArrayList<>()).add(one);
+      }
       if (one.getMnemonic() == Mnemonic.LEA) {
         if (isCode(named)) {
           open.add(new Held(one.getNextIP(), place(one, 0)));
+        }
+        for (long offset = 0; named != 0 && offset < FIRST_ENTRY; offset += Long.BYTES) {
+          if (pointsToCode(named + offset)) {
+            open.add(new Held(one.getNextIP(), new Place(one.getOp0Register(), offset)));
+          }
         }
       } else if (isCode(named) || usesReturnAddress(one, function)) {
         return true;
@@ -115,8 +135,8 @@ final class CodeArithmetic {
         && isCode(entry.symbol().value() + entry.addend());
   }
 
-  /// Follows each address through copies, jumps and calls. Returns whether an instruction computes
-  /// with one, or reads the bytes there.
+  /// Follows each address through copies, jumps, calls and returns. Returns whether an instruction
+  /// computes with one, or reads the bytes there.
   private boolean follow() {
     Set<Held> seen = new HashSet<>();
     while (!open.isEmpty()) {
@@ -130,8 +150,24 @@ final class CodeArithmetic {
         return true;
       }
       step(one, held.place);
+      if (one.getMnemonic() == Mnemonic.RET && held.place.equals(new Place(Register.RAX, null))) {
+        returnFrom(block, new HashSet<>());
+      }
     }
     return false;
+  }
+
+  private void returnFrom(Block function, Set<Block> left) {
+    if (!left.add(function)) {
+      return;
+    }
+    for (Instruction user : users.getOrDefault(function.start(), List.of())) {
+      if (user.isCallNear()) {
+        open.add(new Held(user.getNextIP(), new Place(Register.RAX, null)));
+      } else if (user.getOp0Kind() == OpKind.NEAR_BRANCH64) {
+        returnFrom(Objects.requireNonNull(pair.structure.blockAt(user.getIP())), left);
+      }
+    }
   }
 
   private boolean computes(Instruction one, Place place) {
@@ -151,7 +187,13 @@ final class CodeArithmetic {
 
   private void step(Instruction one, Place place) {
     if (copies(one) && place.equals(place(one, 1))) {
-      open.add(new Held(one.getNextIP(), place(one, 0)));
+      Place copy = place(one, 0);
+      open.add(new Held(one.getNextIP(), copy));
+      if (copy.register == Register.RIP) {
+        users
+            .getOrDefault(copy.offset, List.of())
+            .forEach(user -> open.add(new Held(user.getIP(), copy)));
+      }
     }
     Code.End end = Code.End.of(one);
     boolean preserved = Registers.has(Registers.PRESERVED, Registers.number(place.register));

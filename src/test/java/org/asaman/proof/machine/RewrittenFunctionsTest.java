@@ -193,6 +193,9 @@ final class RewrittenFunctionsTest {
         "movzbl first(%rip), %eax",
         "call 1f; 1: mov %rdi, (%rsp)",
         "ret $8",
+        "lea pointer(%rip), %rax; mov (%rax,%rsi,8), %rdi; call second",
+        "lea first(%rip), %rdi; call same; mov %rax, %rdi; call second",
+        "mov later(%rip), %rdi; call second; lea first(%rip), %rax; mov %rax, later(%rip)",
         "lea first(%rip), %rax; movzbl 1(%rax), %eax",
         "mov (%rdi), %rax; add $second-first, %rax; call *%rax"
       })
@@ -207,8 +210,9 @@ final class RewrittenFunctionsTest {
         HEAD
             + FUNCTION.formatted("first", "mov $1, %eax")
             + FUNCTION.formatted("second", "lea 16(%rdi), %rax")
+            + FUNCTION.formatted("same", "mov %rdi, %rax")
             + FUNCTION.formatted("user", ".globl user; mov pointer(%rip), %r8; " + user)
-            + ".data; .p2align 3; pointer: .quad first\n";
+            + ".data; .p2align 3; pointer: .quad first; later: .quad 0\n";
     return CodeProof.compare(
         Samples.published(folder, rewritten(source, "first")), Samples.rebuilt(folder, source));
   }

@@ -183,6 +183,9 @@ public record CommitProof(
       return WheelComparison.mismatches(release, first, second).stream()
           .map(WheelComparison.Mismatch::path)
           .toList();
+    } catch (AsamanException e) {
+      Problem _ = unlessTemporary(e);
+      return List.of();
     }
   }
 
