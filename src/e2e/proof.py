@@ -119,6 +119,13 @@ def check_accepted():
         new.gives(name, "", code)
 
 
+def check_stable_abi():
+    asked = '[os.environ.get(name) for name in ("EXTENSION_HELPERS_PY_LIMITED_API", "SKBUILD_WHEEL_PY_API")]'
+    backend = BACKEND.replace("py3-none-any", "cp39-abi3-linux_x86_64").replace('(root / "debug").is_dir()', asked)
+    stable = Release({"backend.py": backend}, wheel={"tool/config.py": "DEBUG = ['cp39', 'cp39']\n"})
+    stable.gives("a wheel's tag asks its build for the stable ABI", "--require match", 0)
+
+
 def check_hint():
     hinted = Release(commit={"pyproject.toml": FILES["pyproject.toml"].replace("[]", '["hatchling>=2"]'),
                              "backend.py": BACKEND.replace("Generator: steered", "Generator: hatchling 1")})
@@ -142,4 +149,5 @@ with tempfile.TemporaryDirectory(prefix="asaman-proof.") as scratch:
     check_without_wheel()
     check_notes()
     check_accepted()
+    check_stable_abi()
     check_hint()

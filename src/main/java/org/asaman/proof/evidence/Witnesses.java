@@ -86,8 +86,7 @@ public record Witnesses(
             start -> listener.on(new Event.Warning(start + "the place that your settings name")));
   }
 
-  /// Before this version, a rule could overrule a build without a note, and the proof of machine
-  /// code had known holes.
+  /// Before this version, a rule could overrule a build without a note.
   private static final int STRICT_RULES = 8;
 
   /// Earlier rules called some machine code `equivalent` that is not.
