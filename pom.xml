@@ -25,6 +25,7 @@
     <version.picocli>4.7.7</version.picocli>
     <version.jackson>3.2.4</version.jackson>
     <version.tomlj>2.2.0</version.tomlj>
+    <version.httpclient>5.6.5</version.httpclient>
     <version.jsoup>1.24.1</version.jsoup>
     <version.jzlib>1.1.5</version.jzlib>
     <version.commons-compress>1.28.0</version.commons-compress>
@@ -75,6 +76,17 @@
       <groupId>org.tomlj</groupId>
       <artifactId>tomlj</artifactId>
       <version>${version.tomlj}</version>
+    </dependency>
+    <dependency>
+      <groupId>org.apache.httpcomponents.client5</groupId>
+      <artifactId>httpclient5</artifactId>
+      <version>${version.httpclient}</version>
+      <exclusions>
+        <exclusion>
+          <groupId>org.slf4j</groupId>
+          <artifactId>slf4j-api</artifactId>
+        </exclusion>
+      </exclusions>
     </dependency>
     <dependency>
       <groupId>org.jsoup</groupId>

@@ -22,7 +22,7 @@ from asaman.launcher import CannotStart
 ROOT = Path(__file__).resolve().parents[2]
 CLASS_LIST = "org.asaman.apps.cli.ArchivedClasses"
 QUIETLY = ["-q", "-B", "-Dstyle.color=never", "-Dquick"]
-SERVER_LIBRARIES = ("HikariCP", "checker-qual", "flyway", "geantyref", "helidon", "jdbi3", "jte", "postgresql", "slf4j", "sqlite")
+SERVER_LIBRARIES = ("HikariCP", "checker-qual", "flyway", "geantyref", "helidon", "jdbi3", "jte", "postgresql", "sqlite")
 
 
 def copy_source(root: Path, folder: Path) -> None:

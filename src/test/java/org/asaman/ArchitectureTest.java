@@ -80,7 +80,7 @@ class ArchitectureTest {
         .resideInAPackage(ROOT + ".formats..")
         .should()
         .dependOnClassesThat()
-        .resideInAnyPackage("java.net.http..", "io.grpc..")
+        .resideInAnyPackage("java.net.http..", "org.apache.hc..", "io.grpc..")
         .orShould()
         .dependOnClassesThat()
         .belongToAnyOf(ProcessBuilder.class, Process.class, java.net.Socket.class)

@@ -24,18 +24,19 @@ import java.util.stream.Stream;
 public final class ArchivedClasses {
   private static final Pattern USED =
       Pattern.compile(
-          "(org/asaman|picocli|com/jcraft|tools/jackson|com/fasterxml|org/tomlj|org/antlr|com/google/protobuf|jdk/internal/net/http|java/net/http)/.*"
+          "(org/asaman|picocli|com/jcraft|tools/jackson|com/fasterxml|org/tomlj|org/antlr|com/google/protobuf|org/slf4j)/.*"
+              + "|org/apache/hc/(?!.*(nio|async|reactor|http2|[cC]ookie|entity/(mime|compress))).*"
               + "|(sun/security/(ssl|x509|util|rsa|ec)|java/util/(stream|regex)|java/time/format|sun/nio/fs)/[^/]*"
               + "|(java/util/(function|concurrent|concurrent/locks)|java/lang/(invoke|runtime)|sun/security/(pkcs|jca|validator)|build/bazel/remote/execution/v2)/[^/]*"
-              + "|(java/(io|lang|lang/reflect|math|nio/(channels|file|file/attribute)|security|security/cert|time|util|util/zip)|sun/nio/ch)/[^/]*"
+              + "|(java/(io|lang|lang/reflect|math|net|nio/(channels|file|file/attribute)|security|security/cert|time|util|util/zip)|sun/nio/ch)/[^/]*"
               + "|(sun/(security/provider|util/(calendar|cldr|locale|locale/provider|resources))|sun/reflect/generics/.*|com/sun/crypto/provider)/[^/]*"
               + "|(jdk/internal/(math|platform.*|reflect|util|vm)|java/lang/management|(com/)?sun/management(/internal|/spi)?)/[^/]*");
 
   private static final Pattern WITH_LAMBDAS =
       Pattern.compile(
           "org/asaman/(?!apps/serve/).*|tools/jackson/(core/util|databind(/ext/javatime/.*|/introspect|/util)?)/[^/]*|"
-              + "org/tomlj/[^/]*|java/net/http/.*|sun/security/(pkcs|util)/.*"
-              + "|jdk/internal/net/http/(common/)?[^/]*|java/util/(function|regex|stream)/(?!Double|Long|Gather).*"
+              + "org/tomlj/[^/]*|org/apache/hc/.*|sun/security/(pkcs|util)/.*"
+              + "|java/util/(function|regex|stream)/(?!Double|Long|Gather).*"
               + "|java/lang/(Process|Virtual).*|sun/nio/fs/.*|jdk/internal/platform/.*|sun/util/(cldr|locale)/.*");
 
   private ArchivedClasses() {}
@@ -43,8 +44,7 @@ public final class ArchivedClasses {
   /// Takes the file to write, then the program's jars or folders.
   public static void main(String[] args) throws IOException {
     SortedSet<String> lines = new TreeSet<>();
-    for (String module :
-        List.of("java.base", "java.net.http", "java.management", "jdk.management")) {
+    for (String module : List.of("java.base", "java.management", "jdk.management")) {
       add(Path.of(URI.create("jrt:/" + module)), lines);
     }
     for (Path root : Stream.of(args).skip(1).map(Path::of).toList()) {

@@ -5,7 +5,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import java.net.URLDecoder;
 import java.util.Map;
 import java.util.stream.Stream;
-import org.asaman.engine.index.HttpClients;
 import org.asaman.engine.process.OperatingSystem;
 
 /// The entry point of `asaman` and `asaman-generate`: the system property `asaman.program` says
@@ -21,7 +20,7 @@ public final class Main {
       Map<String, String> environment = OperatingSystem.current().variables(System.getenv());
       int exitCode =
           new Program(name, new Console(environment, System.out, System.err)).run(arguments(args));
-      HttpClients.closeAll();
+
       System.exit(exitCode);
     } catch (LinkageError e) {
       System.err.println(

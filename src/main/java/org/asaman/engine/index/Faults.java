@@ -2,10 +2,9 @@ package org.asaman.engine.index;
 
 import java.io.IOException;
 import java.net.ConnectException;
-import java.net.http.HttpConnectTimeoutException;
-import java.net.http.HttpHeaders;
-import java.net.http.HttpTimeoutException;
-import java.nio.channels.UnresolvedAddressException;
+import java.net.NoRouteToHostException;
+import java.net.SocketTimeoutException;
+import java.net.UnknownHostException;
 import java.nio.file.FileSystemException;
 import java.security.cert.CertPathBuilderException;
 import java.security.cert.CertificateException;
@@ -13,6 +12,7 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLException;
+import org.apache.hc.client5.http.ConnectTimeoutException;
 
 /// What goes wrong between here and a server: which faults may pass, and their words.
 final class Faults {
@@ -23,11 +23,11 @@ final class Faults {
     private static final long serialVersionUID = 1L;
     private final transient Optional<Duration> retryAfter;
 
-    BusyException(int status, HttpHeaders headers) {
-      super("answers with status " + status);
+    BusyException(Transport.Answer answer) {
+      super("answers with status " + answer.status());
       this.retryAfter =
-          headers
-              .firstValue("Retry-After")
+          answer
+              .header("Retry-After")
               .filter(text -> text.matches("\\d{1,5}"))
               .map(seconds -> Duration.ofSeconds(Long.parseLong(seconds)));
     }
@@ -44,13 +44,13 @@ final class Faults {
         && !(fault instanceof FileSystemException);
   }
 
-  static String describe(IOException fault) {
+  static String describe(IOException fault, Duration timeout) {
     return switch (fault) {
       case BusyException e -> String.valueOf(e.getMessage());
-      case IOException e when isAbout(e, UnresolvedAddressException.class) -> "host name not found";
-      case HttpConnectTimeoutException _ -> "cannot be reached in time";
-      case ConnectException _ -> "cannot be reached";
-      case HttpTimeoutException e when e.getMessage() != null -> e.getMessage();
+      case UnknownHostException _ -> "host name not found";
+      case ConnectTimeoutException _ -> "cannot be reached in time";
+      case ConnectException _, NoRouteToHostException _ -> "cannot be reached";
+      case SocketTimeoutException _ -> "sends nothing for " + timeout.toSeconds() + " s";
       case SSLException e -> "no secure connection: " + e.getMessage();
       case IOException e -> "the connection was lost (" + e.getMessage() + ")";
     };

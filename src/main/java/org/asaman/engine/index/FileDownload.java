@@ -1,18 +1,19 @@
 package org.asaman.engine.index;
 
+import java.io.BufferedOutputStream;
 import java.io.EOFException;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
-import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.apache.commons.io.IOUtils;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
@@ -32,6 +33,8 @@ final class FileDownload implements Transport.Exchange<Void>, AutoCloseable {
   private final DistributionFile file;
   private final List<Hash> expected;
   private final Path target;
+  private final Hashes hashes;
+  private OutputStream out = OutputStream.nullOutputStream();
   private long written;
   private Optional<String> strongTag = Optional.empty();
   private Optional<Digest> right = Optional.empty();
@@ -40,6 +43,12 @@ final class FileDownload implements Transport.Exchange<Void>, AutoCloseable {
     this.file = file;
     this.expected = expected;
     this.target = target;
+    this.hashes =
+        new Hashes(
+            Stream.concat(
+                    Stream.of(SHA256),
+                    Stream.concat(expected.stream(), file.hashes().stream()).map(Hash::algorithm))
+                .toList());
   }
 
   @Override
@@ -90,47 +99,36 @@ final class FileDownload implements Transport.Exchange<Void>, AutoCloseable {
 
   private void startAnew() {
     written = 0;
-    onDisk(() -> Files.write(target, new byte[0]));
+    List<Hash> _ = hashes.finish();
+    onDisk(out::close);
+    onDisk(
+        () -> out = hashes.watch(new BufferedOutputStream(Files.newOutputStream(target), 1 << 16)));
   }
 
   private void append(Transport.Answer answer) throws IOException {
     long most = file.size().orElse(MOST_BYTES);
-    byte[] buffer = new byte[1 << 16];
-    int held = 0;
-    try {
-      for (int count; (count = answer.body().read(buffer, held, buffer.length - held)) >= 0; ) {
-        if (written + held + count > most) {
-          throw Transport.failed(
-              answer.url(), "sends more than the " + most + " bytes that are expected", "");
-        }
-        held += count;
-        if (held == buffer.length) {
-          held = 0;
-          write(buffer);
-        }
+    byte[] buffer = new byte[1 << 14];
+    for (int count; (count = answer.body().read(buffer)) >= 0; ) {
+      if (written + count > most) {
+        throw Transport.failed(
+            answer.url(), "sends more than the " + most + " bytes that are expected", "");
       }
-    } finally {
-      write(Arrays.copyOf(buffer, held)); // another try goes on after these
+      write(buffer, count);
     }
     if (file.size().isPresent() && written < most) {
       throw new EOFException(written + " of " + most + " bytes were sent");
     }
   }
 
-  private void write(byte[] received) {
-    onDisk(() -> Files.write(target, received, StandardOpenOption.APPEND));
-    written += received.length;
+  private void write(byte[] received, int count) {
+    onDisk(() -> out.write(received, 0, count));
+    written += count;
   }
 
   /// It must have one of the expected hashes, and all that the index states.
   private void check() {
-    List<Hash> actual =
-        Hashes.of(
-            target,
-            Stream.concat(
-                    Stream.of(SHA256),
-                    Stream.concat(expected.stream(), file.hashes().stream()).map(Hash::algorithm))
-                .toList());
+    onDisk(out::close);
+    List<Hash> actual = hashes.finish();
     Hashes.requireAny(file.filename(), expected, actual);
     file.hashes().forEach(hash -> Hashes.requireAny(file.filename(), List.of(hash), actual));
     right =
@@ -148,6 +146,7 @@ final class FileDownload implements Transport.Exchange<Void>, AutoCloseable {
   @Override
   public void close() {
     if (right.isEmpty()) {
+      IOUtils.closeQuietly(out);
       onDisk(() -> Files.deleteIfExists(target));
     }
   }

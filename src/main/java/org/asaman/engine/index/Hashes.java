@@ -11,7 +11,6 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.stream.Collectors;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
@@ -23,23 +22,37 @@ public final class Hashes {
   /// All that a requirements file may use.
   static final List<String> ALGORITHMS = List.of("sha256", "sha384", "sha512");
 
-  private Hashes() {}
+  private final SortedMap<String, MessageDigest> digests = new TreeMap<>();
+
+  Hashes(Collection<String> algorithms) {
+    algorithms.forEach(name -> digests.computeIfAbsent(name, Digest::by));
+  }
+
+  /// Hashes what is written to a stream.
+  OutputStream watch(OutputStream target) {
+    OutputStream out = target;
+    for (MessageDigest digest : digests.values()) {
+      out = new DigestOutputStream(out, digest);
+    }
+    return out;
+  }
+
+  /// Returns the hashes of what was written, and starts anew.
+  List<Hash> finish() {
+    return digests.entrySet().stream()
+        .map(one -> new Hash(one.getKey(), HexFormat.of().formatHex(one.getValue().digest())))
+        .toList();
+  }
 
   /// One hash by each of the algorithms, in their order.
   public static List<Hash> of(Path file, Collection<String> algorithms) {
-    SortedMap<String, MessageDigest> digests = new TreeMap<>();
-    OutputStream out = OutputStream.nullOutputStream();
-    for (String algorithm : new TreeSet<>(algorithms)) {
-      out = new DigestOutputStream(out, digests.computeIfAbsent(algorithm, Digest::by));
-    }
-    try (OutputStream all = out) {
+    Hashes hashes = new Hashes(algorithms);
+    try (OutputStream all = hashes.watch(OutputStream.nullOutputStream())) {
       long _ = Files.copy(file, all);
     } catch (IOException e) {
       throw AsamanException.unreadable(file, e);
     }
-    return digests.entrySet().stream()
-        .map(one -> new Hash(one.getKey(), HexFormat.of().formatHex(one.getValue().digest())))
-        .toList();
+    return hashes.finish();
   }
 
   /// Refuses a file unless it has one of the expected hashes; without any there is nothing to

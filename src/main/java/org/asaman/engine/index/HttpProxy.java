@@ -1,10 +1,5 @@
 package org.asaman.engine.index;
 
-import java.io.IOException;
-import java.net.InetSocketAddress;
-import java.net.Proxy;
-import java.net.ProxySelector;
-import java.net.SocketAddress;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
@@ -20,7 +15,7 @@ import org.asaman.formats.problem.Problem;
 
 /// Which HTTP proxy a request goes through: the configured one, else what the environment says for
 /// the scheme and host.
-final class HttpProxy extends ProxySelector {
+final class HttpProxy {
   private static final Pattern NETWORK = Pattern.compile("(\\d+\\.\\d+\\.\\d+\\.\\d+)/(\\d{1,2})");
   private static final Pattern ADDRESS = Pattern.compile("\\d+\\.\\d+\\.\\d+\\.\\d+");
 
@@ -52,20 +47,6 @@ final class HttpProxy extends ProxySelector {
     }
   }
 
-  @Override
-  public List<Proxy> select(URI url) {
-    return List.of(
-        of(url)
-            .map(at ->
-                new Proxy(Proxy.Type.HTTP, new InetSocketAddress(at.getHost(), Urls.port(at))))
-            .orElse(Proxy.NO_PROXY));
-  }
-
-  @Override
-  public void connectFailed(URI url, SocketAddress address, IOException cause) {
-    // The request itself fails, and says so.
-  }
-
   Optional<URI> of(URI url) {
     if (configured.isPresent()) {
       return configured;
@@ -75,10 +56,6 @@ final class HttpProxy extends ProxySelector {
     }
     String scheme = url.getScheme().toLowerCase(Locale.ROOT);
     return variable(scheme + "_proxy").or(() -> variable("all_proxy")).map(HttpProxy::address);
-  }
-
-  static Optional<String> authorization(URI proxy) {
-    return Urls.login(proxy).map(HttpProxy::basic);
   }
 
   static String basic(String userAndPassword) {

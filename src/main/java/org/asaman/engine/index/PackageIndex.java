@@ -190,6 +190,15 @@ public final class PackageIndex {
     return false;
   }
 
+  /// Whether all files of a project come from indexes on other machines.
+  public boolean isRemote(ProjectName name) {
+    return !noIndex
+        && linked(name).isEmpty()
+        && indexes(name).stream()
+            .map(Index::url)
+            .allMatch(url -> Urls.isWeb(url) && !Urls.isThisMachine(url));
+  }
+
   private Optional<Index> onlyPage(ProjectName name) {
     List<Index> all = noIndex ? List.of() : indexes(name);
     return all.stream()

@@ -1,16 +1,13 @@
 package org.asaman.engine.index;
 
-import java.io.FilterInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.URI;
-import java.net.http.HttpTimeoutException;
 import java.time.Duration;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
+import org.asaman.formats.archive.BulkInput;
 
-/// What a server sends; given up when nothing comes for too long, or all of it comes too slowly.
-final class ServerStream extends FilterInputStream {
+/// What a server sends; given up when it comes too slowly.
+final class ServerStream extends BulkInput {
 
   /// How long an answer may take: some time for any, and more for each byte that came.
   record Pace(Duration start, long bytesPerSecond) {
@@ -26,31 +23,24 @@ final class ServerStream extends FilterInputStream {
   }
 
   private final URI url;
-  private final Duration longestSilence;
+  private final InputStream in;
+  private final Runnable abort;
   private final Pace pace;
   private final long begin = System.nanoTime();
   private long bytes;
 
-  ServerStream(InputStream in, URI url, Duration longestSilence, Pace pace) {
-    super(in);
+  /// @param abort closes the connection, unless all was read
+  ServerStream(InputStream in, Runnable abort, URI url, Pace pace) {
+    this.in = in;
+    this.abort = abort;
     this.url = url;
-    this.longestSilence = longestSilence;
     this.pace = pace;
-  }
-
-  @Override
-  public int read() throws IOException {
-    byte[] one = new byte[1];
-    return read(one, 0, 1) < 0 ? -1 : one[0] & 0xff;
   }
 
   /// Another try would be as slow, so none follows; a silent server may answer the next one.
   @Override
   public int read(byte[] target, int offset, int length) throws IOException {
-    int count =
-        in.available() > 0
-            ? in.read(target, offset, length)
-            : readUnlessSilent(target, offset, length);
+    int count = in.read(target, offset, length);
     bytes += Math.max(0, count);
     Duration passed = Duration.ofNanos(System.nanoTime() - begin);
     if (!pace.isKept(passed, bytes)) {
@@ -62,31 +52,9 @@ final class ServerStream extends FilterInputStream {
     return count;
   }
 
-  /// The platform's stream waits for ever, but not when it is closed meanwhile.
-  private int readUnlessSilent(byte[] target, int offset, int length) throws IOException {
-    CompletableFuture<Boolean> answered =
-        new CompletableFuture<Boolean>()
-            .completeOnTimeout(false, longestSilence.toMillis(), TimeUnit.MILLISECONDS);
-    CompletableFuture<Void> _ = answered.thenAccept(this::closeUnless);
-    try {
-      return in.read(target, offset, length);
-    } catch (IOException e) {
-      if (answered.getNow(true)) {
-        throw e;
-      }
-      throw new HttpTimeoutException("sends nothing for " + longestSilence.toSeconds() + " s");
-    } finally {
-      boolean _ = answered.complete(true);
-    }
-  }
-
-  private void closeUnless(boolean answered) {
-    if (!answered) {
-      try {
-        in.close();
-      } catch (IOException _) {
-        // The read that waits fails, and says so.
-      }
-    }
+  /// Closing the client's own stream would read all the rest.
+  @Override
+  public void close() {
+    abort.run();
   }
 }

@@ -3,13 +3,10 @@ package org.asaman.engine.index;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpHeaders;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CancellationException;
@@ -25,14 +22,14 @@ final class Transport {
   private static final int MOST_REDIRECTS = 10;
 
   /// What a server sent; only statuses that the reader has to tell apart come this far.
-  record Answer(URI url, int status, HttpHeaders headers, InputStream body) {
+  record Answer(URI url, int status, Map<String, String> headers, InputStream body) {
 
     boolean missing() {
       return status == 404 || status == 410;
     }
 
     Optional<String> header(String name) {
-      return headers.firstValue(name);
+      return Optional.ofNullable(headers.get(name));
     }
   }
 
@@ -60,10 +57,10 @@ final class Transport {
 
   private final IndexConfiguration configuration;
   private final Credentials credentials;
-  private final HttpProxy proxy;
+
   private final RetryPause pause;
   private final Map<String, String> headers;
-  private final Lazy<HttpClient> client;
+  private final Lazy<Connections> connections;
 
   /// @param headers of every request, beside those of its exchange
   Transport(
@@ -73,26 +70,10 @@ final class Transport {
       Map<String, String> headers) {
     this.configuration = configuration;
     this.credentials = new Credentials(configuration, environment);
-    this.proxy = new HttpProxy(configuration.proxy(), environment);
+
     this.pause = pause;
     this.headers = headers;
-    this.client = new Lazy<>(() -> client(environment));
-  }
-
-  /// Takes 0.1 s, so it is made only when needed.
-  private HttpClient client(Map<String, String> environment) {
-    // The platform drops basic credentials for a proxy's CONNECT unless this (its only switch) is
-    // set before its first client or request is made; what the user has set stays.
-    if (System.getProperty("jdk.http.auth.tunneling.disabledSchemes") == null) {
-      System.setProperty("jdk.http.auth.tunneling.disabledSchemes", "");
-    }
-    return HttpClients.build(
-        HttpClient.newBuilder()
-            .version(HttpClient.Version.HTTP_1_1)
-            .followRedirects(HttpClient.Redirect.NEVER)
-            .connectTimeout(configuration.timeout())
-            .sslContext(TrustedHosts.sslContext(configuration, environment))
-            .proxy(proxy));
+    this.connections = new Lazy<>(() -> new Connections(configuration, environment));
   }
 
   /// With the login that the user has for the address.
@@ -115,11 +96,15 @@ final class Transport {
       try {
         return Urls.isFile(url) ? readFile(url, exchange) : send(url, exchange, login);
       } catch (IOException e) {
+        if (Thread.currentThread().isInterrupted()) {
+          throw new CancellationException("interrupted while asking " + Urls.shown(url));
+        }
         if (Urls.isFile(url) || failed >= configuration.retries() || !Faults.mayPass(e)) {
           throw new AsamanException(
               new Problem.IndexFailed(
                   Urls.shown(url),
-                  Faults.describe(e) + (failed > 0 ? " (tried " + (failed + 1) + " times)" : ""),
+                  Faults.describe(e, configuration.timeout())
+                      + (failed > 0 ? " (tried " + (failed + 1) + " times)" : ""),
                   Faults.hint(e)),
               e);
         }
@@ -174,16 +159,16 @@ final class Transport {
   }
 
   private static <T> T readFile(URI url, Exchange<T> exchange) throws IOException {
-    HttpHeaders none = HttpHeaders.of(Map.of(), (_, _) -> true);
+
     Path named = Urls.path(url);
     Path file = Files.isDirectory(named) ? named.resolve("index.html") : named;
     if (Files.exists(file) && !Files.isRegularFile(file)) {
       throw failed(url, "is not a regular file", "");
     }
     try (InputStream body = Files.newInputStream(file)) {
-      return exchange.read(new Answer(url, 200, none, body));
+      return exchange.read(new Answer(url, 200, Map.of(), body));
     } catch (NoSuchFileException _) {
-      return exchange.read(new Answer(url, 404, none, InputStream.nullInputStream()));
+      return exchange.read(new Answer(url, 404, Map.of(), InputStream.nullInputStream()));
     }
   }
 
@@ -192,10 +177,13 @@ final class Transport {
     URI url = first;
     for (int redirects = 0; redirects <= MOST_REDIRECTS; redirects++) {
       Optional<String> sent = login.apply(url);
-      HttpResponse<InputStream> response = send(url, exchange.requestHeaders(), sent);
-      try (InputStream body = response.body()) {
-        int status = response.statusCode();
-        Optional<String> location = response.headers().firstValue("Location");
+      Map<String, String> all = new HashMap<>(headers);
+      all.putAll(exchange.requestHeaders());
+      sent.ifPresent(value -> all.put("Authorization", value));
+      Answer answer = connections.get().get(url, all, exchange.pace());
+      try (InputStream _ = answer.body()) {
+        int status = answer.status();
+        Optional<String> location = answer.header("Location");
         if (status >= 301 && status <= 308 && status != 304 && location.isPresent()) {
           url = redirected(url, location.get());
           continue;
@@ -211,35 +199,12 @@ final class Transport {
                     (sent.isPresent() ? "refuses the login" : "needs a login") + " (status 401)",
                     "check the credentials: in your installer's settings, the netrc file or keyring"));
           }
-          refuse(url, status, response.headers());
+          refuse(answer);
         }
-        InputStream limited = new ServerStream(body, url, configuration.timeout(), exchange.pace());
-        return exchange.read(new Answer(url, status, response.headers(), limited));
+        return exchange.read(answer);
       }
     }
     throw failed(first, "redirects more than " + MOST_REDIRECTS + " times", "");
-  }
-
-  private HttpResponse<InputStream> send(
-      URI url, Map<String, String> own, Optional<String> authorization) throws IOException {
-    HttpClient http = client.get(); // before any request is built, see there
-    HttpRequest.Builder request =
-        HttpRequest.newBuilder(Urls.withoutFragment(Urls.withoutUserInfo(url)))
-            .timeout(configuration.timeout())
-            .header("User-Agent", "asaman");
-    headers.forEach(request::header);
-    own.forEach(request::header);
-    authorization.ifPresent(value -> request.header("Authorization", value));
-    proxy
-        .of(url)
-        .flatMap(HttpProxy::authorization)
-        .ifPresent(value -> request.header("Proxy-Authorization", value));
-    try {
-      return http.send(request.build(), HttpResponse.BodyHandlers.ofInputStream());
-    } catch (InterruptedException _) {
-      Thread.currentThread().interrupt();
-      throw new CancellationException("interrupted while asking " + Urls.shown(url));
-    }
   }
 
   private URI redirected(URI from, String location) {
@@ -265,7 +230,9 @@ final class Transport {
   }
 
   /// Ends the exchange for every status that no reader can use.
-  private static void refuse(URI url, int status, HttpHeaders headers) throws IOException {
+  private static void refuse(Answer answer) throws IOException {
+    URI url = answer.url();
+    int status = answer.status();
     switch (status) {
       case 200, 206, 404, 410, 416 -> {
         // The reader's.
@@ -277,10 +244,10 @@ final class Transport {
               "check the credentials: in the index's address, in the netrc file, or in pip's configuration");
       case 407 ->
           throw failed(url, "the proxy refuses the request (status 407)", "check its credentials");
-      case 408, 425, 429 -> throw new Faults.BusyException(status, headers);
+      case 408, 425, 429 -> throw new Faults.BusyException(answer);
       default -> {
         if (status >= 500) {
-          throw new Faults.BusyException(status, headers);
+          throw new Faults.BusyException(answer);
         }
         throw failed(url, "answers with status " + status, "");
       }

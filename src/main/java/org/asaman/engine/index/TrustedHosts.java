@@ -10,8 +10,11 @@ import java.util.Map;
 import javax.net.ssl.KeyManager;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLEngine;
+import javax.net.ssl.SSLSession;
+import javax.net.ssl.SSLSocket;
 import javax.net.ssl.TrustManager;
 import javax.net.ssl.X509ExtendedTrustManager;
+import org.jspecify.annotations.Nullable;
 
 /// Checks every server's certificate and name, but for the hosts (`host` or `host:port`) that the
 /// user trusts without.
@@ -49,11 +52,7 @@ final class TrustedHosts extends X509ExtendedTrustManager {
   @Override
   public void checkServerTrusted(X509Certificate[] chain, String authType, SSLEngine engine)
       throws CertificateException {
-    String host = engine.getPeerHost();
-    if (host == null || !contains(trusted, host, engine.getPeerPort())) {
-      if (checker.getAcceptedIssuers().length == 0) {
-        throw new CertificateException("there are no certificates to check servers against");
-      }
+    if (needsCheck(engine.getPeerHost(), engine.getPeerPort())) {
       checker.checkServerTrusted(chain, authType, engine);
     }
   }
@@ -61,7 +60,10 @@ final class TrustedHosts extends X509ExtendedTrustManager {
   @Override
   public void checkServerTrusted(X509Certificate[] chain, String authType, Socket socket)
       throws CertificateException {
-    checker.checkServerTrusted(chain, authType, socket);
+    SSLSession session = ((SSLSocket) socket).getHandshakeSession();
+    if (needsCheck(session.getPeerHost(), session.getPeerPort())) {
+      checker.checkServerTrusted(chain, authType, socket);
+    }
   }
 
   @Override
@@ -91,5 +93,15 @@ final class TrustedHosts extends X509ExtendedTrustManager {
   @Override
   public X509Certificate[] getAcceptedIssuers() {
     return checker.getAcceptedIssuers();
+  }
+
+  private boolean needsCheck(@Nullable String host, int port) throws CertificateException {
+    if (host != null && contains(trusted, host, port)) {
+      return false;
+    }
+    if (checker.getAcceptedIssuers().length == 0) {
+      throw new CertificateException("there are no certificates to check servers against");
+    }
+    return true;
   }
 }

@@ -65,9 +65,9 @@ class HttpProxyTest {
 
   @Test
   void credentialsComeFromTheAddress() {
-    assertThat(HttpProxy.authorization(URI.create("http://u:p%40ss@proxy")))
+    assertThat(Urls.login(URI.create("http://u:p%40ss@proxy")).map(HttpProxy::basic))
         .contains("Basic dTpwQHNz");
-    assertThat(HttpProxy.authorization(PROXY)).isEmpty();
+    assertThat(Urls.login(PROXY)).isEmpty();
   }
 
   @ParameterizedTest

@@ -3,8 +3,6 @@ package org.asaman.engine.index;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.net.URI;
-import java.net.http.HttpHeaders;
-import java.util.List;
 import java.util.Map;
 
 /// Reads the page of a project as an index sends it.
@@ -12,7 +10,7 @@ public final class PageFuzz {
   private PageFuzz() {}
 
   public static void read(String type, byte[] data) throws IOException {
-    HttpHeaders headers = HttpHeaders.of(Map.of("Content-Type", List.of(type)), (_, _) -> true);
+    Map<String, String> headers = Map.of("Content-Type", type);
     var _ =
         new SimplePage(ReleaseFilter.ALL, Map.of())
             .read(
