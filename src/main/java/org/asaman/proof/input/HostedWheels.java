@@ -117,7 +117,7 @@ public record HostedWheels(Store store, PackageIndex index) {
                 .source()
                 .orElseThrow(() ->
                     new AsamanException(
-                        new Problem.NotFound(Problem.NotFound.SDIST, project(name).from(), ""))));
+                        new Problem.NotFound(Problem.NotFound.SDIST, index.places(), ""))));
     List<DistributionFile> all = index.everywhere(name);
     String version = wheel.release().version().toString();
     SpecifierSet pin = SpecifierSet.pinnedTo(Version.parse(version.replaceFirst("\\+.*", "")));

@@ -15,8 +15,8 @@ import org.asaman.formats.requirements.Target;
 import org.asaman.proof.model.Dependency;
 import org.asaman.proof.model.Since;
 
-/// Tells new files from those that an earlier state of the input installed too. Only hashes prove
-/// that a file is the same.
+/// Tells new files from those that an earlier state of the input installed too. A pin without
+/// hashes counts by its version.
 ///
 /// @param known the earlier dependencies for which the same settings still hold
 /// @param lines all that the input listed earlier
@@ -75,10 +75,7 @@ public record LockDiff(
 
   private Stream<Dependency> earlier(Dependency now) {
     return known.stream()
-        .filter(old ->
-            old.release().equals(now.release())
-                && old.index().equals(now.index())
-                && !old.hashes().isEmpty());
+        .filter(old -> old.release().equals(now.release()) && old.index().equals(now.index()));
   }
 
   private static boolean lists(Dependency dependency, String sha256) {

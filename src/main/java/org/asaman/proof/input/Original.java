@@ -22,12 +22,17 @@ public sealed interface Original {
   ///
   /// @param source the SHA-256 of the source distribution that it must come from; empty if there is
   ///   none
+  /// @param earlierSdist without a source, the newest earlier version that had one
   /// @param lockedTime the upload time in the lock, where the index states none
   record Published(
-      String filename, String sha256, Optional<String> source, Optional<Instant> lockedTime)
+      String filename,
+      String sha256,
+      Optional<String> source,
+      Optional<String> earlierSdist,
+      Optional<Instant> lockedTime)
       implements Original {
     public Published(String filename, String sha256, Optional<String> source) {
-      this(filename, sha256, source, Optional.empty());
+      this(filename, sha256, source, Optional.empty(), Optional.empty());
     }
 
     public WheelName name() {

@@ -123,6 +123,11 @@ public final class VerifyTargets {
     List<Dependency> unchanged =
         diff.stream().flatMap(one -> dependencies.stream().filter(one::isUnchanged)).toList();
     dependencies.removeAll(unchanged);
+    if (unchanged.stream().anyMatch(one -> one.hashes().isEmpty())) {
+      listener.on(
+          new Event.Note(
+              "pins without hashes count as unchanged by their version; only a run without --since sees a wheel that was uploaded later"));
+    }
     direct.forEach((result, line) -> {
       if (diff.filter(one -> one.isUnchanged(line)).isPresent()
           && unknown.removeIf(result::equals)) {

@@ -27,6 +27,7 @@ import org.asaman.formats.requirements.LockedIndex;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.SpecifierSet;
+import org.asaman.formats.requirements.Version;
 import org.asaman.formats.wheel.WheelName;
 import org.asaman.proof.model.Coverage;
 import org.asaman.proof.model.Dependency;
@@ -111,16 +112,7 @@ public final class WheelSelector {
       List<Sdist> _ = new SdistFinder(index).pinned(release.name(), release.version(), List.of());
     }
     return new Selected(
-        chosen.stream()
-            .map(wheel ->
-                new Original.Published(
-                    wheel.filename(),
-                    sha256(wheel),
-                    source(name(wheel).release(), files, dependency)
-                        .flatMap(DistributionFile::sha256),
-                    lockedTime(wheel, dependency)))
-            .distinct()
-            .toList(),
+        chosen.stream().map(wheel -> published(wheel, files, dependency)).distinct().toList(),
         Stream.concat(
                 permitted.stream()
                     .filter(wheel -> !taken.contains(wheel))
@@ -152,6 +144,22 @@ public final class WheelSelector {
                     DistributionFile::filename,
                     wheel -> Printable.cut(wheel.yanked().orElseThrow(), 500),
                     (first, _) -> first)));
+  }
+
+  private Original.Published published(
+      DistributionFile wheel, List<DistributionFile> files, Dependency dependency) {
+    Release release = name(wheel).release();
+    Optional<String> source = source(release, files, dependency).flatMap(DistributionFile::sha256);
+    Optional<Version> earlier =
+        source.isPresent()
+            ? Optional.empty()
+            : new HostedWheels(store, index).lastSdistBefore(release);
+    return new Original.Published(
+        wheel.filename(),
+        sha256(wheel),
+        source,
+        earlier.map(Version::toString),
+        lockedTime(wheel, dependency));
   }
 
   /// An installer may build any permitted source distribution where no wheel fits.

@@ -16,6 +16,7 @@ import org.asaman.engine.build.RecordedWheel;
 import org.asaman.engine.event.Listener;
 import org.asaman.engine.fetch.SourcePackage;
 import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.requirements.Version;
 import org.asaman.proof.check.rebuild.Reproducer;
 import org.asaman.proof.compare.Heap;
 import org.asaman.proof.input.HostedWheels;
@@ -202,7 +203,13 @@ record CheckSequence(
 
   private VerificationResult withEarlierSdist(Original wheel, VerificationResult result) {
     try {
-      return result.with(result.publication().after(index.lastSdistBefore(wheel.release())));
+      return result.with(
+          result
+              .publication()
+              .after(
+                  wheel instanceof Original.Published published
+                      ? published.earlierSdist().map(Version::parse)
+                      : index.lastSdistBefore(wheel.release())));
     } catch (AsamanException e) {
       return screens.failed(wheel, e.problem());
     }

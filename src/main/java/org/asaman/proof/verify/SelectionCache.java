@@ -1,5 +1,7 @@
 package org.asaman.proof.verify;
 
+import java.time.Duration;
+import java.time.Instant;
 import java.time.LocalDate;
 import java.time.ZoneOffset;
 import java.util.Comparator;
@@ -21,9 +23,15 @@ import org.asaman.proof.model.Dependency;
 import org.asaman.proof.model.Rule;
 import tools.jackson.databind.json.JsonMapper;
 
-/// Remembers which wheels the hashes of a dependency stand for. The index is asked again each day,
-/// since it may have withdrawn a file, and only whether its page has changed.
+/// Remembers which wheels a dependency stands for. The index is asked again each day, since it may
+/// have withdrawn a file, and only whether its page has changed.
+///
+/// Without hashes or without an sdist, a new upload changes the answer. So that holds only for
+/// minutes.
 final class SelectionCache {
+  /// The public index lets installers keep its pages this long.
+  private static final Duration FRESH = Duration.ofMinutes(10);
+
   private final Store store;
   private final PackageIndex index;
   private final WheelSelector selector;
@@ -33,7 +41,12 @@ final class SelectionCache {
   private final Map<String, Long> unconfirmed = new ConcurrentSkipListMap<>();
 
   /// @param validators the headers that ask whether the page has changed
-  private record Entry(long day, Map<String, String> validators, WheelSelector.Selected selected) {}
+  private record Entry(
+      long second, Map<String, String> validators, WheelSelector.Selected selected) {
+    long day() {
+      return Duration.ofSeconds(second).toDays();
+    }
+  }
 
   SelectionCache(Store store, PackageIndex index, WheelSelector selector, String conditions) {
     this.store = store;
@@ -48,7 +61,7 @@ final class SelectionCache {
         Digest.ofUtf8(
             String.join(
                 "\n",
-                "complete selection by rules " + Rule.VERSION,
+                "selection by rules " + Rule.VERSION,
                 conditions,
                 dependency.release() + " " + dependency.hashes() + dependency.files()));
     Optional<Entry> known =
@@ -56,7 +69,10 @@ final class SelectionCache {
             .cached(key)
             .filter(bytes -> bytes.length > 0)
             .map(bytes -> JsonMapper.shared().readValue(bytes, Entry.class));
-    if (known.isPresent() && known.get().day() == today()) {
+    boolean pinned = known.filter(entry -> isPinned(dependency, entry.selected())).isPresent();
+    if (known
+        .filter(entry -> pinned ? entry.day() == today() : isFresh(entry) && index.isRemote(name))
+        .isPresent()) {
       return known.get().selected();
     }
     try {
@@ -65,13 +81,13 @@ final class SelectionCache {
         return keep(key, known.get().validators(), known.get().selected());
       }
       WheelSelector.Selected selected = selector.select(dependency);
-      if (isComplete(dependency, selected)) {
+      if (isPinned(dependency, selected) || (isComplete(selected) && index.isRemote(name))) {
         return keep(key, index.validators(name), selected);
       }
       known.ifPresent(_ -> forget(key));
       return selected;
     } catch (AsamanException e) {
-      if (known.isEmpty() || !e.problem().mayPass()) {
+      if (!pinned || !e.problem().mayPass()) {
         known.ifPresent(_ -> forget(key));
         throw e;
       }
@@ -80,10 +96,18 @@ final class SelectionCache {
     }
   }
 
-  private static boolean isComplete(Dependency dependency, WheelSelector.Selected selected) {
-    return !selected.wheels().isEmpty()
-        && selected.missing().isEmpty()
-        && selected.leftOut().stream().noneMatch(one -> one.reason() == Coverage.Reason.HASH)
+  private static boolean isFresh(Entry entry) {
+    return Math.abs(Instant.now().getEpochSecond() - entry.second()) < FRESH.toSeconds();
+  }
+
+  private static boolean isComplete(WheelSelector.Selected selected) {
+    return selected.missing().isEmpty()
+        && selected.leftOut().stream().noneMatch(one -> one.reason() == Coverage.Reason.HASH);
+  }
+
+  private static boolean isPinned(Dependency dependency, WheelSelector.Selected selected) {
+    return isComplete(selected)
+        && !selected.wheels().isEmpty()
         && selected.wheels().stream()
             .allMatch(wheel ->
                 wheel.source().isPresent()
@@ -93,7 +117,9 @@ final class SelectionCache {
   private WheelSelector.Selected keep(
       Digest key, Map<String, String> validators, WheelSelector.Selected selected) {
     store.cache(
-        key, JsonMapper.shared().writeValueAsBytes(new Entry(today(), validators, selected)));
+        key,
+        JsonMapper.shared()
+            .writeValueAsBytes(new Entry(Instant.now().getEpochSecond(), validators, selected)));
     return selected;
   }
 
