@@ -4,7 +4,6 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.HashSet;
 import java.util.Optional;
 import java.util.Set;
@@ -33,7 +32,7 @@ public final class Bundle {
   private static final long LOCK_LIMIT = 64L << 20;
 
   /// A bundle holds packed files: it may be as large as they are.
-  private static final Limits LIMITS = new Limits(64L << 30, 100_000, 1000, Duration.ofMinutes(30));
+  private static final Limits LIMITS = new Limits(64L << 30, 100_000, 1000);
 
   private Bundle() {}
 

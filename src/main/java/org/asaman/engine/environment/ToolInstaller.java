@@ -3,7 +3,6 @@ package org.asaman.engine.environment;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -29,7 +28,7 @@ import org.asaman.formats.problem.Problem;
 /// unusual ones.
 final class ToolInstaller {
   /// Of a build requirement's wheel: some packages are built with torch, and none with a bomb.
-  static final Limits LIMITS = new Limits(8L << 30, 100_000, 100, Duration.ofMinutes(1));
+  static final Limits LIMITS = new Limits(8L << 30, 100_000, 100);
 
   private final UvTool uv;
   private final Store store;

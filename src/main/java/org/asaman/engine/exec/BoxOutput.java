@@ -4,7 +4,6 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
-import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.SortedMap;
@@ -28,7 +27,7 @@ import org.asaman.formats.digest.Digest;
 /// host.
 final class BoxOutput {
   /// Of the archive; its bytes are counted as they come, and its time is the action's.
-  private static final Limits LIMITS = new Limits(Long.MAX_VALUE, 4096, 1000, Duration.ofDays(365));
+  private static final Limits LIMITS = new Limits(Long.MAX_VALUE, 4096, 1000);
 
   private static final long SHORT_LOG = 1 << 20;
 

@@ -8,7 +8,6 @@ import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -34,8 +33,7 @@ import org.asaman.formats.digest.Digest;
 /// Windows has neither executable files nor, for most users, links. There the file `executables`
 /// lists the former, and a link becomes a copy of what it leads to.
 final class HostInputs {
-  private static final Limits LIMITS =
-      new Limits(Long.MAX_VALUE, Integer.MAX_VALUE, 1000, Duration.ofDays(1));
+  private static final Limits LIMITS = new Limits(Long.MAX_VALUE, Integer.MAX_VALUE, 1000);
 
   /// Links can lead to folders with links, so that copies multiply.
   private static final int MOST_LINKED = 100_000;

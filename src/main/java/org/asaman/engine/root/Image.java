@@ -7,8 +7,6 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
-import java.time.Duration;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -174,10 +172,10 @@ record Image(Digest id, List<String> layers, Parts parts, List<String> variables
   void unpack(Path folder) throws IOException {
     Limits left = RootArchive.LIMITS;
     for (String layer : layers) {
-      Instant began = Instant.now();
+
       LayerWriter writer = new LayerWriter(folder);
       RootArchive.read(parts.file(layer, false), left, writer);
-      left = left.without(writer.bytes, Duration.between(began, Instant.now()));
+      left = left.without(writer.bytes);
     }
     if (!variables.isEmpty()) {
       byte[] text = (String.join("\n", variables) + "\n").getBytes(StandardCharsets.UTF_8);

@@ -8,6 +8,7 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import org.asaman.engine.process.OperatingSystem;
 import org.asaman.engine.source.SourceTree.Entry;
 import org.asaman.engine.store.Store;
 import org.asaman.formats.archive.Limits;
@@ -58,7 +59,7 @@ public final class SdistReader implements MemberSink {
         shown,
         content,
         store,
-        file -> SourceArchive.readCrate(file, Limits.DEFAULT, reader));
+        file -> SourceArchive.readCaseSensitive(file.toString(), file, Limits.DEFAULT, reader));
     return reader.tree();
   }
 
@@ -71,7 +72,18 @@ public final class SdistReader implements MemberSink {
 
   /// Gives all members of an archive of the store to a sink.
   static void give(MemberSink sink, String fileName, String shown, Digest content, Store store) {
-    open(fileName, shown, content, store, file -> SourceArchive.read(file, Limits.DEFAULT, sink));
+    open(
+        fileName,
+        shown,
+        content,
+        store,
+        file -> {
+          if (OperatingSystem.current() == OperatingSystem.LINUX) {
+            SourceArchive.readCaseSensitive(file.toString(), file, Limits.DEFAULT, sink);
+          } else {
+            SourceArchive.read(file, Limits.DEFAULT, sink);
+          }
+        });
   }
 
   private static void open(

@@ -10,6 +10,7 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.commons.compress.compressors.bzip2.BZip2CompressorInputStream;
+import org.tukaani.xz.ArrayCache;
 import org.tukaani.xz.SingleXZInputStream;
 
 /// The forms of source archives: how they are named, and how they begin.
@@ -56,18 +57,38 @@ enum ArchiveFormat {
 
   /// Unpacks one stream that ends where the file ends.
   InputStream decoder(InputStream file, ArchiveReading reading) {
-    // The time limit also ends a decoder that reads on and on and gives nothing.
+
     InputStream packed = new LimitedInput(file, Long.MAX_VALUE, reading);
     try {
       return switch (this) {
         case GZIP -> new GzipInput(packed);
         case BZIP2 -> oneStream(new BZip2CompressorInputStream(packed), packed);
-        case XZ -> oneStream(new SingleXZInputStream(packed, XZ_KIBIBYTES), packed);
+        case XZ ->
+            oneStream(
+                new SingleXZInputStream(packed, XZ_KIBIBYTES, limitedMemory(reading)), packed);
         case ZIP -> throw new IllegalStateException("a zip file is no stream");
       };
     } catch (IOException e) {
       throw LimitedInput.damaged(reading, e);
     }
+  }
+
+  /// Each block of a few bytes can ask for a new dictionary. In an honest file, all but the last
+  /// fill theirs.
+  private static ArrayCache limitedMemory(ArchiveReading reading) {
+    return new ArrayCache() {
+      private long taken = -1024L * XZ_KIBIBYTES;
+
+      @Override
+      public byte[] getByteArray(int size, boolean zeros) {
+        taken += size;
+        reading.refuseIf(
+            taken > reading.limits().unpackedBytes(),
+            "",
+            "has more xz blocks than its content can need");
+        return new byte[size];
+      }
+    };
   }
 
   /// A decoder's output that ends only where the packed bytes end too.

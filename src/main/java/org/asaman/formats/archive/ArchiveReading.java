@@ -5,25 +5,8 @@ import java.util.List;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
 
-/// One archive while it is read: what messages call it, what it holds, how far it may expand, and
-/// the moment (of [System#nanoTime]) at which reading it is given up.
-record ArchiveReading(String archive, TreeKind kind, Limits limits, long end) {
-
-  static ArchiveReading begin(String archive, TreeKind kind, Limits limits) {
-    return new ArchiveReading(archive, kind, limits, System.nanoTime() + limits.time().toNanos());
-  }
-
-  /// The same with all of its time left.
-  ArchiveReading again() {
-    return begin(archive, kind, limits);
-  }
-
-  void checkTime() {
-    if (System.nanoTime() - end >= 0) {
-      throw refused("takes longer to read than the limit of " + limits.time().toSeconds() + " s");
-    }
-  }
-
+/// One archive while it is read: what messages call it, what it holds, and how far it may expand.
+record ArchiveReading(String archive, TreeKind kind, Limits limits) {
   void refuseIf(boolean wrong, String member, String what) {
     if (wrong) {
       throw refused(member, what);

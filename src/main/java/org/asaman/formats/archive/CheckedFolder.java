@@ -12,7 +12,7 @@ public final class CheckedFolder {
   private long left;
 
   public CheckedFolder(String name, Limits limits, MemberSink sink) {
-    this.reading = ArchiveReading.begin(name, TreeKind.ROOT, limits);
+    this.reading = new ArchiveReading(name, TreeKind.ROOT, limits);
     this.tree = new MemberTree(reading);
     this.sink = sink;
     this.left = limits.unpackedBytes();
@@ -44,7 +44,6 @@ public final class CheckedFolder {
   }
 
   private void add(String path, MemberTree.Kind kind) {
-    reading.checkTime();
     tree.add(path, kind);
   }
 }

@@ -3,7 +3,7 @@ package org.asaman.formats.archive;
 import java.io.IOException;
 import java.io.InputStream;
 
-/// A stream within a limit of size and the time of the reading; its failures become refusals.
+/// A stream within a limit of size; its failures become refusals.
 final class LimitedInput extends BulkInput {
   private final InputStream in;
   private final ArchiveReading reading;
@@ -17,7 +17,6 @@ final class LimitedInput extends BulkInput {
 
   @Override
   public int read(byte[] bytes, int offset, int length) {
-    reading.checkTime();
     int n;
     try {
       n = in.read(bytes, offset, length);

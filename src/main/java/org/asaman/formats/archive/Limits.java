@@ -1,14 +1,13 @@
 package org.asaman.formats.archive;
 
-import java.time.Duration;
-
-/// How far an archive may expand before it is refused.
+/// How far an archive may expand before it is refused. These bound the work, so a busy machine
+/// gives the same result.
 ///
 /// @param unpackedBytes all that comes out of it, tar headers and padding included
 /// @param members members and the folders that their names imply
 /// @param ratio unpacked to packed bytes, once more than [#FREE_BYTES] have come out
-public record Limits(long unpackedBytes, int members, long ratio, Duration time) {
-  public static final Limits DEFAULT = new Limits(2L << 30, 100_000, 1000, Duration.ofSeconds(60));
+public record Limits(long unpackedBytes, int members, long ratio) {
+  public static final Limits DEFAULT = new Limits(2L << 30, 100_000, 1000);
 
   /// So much may come out of an archive however small it is.
   private static final long FREE_BYTES = 10L << 20;
@@ -20,13 +19,8 @@ public record Limits(long unpackedBytes, int members, long ratio, Duration time)
   static final int DEPTH = 100;
 
   /// What is left for the next archive of several that count as one.
-  public Limits without(long bytes, Duration spent) {
-    Duration left = time.minus(spent);
-    return new Limits(
-        Math.max(0, unpackedBytes - bytes),
-        members,
-        ratio,
-        left.isNegative() ? Duration.ZERO : left);
+  public Limits without(long bytes) {
+    return new Limits(Math.max(0, unpackedBytes - bytes), members, ratio);
   }
 
   /// The unpacked bytes that an archive of so many packed bytes may give.

@@ -2,8 +2,10 @@ package org.asaman.formats.archive;
 
 import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
 
 /// The names of an archive's members as the tree they make; refuses what is no safe, unique name.
 ///
@@ -21,6 +23,7 @@ final class MemberTree {
     final String name;
     final Kind kind;
     boolean given;
+
     final Map<String, Node> children = new HashMap<>();
 
     Node(String name, Kind kind) {
@@ -30,6 +33,7 @@ final class MemberTree {
   }
 
   private final ArchiveReading reading;
+  private final Set<String> given = new HashSet<>();
   private final Node root = new Node("", Kind.FOLDER);
 
   /// Neighbours mostly share their folder, whose path is then not checked again.
@@ -51,21 +55,15 @@ final class MemberTree {
       lastParent = parent(path);
       lastFolder = path.substring(0, start);
     }
-    String name = path.substring(start);
-    if (reading.kind() == TreeKind.CRATE
-        && kind == Kind.FILE
-        && hasFileInOtherCase(lastParent, name)) {
-      checkPart(path, name, start == 0);
-      return;
+    Node node = child(lastParent, path, path.substring(start), kind);
+    reading.refuseIf(
+        !given.add(path) || node.kind != kind || (kind == Kind.LINK && node.given),
+        path,
+        "appears more than once");
+    if (node.given) {
+      count(path);
     }
-    Node node = child(lastParent, path, name, kind);
-    reading.refuseIf(node.given || node.kind != kind, path, "appears more than once");
     node.given = true;
-  }
-
-  private boolean hasFileInOtherCase(Node folder, String name) {
-    Node other = folder.children.get(fold(name));
-    return other != null && other.kind == Kind.FILE && !other.name.equals(name);
   }
 
   private Node parent(String path) {
@@ -87,17 +85,25 @@ final class MemberTree {
     }
     Node child = parent.children.computeIfAbsent(fold(part), _ -> grow(path, part, kind));
     if (!child.name.equals(part)) {
-      throw reading.refused(path, "differs from '" + child.name + "' only in case or Unicode form");
+      reading.refuseIf(
+          reading.kind() != TreeKind.CASE_SENSITIVE || kind == Kind.LINK || child.kind != kind,
+          path,
+          "differs from '" + child.name + "' only in case or Unicode form");
+      count(path);
     }
     return child;
   }
 
   private Node grow(String path, String part, Kind kind) {
+    count(path);
+    return new Node(part, kind);
+  }
+
+  private void count(String path) {
     if (++nodes > reading.limits().members()) {
       throw reading.refused(
           path, "is one more than the limit of " + reading.limits().members() + " members");
     }
-    return new Node(part, kind);
   }
 
   private void checkLengths(String path) {

@@ -7,7 +7,6 @@ import java.nio.ByteBuffer;
 import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
 import java.nio.file.Path;
-import java.time.Duration;
 import org.asaman.formats.problem.AsamanException;
 
 /// Reads a root file system, or a folder of one, out of a tar archive as untrusted input.
@@ -15,15 +14,14 @@ import org.asaman.formats.problem.AsamanException;
 /// Devices and FIFOs are not given to the sink. Targets of links are given as they are: whoever
 /// follows one takes the tree as the root.
 public final class RootArchive {
-  public static final Limits LIMITS =
-      new Limits(16L << 30, 1_000_000, 1000, Duration.ofMinutes(30));
+  public static final Limits LIMITS = new Limits(16L << 30, 1_000_000, 1000);
 
   private RootArchive() {}
 
   /// Gives every member of an archive, packed or not, to the sink; refuses the archive as soon as
   /// something is wrong with it.
   public static void read(Path archive, Limits limits, MemberSink sink) {
-    ArchiveReading reading = ArchiveReading.begin(archive.toString(), TreeKind.ROOT, limits);
+    ArchiveReading reading = new ArchiveReading(archive.toString(), TreeKind.ROOT, limits);
     try (FileChannel channel = FileChannel.open(archive);
         InputStream file = new BufferedInputStream(Channels.newInputStream(channel), 1 << 16)) {
       ByteBuffer start = TarHeader.firstBlock(channel);
@@ -48,7 +46,7 @@ public final class RootArchive {
   /// Reads an archive that is not packed as it comes.
   public static void readFolder(InputStream archive, String name, Limits limits, MemberSink sink)
       throws IOException {
-    ArchiveReading reading = ArchiveReading.begin(name, TreeKind.ROOT, limits);
+    ArchiveReading reading = new ArchiveReading(name, TreeKind.ROOT, limits);
     TarReader.read(archive, limits.unpackedBytes(), reading, sink);
   }
 

@@ -18,12 +18,7 @@ public final class SourceArchive {
   /// Gives every member of a `.tar.gz`, `.tgz`, `.tar.bz2`, `.tar.xz` or `.zip` to the sink, in the
   /// archive's order; refuses the archive as soon as something is wrong with it.
   public static void read(Path archive, Limits limits, MemberSink sink) {
-    read(archive.toString(), archive, limits, sink);
-  }
-
-  /// The same for an archive that is stored under another name than its own.
-  public static void read(String name, Path archive, Limits limits, MemberSink sink) {
-    read(archive, ArchiveReading.begin(name, TreeKind.SOURCE, limits), sink);
+    read(archive, new ArchiveReading(archive.toString(), TreeKind.SOURCE, limits), sink);
   }
 
   private static void read(Path archive, ArchiveReading reading, MemberSink sink) {
@@ -43,15 +38,15 @@ public final class SourceArchive {
     }
   }
 
-  /// Reads a Rust crate, in which two files may differ in case alone.
-  public static void readCrate(Path archive, Limits limits, MemberSink sink) {
-    read(archive, ArchiveReading.begin(archive.toString(), TreeKind.CRATE, limits), sink);
+  /// The same, but two files or two folders may differ in case alone.
+  public static void readCaseSensitive(String name, Path archive, Limits limits, MemberSink sink) {
+    read(archive, new ArchiveReading(name, TreeKind.CASE_SENSITIVE, limits), sink);
   }
 
   /// Gives every member of a tar archive that is not packed to the sink.
   public static void readTar(Path archive, Limits limits, MemberSink sink) {
     ZipArchive.requireFile(archive);
-    ArchiveReading reading = ArchiveReading.begin(archive.toString(), TreeKind.SOURCE, limits);
+    ArchiveReading reading = new ArchiveReading(archive.toString(), TreeKind.SOURCE, limits);
     try (InputStream tar = Files.newInputStream(archive)) {
       TarReader.read(tar, limits.unpackedBytes(), reading, sink);
     } catch (IOException e) {
@@ -86,7 +81,7 @@ public final class SourceArchive {
       throws IOException {
     try (ZipArchive archive = ZipArchive.open(file, reading)) {
       for (ZipMember member : archive.members()) {
-        try (InputStream content = archive.read(member, reading)) {
+        try (InputStream content = archive.read(member)) {
           if (member.directory()) {
             sink.directory(member.name());
           } else if (member.symlink()) {

@@ -31,14 +31,14 @@ public final class ZipArchive implements AutoCloseable {
     this.members = located(readDirectory(end), end.directoryOffset());
   }
 
-  /// Opens and checks an archive; the time limit holds for this and for each member by itself.
+  /// Opens and checks an archive.
   public static ZipArchive open(Path file, Limits limits) {
     return open(file.toString(), file, limits);
   }
 
   /// The same for an archive that is stored under another name than its own.
   public static ZipArchive open(String name, Path file, Limits limits) {
-    return open(file, ArchiveReading.begin(name, TreeKind.SOURCE, limits));
+    return open(file, new ArchiveReading(name, TreeKind.SOURCE, limits));
   }
 
   static ZipArchive open(Path file, ArchiveReading reading) {
@@ -83,11 +83,7 @@ public final class ZipArchive implements AutoCloseable {
 
   /// The member's content; size and CRC-32 are checked before the last byte is given.
   public InputStream read(ZipMember member) {
-    return read(member, reading.again());
-  }
-
-  InputStream read(ZipMember member, ArchiveReading within) {
-    return new MemberInput(member, readPacked(member), within);
+    return new MemberInput(member, readPacked(member), reading);
   }
 
   public InputStream readPacked(ZipMember member) {
@@ -113,7 +109,6 @@ public final class ZipArchive implements AutoCloseable {
     long start = end.directoryOffset();
     HeaderInput headers = new HeaderInput(channel, start, start + end.directorySize(), 1 << 16);
     for (long i = 0; i < end.entries(); i++) {
-      reading.checkTime();
       ZipMember member = new ZipHeaders(channel, reading).next(headers);
       tree.add(
           member.name(),
@@ -141,7 +136,6 @@ public final class ZipArchive implements AutoCloseable {
     Map<String, ZipMember> located = new HashMap<>();
     long position = 0;
     for (int i = 0; i < byOffset.size(); i++) {
-      reading.checkTime();
       ZipMember member = byOffset.get(i);
       if (member.localOffset() != position) {
         throw reading.refused(

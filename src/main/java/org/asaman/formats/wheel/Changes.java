@@ -5,7 +5,6 @@ import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.time.LocalDateTime;
 import java.time.format.DateTimeFormatter;
 import java.util.ArrayList;
@@ -28,7 +27,7 @@ import org.asaman.formats.problem.Wording;
 final class Changes {
   /// Files that were written by this program need no limits.
   private static final Limits NO_LIMITS =
-      new Limits(Long.MAX_VALUE, Integer.MAX_VALUE, Long.MAX_VALUE, Duration.ofDays(1));
+      new Limits(Long.MAX_VALUE, Integer.MAX_VALUE, Long.MAX_VALUE);
 
   /// So many names are told; the rest are counted.
   private static final int MOST_NAMES = 3;

@@ -1,6 +1,5 @@
 package org.asaman.proof.compare;
 
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import org.asaman.formats.archive.Limits;
@@ -40,7 +39,7 @@ final class Budget {
 
   Limits nestedLimits() {
     long left = Math.max(0, MOST_NESTED_BYTES - nestedBytes);
-    return new Limits(left, 20_000, Limits.DEFAULT.ratio(), Duration.ofSeconds(20));
+    return new Limits(left, 20_000, Limits.DEFAULT.ratio());
   }
 
   void unpacked(long bytes) {

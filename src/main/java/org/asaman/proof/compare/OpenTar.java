@@ -40,7 +40,7 @@ final class OpenTar extends OpenArchive implements MemberSink {
       if (format.equals("tar")) {
         SourceArchive.readTar(file, limits, this);
       } else {
-        SourceArchive.read(file, limits, this);
+        SourceArchive.readCaseSensitive(file.toString(), file, limits, this);
       }
       if (format.equals("tar.gz")) {
         try (GzipInput in = new GzipInput(new BufferedInputStream(Files.newInputStream(file)))) {

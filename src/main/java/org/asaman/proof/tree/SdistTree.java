@@ -187,7 +187,7 @@ public final class SdistTree implements FileTree, AutoCloseable {
   /// Reads every regular file, and returns the target of each link.
   public Map<String, String> pass(FileReader reader) {
     Map<String, String> found = new TreeMap<>();
-    SourceArchive.read(
+    SourceArchive.readCaseSensitive(
         fileName,
         archive,
         Limits.DEFAULT,

@@ -3,7 +3,6 @@ package org.asaman.proof.tree;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.HashMap;
 import java.util.Locale;
 import java.util.Map;
@@ -34,8 +33,7 @@ public final class WheelTree implements FileTree, AutoCloseable {
 
   /// Files are streamed, so a wheel may be larger than one that is rebuilt.
   private static final Limits LIMITS =
-      new Limits(
-          16L << 30, Limits.DEFAULT.members(), Limits.DEFAULT.ratio(), Duration.ofMinutes(10));
+      new Limits(16L << 30, Limits.DEFAULT.members(), Limits.DEFAULT.ratio());
 
   private static final Pattern LIBRARY = Pattern.compile("(?s)(purelib|platlib)/([^./].*)");
 

@@ -6,7 +6,6 @@ import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.zip.ZipEntry;
@@ -19,7 +18,7 @@ import tools.jackson.databind.json.JsonMapper;
 /// Archives are read as Python reads them, and zips also as those do that take one member after the
 /// other; or they are refused.
 public final class ArchiveFuzz {
-  private static final Limits LIMITS = new Limits(1 << 24, 1000, 1000, Duration.ofSeconds(20));
+  private static final Limits LIMITS = new Limits(1 << 24, 1000, 1000);
 
   private ArchiveFuzz() {}
 

@@ -6,7 +6,6 @@ import static org.asaman.formats.archive.TarBuilder.tar;
 import static org.asaman.formats.archive.TarBuilder.with;
 
 import java.nio.charset.StandardCharsets;
-import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.stream.Stream;
@@ -352,7 +351,7 @@ final class HostileTars {
                 tar().extension('x', half).file(A).extension('x', half).file("p-1/b"),
                 "",
                 "has PAX headers of more than 1048576 bytes together")
-            .within(limits(1 << 30, 100, Limits.DEFAULT.time())),
+            .within(limits(1 << 30, 100)),
         tar("record of no length", tar().extension('x', " path=b\n").file(A), "", bad),
         tar("record of length 0", tar().extension('x', "0 path=b\n").file(A), "", bad),
         tar("record too long", tar().extension('x', "99 path=b\n").file(A), "", bad),
@@ -523,7 +522,7 @@ final class HostileTars {
     for (int i = 0; i < 20; i++) {
       globals.extension('g', records("comment", "x"));
     }
-    Limits d = Limits.DEFAULT;
+
     return List.of(
         tar("nothing", new byte[0], "", cut),
         tar("no end", tar().file(A).unfinished(), "", cut),
@@ -565,22 +564,19 @@ final class HostileTars {
             "x".repeat(2000).getBytes(StandardCharsets.US_ASCII),
             "",
             "wrong checksum"),
-        tar("too many members", many, "p-1/9", "limit of 10 members")
-            .within(limits(1 << 30, 10, d.time())),
+        tar("too many members", many, "p-1/9", "limit of 10 members").within(limits(1 << 30, 10)),
         tar(
                 "too many folders",
                 tar().file("p-1/" + "d/".repeat(12) + "a"),
                 "p-1/" + "d/".repeat(12) + "a",
                 "limit of 10 members")
-            .within(limits(1 << 30, 10, d.time())),
+            .within(limits(1 << 30, 10)),
         tar("too many global headers", globals, "", "limit of 10 members")
-            .within(limits(1 << 30, 10, d.time())),
-        tar("too many bytes", many, "", "expands past the limit")
-            .within(limits(5000, 100, d.time())),
-        tar("no time left", many, "", "takes longer").within(limits(1 << 30, 100, Duration.ZERO)));
+            .within(limits(1 << 30, 10)),
+        tar("too many bytes", many, "", "expands past the limit").within(limits(5000, 100)));
   }
 
-  static Limits limits(long bytes, int members, Duration time) {
-    return new Limits(bytes, members, Limits.DEFAULT.ratio(), time);
+  static Limits limits(long bytes, int members) {
+    return new Limits(bytes, members, Limits.DEFAULT.ratio());
   }
 }

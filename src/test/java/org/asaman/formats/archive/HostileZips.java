@@ -13,7 +13,6 @@ import static org.asaman.formats.archive.ZipBuilder.zip64;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
-import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.function.Consumer;
@@ -743,18 +742,17 @@ final class HostileZips {
       many.file("p-1/" + i);
     }
     String past = "expands past the limit";
-    Duration time = Limits.DEFAULT.time();
+
     return List.of(
-        zip("too many members", many, "", "limit of 10 members").within(limits(1 << 30, 10, time)),
+        zip("too many members", many, "", "limit of 10 members").within(limits(1 << 30, 10)),
         zip(
                 "too many folders",
                 zip().file("d/".repeat(12) + "a"),
                 "d/".repeat(12) + "a",
                 "limit of 10 members")
-            .within(limits(1 << 30, 10, time)),
-        zip("too many bytes", many, "p-1/4", past).within(limits(100, 100, time)),
-        zip("too high a ratio", zip().add(new Entry(A, new byte[20_000_000])), A, past),
-        zip("no time left", many, "", "takes longer").within(limits(1 << 30, 100, Duration.ZERO)));
+            .within(limits(1 << 30, 10)),
+        zip("too many bytes", many, "p-1/4", past).within(limits(100, 100)),
+        zip("too high a ratio", zip().add(new Entry(A, new byte[20_000_000])), A, past));
   }
 
   static byte[] concat(byte[] first, byte[] second) {

@@ -10,7 +10,6 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -163,7 +162,7 @@ class RootArchiveTest {
   private List<String> read(byte[] archive) throws IOException {
     Path file = Files.write(folder.resolve("root"), archive);
     List<String> lines = new ArrayList<>();
-    Limits limits = new Limits(1 << 20, 10, 1000, Duration.ofSeconds(10));
+    Limits limits = new Limits(1 << 20, 10, 1000);
     RootArchive.read(file, limits, new Lines(lines));
     return lines;
   }

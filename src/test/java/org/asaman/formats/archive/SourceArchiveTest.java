@@ -11,7 +11,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
-import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
 
 import java.io.BufferedOutputStream;
 import java.io.ByteArrayOutputStream;
@@ -23,7 +22,6 @@ import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.stream.Stream;
@@ -58,23 +56,29 @@ class SourceArchiveTest {
   }
 
   @Test
-  void onlyRegularFilesOfACrateMayDifferInCaseAlone() throws IOException {
-    assertThatCode(() -> readCrate(tar().file("p-1/a").file("p-1/A"))).doesNotThrowAnyException();
+  void onlyFilesOrFoldersMayDifferInCaseAlone() throws IOException {
+    assertThatCode(() -> readTwins(tar().file("p-1/a").file("p-1/A"))).doesNotThrowAnyException();
+    assertThatCode(() -> readTwins(tar().file("p-1/a/b").file("p-1/A/b")))
+        .doesNotThrowAnyException();
+    assertThatThrownBy(() -> readTwins(tar().file("p-1/a").file("p-1/A").file("p-1/A")))
+        .hasMessageContaining("more than once");
+    assertThatThrownBy(() -> readTwins(tar().symlink("p-1/a/x", "b").file("p-1/A/x/c")))
+        .hasMessageContaining("under a link");
     for (TarBuilder twins :
         List.of(
             tar().symlink("p-1/a", "b").file("p-1/A"),
             tar().file("p-1/a").symlink("p-1/A", "b"),
-            tar().file("p-1/a/b").file("p-1/A/c"))) {
-      assertThatThrownBy(() -> readCrate(twins)).hasMessageContaining("only in case");
+            tar().file("p-1/a").file("p-1/A/c"))) {
+      assertThatThrownBy(() -> readTwins(twins)).hasMessageContaining("only in case");
     }
   }
 
-  private void readCrate(TarBuilder tar) throws IOException {
+  private void readTwins(TarBuilder tar) throws IOException {
     Path file = folder.resolve("crate.tar.gz");
     try (OutputStream out = new GZIPOutputStream(Files.newOutputStream(file))) {
       out.write(tar.end());
     }
-    SourceArchive.readCrate(file, Limits.DEFAULT, new RecordingSink());
+    SourceArchive.readCaseSensitive("p-1.tar.gz", file, Limits.DEFAULT, new RecordingSink());
   }
 
   /// Each of them may become a file of its own on a disk.
@@ -88,7 +92,7 @@ class SourceArchiveTest {
     try (OutputStream out = new GZIPOutputStream(Files.newOutputStream(file))) {
       out.write(tar.end());
     }
-    Limits limits = new Limits(1 << 20, 100, 1000, Duration.ofMinutes(1));
+    Limits limits = new Limits(1 << 20, 100, 1000);
     assertThatThrownBy(() -> SourceArchive.read(file, limits, new RecordingSink()))
         .hasMessageContaining("p-1/b17")
         .hasMessageContaining("makes all hard links larger than the limit of 1048576 bytes");
@@ -96,7 +100,7 @@ class SourceArchiveTest {
 
   /// Each block makes the decoder take memory for a large dictionary, and gives nothing.
   @Test
-  void theTimeLimitEndsADecoderThatGivesNothing() throws IOException {
+  void endsADecoderThatGivesNothing() throws IOException {
     Path bomb = folder.resolve("p-1.tar.xz");
     try (OutputStream out = new BufferedOutputStream(Files.newOutputStream(bomb))) {
       out.write(HexFormat.of().parseHex("fd377a585a000000ff12d941"));
@@ -108,13 +112,9 @@ class SourceArchiveTest {
         out.write(block);
       }
     }
-    Limits limits = new Limits(1 << 20, 10, 1000, Duration.ofSeconds(1));
-    assertTimeoutPreemptively(
-        Duration.ofSeconds(30),
-        () ->
-            assertThatThrownBy(() -> SourceArchive.read(bomb, limits, new RecordingSink()))
-                .isInstanceOf(AsamanException.class)
-                .hasMessageContaining("takes longer to read than the limit of 1 s"));
+    Limits limits = new Limits(1 << 20, 10, 1000);
+    assertThatThrownBy(() -> SourceArchive.read(bomb, limits, new RecordingSink()))
+        .hasMessageContaining("more xz blocks");
   }
 
   @Test

@@ -39,7 +39,7 @@ class ZstdInputTest {
   private static byte[] read(byte[]... parts) throws IOException {
     ByteArrayOutputStream all = new ByteArrayOutputStream();
     Arrays.stream(parts).forEach(all::writeBytes);
-    ArchiveReading reading = ArchiveReading.begin("layer", TreeKind.ROOT, RootArchive.LIMITS);
+    ArchiveReading reading = new ArchiveReading("layer", TreeKind.ROOT, RootArchive.LIMITS);
     try (var in = new ZstdInput(new ByteArrayInputStream(all.toByteArray()), reading)) {
       return in.readAllBytes();
     }
