@@ -5,5 +5,6 @@
   pass_filenames: false
   files: |
     (?x)(^|/)(
-      (uv|poetry|pdm|Pipfile)\.lock | (pylock[^/]*|asaman|pyproject)\.toml | [^/]*(requirements|constraints).*\.txt
+      (uv|poetry|pdm|Pipfile|[^/]+\.py)\.lock | (pylock[^/]*|asaman(-accepted)?|pyproject|uv|poetry|pdm)\.toml |
+      Pipfile | \.python-version | [^/]*(requirements|constraints).*\.txt
     )$

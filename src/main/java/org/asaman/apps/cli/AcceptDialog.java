@@ -7,6 +7,9 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.asaman.apps.report.Report;
 import org.asaman.apps.report.VerifyText;
@@ -16,6 +19,7 @@ import org.asaman.formats.config.VerifyConfig;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Wording;
 import org.asaman.formats.requirements.ProjectName;
+import org.asaman.proof.policy.Acceptance;
 import org.asaman.proof.policy.Objection;
 import org.asaman.proof.tree.FilePaths;
 
@@ -35,37 +39,96 @@ final class AcceptDialog {
     return ended;
   }
 
-  /// Returns the user's decisions; none for a package that is skipped.
-  List<Accepted> ask(ProjectName name, Report release, List<Objection> objections) {
-    List<Objection> open = new ArrayList<>(objections);
+  /// What can be accepted of one package.
+  record Question(ProjectName name, Report report, List<Objection> open) {
+    static Optional<Question> about(Report report) {
+      return Optional.of(Acceptance.open(report.run().entries()))
+          .filter(open -> !open.isEmpty())
+          .map(open ->
+              new Question(
+                  ProjectName.of(report.run().results().getFirst().artifact().name()),
+                  report,
+                  open));
+    }
+
+    List<Accepted> accept(String reason) {
+      return open.stream().map(one -> one.accept(name, reason)).toList();
+    }
+
+    /// The rules and causes of its findings.
+    Set<String> kind() {
+      return open.stream().map(Objection::id).collect(Collectors.toSet());
+    }
+  }
+
+  /// Returns all decisions.
+  ///
+  /// @param keep gets those of each answer at once
+  List<Accepted> ask(List<Question> questions, Consumer<List<Accepted>> keep) {
+    List<Accepted> all = new ArrayList<>();
+    List<Question> left = new ArrayList<>(questions);
+    while (!left.isEmpty() && !ended) {
+      Question next = left.removeFirst();
+      List<Accepted> answer =
+          ask(
+              next,
+              (questions.size() - left.size()) + " of " + questions.size(),
+              left.stream().filter(other -> other.kind().equals(next.kind())).toList());
+      Set<ProjectName> answered = answer.stream().map(Accepted::name).collect(Collectors.toSet());
+      left.removeIf(other -> answered.contains(other.name()));
+      keep.accept(answer);
+      all.addAll(answer);
+    }
+    return all;
+  }
+
+  private List<Accepted> ask(Question question, String place, List<Question> alike) {
+    ProjectName name = question.name();
+    List<Objection> open = new ArrayList<>(question.open());
     List<Accepted> decided = new ArrayList<>();
     console.note("");
-    new VerifyText(console::note, true, false).print(release);
+    show(question, false);
     while (!open.isEmpty() && !ended) {
       Optional<String> pattern = suggestion(open);
       String answer =
           read(
-              "%s, %s: [a]ccept, [s]kip, show a[l]l, %s[q]uit? "
+              "(%s) %s, %s: [a]ccept, [s]kip, show a[l]l, %s%s[q]uit? "
                   .formatted(
+                      place,
                       name,
                       Wording.count(open.size(), "finding"),
-                      pattern.isPresent() ? "accept a [p]attern, " : ""));
+                      pattern.isPresent() ? "accept a [p]attern, " : "",
+                      alike.isEmpty()
+                          ? ""
+                          : "accept all " + (alike.size() + 1) + " of this [k]ind, "));
       switch (answer.toLowerCase(Locale.ROOT)) {
-        case "a", "accept" ->
-            reason()
-                .ifPresent(reason -> {
-                  open.forEach(one -> decided.add(one.accept(name, reason)));
-                  open.clear();
-                });
+        case "a", "accept" -> decided.addAll(accept(name, open, List.of()));
+        case "k", "kind" -> decided.addAll(accept(name, open, alike));
         case "s", "skip" -> open.clear();
-        case "l", "all", "show", "show all" ->
-            new VerifyText(console::note, true, true).print(release);
+        case "l", "all", "show", "show all" -> show(question, true);
         case "p", "pattern" ->
             pattern.ifPresent(offer -> decided.addAll(pattern(name, offer, open)));
         case "q", "quit" -> ended = true;
         default -> {}
       }
     }
+    return decided;
+  }
+
+  private void show(Question question, boolean whole) {
+    new VerifyText(console::note, true, whole).print(question.report());
+  }
+
+  /// Shows the other packages, and asks for one reason. With a reason, nothing stays open.
+  private List<Accepted> accept(ProjectName name, List<Objection> open, List<Question> others) {
+    others.forEach(other -> show(other, false));
+    List<Accepted> decided = new ArrayList<>();
+    reason()
+        .ifPresent(reason -> {
+          open.forEach(one -> decided.add(one.accept(name, reason)));
+          open.clear();
+          others.forEach(other -> decided.addAll(other.accept(reason)));
+        });
     return decided;
   }
 

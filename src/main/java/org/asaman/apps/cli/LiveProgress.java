@@ -12,6 +12,8 @@ import java.util.Optional;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.asaman.engine.event.Event;
 import org.asaman.engine.event.Event.Outcome;
 import org.jline.terminal.Terminal;
@@ -82,7 +84,16 @@ final class LiveProgress implements Progress {
   }
 
   @Override
-  public synchronized void on(Event event) {
+  public void on(Event event) {
+    take(event, true);
+  }
+
+  @Override
+  public void count(Event event) {
+    take(event, !(event instanceof Event.Finished));
+  }
+
+  private synchronized void take(Event event, boolean shown) {
     long now = System.nanoTime();
     AttributedStyle style = AttributedStyle.DEFAULT;
     switch (event) {
@@ -107,7 +118,7 @@ final class LiveProgress implements Progress {
       case Event.Note _, Event.Provisional _, Event.Replaced _ -> {}
     }
     String line = Console.printable(Progress.line(event, verbose));
-    if (!line.isEmpty()) {
+    if (shown && !line.isEmpty()) {
       print(line, style);
     }
   }
@@ -160,13 +171,19 @@ final class LiveProgress implements Progress {
     int different = ended.getOrDefault(Outcome.DIFFERENT, 0);
     int failed = ended.getOrDefault(Outcome.FAILED, 0);
     int done = all - cached - different - failed;
-    boolean compares = usual == Outcome.REPRODUCIBLE || different > 0;
+    String good = usual == Outcome.REPRODUCIBLE ? "passed" : usual.name().toLowerCase(Locale.ROOT);
+    String counts =
+        Stream.of(
+                Map.entry(good, done),
+                Map.entry("cached", cached),
+                Map.entry("different", different),
+                Map.entry("failed", failed))
+            .filter(one -> one.getValue() > 0)
+            .map(one -> one.getValue() + " " + one.getKey() + ", ")
+            .collect(Collectors.joining());
     String line =
-        (all + "/" + planned + "  ")
-            + (done + " " + usual.name().toLowerCase(Locale.ROOT) + ", ")
-            + (compares ? different + " different, " : cached + " cached, ")
-            + (failed + " failed  elapsed " + time(System.nanoTime() - began));
-    if (done == 0 || all >= planned) {
+        all + "/" + planned + "  " + counts + "elapsed " + time(System.nanoTime() - began);
+    if (usualNanos == 0 || all >= planned) {
       return line;
     }
     long left = usualNanos / done * (planned - all) / Math.max(1, rows.size());

@@ -9,6 +9,13 @@ interface Progress extends Listener, AutoCloseable {
   @Override
   default void close() {}
 
+  /// The same without a line for each thing that is done.
+  default void count(Event event) {
+    if (!(event instanceof Event.Finished)) {
+      on(event);
+    }
+  }
+
   /// What suits the user's screen.
   static Progress of(Console console, boolean quiet, boolean verbose) {
     if (quiet) {

@@ -10,13 +10,13 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.asaman.apps.report.Report;
+import org.asaman.apps.report.WayForward;
 import org.asaman.engine.build.Repair;
 import org.asaman.engine.event.Event;
 import org.asaman.engine.service.BuildService;
 import org.asaman.engine.service.ServerChoice;
 import org.asaman.engine.service.WheelFolder;
 import org.asaman.engine.store.Owners;
-import org.asaman.formats.config.AcceptedFile;
 import org.asaman.formats.config.Config;
 import org.asaman.formats.config.ResultWord;
 import org.asaman.formats.config.TrustConfig;
@@ -29,7 +29,6 @@ import org.asaman.proof.evidence.EvidenceFolder;
 import org.asaman.proof.input.HostedWheels;
 import org.asaman.proof.input.VerifyTargets;
 import org.asaman.proof.model.VerificationResult;
-import org.asaman.proof.policy.Acceptance;
 import org.asaman.proof.policy.Policy;
 import org.asaman.proof.policy.StaleException;
 import org.asaman.proof.policy.Verification;
@@ -257,8 +256,7 @@ class VerifyCommand extends ProgramCommand {
         kind.isPresent() ? Optional.empty() : Optional.of(ownWheels(named));
     since.baseline(named, console.environment()).ifPresent(named::since);
     Path project = named.files.isEmpty() ? Path.of("pyproject.toml") : named.files.getFirst();
-    Path settings = ProjectFiles.besideSettings(project);
-    Config config = Owners.settingsToVerify(settings);
+    Config config = Owners.settingsToVerify(ProjectFiles.besideSettings(project));
     refuseIf(rebuild && noRebuild, "--rebuild and --no-rebuild cannot be combined", "use one");
     refuseIf(
         noRebuild && config.trust().isEmpty(),
@@ -307,11 +305,14 @@ class VerifyCommand extends ProgramCommand {
                   || targets.stream().map(Path::of).anyMatch(Files::isDirectory)) {
                 named.files.forEach(file -> progress.on(new Event.Note("verifying " + file)));
               }
-              Verifier verifier = new Verifier(service, options, progress);
+              Verifier verifier =
+                  new Verifier(
+                      service, options, quick && accept.enabled ? progress::count : progress);
               if (ours.isPresent()) {
                 return verifier.compare(named.environments.getFirst(), ours.get());
               }
-              Verification done = verifier.verify(named);
+              Verification done =
+                  AcceptedFiles.read(named, options.policy()).decide(verifier.verify(named));
               finish(
                   service,
                   progress,
@@ -325,12 +326,9 @@ class VerifyCommand extends ProgramCommand {
         results.forEach(
             wheel -> wheel.attempt().recipe().ifPresent(recipe -> write(recipe, folder))));
     if (accept.enabled) {
-      verification =
-          accept.run(
-              new Acceptance(options.policy(), verification, quick),
-              AcceptedFile.beside(settings),
-              named.mayBeElsewhere(settings),
-              console);
+      accept.run(AcceptedFiles.read(named, options.policy()), verification, console);
+      verification = AcceptedFiles.read(named, options.policy()).decide(verification);
+      WayForward.of(Report.of(verification)).forEach(console::note);
     }
     report.print(
         Report.of(

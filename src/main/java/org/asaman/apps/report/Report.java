@@ -2,6 +2,7 @@ package org.asaman.apps.report;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
 import org.asaman.proof.model.Artifact;
 import org.asaman.proof.model.Coverage;
@@ -44,6 +45,33 @@ public record Report(
     Counts counts = Counts.of(run);
     return new Report(
         run, counts, SummaryLines.of(run, counts, repositories), failures, repositories, stale);
+  }
+
+  /// The failures as people read them: one for each release, but for those of [#withoutSdist].
+  List<WheelGroup> blocks() {
+    boolean listed = withoutSdist().isPresent();
+    return WheelGroup.byRelease(
+        failures.stream().filter(group -> !listed || !group.onlyLacksSdist()).toList());
+  }
+
+  /// One line for the releases that have no sdist, if there are several.
+  Optional<String> withoutSdist() {
+    List<String> names =
+        failures.stream()
+            .filter(WheelGroup::onlyLacksSdist)
+            .map(group ->
+                group.subject()
+                    + group
+                        .first()
+                        .publication()
+                        .earlierSdist()
+                        .map(version -> " (" + version + " had one)")
+                        .orElse(""))
+            .distinct()
+            .toList();
+    return Optional.of(
+            names.size() + " releases have no source distribution: " + String.join(", ", names))
+        .filter(_ -> names.size() > 1);
   }
 
   boolean passes() {

@@ -29,6 +29,7 @@ import org.asaman.proof.model.Concern;
 import org.asaman.proof.model.Coverage;
 import org.asaman.proof.model.Publication;
 import org.asaman.proof.model.Publisher;
+import org.asaman.proof.model.RebuildOutcome;
 import org.asaman.proof.model.RepositoryOutcome;
 import org.asaman.proof.model.Result;
 import org.asaman.proof.model.Screening;
@@ -76,16 +77,20 @@ record SummaryLines(Verification run, Counts counts, List<String> lines) {
         all().filter(wheel -> Artifact.isSdist(wheel.artifact().filename())));
     notes();
     accepted();
-    long unchecked = screened(Screening::hasMachineCode);
-    add(
-        unchecked,
-        "%s hold" + (unchecked == 1 ? "s" : "") + " machine code, which was not checked");
+    uncheckedCode();
+    name(
+        "passes by a rebuild in this machine's cache, and may fail elsewhere: ",
+        passing()
+            .filter(wheel ->
+                run.coverage().quick()
+                    && wheel.outcome() instanceof RebuildOutcome
+                    && wheel.votes().map(Votes::fromHere).orElse(true)));
     name(
         "rebuilt with the packages of conda-forge that its source pins (-v lists them): ",
         all().filter(wheel -> wheel.attempt().recipe().flatMap(Recipe::hermetic).isPresent()));
     add(
-        screened(one -> one.isTraced() && one.openPlan()),
-        "%s traced by an open plan: build code selects the files");
+        screened(one -> one.isTraced() && one.openPlan()).count(),
+        "not checked in %s: whether the build's own code would choose the same files; a rebuild checks that");
     repositories(repositories);
     builders();
     coverage();
@@ -112,6 +117,42 @@ record SummaryLines(Verification run, Counts counts, List<String> lines) {
     }
     all().forEach(this::yanked);
     WheelGroup.alike(all(), VerificationResult::subject).forEach(this::news);
+  }
+
+  /// Without an sdist, only the tag shows that a wheel has machine code.
+  private void uncheckedCode() {
+    List<VerificationResult> withSource =
+        all()
+            .filter(wheel -> wheel.deepestCheck() instanceof Screening one && one.hasMachineCode())
+            .toList();
+    if (!withSource.isEmpty()) {
+      lines.add(
+          "%s hold%s machine code, which was not checked: %s"
+              .formatted(
+                  count(withSource.size(), "wheel"),
+                  withSource.size() == 1 ? "s" : "",
+                  packages(withSource.stream())));
+      lines.add(
+          "  check it with asaman verify --machine-code, or build your own wheels with asaman build --hermetic");
+    }
+    String without =
+        packages(
+            all()
+                .filter(wheel -> wheel.has(Cause.NO_SDIST) && wheel.artifact().isForOnePlatform()));
+    if (!without.isEmpty()) {
+      lines.add(
+          "machine code without a source distribution was not checked: "
+              + without
+              + "; trust the publisher, or build it from its repository");
+    }
+  }
+
+  private static String packages(Stream<VerificationResult> wheels) {
+    return wheels
+        .map(wheel -> wheel.artifact().name())
+        .distinct()
+        .sorted()
+        .collect(Collectors.joining(", "));
   }
 
   private void waysToAProof() {
@@ -142,7 +183,8 @@ record SummaryLines(Verification run, Counts counts, List<String> lines) {
 
   private String total() {
     boolean one = counts.wheels() == 1;
-    ResultWord best = counts.screened() > 0 ? ResultWord.TRACED : ResultWord.MATCH;
+    ResultWord best =
+        counts.screened() > 0 || run.coverage().quick() ? ResultWord.TRACED : ResultWord.MATCH;
     long good = counts.with(best);
     long copied = all().filter(wheel -> wheel.outcome().timesCopied()).count();
     String times = copied == 0 ? "" : " (" + copied + " except for timestamps)";
@@ -360,10 +402,8 @@ record SummaryLines(Verification run, Counts counts, List<String> lines) {
         .map(DecidedWheel::result);
   }
 
-  private long screened(Predicate<Screening> test) {
-    return all()
-        .filter(wheel -> wheel.outcome() instanceof Screening one && test.test(one))
-        .count();
+  private Stream<VerificationResult> screened(Predicate<Screening> test) {
+    return all().filter(wheel -> wheel.outcome() instanceof Screening one && test.test(one));
   }
 
   /// Adds a line with the number of wheels in place of `%s`, unless there are none.

@@ -33,7 +33,7 @@ public final class VerifyMarkdown {
     List<String> summary = new ArrayList<>(report.summary());
     report.warnings().forEach(warning -> summary.add("warning: " + warning));
     page.block("text", summary);
-    List<WheelGroup> failures = report.failures();
+    List<WheelGroup> failures = report.blocks();
     int shown = 0;
     while (shown < Math.min(failures.size(), MAX_WHEELS) && page.text.length() < BUDGET) {
       page.show(failures.get(shown++));
@@ -41,7 +41,8 @@ public final class VerifyMarkdown {
     if (shown < failures.size()) {
       page.paragraph("And " + (failures.size() - shown) + " more; `--html FILE` shows all.");
     }
-    page.advise(Advice.on(failures.subList(0, shown)));
+    report.withoutSdist().ifPresent(line -> page.paragraph(code(line)));
+    page.advise(Advice.on(report.failures()));
     page.listVerified(report.verified());
     return page.text.toString();
   }
@@ -58,6 +59,7 @@ public final class VerifyMarkdown {
       paragraph("In " + place);
     }
     group.source().ifPresent(source -> paragraph(code(source)));
+    group.hook().ifPresent(hook -> paragraph(code(hook)));
     List<Finding> files = group.files();
     if (group.needsSummary()) {
       paragraph(code(group.summary()));

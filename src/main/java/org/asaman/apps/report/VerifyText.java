@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
+import org.asaman.formats.config.ResultWord;
 import org.asaman.proof.model.Difference;
 import org.asaman.proof.model.FileRole;
 import org.asaman.proof.model.Finding;
@@ -24,14 +25,14 @@ public record VerifyText(Consumer<String> out, boolean quiet, boolean verbose) {
   private static final int MAX_COMMITS = 5;
 
   public void print(Report report) {
-    List<WheelGroup> failures = report.failures();
+    List<WheelGroup> failures = report.blocks();
     if (!quiet) {
       report.summary().forEach(out);
       List<String> verified = report.verified();
       if (!verbose && verified.size() <= MAX_COMMITS) {
         verified.forEach(out);
       }
-      if (!failures.isEmpty()) {
+      if (!report.failures().isEmpty()) {
         out.accept("");
       }
     }
@@ -48,13 +49,18 @@ public record VerifyText(Consumer<String> out, boolean quiet, boolean verbose) {
         out.accept(indent + "in " + group.names());
       }
       showFiles(group, indent);
+      group.hook().ifPresent(hook -> out.accept(indent + hook));
       group.source().ifPresent(source -> out.accept(indent + source));
     }
     if (failures.size() > shown.size()) {
       out.accept("and " + (failures.size() - MAX_WHEELS) + " more; --html FILE shows all");
     }
+    report
+        .withoutSdist()
+        .ifPresent(
+            line -> out.accept(("%-" + wordWidth + "s %s").formatted(ResultWord.UNKNOWN, line)));
     if (!quiet) {
-      advise(Advice.on(shown));
+      advise(Advice.on(report.failures()));
     }
     if (verbose) {
       CoverageText.leftOut(report.coverage())

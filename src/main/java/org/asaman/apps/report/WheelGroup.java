@@ -14,7 +14,9 @@ import org.asaman.formats.config.ResultWord;
 import org.asaman.formats.problem.Wording;
 import org.asaman.formats.requirements.Origin;
 import org.asaman.proof.model.Artifact;
+import org.asaman.proof.model.Cause;
 import org.asaman.proof.model.Finding;
+import org.asaman.proof.model.Preview;
 import org.asaman.proof.model.RepositoryOutcome;
 import org.asaman.proof.model.Result;
 import org.asaman.proof.model.ResultText;
@@ -52,6 +54,39 @@ public record WheelGroup(
   static Stream<WheelGroup> ofFailingWheels(List<DecidedWheel> all) {
     return alike(all.stream().filter(one -> one.wheel().fails()), one -> of(List.of(one)).key())
         .map(WheelGroup::of);
+  }
+
+  /// One group for the wheels of a release, even if their findings differ. A finding that reads
+  /// like an earlier one is left out.
+  static List<WheelGroup> byRelease(List<WheelGroup> groups) {
+    return alike(
+            groups.stream(),
+            group ->
+                group.needsSummary() || group.repository().isPresent()
+                    ? group
+                    : List.of(group.subject(), group.word))
+        .map(WheelGroup::joined)
+        .toList();
+  }
+
+  private static WheelGroup joined(List<WheelGroup> groups) {
+    WheelGroup first = groups.getFirst();
+    if (groups.size() == 1) {
+      return first;
+    }
+    List<Finding> files =
+        alike(
+                groups.stream().flatMap(group -> group.files.stream()),
+                file -> List.of(CodeText.headline(file), Preview.of(file, Preview.STORED)))
+            .map(List::getFirst)
+            .sorted(Finding.WORST_FIRST)
+            .toList();
+    return new WheelGroup(
+        groups.stream().flatMap(group -> group.wheels.stream()).toList(),
+        first.decision,
+        first.word,
+        CodeText.headline(files.getFirst()) + ResultText.andMore(files.size() - 1),
+        files);
   }
 
   static List<WheelGroup> ofRepositories(List<DecidedWheel> all) {
@@ -139,6 +174,27 @@ public record WheelGroup(
 
   Optional<Origin> listedAt() {
     return first().listedAt();
+  }
+
+  /// Whether there is no more to say than that the release has no sdist.
+  boolean onlyLacksSdist() {
+    return repository().isEmpty()
+        && first().has(Cause.NO_SDIST)
+        && files.isEmpty()
+        && word == ResultWord.UNKNOWN
+        && !isUnconfirmed();
+  }
+
+  /// Says that the sdist has code that may explain the findings of a screen.
+  Optional<String> hook() {
+    return decision.open() instanceof Screening screen && !files.isEmpty()
+        ? screen
+            .buildHook()
+            .map(name ->
+                "the source distribution has a build hook ("
+                    + name
+                    + "), which may write such files")
+        : Optional.empty();
   }
 
   boolean isUnconfirmed() {

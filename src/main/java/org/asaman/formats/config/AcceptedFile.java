@@ -14,9 +14,12 @@ import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.Problem;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.toml.Table;
 import org.asaman.formats.toml.TomlText;
@@ -25,6 +28,9 @@ import org.asaman.formats.toml.TomlText;
 ///
 /// Each decision is one table. A change adds and removes whole tables, so the text of the others
 /// stays as people wrote it.
+///
+/// A new file has a heading for each letter. git merges what two branches add under different
+/// headings.
 public final class AcceptedFile {
   public static final String NAME = "asaman-accepted.toml";
 
@@ -36,7 +42,12 @@ public final class AcceptedFile {
       List.of(
           "# Findings that this project accepts. asaman verify --accept adds and removes them.",
           "# Your comments and reasons stay.",
-          "version = " + VERSION);
+          "version = " + VERSION,
+          "",
+          heading('a'));
+
+  private static final Pattern HEADING = Pattern.compile("# -- [a-z]");
+  private static final Pattern CONFLICT = Pattern.compile("(<{7}|>{7}|\\|{7})( .*)?|={7}");
 
   /// A decision with its lines.
   ///
@@ -45,6 +56,7 @@ public final class AcceptedFile {
 
   private final String file;
   private final String lineEnd;
+  private final boolean hasHeadings;
   private final List<String> head;
   private final List<Block> blocks = new ArrayList<>();
   private final List<String> tail;
@@ -64,8 +76,10 @@ public final class AcceptedFile {
   private AcceptedFile(String file, String text) {
     this.file = file;
     lineEnd = text.contains("\r\n") ? "\r\n" : "\n";
-    List<String> lines = text.lines().toList();
-    Table root = Table.parse(file, text, "correct it, or restore the file from git");
+    hasHeadings = text.lines().anyMatch(HEADING.asMatchPredicate());
+    List<String> lines =
+        text.lines().map(line -> HEADING.matcher(line).matches() ? "" : line).toList();
+    Table root = parse(file, text, lines);
     if (root.numberIfAny("version").orElse(0) != VERSION) {
       throw root.refuse(
           "version",
@@ -102,6 +116,36 @@ public final class AcceptedFile {
       done = end;
     }
     tail = comments(lines.subList(done, lines.size()));
+  }
+
+  private static Table parse(String file, String text, List<String> lines) {
+    try {
+      return Table.parse(file, text, "correct it, or restore the file from git");
+    } catch (AsamanException e) {
+      int line =
+          IntStream.range(0, lines.size())
+              .filter(i -> CONFLICT.matcher(lines.get(i)).matches())
+              .findFirst()
+              .orElseThrow(() -> e);
+      throw new AsamanException(
+          new Problem.BadPlace(
+              file,
+              line + 1,
+              0,
+              "has a merge conflict",
+              "keep the decisions of both sides, or take one side and run --accept again"),
+          e);
+    }
+  }
+
+  private static String heading(int letter) {
+    return "# -- " + Character.toString(letter);
+  }
+
+  private List<String> headings(int after, int last) {
+    return hasHeadings
+        ? IntStream.rangeClosed(after + 1, last).mapToObj(AcceptedFile::heading).toList()
+        : List.of();
   }
 
   private static ProjectName name(Table all, String key) {
@@ -180,16 +224,21 @@ public final class AcceptedFile {
             .thenComparing(block -> block.decision().subject().toString()));
     List<List<String>> parts = new ArrayList<>(List.of(head));
     List<Accepted> kept = new ArrayList<>();
+    int letter = 'a' - 1;
     for (Block block : all) {
-      parts.add(block.remarks());
-      if (!dropped.contains(block.decision())) {
-        parts.add(block.lines());
+      boolean stays = !dropped.contains(block.decision());
+      List<String> own =
+          block.lines().stream().filter(line -> stays || line.strip().startsWith("#")).toList();
+      if (stays) {
         kept.add(block.decision());
-      } else {
-        parts.add(block.lines().stream().filter(line -> line.strip().startsWith("#")).toList());
+      }
+      if (!own.isEmpty() || !block.remarks().isEmpty()) {
+        int initial = Math.max(letter, block.decision().name().value().charAt(0));
+        parts.addAll(List.of(headings(letter, initial), block.remarks(), own));
+        letter = initial;
       }
     }
-    parts.add(tail);
+    parts.addAll(List.of(headings(letter, 'z'), tail));
     String text =
         parts.stream()
             .filter(part -> !part.isEmpty())
@@ -204,7 +253,10 @@ public final class AcceptedFile {
   }
 
   private static List<String> lines(Accepted decision) {
+    // The last line differs from table to table, or git would move it out of a conflict.
     Map<String, String> keys = new LinkedHashMap<>();
+    keys.put("reason", decision.reason());
+    keys.put("check", decision.check().toString());
     switch (decision.subject()) {
       case Accepted.File(String path, String sha256, String source) -> {
         keys.put("path", path);
@@ -218,9 +270,7 @@ public final class AcceptedFile {
         keys.put("sha256", sha256);
       }
     }
-    keys.put("check", decision.check().toString());
     keys.put("seen-in", decision.seenIn());
-    keys.put("reason", decision.reason());
     return Stream.concat(
             Stream.of("[[accepted." + TomlText.key(decision.name().value()) + "]]"),
             keys.entrySet().stream()

@@ -51,7 +51,7 @@ public record Config(
 
   /// Whether both call the same wheels good.
   public boolean judgesLike(Config other) {
-    return verify.equals(other.verify) && trust.equals(other.trust);
+    return verify.with(List.of()).equals(other.verify.with(List.of())) && trust.equals(other.trust);
   }
 
   public Config with(VerifyConfig other) {

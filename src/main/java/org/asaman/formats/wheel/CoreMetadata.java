@@ -35,6 +35,7 @@ public record CoreMetadata(List<Reading> readings) {
                 MetadataHeaders.parse(content),
                 lenient(head),
                 lenient(head.replaceAll("\r\n?", "\n")))
+            .distinct()
             .map(CoreMetadata::reading)
             .distinct()
             .toList());

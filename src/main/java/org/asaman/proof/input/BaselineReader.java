@@ -7,10 +7,12 @@ import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
@@ -72,6 +74,7 @@ public final class BaselineReader {
   public LockDiff compare(List<RequirementsInput> inputs, Store store) {
     List<Dependency> known = new ArrayList<>();
     Set<Release> renewed = new HashSet<>();
+    Map<Path, Set<Release>> byProject = new HashMap<>();
     for (RequirementsInput input : inputs) {
       Path scratch = store.temporaryFolder("since");
       try {
@@ -87,12 +90,10 @@ public final class BaselineReader {
                 ? ofRevision(input, today, earlier)
                 : ofFile(input, earlier.file());
         known.addAll(own);
+        own.forEach(one ->
+            byProject.computeIfAbsent(project(input), _ -> new HashSet<>()).add(one.release()));
         if (own.isEmpty()) {
-          dependencies(input).forEach(one -> renewed.add(one.release()));
-          if (!behindMarkers.isEmpty()) {
-            OtherPlatforms.lines(input, selection.withAll(true, true))
-                .forEach(line -> Dependency.of(line).ifPresent(one -> renewed.add(one.release())));
-          }
+          releases(input).forEach(renewed::add);
         }
       } catch (IOException e) {
         throw AsamanException.unreadable(baseline.reference(), e);
@@ -100,9 +101,31 @@ public final class BaselineReader {
         store.discard(scratch);
       }
     }
+    // Another project may have accepted what is new in this one.
+    for (RequirementsInput input : inputs) {
+      releases(input)
+          .filter(one -> !byProject.getOrDefault(project(input), Set.of()).contains(one))
+          .forEach(renewed::add);
+    }
     known.removeIf(one -> renewed.contains(one.release()));
     return new LockDiff(
         new Since(baseline.reference(), List.copyOf(loosened)), known, lines, direct);
+  }
+
+  private static Path project(RequirementsInput input) {
+    return AcceptedFile.beside(ProjectFiles.besideSettings(input.path()))
+        .toAbsolutePath()
+        .normalize();
+  }
+
+  private Stream<Release> releases(RequirementsInput input) {
+    List<RequirementLine> others =
+        behindMarkers.isEmpty()
+            ? List.of()
+            : OtherPlatforms.lines(input, selection.withAll(true, true));
+    return Stream.concat(
+            dependencies(input), others.stream().flatMap(line -> Dependency.of(line).stream()))
+        .map(Dependency::release);
   }
 
   private List<Dependency> ofFile(RequirementsInput input, Path older) throws IOException {

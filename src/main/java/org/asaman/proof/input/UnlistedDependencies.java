@@ -11,6 +11,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.asaman.engine.event.Event;
 import org.asaman.engine.event.Listener;
@@ -27,6 +28,9 @@ import org.asaman.proof.model.Artifact;
 /// Finds what wheels need and their requirements files do not list. pip installs it all the same.
 public record UnlistedDependencies(
     HostedWheels hosted, Map<String, String> markers, Listener listener) {
+  /// Most requirements have this form, and need no parsing.
+  private static final Pattern OF_EXTRA = Pattern.compile("[^;@]++; ?extra == ['\"][\\w.-]++['\"]");
+
   private record Wanted(ProjectName name, Set<String> extras) {}
 
   /// Each such project, with one that needs it.
@@ -72,6 +76,7 @@ public record UnlistedDependencies(
     try {
       return requiresDist(wheel, download)
           .lines()
+          .filter(line -> !extras.isEmpty() || !OF_EXTRA.matcher(line).matches())
           .map(Requirement::parse)
           .filter(need -> need.appliesTo(markers, extras))
           .toList();

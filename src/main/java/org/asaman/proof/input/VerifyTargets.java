@@ -11,6 +11,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
@@ -39,6 +40,7 @@ import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.Requirement;
 import org.asaman.formats.requirements.RequirementLine;
+import org.asaman.formats.requirements.SpecifierSet;
 import org.asaman.formats.requirements.Target;
 import org.asaman.formats.requirements.Whence;
 import org.asaman.formats.wheel.WheelName;
@@ -86,6 +88,7 @@ public final class VerifyTargets {
 
   private final List<ProjectName> newest = new ArrayList<>();
   private final Map<VerificationResult, RequirementLine> direct = new HashMap<>();
+  private final Map<Path, Map<String, List<RequirementLine>>> listed = new HashMap<>();
   private final Set<Path> read = new HashSet<>();
   private final List<Path> pipes = new ArrayList<>();
   private final List<Path> folders = new ArrayList<>();
@@ -163,6 +166,21 @@ public final class VerifyTargets {
         Pattern.compile("(?<![\\w-])" + Pattern.quote(name.value()) + "(?![\\w-])")
             .matcher(unread)
             .find();
+  }
+
+  /// Whether one of the [#files] lists a release. Call it after [#resolve].
+  public boolean lists(Path file, Artifact wheel) {
+    return Objects.requireNonNull(listed.get(file))
+        .getOrDefault(wheel.project(), List.of())
+        .stream()
+        .anyMatch(line ->
+            Dependency.of(line)
+                .flatMap(pin ->
+                    wheel
+                        .release()
+                        .map(own ->
+                            SpecifierSet.pinnedTo(pin.release().version()).contains(own.version())))
+                .orElse(true));
   }
 
   public Optional<LockDiff> diff() {
@@ -328,7 +346,7 @@ public final class VerifyTargets {
       InputCoverage.requireContent(inputs);
     }
     findNoBinary(inputs, builds.builds().getFirst());
-    inputs.forEach(input -> addLines(input.lines()));
+    inputs.forEach(input -> addLines(input, input.lines()));
     dropRepeated();
     warnOfUnreadFiles(inputs, listener);
   }
@@ -363,7 +381,7 @@ public final class VerifyTargets {
   /// Adds the packages whose markers do not hold here.
   public void addOtherPlatforms(List<RequirementsInput> inputs, Selection selection) {
     Set<Release> here = dependencies.stream().map(Dependency::release).collect(Collectors.toSet());
-    inputs.forEach(input -> addLines(OtherPlatforms.lines(input, selection)));
+    inputs.forEach(input -> addLines(input, OtherPlatforms.lines(input, selection)));
     dropRepeated();
     dependencies.stream()
         .map(Dependency::release)
@@ -371,8 +389,14 @@ public final class VerifyTargets {
         .forEach(behindMarkers::add);
   }
 
-  private void addLines(List<RequirementLine> lines) {
+  private void addLines(RequirementsInput input, List<RequirementLine> lines) {
+    Map<String, List<RequirementLine>> byName =
+        listed.computeIfAbsent(input.path(), _ -> new HashMap<>());
     for (RequirementLine line : lines) {
+      line.target()
+          .name()
+          .ifPresent(
+              name -> byName.computeIfAbsent(name.value(), _ -> new ArrayList<>()).add(line));
       Dependency.of(line)
           .ifPresentOrElse(
               dependencies::add,

@@ -38,6 +38,10 @@ public record Artifact(String name, String version, String filename, String sha2
     return WheelName.tryParse(filename);
   }
 
+  public boolean isForOnePlatform() {
+    return filename.endsWith(".whl") && !filename.endsWith("-none-any.whl");
+  }
+
   public static boolean isSdist(String filename) {
     return !filename.isEmpty() && !filename.endsWith(".whl");
   }

@@ -11,13 +11,15 @@ import org.asaman.formats.requirements.ProjectName;
 /// @param python the version of the interpreter that the wheels are for
 /// @param noDependencies whether the input is valid and names no package at all
 /// @param wheelFolder what an environment was compared with, in place of any source
+/// @param quick whether the run built nothing
 public record Coverage(
     Optional<String> python,
     List<LeftOut> leftOut,
     List<String> skippedGroups,
     boolean noDependencies,
     Optional<Since> since,
-    Optional<Path> wheelFolder) {
+    Optional<Path> wheelFolder,
+    boolean quick) {
   public static final Coverage NONE = new Coverage(Optional.empty(), List.of(), List.of(), false);
 
   public Coverage(
@@ -25,11 +27,12 @@ public record Coverage(
       List<LeftOut> leftOut,
       List<String> skippedGroups,
       boolean noDependencies) {
-    this(python, leftOut, skippedGroups, noDependencies, Optional.empty(), Optional.empty());
+    this(python, leftOut, skippedGroups, noDependencies, Optional.empty(), Optional.empty(), false);
   }
 
-  public Coverage with(Optional<Since> earlier) {
-    return new Coverage(python, leftOut, skippedGroups, noDependencies, earlier, wheelFolder);
+  public Coverage with(Optional<Since> earlier, boolean withoutBuilds) {
+    return new Coverage(
+        python, leftOut, skippedGroups, noDependencies, earlier, wheelFolder, withoutBuilds);
   }
 
   public List<String> names(Reason reason) {

@@ -4,6 +4,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
+import org.asaman.formats.digest.Digest;
 import org.asaman.proof.model.Difference.Kind;
 
 /// One thing that a check found in a file of a wheel. [ResultText] words it.
@@ -31,9 +32,13 @@ public record Finding(
   public static final Comparator<Finding> WORST_FIRST =
       Comparator.comparing((Finding finding) -> finding.concern().result())
           .reversed()
+          .thenComparing(Finding::isEmptyFile)
           .thenComparing(Finding::role)
           .thenComparing(finding -> !finding.changesLines())
+          .thenComparing(finding -> finding.rule() != Rule.UNEXPECTED_MACHINE_CODE)
           .thenComparing(Finding::concern);
+
+  private static final String NO_BYTES = Digest.ofUtf8("").hash();
 
   public Finding(
       Rule rule, String member, boolean published, boolean expected, List<Difference> differences) {
@@ -183,6 +188,10 @@ public record Finding(
                 || rule == Rule.UNEXPECTED_MACHINE_CODE)
         ? FileRole.CODE
         : byPlace;
+  }
+
+  private boolean isEmptyFile() {
+    return !expected && identity.filter(file -> file.sha256().equals(NO_BYTES)).isPresent();
   }
 
   /// Whether both sides have the file, with other content.

@@ -1,9 +1,11 @@
 package org.asaman.proof.model;
 
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.asaman.formats.problem.Printable;
 
@@ -16,6 +18,12 @@ public final class Preview {
   private static final Pattern DOCSTRING = Pattern.compile("(?s)\\s*[ru]?(\"{3}|'{3})(.*)");
   private static final Pattern C_LIKE =
       Pattern.compile("(?is).*\\.([cm]?js|[jt]sx?|s?css|[ch](pp|xx)?|cc|rs|java|go)");
+
+  private static final Pattern IMPORT =
+      Pattern.compile("\\s*(from [\\w.]+ )?import [\\w., (*]+|\\s*(\\w+,|[)\\]}],?)\\s*");
+  private static final Pattern RISKY =
+      Pattern.compile(
+          "\\b((exec\\w*|eval|__import__|system|[pP]open|urlopen|b64decode|CDLL)\\(|(subprocess|socket|marshal|requests)\\.\\w)");
 
   private Preview() {}
 
@@ -33,9 +41,25 @@ public final class Preview {
     List<String> added = codeFirst(published(finding));
     int fromSource = Math.min(dropped.size(), Math.max(count / 2, count - added.size()));
     return Stream.concat(
-            codeFirst(dropped).stream().limit(fromSource).map(line -> line(false, line)),
-            added.stream().limit((long) count - fromSource).map(line -> line(true, line)))
+            chosen(codeFirst(dropped), fromSource).map(line -> line(false, line)),
+            chosen(added, count - fromSource).map(line -> line(true, line)))
         .toList();
+  }
+
+  /// Prefers lines that run or fetch something, and takes imports last. They keep their order.
+  private static Stream<String> chosen(List<String> lines, int count) {
+    int[] ranks =
+        lines.stream()
+            .map(line -> line(true, line).text())
+            .mapToInt(
+                line -> RISKY.matcher(line).find() ? 0 : IMPORT.matcher(line).matches() ? 2 : 1)
+            .toArray();
+    return IntStream.range(0, ranks.length)
+        .boxed()
+        .sorted(Comparator.comparingInt(i -> ranks[i]))
+        .limit(count)
+        .sorted()
+        .map(lines::get);
   }
 
   /// Padding must not push code out of sight.

@@ -91,7 +91,13 @@ public final class ResultText {
       case ADDED_FILE ->
           MACHINE_CODE.matcher(member.member()).matches() && !member.differences().isEmpty()
               ? "is compiled, and a rebuild lacks it: the publisher may have used a switch"
-              : "is not in the source distribution"
+              : member
+                      .fact()
+                      .filter(Fact.SourceFile.class::isInstance)
+                      .map(own ->
+                          "is not among the files that the source installs, though the source has "
+                              + own.text())
+                      .orElse("is not in the source distribution")
                   + (FileRole.of(member.member()) == FileRole.STARTUP
                       ? ", and runs whenever Python starts"
                       : "");

@@ -20,15 +20,13 @@ import org.asaman.proof.model.VerificationResult;
 import org.asaman.proof.model.Votes;
 
 /// What `--accept` adds to the project's decisions, and what it drops.
-///
-/// @param quick whether the run built nothing
-public record Acceptance(Policy policy, Verification run, boolean quick) {
+public record Acceptance(Policy policy, Verification run) {
   /// The run as a machine with an empty cache would fail too: an earlier rebuild hides nothing.
   public Verification withoutCache() {
     return policy.decide(
         run.results().stream()
             .flatMap(wheel ->
-                quick
+                run.coverage().quick()
                         && wheel.outcome() instanceof RebuildOutcome
                         && wheel.votes().isEmpty()
                         && !wheel.isAltered()
@@ -96,12 +94,12 @@ public record Acceptance(Policy policy, Verification run, boolean quick) {
                   || (decision.subject() instanceof Accepted.Cause
                       && Stream.of(Cause.NO_SDIST, Cause.DIRECT_REFERENCE).anyMatch(wheel::has));
           case REBUILD ->
-              !quick
+              !run.coverage().quick()
                   && wheel.result() != Result.UNKNOWN
                   && wheel.votes().map(Votes::fromHere).orElse(true);
           // A build of the commit may explain what a quick run still needs the decision for.
           case REPOSITORY ->
-              quick
+              run.coverage().quick()
                   && wheel
                       .repository()
                       .filter(outcome -> outcome.obstacles().isEmpty())

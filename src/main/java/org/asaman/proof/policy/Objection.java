@@ -146,6 +146,13 @@ public record Objection(
         check, new Accepted.Cause(id.toString(), detail, sha256), seenIn, Optional.empty());
   }
 
+  /// The name of its rule or cause.
+  public String id() {
+    return subject instanceof Accepted.Cause cause
+        ? cause.id()
+        : finding.orElseThrow().rule().toString();
+  }
+
   public Accepted accept(ProjectName name, String reason) {
     return new Accepted(name, check, subject, seenIn, reason);
   }

@@ -5,6 +5,7 @@ import java.util.Collections;
 import java.util.Deque;
 import java.util.HashSet;
 import java.util.IdentityHashMap;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Function;
@@ -35,6 +36,7 @@ public final class BuildCode {
   private boolean writes;
   private final Set<String> literals = new HashSet<>();
   private final Set<String> imported = new HashSet<>();
+  private final Set<String> plugIns = new TreeSet<>();
   private final Set<String> helpers = new TreeSet<>();
   private final Supplier<Set<String>> names = new Lazy<>(this::names);
   private final Deque<String> unread = new ArrayDeque<>();
@@ -52,6 +54,24 @@ public final class BuildCode {
   /// Notes a further script, which one of the [#files] runs.
   void addHelper(String path) {
     helpers.add(path);
+  }
+
+  /// Notes a build hook that another package provides.
+  void addPlugIn(String name) {
+    plugIns.add(name);
+  }
+
+  /// The file or plug-in that may write files during a build. It is a hint for readers, and grants
+  /// nothing.
+  public Optional<String> hook() {
+    return Stream.concat(
+            files.stream()
+                .filter(path ->
+                    path.equals("setup.py")
+                        ? mayWrite() || mentions("build_py")
+                        : !path.endsWith(".toml")),
+            plugIns.stream())
+        .findFirst();
   }
 
   /// Notes a module that the build imports.

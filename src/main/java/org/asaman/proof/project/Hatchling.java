@@ -96,6 +96,7 @@ final class Hatchling implements Backend {
       return;
     }
     plan.open();
+    build.code().addPlugIn(name);
     if (name.equals("mypyc")) {
       plan.compiled.mypyc = true;
       IgnoreRules included = IgnoreRules.of(hook.texts("include").stream(), build.folder());

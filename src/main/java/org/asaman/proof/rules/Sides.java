@@ -16,8 +16,10 @@ import org.asaman.engine.index.Lazy;
 import org.asaman.formats.archive.FileNames;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.wheel.WheelName;
+import org.asaman.proof.model.Fact;
 import org.asaman.proof.model.Finding;
 import org.asaman.proof.model.Identity;
+import org.asaman.proof.model.Rule;
 import org.asaman.proof.project.EggInfo;
 import org.asaman.proof.project.Plan;
 import org.asaman.proof.project.Project;
@@ -293,5 +295,19 @@ public final class Sides {
                 .filter(paths -> paths.size() < MOST_RIVALS || path.endsWith(".py"))
                 .ifPresent(paths -> paths.add(path)));
     return all;
+  }
+
+  /// Names the file that the sdist has at the path of an added file. A headline must not say that
+  /// it has none.
+  public Finding withNamesake(Finding finding, String path) {
+    if (finding.rule() != Rule.ADDED_FILE || !(project().files() instanceof SdistTree sdist)) {
+      return finding;
+    }
+    return Stream.of("", "src/", "lib/", "python/")
+        .map(root -> root + path)
+        .filter(sdist::has)
+        .findFirst()
+        .map(own -> finding.naming(new Fact.SourceFile(Ledger.shown(own))))
+        .orElse(finding);
   }
 }

@@ -22,7 +22,6 @@ import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.asaman.engine.store.Store;
 import org.asaman.formats.archive.Limits;
@@ -40,9 +39,6 @@ public final class SdistTree implements FileTree, AutoCloseable {
   private static final int MOST_KEPT = 8 << 20;
   private static final int MOST_KEPT_FILE = 512 << 10;
   private static final int MOST_LINKED = 100_000;
-  private static final Pattern LIKELY =
-      Pattern.compile(
-          "[^/]*|.*(\\.egg-info/.*|/meson\\.build|/Cargo\\.toml|ignore|\\.in|version[^/]*)|req.*");
 
   private final String fileName;
   private final Path archive;
@@ -144,7 +140,7 @@ public final class SdistTree implements FileTree, AutoCloseable {
   }
 
   private void add(String path, InputStream in) throws IOException {
-    if (keptBytes > MOST_KEPT || !LIKELY.matcher(path).matches()) {
+    if (keptBytes > MOST_KEPT || !isLikelyRead(path)) {
       files.put(path, fingerprints.read(in));
       return;
     }
@@ -156,6 +152,21 @@ public final class SdistTree implements FileTree, AutoCloseable {
       kept.put(file, head);
       keptBytes += head.length;
     }
+  }
+
+  private static boolean isLikelyRead(String path) {
+    String name = FilePaths.name(path);
+    return switch (name) {
+      case "meson.build", "Cargo.toml" -> true;
+      case "__init__.py" -> path.split("/").length <= 3;
+      default ->
+          name.equals(path)
+              || name.endsWith("ignore")
+              || name.endsWith(".in")
+              || name.contains("version")
+              || path.contains(".egg-info/")
+              || path.startsWith("req");
+    };
   }
 
   private void follow() {

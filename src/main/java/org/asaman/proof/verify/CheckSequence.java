@@ -5,7 +5,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -13,6 +12,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.asaman.engine.build.Parallel;
 import org.asaman.engine.build.RecordedWheel;
+import org.asaman.engine.event.Event;
 import org.asaman.engine.event.Listener;
 import org.asaman.engine.fetch.SourcePackage;
 import org.asaman.formats.problem.AsamanException;
@@ -27,7 +27,6 @@ import org.asaman.proof.model.Failure;
 import org.asaman.proof.model.Result;
 import org.asaman.proof.model.Screening;
 import org.asaman.proof.model.VerificationResult;
-import org.asaman.proof.policy.Policy;
 import org.asaman.proof.policy.Ruling;
 
 /// The checks in their order: screen, rebuild, compare with the commit. The wheels of a lock, of a
@@ -40,7 +39,8 @@ record CheckSequence(
     RebuildCheck rebuilds,
     Supplier<BuildRecordCheck> records,
     Optional<SourceCheck> sources,
-    VerifyOptions options) {
+    VerifyOptions options,
+    Listener warnings) {
   private static final int DOWNLOADS_AT_ONCE = 8;
 
   /// How the link from the sdist to a published wheel is checked.
@@ -187,18 +187,35 @@ record CheckSequence(
     return result.has(Cause.FROM_COMMIT) ? result : failed;
   }
 
-  /// An earlier or trusted rebuild takes the screen's place if it found a difference, or passes
-  /// where the screen does not.
+  /// A rebuild takes the screen's place if it passes where the screen does not. A difference counts
+  /// only if trusted builders found it, since other machines lack this cache.
   private VerificationResult withKnownRebuild(Original wheel, VerificationResult screened) {
-    Policy policy = options.policy();
-    boolean passes =
-        Set.of(Ruling.PASSES, Ruling.ACCEPTED).contains(policy.decide(screened).wheel().ruling());
-    return rebuilds
-        .known(wheel)
-        .filter(_ -> !screened.isAltered())
-        .filter(
-            known -> known.result() == Result.DIFFERS || (!passes && !policy.decide(known).fails()))
-        .orElse(screened);
+    if (screened.isAltered()) {
+      return screened;
+    }
+    VerificationResult shared =
+        rebuilds
+            .ofBuilders(wheel)
+            .filter(signed -> signed.result() == Result.DIFFERS || improves(signed, screened))
+            .orElse(screened);
+    Optional<VerificationResult> cached = rebuilds.cached(wheel);
+    cached
+        .filter(own -> own.result() == Result.DIFFERS && fails(own) && !fails(shared))
+        .ifPresent(own ->
+            warnings.on(
+                new Event.Warning(
+                    "%s differs from a rebuild in this machine's cache: %s; to see it, run without --quick"
+                        .formatted(own.subject(), own.summary()))));
+    return cached.filter(own -> improves(own, shared)).orElse(shared);
+  }
+
+  private boolean improves(VerificationResult rebuilt, VerificationResult other) {
+    Ruling before = options.policy().decide(other).wheel().ruling();
+    return before != Ruling.PASSES && before != Ruling.ACCEPTED && !fails(rebuilt);
+  }
+
+  private boolean fails(VerificationResult result) {
+    return options.policy().decide(result).fails();
   }
 
   private VerificationResult withEarlierSdist(Original wheel, VerificationResult result) {

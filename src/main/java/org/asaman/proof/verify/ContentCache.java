@@ -16,6 +16,7 @@ record ContentCache(Store store, String program) {
       List<FindingJson> notes,
       boolean machineCode,
       boolean openPlan,
+      Optional<String> buildHook,
       int files,
       String origins) {
     Screening outcome() {
@@ -23,7 +24,8 @@ record ContentCache(Store store, String program) {
           FindingJson.read(List.of(findings, notes)),
           new PackedOrigins(origins, files),
           machineCode,
-          openPlan);
+          openPlan,
+          buildHook);
     }
   }
 
@@ -41,6 +43,7 @@ record ContentCache(Store store, String program) {
             FindingJson.write(outcome.notes()),
             outcome.hasMachineCode(),
             outcome.openPlan(),
+            outcome.buildHook(),
             outcome.origins().size(),
             PackedOrigins.pack(outcome.origins()));
     store.cache(key(wheel), JsonMapper.shared().writeValueAsBytes(entry));

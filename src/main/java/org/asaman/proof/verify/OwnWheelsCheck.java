@@ -97,7 +97,8 @@ final class OwnWheelsCheck {
             List.of(),
             false,
             Optional.empty(),
-            Optional.of(folder.place())));
+            Optional.of(folder.place()),
+            false));
   }
 
   /// Finds the wheel that a package was installed from.

@@ -97,25 +97,24 @@ record RebuildCheck(
         && votes(wheel).filter(this::replaceRebuild).isEmpty();
   }
 
-  /// What trusted builders or an earlier run found. Builds nothing.
-  Optional<VerificationResult> known(Original wheel) {
-    Optional<VerificationResult> earlier =
-        cache
-            .latest(wheel)
-            .or(() -> published(wheel).filter(one -> !one.equals(wheel)).flatMap(cache::latest))
-            .map(result -> reproducer.machineCode() ? result : result.withoutProof());
-    Optional<Votes> all = votes(wheel);
-    if (all.isEmpty()) {
-      return earlier;
-    }
-    Votes votes = all.get();
-    Optional<VerificationResult> signed = published(wheel).map(one -> signed(one, votes));
-    if (votes.suffice()) {
-      return signed;
-    }
-    return earlier
-        .map(result -> result.countedWith(votes))
-        .or(() -> objection(votes).flatMap(outcome -> signed.map(result -> result.with(outcome))));
+  /// What enough trusted builders signed, or the difference that one found.
+  Optional<VerificationResult> ofBuilders(Original wheel) {
+    return votes(wheel)
+        .flatMap(votes ->
+            published(wheel)
+                .map(one -> signed(one, votes))
+                .flatMap(result ->
+                    votes.suffice() ? Optional.of(result) : objection(votes).map(result::with)));
+  }
+
+  /// What an earlier run on this machine found, unless builders have settled it.
+  Optional<VerificationResult> cached(Original wheel) {
+    return cache
+        .latest(wheel)
+        .or(() -> published(wheel).filter(one -> !one.equals(wheel)).flatMap(cache::latest))
+        .filter(_ -> votes(wheel).filter(Votes::suffice).isEmpty())
+        .map(result -> reproducer.machineCode() ? result : result.withoutProof())
+        .map(result -> votes(wheel).map(result::countedWith).orElse(result));
   }
 
   /// A difference that one trusted builder found outweighs a comparison without a build.

@@ -79,7 +79,9 @@ public record Verifier(BuildService service, VerifyOptions options, Listener lis
             !wheel.isAltered() && targets.isUnpublished(wheel.artifact())
                 ? wheel.with(Publication.Status.NOT_YET)
                 : wheel);
-        coverage = run.coverage(builds.inputs(), results).with(targets.diff().map(LockDiff::since));
+        coverage =
+            run.coverage(builds.inputs(), results)
+                .with(targets.diff().map(LockDiff::since), options.quick());
       }
     }
     results.addAll(0, targets.unknown);
@@ -192,7 +194,8 @@ public record Verifier(BuildService service, VerifyOptions options, Listener lis
         options.policy().requiresRepository()
             ? Optional.of(new SourceCheck(service, builds, options))
             : Optional.empty(),
-        options);
+        options,
+        BuildService.once(listener));
   }
 
   private BuildRecordCheck records() {

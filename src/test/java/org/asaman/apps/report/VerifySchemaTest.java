@@ -41,7 +41,8 @@ class VerifySchemaTest {
             List.of(),
             false,
             Optional.of(new Since("main", List.of())),
-            Optional.of(Path.of("wheels")));
+            Optional.of(Path.of("wheels")),
+            false);
     JsonNode report =
         JsonMapper.shared()
             .readTree(VerifyJson.of("asaman", Report.of(new Verification(List.of(), coverage))));

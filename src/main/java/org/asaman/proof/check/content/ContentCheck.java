@@ -89,7 +89,7 @@ public final class ContentCheck {
     ledger.identify(finding -> {
       String member = finding.member();
       return sides.identify(
-          finding,
+          sides.withNamesake(finding, places.getOrDefault(member, member)),
           wheel,
           places.getOrDefault(
               member,
@@ -97,10 +97,15 @@ public final class ContentCheck {
                   ? member.substring(stem.length())
                   : member));
     });
+    List<Finding> findings = Excerpts.attach(ledger.all(), wheel);
     return new Screening(
-        Excerpts.attach(ledger.all(), wheel),
-        List.copyOf(origins.values()),
-        source.plan().isOpen() || source.code().mayWrite());
+            findings,
+            List.copyOf(origins.values()),
+            source.plan().isOpen() || source.code().mayWrite())
+        .withHook(
+            findings.stream().allMatch(Finding::isNote)
+                ? Optional.empty()
+                : source.code().hook().map(Ledger::shown));
   }
 
   private void trace(String path, String member) {

@@ -72,8 +72,8 @@ final class WheelPair {
   }
 
   Finding identify(Finding finding) {
-    return sides.identify(
-        finding, published, places.getOrDefault(finding.member(), finding.member()));
+    String place = places.getOrDefault(finding.member(), finding.member());
+    return sides.identify(sides.withNamesake(finding, place), published, place);
   }
 
   boolean isInert(String member) {

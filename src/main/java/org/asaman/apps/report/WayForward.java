@@ -1,0 +1,49 @@
+package org.asaman.apps.report;
+
+import java.util.List;
+import org.asaman.proof.model.Cause;
+import org.asaman.proof.model.RepositoryOutcome;
+import org.asaman.proof.model.VerificationResult;
+
+/// Says what to do about the failures that nobody can accept.
+public final class WayForward {
+  private WayForward() {}
+
+  /// A line for each.
+  public static List<String> of(Report report) {
+    return report.failures().stream()
+        .filter(group -> group.decision().review().open().isEmpty())
+        .map(group -> "cannot accept " + group.subject() + ": " + advice(group))
+        .distinct()
+        .toList();
+  }
+
+  private static String advice(WheelGroup group) {
+    VerificationResult wheel = group.first();
+    if (wheel.isAltered() || Counts.isStray(wheel)) {
+      return "its files are not the published ones; download or install it again, and check the hashes in your lock";
+    }
+    if (wheel.has(Cause.QUARANTINED)) {
+      return "the index has quarantined it; remove it from your dependencies";
+    }
+    if (wheel.has(Cause.NO_ANSWER)
+        || group.repository().filter(RepositoryOutcome::isTemporary).isPresent()) {
+      return "a host or a tool did not answer; check the network, and run again";
+    }
+    if (group.isUnconfirmed()
+        || wheel.votes().filter(votes -> !votes.objections().isEmpty()).isPresent()) {
+      return "the builders that you trust do not confirm it; ask them to sign it, or change [tool.asaman.trust]";
+    }
+    if (wheel.artifact().release().isEmpty()) {
+      return "it names no release; pin it as NAME==VERSION, or remove it";
+    }
+    String first =
+        wheel.has(Cause.NOT_IN_INDEX)
+            ? "no index has its file; configure its index, lock again"
+            : wheel.has(Cause.OLD_PYTHON)
+                ? "its build needs an older Python; install one, use --quick"
+                : "its files could not be compared; choose another version";
+    return "%s, or add { package = \"%s\", result = \"%s\", reason = \"WHY\" } to allow in [tool.asaman.verify]"
+        .formatted(first, wheel.subject().replace(" ", "=="), group.word());
+  }
+}

@@ -1,0 +1,55 @@
+package org.asaman.proof.policy;
+
+import java.nio.file.Path;
+import java.util.List;
+import java.util.function.Predicate;
+import org.asaman.formats.config.Accepted;
+import org.asaman.formats.requirements.ProjectName;
+import org.asaman.proof.model.Artifact;
+import org.asaman.proof.model.VerificationResult;
+
+/// The projects of one run. They share a policy, but each has its own accepted findings. A wheel
+/// must pass in every project that installs it.
+///
+/// @param all the first also decides on what no project lists
+public record Projects(Policy policy, List<Projects.Own> all) {
+  /// One project.
+  ///
+  /// @param file holds its decisions
+  /// @param elsewhere whether an input that the run did not read may install a package
+  public record Own(
+      Path file,
+      List<Accepted> accepted,
+      Predicate<Artifact> lists,
+      Predicate<ProjectName> elsewhere) {}
+
+  public Verification decide(Verification run) {
+    return new Verification(run.results().stream().map(this::decide).toList(), run.coverage());
+  }
+
+  private DecidedWheel decide(VerificationResult wheel) {
+    List<DecidedWheel> decided =
+        owners(wheel).stream().map(project -> policyOf(project).decide(wheel)).toList();
+    return decided.stream().filter(DecidedWheel::fails).findFirst().orElse(decided.getFirst());
+  }
+
+  /// The part of a run that one project decides on.
+  public Acceptance partOf(Own project, Verification run) {
+    Policy own = policyOf(project);
+    return new Acceptance(
+        own,
+        own.decide(
+            run.results().stream().filter(wheel -> owners(wheel).contains(project)).toList(),
+            run.coverage()));
+  }
+
+  private List<Own> owners(VerificationResult wheel) {
+    List<Own> listing =
+        all.stream().filter(project -> project.lists().test(wheel.artifact())).toList();
+    return listing.isEmpty() ? List.of(all.getFirst()) : listing;
+  }
+
+  private Policy policyOf(Own project) {
+    return new Policy(policy.require(), policy.config().with(project.accepted()));
+  }
+}
