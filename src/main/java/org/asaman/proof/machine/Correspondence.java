@@ -1,6 +1,7 @@
 package org.asaman.proof.machine;
 
 import com.github.icedland.iced.x86.Instruction;
+import com.github.icedland.iced.x86.Mnemonic;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.Collections;
@@ -72,17 +73,25 @@ final class Correspondence {
     tables.forEach(this::noteSwitches);
   }
 
+  /// A switch adds its table's address to an entry, and jumps there.
   private void noteSwitches(Block function, Map<Long, List<Long>> own) {
-    if (Code.instructions(rebuilt.image(), function.start(), function.size()).stream()
-        .anyMatch(Instruction::isJmpNearIndirect)) {
-      own.forEach((table, targets) -> {
-        if (targets.stream()
+    Map<Integer, Long> loaded = new HashMap<>();
+    Map<Integer, Long> summed = new HashMap<>();
+    for (Instruction one : Code.instructions(rebuilt.image(), function.start(), function.size())) {
+      int register = one.getOp0Register();
+      Long table = summed.remove(register);
+      if (one.isJmpNearIndirect() && table != null && own.containsKey(table)) {
+        if (own.get(table).stream()
             .filter(target -> target != function.end())
             .map(structure::blockAt)
             .allMatch(block -> block != null && (block.equals(function) || block.isCold()))) {
           switches.add(table);
         }
-      });
+      } else if (one.getMnemonic() == Mnemonic.LEA && one.isIPRelativeMemoryOperand()) {
+        loaded.put(register, one.ipRelativeMemoryAddress());
+      } else if (one.getMnemonic() == Mnemonic.ADD && loaded.containsKey(one.getOp1Register())) {
+        summed.put(register, loaded.get(one.getOp1Register()));
+      }
     }
   }
 
@@ -141,7 +150,7 @@ final class Correspondence {
   boolean same(long field, long ours, long theirs) {
     Block ended = structure.namedEnds.get(ours);
     if (ended != null
-        && !structure.links.containsKey(field)
+        && structure.namedData(structure.links.get(field)) == null
         && !Objects.equals(shifts.get(ended), theirs - ours)) {
       return false;
     }

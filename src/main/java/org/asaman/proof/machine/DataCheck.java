@@ -3,7 +3,9 @@ package org.asaman.proof.machine;
 import static org.asaman.proof.machine.CodeComparison.Cause.DATA;
 import static org.asaman.proof.machine.NoProof.require;
 
+import java.util.ArrayList;
 import java.util.BitSet;
+import java.util.List;
 import org.asaman.proof.machine.Relocations.Relocation;
 import org.asaman.proof.machine.Structure.Block;
 
@@ -60,25 +62,29 @@ final class DataCheck {
 
   /// An entry of a jump table counts from the start of the table, which code refers to. But code
   /// also refers into a table, as in `array - 1` for the array behind it. Unless a switch starts
-  /// there, an entry must therefore hold for the earlier start too.
+  /// there, an entry must therefore hold for the earlier starts too.
   private void checkDistances(Block block, long shift, BitSet addresses) {
     long table = -1;
     long previous = -1;
-    long earlier = -1;
+    List<Long> earlier = new ArrayList<>();
     for (var entry : pair.structure.links.subMap(block.start(), block.end()).entrySet()) {
       if (!entry.getValue().relative()) {
         continue;
       }
       long at = entry.getKey();
+      if (at != previous + 4 || pair.switches.contains(at)) {
+        earlier.clear();
+      } else if (table >= 0 && pair.referenced.contains(at)) {
+        earlier.add(table);
+      }
       table = pair.referenced.contains(at) ? at : at == previous + 4 ? table : -1;
-      earlier = at == previous + 4 && earlier >= 0 && !pair.switches.contains(at) ? earlier : table;
       previous = at;
-      boolean mayBeEarlier =
-          earlier != table && rebuilt.has(earlier + rebuilt.signed(at, 4), 1, Image.EXECUTE);
       expect(
           at + 4 <= block.end()
               && (pair.followed.contains(at) || leadsAlike(at, table < 0 ? at : table, shift))
-              && (!mayBeEarlier || leadsAlike(at, earlier, shift)),
+              && earlier.stream()
+                  .filter(start -> rebuilt.has(start + rebuilt.signed(at, 4), 1, Image.EXECUTE))
+                  .allMatch(start -> leadsAlike(at, start, shift)),
           block,
           at);
       int offset = (int) (at - block.start());

@@ -86,7 +86,13 @@ final class FrameRules {
         case 3 -> at += Short.toUnsignedInt(program.getShort());
         case 4 -> at += Integer.toUnsignedLong(program.getInt());
         case 0x80 -> row.put(preserved(low), number(program));
-        case 0xc0 -> row.compute(preserved(low), (register, _) -> first.get(register));
+        case 0xc0 -> {
+          // Unwinders disagree on whether the first rule then holds again.
+          if (first.containsKey(low)) {
+            throw unknown();
+          }
+          row.remove(preserved(low));
+        }
         case 0x0a -> remembered.push(new TreeMap<>(row));
         case 0x0b -> {
           Long arguments = row.get(ARGUMENTS); // not part of what is remembered

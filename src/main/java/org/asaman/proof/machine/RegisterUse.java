@@ -66,6 +66,10 @@ final class RegisterUse {
   private final InstructionInfoFactory facts = new InstructionInfoFactory();
   private final Map<Long, Conventions.Callee> callees = new HashMap<>();
   private final Set<Block> runningOn;
+
+  /// Functions without an instruction. GCC jumps to one where it knows that this never happens.
+  private final Set<Long> empty;
+
   private final Map<String, Long> exports = new HashMap<>();
 
   /// For each function, the instructions of other functions that lead into it: the address after
@@ -78,6 +82,11 @@ final class RegisterUse {
     pair.rebuilt.symbols().stream()
         .filter(Symbols.Symbol::defined)
         .forEach(symbol -> exports.put(symbol.key(), symbol.value()));
+    empty =
+        pair.structure.sections.labels().stream()
+            .filter(label -> label.function() && label.size() == 0 && label.start() > 0)
+            .map(Sections.Label::start)
+            .collect(Collectors.toSet());
     runningOn =
         pair.functions.stream()
             .filter(code -> code.end() == Code.End.RUNS_ON)
@@ -191,7 +200,9 @@ final class RegisterUse {
       for (Instruction instruction : Code.instructions(image, block.start(), block.size())) {
         written |= registers(instruction, false);
         jumpsAnywhere |= instruction.getFlowControl() == FlowControl.INDIRECT_BRANCH;
-        if (!instruction.isCallNear() && instruction.getNearBranchTarget() == block.end()) {
+        if (!instruction.isCallNear()
+            && (instruction.getNearBranchTarget() == block.end()
+                || empty.contains(instruction.getNearBranchTarget()))) {
           jumpsAnywhere = true;
           continue;
         }

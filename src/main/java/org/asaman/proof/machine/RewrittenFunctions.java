@@ -9,6 +9,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
@@ -33,6 +34,9 @@ final class RewrittenFunctions {
 
   /// The published function may be twice as large, and this much more. That bounds the work.
   private static final int SLACK = 256;
+
+  /// Rust has no fixed calling convention, and the same release of it gives the same instructions.
+  private static final Pattern RUST = Pattern.compile("_R[A-Z].*|_ZN.*17h\\p{XDigit}{16}E.*");
 
   private final Correspondence pair;
   private final RegisterUse registers;
@@ -69,7 +73,9 @@ final class RewrittenFunctions {
 
   /// Notes in the correspondence each of these functions that does the same in both files.
   static void prove(Correspondence pair, List<Code> unequal) {
-    if (unequal.isEmpty() || CodeArithmetic.isIn(pair)) {
+    if (unequal.isEmpty()
+        || pair.functions.stream().anyMatch(code -> RUST.matcher(code.block().name()).matches())
+        || CodeArithmetic.isIn(pair)) {
       return;
     }
     RewrittenFunctions functions = new RewrittenFunctions(pair);
