@@ -96,6 +96,13 @@ def dialog():
     say(code == 0 and "2 findings of 2 packages, with 1 pattern" in text, "the pattern holds for the next release, and is counted")
 
 
+def one_reason_for_a_kind():
+    pathlib.Path("requirements.txt").write_text("".join(publish(name, "1.0", {f"{name}/old.py": f"{name} = 1\n"}) for name in ("a", "b", "c")))
+    code, text = verify("--accept", typed="a\nread\nk\nleft over\n")
+    say(code == 0 and "(2 of 3) b" in text and "| c = 1" in text and DECISIONS.read_text().count("left over") == 2,
+        "it counts the packages, and one reason can hold for all of a kind")
+
+
 def later_days():
     pathlib.Path("requirements.txt").write_text(publish("plain", "1.0", {}))
     verify()
@@ -121,6 +128,7 @@ if __name__ == "__main__":
     with tempfile.TemporaryDirectory(prefix="asaman-accept.") as folder:
         os.chdir(folder)
         dialog()
+        one_reason_for_a_kind()
         if shutil.which("faketime"):
             later_days()
         else:

@@ -2,6 +2,7 @@ package org.asaman.apps.cli;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -11,12 +12,14 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.asaman.engine.git.Repositories;
 import org.asaman.formats.config.Accepted;
 import org.asaman.formats.config.AcceptedFile;
 import org.asaman.formats.evidence.SigningKey;
+import org.asaman.formats.requirements.ProjectName;
 import org.asaman.testing.Commands;
 import org.asaman.testing.SdistBuilder;
 import org.junit.jupiter.api.AfterEach;
@@ -215,7 +218,7 @@ final class AcceptTest {
             .file("module.py", ReleaseWorld.MARKED);
     pin("1.0", world.sdist(source), world.wheel("1.0" + PURE, ReleaseWorld.MARKED));
     verify(0);
-    verify(0, "--quick");
+    assertThat(verify(0, "--quick")).contains("passes by a rebuild in this machine's cache");
     accept();
     assertThat(decisions()).containsExactly("tool.py");
   }
@@ -281,5 +284,142 @@ final class AcceptTest {
                 .waitFor())
         .isZero();
     return Files.readString(folder.resolve("a.so"), ISO_8859_1);
+  }
+
+  @Test
+  void aRebuildInTheCacheNeverFailsAQuickRun() throws IOException {
+    SdistBuilder source =
+        new SdistBuilder("tool", "1.0")
+            .file("tool.py", ReleaseWorld.HONEST)
+            .file("module.py", ReleaseWorld.MARKED);
+    pin("1.0", world.sdist(source), world.wheel("1.0" + PURE, ReleaseWorld.HONEST));
+    String before = verify(0, "--quick");
+    verify(1);
+    assertThat(verify(0, "--quick")).isEqualTo(before);
+    assertThat(world.verify(pins, "--quick").err())
+        .contains("warning: tool 1.0 differs from a rebuild");
+  }
+
+  @Test
+  void eachProjectGetsItsOwnDecisions() throws Exception {
+    release("1.0", Map.of("extra.py", EXTRA));
+    Path worker =
+        Files.copy(
+            pins, Files.createDirectory(folder.resolve("app/worker")).resolve("requirements.txt"));
+    accept();
+    verify(1, worker.toString(), "--quick");
+    release("1.1", Map.of("other.py", EXTRA));
+    verify(0, worker.toString(), "--quick", "--accept", "--reason", "read");
+    assertThat(decisions()).containsExactly("other.py");
+    assertThat(AcceptedFile.beside(worker))
+        .content()
+        .contains("extra.py")
+        .doesNotContain("other.py");
+    commit();
+    Files.writeString(worker, Files.readString(pins));
+    assertThat(verify(1, worker.toString(), "--quick", "--since", "main")).contains("other.py");
+  }
+
+  @Test
+  void aLinkedFileStaysLinkedAndKeepsWhatOthersNeed() throws IOException {
+    release("1.0", Map.of("extra.py", EXTRA));
+    Path shared = folder.resolve("shared.toml");
+    Files.createSymbolicLink(AcceptedFile.beside(pins), shared);
+    verify(2, "--quick", "--accept", "--reason", "read");
+    assertThat(shared).doesNotExist();
+    Files.writeString(shared, "version = 1\n");
+    accept();
+    release("1.1", Map.of());
+    accept();
+    assertThat(AcceptedFile.beside(pins)).isSymbolicLink();
+    assertThat(shared).content().contains("extra.py");
+  }
+
+  private void commitDecision(String name) throws Exception {
+    AcceptedFiles.write(
+        AcceptedFile.beside(pins),
+        List.of(
+            new Accepted(
+                ProjectName.of(name),
+                Accepted.Check.QUICK,
+                new Accepted.File(name + ".py", "a".repeat(64), ""),
+                name + "-1.0.tar.gz",
+                "read")),
+        Set.of());
+    commit();
+  }
+
+  @Test
+  void branchesMergeAndAConflictIsCalledOne() throws Exception {
+    commitDecision("alpha");
+    git("checkout", "-b", "other");
+    commitDecision("beta");
+    git("checkout", "main");
+    commitDecision("gamma");
+    git("merge", "--no-edit", "other");
+    assertThat(decisions()).containsExactly("alpha.py", "beta.py", "gamma.py");
+    commitDecision("pi");
+    git("checkout", "other");
+    commitDecision("psi");
+    assertThatThrownBy(() -> git("merge", "--no-edit", "main")).isNotNull();
+    assertThatThrownBy(this::decisions).hasMessageContaining("merge conflict");
+    Path file = AcceptedFile.beside(pins);
+    Files.writeString(file, Files.readString(file).replaceAll("(?m)^[<=>]{7}.*\n", ""));
+    assertThat(decisions()).hasSize(5);
+  }
+
+  @Test
+  void namesInAnSdistMayDifferInCase() throws IOException {
+    pin(
+        "1.0",
+        world.sdist(
+            new SdistBuilder("tool", "1.0")
+                .file("tool.py", ReleaseWorld.HONEST)
+                .file("tests/a.txt", "1")
+                .file("tests/A.txt", "2")
+                .file("Tests/a.txt", "3")),
+        world.wheel("1.0" + PURE, ReleaseWorld.HONEST));
+    verify(0, "--quick");
+    verify(0);
+  }
+
+  @Test
+  void theWheelsOfAReleaseShareABlockThatShowsWhatMatters() throws IOException {
+    String code = "import os\nimport re\nimport sys\na = 1\nb = 2\nc = 3\nos.system('marker')\n";
+    pin(
+        "1.0",
+        world.sdist,
+        world.wheel("1.0" + PURE, Map.of("tool.py", ReleaseWorld.HONEST, "a/__init__.py", "")),
+        world.wheel("1.0-py2.py3-none-any", Map.of("tool.py", ReleaseWorld.HONEST, "b.py", code)));
+    assertThat(verify(1, "--quick"))
+        .containsOnlyOnce("unexplained tool")
+        .containsSubsequence(
+            "b.py", "1 more wheel", "| os.system('marker')", "a/__init__.py", "has a build hook")
+        .doesNotContain("import re");
+  }
+
+  @Test
+  void aHeadlineNeverDeniesAFileOfTheSdist() throws IOException {
+    pin(
+        "1.0",
+        world.sdist(
+            new SdistBuilder("tool", "1.0")
+                .file("tool.py", ReleaseWorld.HONEST)
+                .file("start.pth", "a")),
+        world.wheel("1.0" + PURE, Map.of("tool.py", ReleaseWorld.HONEST, "start.pth", "b")));
+    for (String report : List.of(verify(1, "--quick"), verify(1))) {
+      assertThat(report).contains("start.pth").doesNotContain("is not in the source");
+    }
+  }
+
+  @Test
+  void releasesWithoutAnSdistShareALine() throws IOException {
+    pin("1.0", world.wheel("1.0-py3-none-linux_MACHINE", ""), world.wheel("1.1" + PURE, ""));
+    Files.writeString(pins, "tool==1.0\n");
+    assertThat(verify(1, "tool==1.1", "--quick"))
+        .contains(
+            "0 of 2 wheels traced",
+            "2 releases have no source distribution: tool",
+            "machine code without a source distribution was not checked: tool");
   }
 }

@@ -11,6 +11,8 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.FutureTask;
 import java.util.stream.IntStream;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
@@ -349,5 +351,18 @@ class TransportTest {
     assertThat(index(fake.url("/simple/"), environment).project(FOO)).isPresent();
     assertThat(other.requests()).isEmpty();
     assertThat(fake.requests().getFirst().header("proxy-authorization")).isEmpty();
+  }
+
+  @Test
+  void anInterruptEndsTheWaitForAServer() throws Exception {
+    fake.failing(PAGE, new Fault.Stall());
+    FutureTask<?> asking =
+        new FutureTask<>(() -> index(configuration(Duration.ofDays(1), 0), Map.of()).project(FOO));
+    Thread thread = Thread.ofPlatform().start(asking);
+    while (fake.requestsFor(PAGE) == 0) {
+      Thread.sleep(10);
+    }
+    thread.interrupt();
+    assertThatThrownBy(asking::get).hasCauseInstanceOf(CancellationException.class);
   }
 }
