@@ -5,7 +5,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.asaman.formats.otherlocks.PoetryConstraint;
@@ -47,24 +46,9 @@ final class PoetryMetadata {
                                   inExtras(detailed(name, one), own, one.isTrue("optional")));
                 }));
     Table scripts = poetry.at("scripts");
-    Map<String, String> commands = new TreeMap<>();
-    for (String name : scripts.keys()) {
-      if (scripts.isText(name)) {
-        commands.put(name, scripts.text(name));
-      } else if (!scripts.table(name).textIfAny("type").equals(Optional.of("file"))) {
-        Table script = scripts.table(name);
-        commands.put(
-            name,
-            script.textIfAny("callable").orElseGet(() -> script.text("reference"))
-                + (script.texts("extras").isEmpty() ? "" : script.texts("extras")));
-      }
-    }
     Declared<String> points =
-        Declared.of(
-            Stream.concat(
-                    EntryPoints.lines("console_scripts", commands),
-                    EntryPoints.lines(poetry.at("plugins")))
-                .toList());
+        Declared.all(scripts.keys().stream().map(name -> script(scripts, name)))
+            .plus(Declared.of(EntryPoints.lines(poetry.at("plugins")).toList()));
     Metadata old =
         new Metadata(
             poetry.textIfAny("name"),
@@ -92,6 +76,26 @@ final class PoetryMetadata {
                 Stream.of("scripts", "gui-scripts", "entry-points").anyMatch(project::has)
                     ? points.doubtful()
                     : points);
+  }
+
+  private static Declared<String> script(Table scripts, String name) {
+    Declared<String> targets =
+        scripts.isText(name)
+            ? Declared.of(List.of(scripts.text(name)))
+            : targets(scripts.table(name));
+    return targets.flatMap(target -> EntryPoints.lines("console_scripts", Map.of(name, target)));
+  }
+
+  /// Only some versions write a script's `extras`, and version 2 ignores a `callable`.
+  private static Declared<String> targets(Table script) {
+    if (script.textIfAny("type").equals(Optional.of("file"))) {
+      return Declared.of(List.of());
+    }
+    String target = script.textIfAny("callable").orElseGet(() -> script.text("reference"));
+    return new Declared<>(
+        script.has("callable") ? List.of() : List.of(target),
+        script.has("extras") ? List.of(target, target + script.texts("extras")) : List.of(target),
+        false);
   }
 
   private static Requires requires(String name, String constraint) {

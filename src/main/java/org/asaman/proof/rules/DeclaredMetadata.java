@@ -232,8 +232,13 @@ final class DeclaredMetadata {
             : declared(sides).entryPoints();
     Set<String> possible =
         declared.possible().stream().map(EntryPoints::forAnyPython).collect(Collectors.toSet());
+    // A target with declared extras also stands for the one without.
     Set<String> present =
-        found.get().stream().map(EntryPoints::forAnyPython).collect(Collectors.toSet());
+        found.get().stream()
+            .map(EntryPoints::forAnyPython)
+            .filter(possible::contains)
+            .flatMap(line -> Stream.of(line, line.replaceFirst("\\[[^\\[]*]$", "")))
+            .collect(Collectors.toSet());
     return Optional.of(
         new Mismatch(
             found.get().stream()
