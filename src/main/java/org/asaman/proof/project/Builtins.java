@@ -26,6 +26,12 @@ import org.asaman.proof.tree.FilePaths;
 /// project's folder.
 record Builtins(ProjectFolder folder, SetupScript script) {
   private static final Pattern PLACEHOLDER = Pattern.compile("%s|\\{}");
+  private static final Map<String, String> FINDERS =
+      Map.of(
+          "PackageFinder.find",
+          "find_packages",
+          "PEP420PackageFinder.find",
+          "find_namespace_packages");
 
   /// What a loop over a value gets.
   List<Value> items(Value value) {
@@ -396,7 +402,10 @@ record Builtins(ProjectFolder folder, SetupScript script) {
   Value function(String name, List<Value> arguments, Mapping keywords) {
     Value first = arguments.isEmpty() ? Constants.ABSENT : arguments.getFirst();
     Value second = arguments.size() < 2 ? Constants.ABSENT : arguments.get(1);
-    String last = name.substring(name.lastIndexOf('.') + 1);
+    String last =
+        FINDERS.getOrDefault(
+            name.replaceFirst("^setuptools\\.(discovery\\.)?", ""),
+            name.substring(name.lastIndexOf('.') + 1));
     Optional<String> path = first.asText();
     Optional<Value> known =
         switch (last) {

@@ -74,9 +74,10 @@ final class SetuptoolsFiles {
           if (packages.put(FilePaths.asFolder(source(name)), name) == null && need != Need.ALWAYS) {
             doubtful.add(name);
           }
-          folder.globFiles(source(name) + "/*.py", false).stream()
-              .filter(path -> !path.equals("setup.py"))
-              .forEach(path -> add(name, path, need));
+          // setuptools leaves out the script only if it is run directly.
+          folder
+              .globFiles(source(name) + "/*.py", false)
+              .forEach(path -> add(name, path, path.equals("setup.py") ? Need.OPTIONAL : need));
         });
     each(
         modules,
@@ -234,6 +235,9 @@ final class SetuptoolsFiles {
     boolean unclear =
         folders.values().stream().anyMatch(path -> path.startsWith("./"))
             || new Manifest(folder).hasDots();
+    // Only `packages=[""]` spells the top folder as the list does.
+    boolean topHasData =
+        folders.values().stream().map(FilePaths::normal).noneMatch(String::isEmpty);
     Need need = exact && !unclear ? Need.ALWAYS : Need.OPTIONAL;
     Stream<String> listed =
         listed().stream()
@@ -248,7 +252,7 @@ final class SetuptoolsFiles {
                     Stream.concat(defaults.stream().filter(path -> path.endsWith(".py")), listed)
                         .toList())) {
       FilePaths.above(path).stream()
-          .filter(outer -> !outer.isEmpty() && packages.containsKey(outer))
+          .filter(outer -> packages.containsKey(outer) && (topHasData || !outer.isEmpty()))
           .findFirst()
           .ifPresent(source -> {
             String name = packages.getOrDefault(source, "");
