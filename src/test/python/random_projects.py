@@ -76,9 +76,10 @@ def setuptools(files, root):
             f"[options.package_data]\ndemo = {', '.join(data)}\n"
         )
     else:
+        finder = random.choice(["find_packages", "find_namespace_packages", "PackageFinder.find", "PEP420PackageFinder.find"])
         files["setup.py"] = (
             f"import glob, os, setuptools\nroot = {root.strip('/') or '.'!r}\n"
-            f"setuptools.setup(package_dir={{'': root}}, packages=setuptools.find_packages(root, {exclude}),\n"
+            f"setuptools.setup(package_dir={{'': root}}, packages=setuptools.{finder}(root, {exclude}),\n"
             f"  package_data={{'': {data}}}, include_package_data={listed},\n"
             "  data_files=[(os.path.join('share', 'demo'), glob.glob('extra/*.txt'))])\n"
         )
@@ -90,7 +91,7 @@ def hatchling(files, root):
     wheel = random.choice(
         [
             {},
-            {"packages": [root + "demo"]},
+            {"packages": [root + "demo"]} | options(sources=["."]),
             {"only-include": [root + "demo"], "sources": {root + "demo": "other"}},
             {"include": ["demo", "*.txt"], "sources": ["src"]},
         ]
@@ -112,6 +113,7 @@ def poetry(_files, root):
     package = {"include": random.choice(["demo", "demo/**/*.py"]), "from": root or "."} | options(to="outer")
     return options(
         packages=[package],
+        scripts={"a": "demo:a [x]", "b": {"reference": "demo:b", "type": "console", "extras": ["x"]}},
         exclude=within(root),
         include=[{"path": "extra/*.txt", "format": ["sdist", "wheel"]}, {"path": "tests", "format": "sdist"}],
     )

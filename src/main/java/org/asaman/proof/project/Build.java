@@ -7,6 +7,7 @@ import java.util.stream.Stream;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.toml.Table;
 import org.asaman.proof.tree.FilePaths;
+import org.asaman.proof.tree.FileTree;
 
 /// What a [Backend] reads, and what it fills in.
 ///
@@ -22,6 +23,11 @@ record Build(
   /// The project's name as the settings spell it.
   String name() {
     return pyproject.at("project").textIfAny("name").orElse(folder.release.name().value());
+  }
+
+  Build withFiles(FileTree files) {
+    return new Build(
+        new ProjectFolder(files, folder.release), pyproject, module, tools, plan, code);
   }
 
   /// The normalised name, as a module.

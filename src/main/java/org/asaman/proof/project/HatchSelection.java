@@ -10,6 +10,7 @@ import java.util.TreeMap;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.asaman.formats.toml.Table;
 import org.asaman.proof.tree.FilePaths;
@@ -57,10 +58,9 @@ final class HatchSelection {
             folder);
     artifacts = IgnoreRules.of(texts("artifacts").stream(), folder);
     if (owner("sources").isTable("sources")) {
-      pairs("sources")
-          .forEach((from, to) -> sources.put(FilePaths.asFolder(from), FilePaths.asFolder(to)));
+      pairs("sources").forEach(this::addSource);
     } else {
-      texts("sources").forEach(from -> sources.put(FilePaths.asFolder(from), ""));
+      texts("sources").forEach(from -> addSource(from, ""));
     }
     packages.stream()
         .filter(path -> path.contains("/") && !sources.containsKey(path + "/"))
@@ -68,6 +68,13 @@ final class HatchSelection {
     pairs("force-include")
         .keySet()
         .forEach(source -> reserved.add(installed(FilePaths.normal(source))));
+  }
+
+  /// The source `.` fits only paths that start with `./`, as those of an included `.` do.
+  private void addSource(String from, String to) {
+    if (!from.matches("\\./?") || only.stream().map(FilePaths::normal).anyMatch(String::isEmpty)) {
+      sources.put(FilePaths.asFolder(from), FilePaths.asFolder(to));
+    }
   }
 
   private Table owner(String key) {
@@ -174,6 +181,36 @@ final class HatchSelection {
             && (explicit || included.lines().isEmpty() || included.matches(path))
             && (!isOn("only-packages") || folder.has(FilePaths.folder(source) + "__init__.py"))
             && !(doubtful ? excluded.matchesInAllVersions(path) : excluded.matches(path)));
+  }
+
+  /// The files that this sdist's `sources` moved, by their former paths. A file counts as moved if
+  /// the wheel's settings name its former package, or if the sdist would not pack it where it is.
+  Map<String, String> moved(HatchSelection wheel) {
+    Set<String> packed = new HashSet<>(selected().values());
+    Set<String> named =
+        Stream.concat(wheel.only.stream(), wheel.texts("include").stream())
+            .flatMap(path -> FilePaths.above(FilePaths.join(path, "file")).stream())
+            .collect(Collectors.toSet());
+    Map<String, String> moved = new HashMap<>();
+    sources.forEach((from, to) -> {
+      if (folder.hasFolder(from) || folder.has(to)) {
+        return;
+      }
+      for (String path : folder.files(to)) {
+        folder.spend(2000 + 10L * from.length());
+        String rest = path.substring(to.length());
+        if (named.contains(to.isEmpty() ? from + FilePaths.top(rest + "/") : from)
+            || !(packed.contains(path) || isAlwaysPacked(path))) {
+          moved.put(from + rest, path);
+        }
+      }
+    });
+    return moved;
+  }
+
+  /// Settings, readme and licences.
+  private static boolean isAlwaysPacked(String path) {
+    return !path.contains("/") && (!path.endsWith(".py") || path.equals("hatch_build.py"));
   }
 
   boolean hasExceptions() {

@@ -4,12 +4,16 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.asaman.engine.index.Lazy;
 import org.asaman.formats.toml.Table;
 import org.asaman.proof.tree.FilePaths;
+import org.asaman.proof.tree.FileTree;
+import org.asaman.proof.tree.MappedTree;
+import org.asaman.proof.tree.SdistTree;
 
 /// hatchling reads `[tool.hatch]`, `hatch.toml`, `.gitignore` and `.hgignore`.
 final class Hatchling implements Backend {
@@ -34,11 +38,16 @@ final class Hatchling implements Backend {
     Table settings = section(file, build.pyproject(), "build");
     HatchSelection wheel = new HatchSelection(build, settings, "wheel", false);
     Plan plan = build.plan();
-    wheel.selected().forEach(plan::install);
+    Map<String, String> selected = wheel.selected();
+    selected.forEach(plan::install);
     if (wheel.hasExceptions()) {
       new HatchSelection(build, settings, "wheel", true)
           .selected()
           .forEach((path, source) -> plan.install(path, source, Plan.Need.OPTIONAL));
+    }
+    if (build.folder().tree instanceof SdistTree
+        && selected.keySet().stream().noneMatch(path -> path.endsWith(".py"))) {
+      installMoved(build, settings, wheel);
     }
     Map.of(
             "shared-data",
@@ -82,6 +91,19 @@ final class Hatchling implements Backend {
         : metadata;
   }
 
+  /// General `sources` and `packages` move the files of the sdist too, so that a build of it misses
+  /// them. The published wheel then comes from the former layout.
+  private static void installMoved(Build build, Table settings, HatchSelection wheel) {
+    FileTree sdist = build.folder().tree;
+    TreeMap<String, String> origins =
+        new TreeMap<>(new HatchSelection(build, settings, "sdist", false).moved(wheel));
+    sdist.paths().forEach(path -> origins.put(path, path));
+    MappedTree former = new MappedTree(sdist, origins);
+    new HatchSelection(build.withFiles(former), settings, "wheel", false)
+        .selected()
+        .forEach((path, source) -> build.plan().install(path, former.origin(source)));
+  }
+
   /// A section of `hatch.toml` replaces that of `[tool.hatch]`.
   static Table section(Table file, Table pyproject, String name) {
     return (file.has(name) ? file : pyproject.at("tool.hatch")).at(name);
@@ -93,6 +115,9 @@ final class Hatchling implements Backend {
       hook.textIfAny(name.equals("version") ? "path" : "version-file")
           .map(FilePaths::normal)
           .ifPresent(plan.versionFiles::add);
+      if (name.equals("vcs")) {
+        plan.addVersionTemplate(hook.textIfAny("version-file"), hook.textIfAny("template"));
+      }
       return;
     }
     plan.open();

@@ -50,6 +50,7 @@ public final class Plan {
   private boolean open;
   final Set<String> namespaces = new TreeSet<>();
   final Set<String> versionFiles = new TreeSet<>();
+  private final Map<String, String> versionTemplates = new HashMap<>();
   final Map<String, String> written = new TreeMap<>();
   final Compiled compiled = new Compiled();
 
@@ -172,6 +173,17 @@ public final class Plan {
   /// Whether the settings name a path, in the source or installed, as a file for the version.
   public boolean isVersionFile(String path) {
     return versionFiles.contains(path);
+  }
+
+  void addVersionTemplate(Optional<String> source, Optional<String> template) {
+    if (source.isPresent() && !template.orElse("").isEmpty()) {
+      versionTemplates.put(FilePaths.normal(source.get()), template.orElseThrow());
+    }
+  }
+
+  /// The project's own template, from which setuptools-scm writes a path of the source.
+  public Optional<String> versionTemplate(String source) {
+    return Optional.ofNullable(versionTemplates.get(source));
   }
 
   /// The namespace packages of setuptools' old kind.

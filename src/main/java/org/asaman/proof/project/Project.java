@@ -121,13 +121,7 @@ public record Project(
             build.plan().versionFiles.add(FilePaths.normal(path));
           }
         });
-    // This path starts at the root of the repository.
-    Table scm = pyproject.at("tool.setuptools_scm");
-    int depth =
-        scm.isText("root") ? FilePaths.normal(scm.text("root")).split("\\.\\.", -1).length - 1 : 0;
-    scm.textIfAny("write_to")
-        .map(path -> path.replaceFirst("^([^/]+/){" + Math.min(depth, 20) + "}", ""))
-        .ifPresent(build.plan().versionFiles::add);
+    readScm(build);
     build.plan().widen(folder, build.plan()::isVersionFile);
     build.plan().dropShadows();
     GitAttributes attributes = new GitAttributes(folder);
@@ -142,6 +136,24 @@ public record Project(
         build.code(),
         folder.read,
         attributes);
+  }
+
+  private static void readScm(Build build) {
+    Table tool = build.pyproject().at("tool");
+    Table scm = tool.at(tool.has("setuptools_scm") ? "setuptools_scm" : "vcs-versioning");
+    // This path starts at the root of the repository.
+    int depth =
+        scm.isText("root") ? FilePaths.normal(scm.text("root")).split("\\.\\.", -1).length - 1 : 0;
+    Optional<String> written =
+        scm.textIfAny("write_to")
+            .map(path -> path.replaceFirst("^([^/]+/){" + Math.min(depth, 20) + "}", ""));
+    Plan plan = build.plan();
+    written.ifPresent(plan.versionFiles::add);
+    if (build.tools().contains("setuptools-scm")) {
+      plan.addVersionTemplate(written, scm.textIfAny("write_to_template"));
+      plan.addVersionTemplate(
+          scm.textIfAny("version_file"), scm.textIfAny("version_file_template"));
+    }
   }
 
   /// The same settings for other files.

@@ -83,6 +83,11 @@ final class Setuptools implements Backend {
         .forEach(files::add);
     new Values(build.folder())
         .inputs(options.get("use_scm_version")).stream().map(FilePaths::normal).forEach(files::add);
+    if (options.get("use_scm_version") instanceof Value.Mapping scm) {
+      for (String key : List.of("write_to", "version_file")) {
+        build.plan().addVersionTemplate(scm.get(key).asText(), scm.get(key + "_template").asText());
+      }
+    }
     // The script may write the file itself, or have setuptools-scm write it.
     options.script.stream()
         .flatMap(script -> script.all().stream())

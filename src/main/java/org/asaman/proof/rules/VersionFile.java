@@ -19,7 +19,7 @@ import org.asaman.proof.tree.Content;
 import org.asaman.proof.tree.FilePaths;
 
 /// Recognises the version files of setuptools-scm, hatch, PDM and versioneer. Such a file is code,
-/// so every statement must come from their templates.
+/// so every statement must come from their templates, or from the project's own.
 final class VersionFile implements FileRule {
   static final NamedRule RULE =
       new NamedRule("version-file", Rule.TEMPLATE, Link.ALL, new VersionFile());
@@ -29,10 +29,11 @@ final class VersionFile implements FileRule {
       "(?:__)?(?:version|VERSION|version_tuple|version_info|commit_id)(?:__)?";
   private static final Pattern VERSION =
       Pattern.compile(
-          "(?:(?:__version__|version|VERSION)(?:: str)? ?= ?){1,3}(['\"])([\\w.+!-]+)\\1");
+          "(?:(?:__version__|version|VERSION)(?:: str)? ?= ?){1,3}(['\"])([\\w.+!-]+)\\1(?:  # type: str)?");
   private static final Pattern TUPLE =
       Pattern.compile(
-          "(?:(?:__)?version_(?:tuple|info)(?:__)? = ){1,2}\\(((?:(?:\\d++|'[\\w.+]++'|\"[\\w.+]++\")(?:, ?)?){1,9})\\)");
+          "(?:(?:__)?version_(?:tuple|info)(?:__)? = ){1,2}\\(((?:(?:\\d++|'[\\w.+!]++'|\"[\\w.+]++\")(?:, ?)?){1,9})\\)"
+              + "(?:  # type: [Tt]uple\\Q[int | str, ...]\\E)?");
   private static final Pattern FIXED =
       Pattern.compile(
           String.join(
@@ -44,7 +45,7 @@ final class VersionFile implements FileRule {
               " {4}from typing import (Tuple|Union|Tuple, Union)",
               " {4}(VERSION_TUPLE|COMMIT_ID) = (object|\\QTuple[Union[int, str], ...]\\E|Union\\[str, None])",
               NAMES + ": (str|str \\| None|VERSION_TUPLE|COMMIT_ID|\\Qtuple[int | str, ...]\\E)",
-              "__commit_id__ = commit_id = (None|'g?[0-9a-f]{4,64}')"));
+              "__commit_id__ = commit_id = (None|'[gh]?[0-9a-f]{4,64}')"));
   private static final Pattern EXPORTS =
       Pattern.compile("(?m)^__all__ = \\[(\\s*\"" + NAMES + "\",?){1,9}\\s*]$");
   private static final Pattern VERSIONEER =
@@ -71,6 +72,9 @@ final class VersionFile implements FileRule {
   /// `#` for a comment, and only Python or a plain text may hold the version.
   @Override
   public boolean explains(Sides sides, String path) {
+    if (ScmTemplate.gives(sides, path)) {
+      return true;
+    }
     String name = FilePaths.name(path);
     if (!name.matches("[^.]+(\\.(py|txt))?")
         || FileRole.runsAtStart(name)
@@ -180,7 +184,8 @@ final class VersionFile implements FileRule {
             versions.size() == 1
                 && tuples.stream()
                     .allMatch(tuple ->
-                        version.replaceAll("\\W", "").startsWith(tuple.replaceAll("\\W", ""))))
+                        version.replaceAll("\\W", "").startsWith(tuple.replaceAll("\\W", ""))
+                            || ScmTemplate.isTuple(version, "(" + tuple + ")")))
         .findFirst()
         .flatMap(Version::tryParse);
   }
