@@ -17,6 +17,15 @@ NO_JAVA = f"found no Java {java.OLDEST} or later; install one, set JAVA_HOME, or
 # bench/performance.md has what each of these wins.
 SPEED = ["-XX:+UseSerialGC", "-Xms48m"]
 SHORT_RUNS = ["-XX:CompileThresholdScaling=3", "-XX:FreqInlineSize=35"]  # most runs end before compiling has paid off
+# A quick check runs much code a few times. The optimising compiler pays only for ciphers and hashes, where it uses the processor's own instructions.
+QUICK = [
+    "-XX:CompileCommand=quiet",
+    "-XX:CompileCommand=MaxNodeLimit,*::*,1",
+    "-XX:CompileCommand=MaxNodeLimit,com.sun.crypto.provider.*::*,80000",
+    "-XX:CompileCommand=MaxNodeLimit,sun.security.provider.*::*,80000",
+    "-XX:CompileCommand=CompileThresholdScaling,com.sun.crypto.provider.G*::*,0.02",
+    "-XX:CompileCommand=CompileThresholdScaling,sun.security.provider.DigestBase::*,0.05",
+]
 BEHAVIOUR = [
     "-Xmx2g",  # with a bound derived from a very large memory, the class archive would not be used
     "-Xlog:disable",  # the JVM would log on standard output
@@ -51,9 +60,9 @@ def jars(folder: str) -> list[str]:
     return [os.path.join(folder, name) for name in sorted(os.listdir(folder)) if name.endswith(".jar")]
 
 
-def jvm(home: str, app: str | None, *options: str, server: bool = False, main: str = MAIN) -> list[str]:
+def jvm(home: str, app: str | None, *options: str, server: bool = False, quick: bool = False, main: str = MAIN) -> list[str]:
     """The command up to the program's arguments. The program is in the folder `app`, or else a module of the Java in `home`."""
-    line = [java.tool(home), *SPEED, *([] if server else SHORT_RUNS), *BEHAVIOUR]
+    line = [java.tool(home), *SPEED, *([] if server else QUICK if quick else SHORT_RUNS), *BEHAVIOUR]
     if app is None:
         return [*line, "--enable-native-access=" + MODULE, *options, "-m", f"{MODULE}/{main}"]
     if os.pathsep in app:
@@ -76,7 +85,7 @@ def prepare(program: str, arguments: list[str], home: str, app: str | None, uv: 
         from asaman import windows
 
         properties, arguments = properties + windows.OPTIONS, windows.escape(arguments)
-    line = jvm(home, app, *properties, server=arguments[:1] == ["serve"])
+    line = jvm(home, app, *properties, server=arguments[:1] == ["serve"], quick="--quick" in arguments)
     options = ["-Xlog:all=warning::none" if word == "-Xlog:disable" else word for word in line[1:]]
     trial = [line[0], "--dry-run", "-XX:ErrorFile=" + os.devnull, *options]
     ended = subprocess.run(trial, env=environment(), stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, stderr=subprocess.STDOUT)

@@ -41,7 +41,7 @@ public final class WayForward {
         wheel.has(Cause.NOT_IN_INDEX)
             ? "no index has its file; configure its index, lock again"
             : wheel.has(Cause.OLD_PYTHON)
-                ? "its build needs an older Python; install one, use --quick"
+                ? "its build needs an older Python; install one, run asaman verify --quick"
                 : "its files could not be compared; choose another version";
     return "%s, or add { package = \"%s\", result = \"%s\", reason = \"WHY\" } to allow in [tool.asaman.verify]"
         .formatted(first, wheel.subject().replace(" ", "=="), group.word());

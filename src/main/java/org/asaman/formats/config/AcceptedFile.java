@@ -133,7 +133,7 @@ public final class AcceptedFile {
               line + 1,
               0,
               "has a merge conflict",
-              "keep the decisions of both sides, or take one side and run --accept again"),
+              "keep the decisions of both sides, or take one side and run asaman verify --accept again"),
           e);
     }
   }

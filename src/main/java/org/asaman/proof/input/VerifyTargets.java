@@ -129,7 +129,7 @@ public final class VerifyTargets {
     if (unchanged.stream().anyMatch(one -> one.hashes().isEmpty())) {
       listener.on(
           new Event.Note(
-              "pins without hashes count as unchanged by their version; only a run without --since sees a wheel that was uploaded later"));
+              "pins without hashes count as unchanged by their version; only a run on all pins sees a wheel that was uploaded later"));
     }
     direct.forEach((result, line) -> {
       if (diff.filter(one -> one.isUnchanged(line)).isPresent()

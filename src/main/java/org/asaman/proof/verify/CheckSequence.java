@@ -204,7 +204,7 @@ record CheckSequence(
         .ifPresent(own ->
             warnings.on(
                 new Event.Warning(
-                    "%s differs from a rebuild in this machine's cache: %s; to see it, run without --quick"
+                    "%s differs from a rebuild in this machine's cache: %s; a run that builds shows more"
                         .formatted(own.subject(), own.summary()))));
     return cached.filter(own -> improves(own, shared)).orElse(shared);
   }

@@ -105,8 +105,7 @@ final class QuickVerifyTest {
     assertThat(verify(1, file).err())
         .containsSubsequence("tool 1.0 is unexplained so far", "differs tool");
     assertThat(field("/tries")).containsExactly("1");
-    verify(1, file, "--quick");
-    assertThat(field("/result")).containsExactly("differs");
+    assertThat(verify(1, file, "--quick").out()).contains("unexplained tool");
   }
 
   @Test

@@ -171,7 +171,9 @@ class VerifySinceTest {
 
   @Test
   void checksAllWhenInDoubt() throws Exception {
-    assertThat(checked(TXT, "tool==1.0", "tool==1.0")).hasSize(1);
+    assertThat(checked(TXT, "tool==1.0", "tool==1.0")).isEmpty();
+    assertThat(said).contains("unchanged by their version");
+    assertThat(checked(TXT, lock(TXT), "tool==1.0")).hasSize(1);
     assertThat(checked("uv.lock", "<<<<<<<", lock("uv.lock"))).hasSize(1);
     assertThat(said).contains("HEAD cannot be compared");
     String absolute = "-r " + write("pins", lock(TXT));

@@ -31,7 +31,7 @@ class PreviewTest {
             ofAdded(
                 "a.py",
                 "# Copyright\n\"\"\"About\nthis.\n\"\"\"\n\nimport os\n# why\nrun()\nmore()"))
-        .containsExactly("import os", "run()");
+        .containsExactly("run()", "more()");
     assertThat(ofAdded("a.js", "/*\n * Copyright\n */\n// more\nrun()")).containsExactly("run()");
     assertThat(ofAdded("a.py", "# only this")).containsExactly("# only this");
   }
