@@ -13,6 +13,7 @@ import org.asaman.proof.machine.Structure.Block;
 
 /// Compares the program headers and the notes.
 final class HeaderCheck {
+  private static final int INTERPRETER = 3;
   private static final int BUILD_ID = 3;
   private static final int PROPERTIES = 5;
 
@@ -32,7 +33,7 @@ final class HeaderCheck {
   static void check(Correspondence pair) {
     Image image = pair.published.image();
     Image rebuilt = pair.rebuilt.image();
-    for (int type : List.of(Image.TLS, Image.STACK, Image.RELRO, Image.EH_FRAME)) {
+    for (int type : List.of(INTERPRETER, Image.TLS, Image.STACK, Image.RELRO, Image.EH_FRAME)) {
       require(
           (image.segment(type) == null) == (rebuilt.segment(type) == null), LINKING, name(type));
     }

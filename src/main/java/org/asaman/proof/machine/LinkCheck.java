@@ -7,10 +7,12 @@ import static org.asaman.proof.machine.CodeComparison.Cause.UNWIND_TABLES;
 import static org.asaman.proof.machine.NoProof.require;
 
 import java.util.List;
+import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.asaman.proof.machine.Structure.Block;
@@ -95,10 +97,25 @@ final class LinkCheck {
             && IntStream.range(0, own.size())
                 .allMatch(i ->
                     own.get(i).equals(other.get(i)) || bundle.isRenamed(own.get(i), other.get(i)))
+            && (aheadOfOthers(theirs).isEmpty()
+                || aheadOfOthers(theirs).equals(aheadOfOthers(ours)))
             && (!searches
                 || theirs.needed.stream().filter(GLIBC::contains).allMatch(ours.needed::contains)),
         LINKING,
         "needed libraries: " + String.join(", ", theirs.needed));
+  }
+
+  /// The parts of glibc, by position, that could hide a function of the project's libraries.
+  private static Map<Integer, String> aheadOfOthers(Dynamic dynamic) {
+    List<String> ahead =
+        dynamic.needed.reversed().stream()
+            .dropWhile(
+                name -> GLIBC.contains(name) || name.matches("lib(gcc_s|stdc\\+\\+)\\.so\\.\\d"))
+            .toList();
+    return IntStream.range(0, ahead.size())
+        .boxed()
+        .filter(i -> GLIBC.contains(ahead.get(i)))
+        .collect(Collectors.toMap(i -> i, ahead::get));
   }
 
   private static void searchPaths(Dynamic theirs, Dynamic ours, Bundle bundle) {

@@ -291,6 +291,9 @@ final class RegisterUse {
         .contains(instruction.getMnemonic())) {
       return read ? 0xffef : 0x803; // any general register but rsp; rax, rcx and r11
     }
+    if (instruction.getMnemonic() == Mnemonic.VZEROUPPER) {
+      return 0; // it keeps the lower halves, and older GCCs rely on that
+    }
     long set =
         (read ? instruction.getRflagsRead() & 63 : instruction.getRflagsModified()) == 0
             ? 0

@@ -2,6 +2,7 @@ package org.asaman.proof.machine;
 
 import java.util.Collections;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -73,9 +74,7 @@ final class RewrittenFunctions {
 
   /// Notes in the correspondence each of these functions that does the same in both files.
   static void prove(Correspondence pair, List<Code> unequal) {
-    if (unequal.isEmpty()
-        || pair.functions.stream().anyMatch(code -> RUST.matcher(code.block().name()).matches())
-        || CodeArithmetic.isIn(pair)) {
+    if (unequal.isEmpty() || !hasKnownConventions(pair) || CodeArithmetic.isIn(pair)) {
       return;
     }
     RewrittenFunctions functions = new RewrittenFunctions(pair);
@@ -93,6 +92,17 @@ final class RewrittenFunctions {
         failures++;
       }
     }
+  }
+
+  /// Without their symbols, several functions lie in one block, and each seems to use the registers
+  /// of all.
+  private static boolean hasKnownConventions(Correspondence pair) {
+    return pair.functions.stream().noneMatch(code -> RUST.matcher(code.block().name()).matches())
+        && pair.rebuilt.frames().stream()
+            .filter(frame -> frame.size() > 0)
+            .map(frame -> pair.structure.blockAt(frame.start()))
+            .filter(block -> block != null && block.code())
+            .allMatch(new HashSet<>()::add);
   }
 
   private void prove(List<Code> function) {

@@ -88,7 +88,7 @@ def lock(manifest, wanted, date):
         own = file.read()
     os.chmod(manifest, 0o644)
     pins, tried = {tuple(crate.split()) for crate in wanted}, None
-    if date and b"rust-version" not in own:
+    if date and not re.search(rb"(?ms)^\[package](?:(?!^\[).)*^rust-version", own):
         # Or the Rust that a published module names would choose the crates that fit it.
         os.environ["CARGO_RESOLVER_INCOMPATIBLE_RUST_VERSIONS"] = "allow"
     pinned = False
@@ -99,12 +99,25 @@ def lock(manifest, wanted, date):
         if cargo("generate-lockfile", "--manifest-path", manifest):
             break
         pinned = True
-        for crate in locked(manifest) - pins if date else ():
-            pins.update(of_date(*crate, date))
+        older = {pin for crate in locked(manifest) - pins if date for pin in of_date(*crate, date)}
+        # A release that is too new must not choose the versions of its dependencies, so these wait for the next round.
+        waiting = needed_by(manifest, {name for name, _ in older})
+        pins |= {pin for pin in older if pin[0] not in waiting} or older
     with open(manifest, "wb") as file:
         file.write(own)
     # An update drops the crates that only a pin asked for.
     return cargo(*(["update", "--workspace"] if pinned else ["generate-lockfile"]), "--manifest-path", manifest)
+
+
+def needed_by(manifest, names):
+    """The names of all crates that these depend on, also through others."""
+    with open(lock_of(manifest), encoding="utf-8") as file:
+        packages = [re.findall(r'(?m)^(?:name =)? "([\w-]+)', text) for text in file.read().split("[[package]]")[1:]]
+    found = set()
+    while names:
+        names = {needed for name, *needs in packages if name in names for needed in needs} - found
+        found |= names
+    return found
 
 
 def of_date(name, version, date):

@@ -3,6 +3,7 @@ package org.asaman.proof.machine;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.file.Path;
+import java.util.regex.Matcher;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -257,5 +258,52 @@ final class RewrittenFunctionsTest {
                     Samples.published(folder, source.replace("3: mov %rsp", "3: mov %rbx")), honest)
                 .cause())
         .isEqualTo(CodeComparison.Cause.FUNCTIONS);
+  }
+
+  /// A caller may rely on the register, though a first look says that the callee changes it.
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          ja empty.cold | mov $1, %r8d
+          call upper    | pxor %xmm5, %xmm5
+          """)
+  void refusesToChangeWhatACallerMayKeep(String code, String change) throws Exception {
+    String source =
+        HEAD
+            + FUNCTION.formatted("inner", code)
+            + FUNCTION.formatted("upper", "vzeroupper")
+            + FUNCTION.formatted("outer", ".globl outer; call inner; nop")
+            + ".p2align 4; .type empty.cold,@function; empty.cold:\n"
+            + FUNCTION.formatted("other", "call getpid@PLT");
+    byte[] expected = Samples.rebuilt(folder, source);
+    assertThat(
+            CodeProof.compare(Samples.published(folder, rewritten(source, "outer")), expected)
+                .cause())
+        .isNull();
+    assertThat(
+            CodeProof.compare(
+                    Samples.published(
+                        folder, edit(source, "nop", Matcher.quoteReplacement(change))),
+                    expected)
+                .proven())
+        .isFalse();
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"_ZN4demo3get17h0123456789abcdefE", ".Lunnamed"})
+  void refusesOtherInstructionsWhereConventionsAreUnknown(String name) throws Exception {
+    String source =
+        HEAD
+            + FUNCTION.formatted(name, "mov $1, %eax")
+            + FUNCTION.formatted(name + "2", "mov $2, %eax")
+            + FUNCTION.formatted("user", ".globl user; nop");
+    byte[] expected = Samples.rebuilt(folder, source);
+    assertThat(CodeProof.compare(Samples.published(folder, source), expected).cause()).isNull();
+    assertThat(
+            CodeProof.compare(Samples.published(folder, rewritten(source, "user")), expected)
+                .proven())
+        .isFalse();
   }
 }
