@@ -1,18 +1,19 @@
 #!/usr/bin/env python3
 """Runs `asaman verify --quick` on the pins or locks of applications, and counts what fails.
 
-With --runs, it also times the first input with an empty cache, beside uv's first install of the same pins.
+With --runs, it times the first input, which must pin requests, beside uv's first install of the same pins.
 """
 
 import argparse
 import json
+import re
 import shutil
-import statistics
 import subprocess
 import tempfile
+from collections import defaultdict
 from pathlib import Path
 
-from measure import Figures, spread
+from measure import Figures, table
 
 Release = tuple[str, str]
 
@@ -39,21 +40,30 @@ def survey(verify: list[str | Path], inputs: list[Path], work: Path) -> None:
 
 
 def race(asaman: Path, python: str, pins: Path, runs: int, work: Path) -> None:
-    cache, environment = work / "empty", work / "environment"
-    commands: dict[str, list[str | Path]] = {
-        "asaman": [asaman, "verify", "--quick", pins, "--python", python, "--cache-dir", cache],
-        "uv": ["uv", "pip", "install", "--no-deps", "-r", pins, "--python", python, "--target", environment, "--cache-dir", cache],
-    }
-    figures: dict[str, list[Figures]] = {name: [] for name in commands}
+    cache, hashed = work / "cache", work / "hashed.txt"
+    subprocess.run(["uv", "pip", "compile", "-q", "--no-deps", "--generate-hashes", "--no-cache", "--python", python, pins, "-o", hashed], check=True)
+
+    def quick(*words: str | Path) -> Figures:
+        return Figures([[asaman, "verify", "--quick", *words, "--python", python, "--cache-dir", cache]], fine=lambda code: code in (0, 1))
+
+    def update(listed: Path) -> Figures:
+        shutil.rmtree(cache)
+        (work / "before.txt").write_text(re.sub(r"(?m)^requests==.*\n( .*\n)*", "requests==2.31.0\n", listed.read_text()))
+        return quick(listed, "--since", work / "before.txt")
+
+    install = ["uv", "pip", "install", "--no-deps", "-r", pins, "--python", python, "--target", cache / "target", "--cache-dir", cache / "uv"]
+    rows: dict[str, list[Figures]] = defaultdict(list)
     for _ in range(runs):
-        for name, command in commands.items():
-            figures[name].append(Figures([command], fine=(lambda code: code in (0, 1)) if name == "asaman" else 0))
-            shutil.rmtree(cache)
-        shutil.rmtree(environment)
-    for name, rows in figures.items():
-        print(f"{name}: wall {spread([row.wall for row in rows])} s,",
-              f"CPU {spread([row.cpu for row in rows])} s, {max(row.memory for row in rows):.0f} MB")
-    print(f"asaman takes {statistics.median(one.wall / other.wall for one, other in zip(*figures.values(), strict=True)):.1f} times as long")
+        rows["uv's first install"].append(Figures([install]))
+        shutil.rmtree(cache)
+        rows["empty cache"].append(quick(pins))
+        rows["again"].append(quick(pins))
+        quick(hashed)
+        rows["again, with hashes"].append(quick(hashed))
+        rows["`--since` with one changed pin, empty cache"].append(update(pins))
+        rows["the same with hashes"].append(update(hashed))
+        shutil.rmtree(cache)
+    print(table(rows, floor="uv's first install"))
 
 
 def main() -> None:

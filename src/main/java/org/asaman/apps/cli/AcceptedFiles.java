@@ -62,8 +62,7 @@ final class AcceptedFiles {
     }
   }
 
-  /// A link stays a link. It must lead to such a file already, or a repository could have any file
-  /// created.
+  /// A link stays a link. Its target was read as such a file, so no other file is overwritten.
   static void write(Path file, List<Accepted> added, Set<Accepted> dropped) {
     if (added.isEmpty() && dropped.isEmpty()) {
       return;
@@ -72,11 +71,6 @@ final class AcceptedFiles {
     try {
       if (Files.exists(file)) {
         WholeFile.replace(target(file), out -> out.write(text));
-      } else if (Files.isSymbolicLink(file)) {
-        throw AsamanException.badFile(
-            file,
-            "links to a file that does not exist",
-            "create that with the line version = 1, or remove the link");
       } else {
         WholeFile.write(file, out -> out.write(text));
       }

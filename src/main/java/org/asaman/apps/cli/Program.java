@@ -284,7 +284,11 @@ public final class Program {
         console.problem(known.problem());
         yield exitCode(known.problem());
       }
-      case SetupException setup -> failure(setup.fault());
+      case SetupException setup -> {
+        int code = failure(setup.fault());
+        // A failed login must not look like a finding.
+        yield setup.fault().problem() instanceof Problem.IndexFailed ? ExitCode.USAGE : code;
+      }
       case InterruptedException _, CancellationException _ -> ExitCode.INTERRUPTED;
       case UncheckedIOException io -> failure(AsamanException.badFile(io));
       default -> bug(e);

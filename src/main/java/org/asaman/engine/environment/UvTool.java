@@ -84,7 +84,7 @@ public record UvTool(
       LibraryPath libraryPath,
       List<String> options,
       List<String> requirements) {
-    if (!indexes.get().needsRouting()) {
+    if (!indexes.get().needsRouting() && !indexes.get().hasStoredLogin(environment)) {
       ChildProcess.Ended ended = compile(Optional.empty(), libraryPath, options, requirements);
       if (ended.exitCode() == 0
           || isWithoutIndex(indexes.get())

@@ -1,5 +1,6 @@
 package org.asaman.engine.index;
 
+import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.SocketTimeoutException;
@@ -132,7 +133,10 @@ final class Connections {
             ? InputStream.nullInputStream()
             : response.getEntity().getContent();
     return new Transport.Answer(
-        url, response.getCode(), stated, new ServerStream(body, request::abort, url, pace));
+        url,
+        response.getCode(),
+        stated,
+        new BufferedInputStream(new ServerStream(body, request::abort, url, pace)));
   }
 
   /// A server that sends its headers byte by byte never runs into the socket's timeout.

@@ -5,7 +5,10 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
+import org.asaman.formats.problem.SetupException;
 
 /// Who gets which credentials: an origin (scheme, host and port) gets those of its own address, or
 /// of an index or a find-links page of the same origin, which may stand in the netrc file.
@@ -18,10 +21,17 @@ final class Credentials {
   private final List<URI> named;
   private final Netrc netrc;
   private final Keyring keyring;
+  private final IndexRoutes routes;
+  private final Lazy<UvLogins> ofUv;
+
+  /// The origins that have refused a request. As with uv, only they get its stored logins.
+  private final Set<String> refusing = ConcurrentHashMap.newKeySet();
 
   Credentials(IndexConfiguration configuration, Map<String, String> environment) {
     this.netrc = Netrc.of(environment);
     this.keyring = configuration.keyring();
+    this.routes = configuration.routes();
+    this.ofUv = new Lazy<>(() -> new UvLogins(environment));
     Stream<URI> indexes =
         Stream.concat(
                 configuration.indexes().stream(),
@@ -37,12 +47,44 @@ final class Credentials {
   /// The `Authorization` of a request that is a first one or was redirected from `first`. An
   /// address to which a server redirects chooses no credentials itself.
   Optional<String> authorization(URI url, URI first) {
+    return switch (routes.access(url).authenticate()) {
+      case NEVER ->
+          Urls.login(first)
+              .filter(_ -> Urls.origin(url).equals(Urls.origin(first)))
+              .map(HttpProxy::basic);
+      case AUTO -> known(url, first);
+      case ALWAYS -> {
+        if (lacksPassword(url)) {
+          lookFor(url, true);
+        }
+        yield Optional.of(
+            known(url, first)
+                .orElseThrow(() -> fault(url, "needs a login (authenticate = \"always\")")));
+      }
+    };
+  }
+
+  /// A fault of the login ends the run. It says nothing about a package.
+  static SetupException fault(URI url, String what) {
+    return new SetupException(
+        Transport.failed(
+            url,
+            what,
+            "check the credentials: in your installer's settings, uv auth login, the netrc file or keyring"));
+  }
+
+  private Optional<String> known(URI url, URI first) {
     String origin = Urls.origin(url);
     boolean chosenByUs = origin.equals(Urls.origin(first));
     boolean usual = Urls.isHttps(url) && Urls.port(url) == USUAL_PORT;
-    Optional<String> stored = places(url).findFirst().flatMap(keyring::known);
+    Optional<String> stored =
+        places(url)
+            .findFirst()
+            .flatMap(keyring::known)
+            .map(HttpProxy::basic)
+            .or(() -> storedByUv(url));
     if (stored.isPresent()) {
-      return stored.map(HttpProxy::basic);
+      return stored;
     }
     return Stream.concat(chosenByUs ? Stream.of(url, first) : Stream.empty(), places(url))
         .filter(place -> Urls.origin(place).equals(origin))
@@ -57,9 +99,40 @@ final class Credentials {
     return places(url).findAny().isPresent();
   }
 
-  /// Asks the keyring after a refusal, and tells whether it has a login.
-  boolean askKeyring(URI url) {
-    return places(url).findFirst().flatMap(keyring::login).isPresent();
+  URI indexOf(URI page) {
+    return places(page).findFirst().orElse(page);
+  }
+
+  /// Looks for a stored login after a refusal.
+  ///
+  /// @param certain whether the server wants a login. If not, the keyring is asked only for a known
+  ///   user
+  void lookFor(URI url, boolean certain) {
+    if (routes.access(url).authenticate() != IndexAccess.Authenticate.NEVER) {
+      refusing.add(Urls.origin(url));
+      if (storedByUv(url).isEmpty() && (certain || (lacksPassword(url) && !user(url).isEmpty()))) {
+        var _ = places(url).findFirst().flatMap(keyring::login);
+      }
+    }
+  }
+
+  private Optional<String> storedByUv(URI url) {
+    return Stream.concat(Stream.of(url), places(url))
+        .filter(_ -> refusing.contains(Urls.origin(url)) && lacksPassword(url))
+        .flatMap(place -> ofUv.get().authorization(place, user(url)).stream())
+        .findFirst();
+  }
+
+  private String[] configuredLogin(URI url) {
+    return places(url).findFirst().flatMap(Urls::login).orElse(":").split(":", 2);
+  }
+
+  private String user(URI url) {
+    return configuredLogin(url)[0];
+  }
+
+  private boolean lacksPassword(URI url) {
+    return configuredLogin(url)[1].isEmpty();
   }
 
   /// The configured places on this server, with those above the address first.

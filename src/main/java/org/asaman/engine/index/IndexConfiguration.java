@@ -126,7 +126,17 @@ public record IndexConfiguration(
 
   /// Whether a list of simple indexes cannot express where packages come from.
   public boolean needsRouting() {
-    return !noIndex && (!routes.shown().isEmpty() || indexes.stream().anyMatch(Index::flat));
+    return !noIndex
+        && (!routes.shown().isEmpty()
+            || indexes.stream().anyMatch(Index::flat)
+            || routes.sources().stream()
+                .anyMatch(source -> !source.access().equals(IndexAccess.USUAL)));
+  }
+
+  /// Whether `uv auth login` has stored a login for one of the indexes.
+  public boolean hasStoredLogin(Map<String, String> environment) {
+    UvLogins stored = new UvLogins(environment);
+    return indexes.stream().anyMatch(index -> stored.authorization(index.url(), "").isPresent());
   }
 
   IndexConfiguration routed(List<Index> general, IndexRoutes rules, Keyring logins) {

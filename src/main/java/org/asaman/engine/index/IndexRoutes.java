@@ -1,6 +1,8 @@
 package org.asaman.engine.index;
 
+import java.net.URI;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
@@ -31,6 +33,20 @@ public record IndexRoutes(List<IndexSource> sources) {
         .flatMap(source -> source.index().stream())
         .distinct()
         .toList();
+  }
+
+  /// That of the nearest index above an address. Its files may lie beside its folder `simple`.
+  IndexAccess access(URI url) {
+    return sources.stream()
+        .filter(source -> Urls.isBelow(url, root(source)))
+        .max(Comparator.comparingInt(source -> root(source).getRawPath().length()))
+        .map(IndexSource::access)
+        .orElse(IndexAccess.USUAL);
+  }
+
+  private static URI root(IndexSource source) {
+    URI index = source.index().orElseThrow().url();
+    return index.getRawPath().matches(".*/\\+?simple/") ? index.resolve("..") : index;
   }
 
   /// Adds the login that the settings have for the same address.

@@ -15,7 +15,12 @@ import org.asaman.formats.requirements.ProjectName;
 /// @param pinned names or patterns of the packages that no other index may serve
 /// @param excluded names or patterns of the packages that it does not serve
 public record IndexSource(
-    String name, Optional<Index> index, Role role, Set<String> pinned, Set<String> excluded) {
+    String name,
+    Optional<Index> index,
+    Role role,
+    Set<String> pinned,
+    Set<String> excluded,
+    IndexAccess access) {
   static final IndexSource FALLBACK = new IndexSource("pypi", Optional.empty(), Role.MAIN);
 
   public enum Role {
@@ -28,28 +33,32 @@ public record IndexSource(
   }
 
   IndexSource(String name, Optional<Index> index, Role role) {
-    this(name, index, role, Set.of(), Set.of());
+    this(name, index, role, Set.of(), Set.of(), IndexAccess.USUAL);
+  }
+
+  IndexSource with(IndexAccess other) {
+    return new IndexSource(name, index, role, pinned, excluded, other);
   }
 
   IndexSource at(Index address) {
-    return new IndexSource(name, Optional.of(address), role, pinned, excluded);
+    return new IndexSource(name, Optional.of(address), role, pinned, excluded, access);
   }
 
   /// The same with more pinned packages.
   public IndexSource pinning(Collection<String> packages) {
     Set<String> all = new HashSet<>(pinned);
     all.addAll(packages);
-    return new IndexSource(name, index, role, all, excluded);
+    return new IndexSource(name, index, role, all, excluded, access);
   }
 
   /// The same packages, from the index of pip's configuration.
   public IndexSource withoutAddress() {
-    return new IndexSource(name, Optional.empty(), role, pinned, excluded);
+    return new IndexSource(name, Optional.empty(), role, pinned, excluded, access);
   }
 
   /// Keeps the login, and serves no package.
   public IndexSource loginOnly() {
-    return new IndexSource(name, index, Role.EXPLICIT);
+    return new IndexSource(name, index, Role.EXPLICIT).with(access);
   }
 
   boolean pins(ProjectName project) {

@@ -84,7 +84,8 @@ record PdmIndexes(ToolSettings settings) {
         index,
         main ? Role.MAIN : Role.EXTRA,
         patterns(tables, "include_packages"),
-        patterns(tables, "exclude_packages"));
+        patterns(tables, "exclude_packages"),
+        IndexAccess.USUAL);
   }
 
   private static Set<String> patterns(List<Table> tables, String key) {

@@ -121,12 +121,18 @@ public final class PipConfiguration {
   /// pip's `find-links` is left out: the files there would decide about build tools.
   IndexConfiguration reaching(List<Index> indexes) {
     int most = IndexConfiguration.RETRIES;
+    ToolSettings uv = new ToolSettings(Path.of(""), environment, Map.of());
     return new IndexConfiguration(
         indexes,
         trust(),
-        settings.path("client-cert"),
+        settings.path("client-cert").or(() -> uv.variable("SSL_CLIENT_CERT").map(Path::of)),
         settings.text("proxy").map(HttpProxy::address),
-        settings.words("trusted-host"),
+        Stream.concat(
+                settings.words("trusted-host").stream(),
+                uv.variable("UV_INSECURE_HOST").stream()
+                    .flatMap(hosts -> Stream.of(hosts.strip().split("\\s+")))
+                    .map(host -> host.replaceAll("^https?://|/.*", "")))
+            .toList(),
         settings
             .number("timeout")
             .map(seconds ->

@@ -69,7 +69,7 @@ public record ToolSettings(
   }
 
   public static Optional<Table> file(Path path) {
-    return Files.isRegularFile(path) && Files.isReadable(path)
+    return Files.isRegularFile(path) || (Files.isSymbolicLink(path) && Files.notExists(path))
         ? Optional.of(Table.readSettings(path, MOST_BYTES))
         : Optional.empty();
   }

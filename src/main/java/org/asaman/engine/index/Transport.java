@@ -9,6 +9,7 @@ import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CancellationException;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
@@ -46,6 +47,11 @@ final class Transport {
 
     /// Whether a status that else ends the exchange is one that it reads.
     default boolean takes(int status) {
+      return false;
+    }
+
+    /// Whether it is a page of an index. A single file may be forbidden whatever the login is.
+    default boolean isPage() {
       return false;
     }
 
@@ -129,6 +135,7 @@ final class Transport {
           "use https, or --trusted-host " + url.getHost());
     }
 
+    Set<Integer> ignored = configuration.routes().access(url).ignored();
     return get(
         url,
         new Exchange<>() {
@@ -139,12 +146,21 @@ final class Transport {
 
           @Override
           public boolean takes(int status) {
-            return page.takes(status) || (status == 403 && forbiddenIsMissing.getAsBoolean());
+            return page.takes(status)
+                || ignored.contains(status)
+                || (status == 403 && forbiddenIsMissing.getAsBoolean());
+          }
+
+          @Override
+          public boolean isPage() {
+            return true;
           }
 
           @Override
           public Optional<SimplePage.Listing> read(Answer answer) throws IOException {
-            return answer.status() == 403 ? Optional.empty() : page.read(answer);
+            return answer.status() == 403 || ignored.contains(answer.status())
+                ? Optional.empty()
+                : page.read(answer);
           }
         });
   }
@@ -175,8 +191,10 @@ final class Transport {
   private <T> T send(URI first, Exchange<T> exchange, Function<URI, Optional<String>> login)
       throws IOException {
     URI url = first;
+    Optional<String> sentFirst = Optional.empty();
     for (int redirects = 0; redirects <= MOST_REDIRECTS; redirects++) {
       Optional<String> sent = login.apply(url);
+      sentFirst = url.equals(first) ? sent : sentFirst;
       Map<String, String> all = new HashMap<>(headers);
       all.putAll(exchange.requestHeaders());
       sent.ifPresent(value -> all.put("Authorization", value));
@@ -188,16 +206,28 @@ final class Transport {
           url = redirected(url, location.get());
           continue;
         }
+        boolean ofIndex = credentials.isConfigured(url) || credentials.isConfigured(first);
+        boolean signIn = ofIndex && SignInPage.is(answer, first);
+        if (signIn && findsLogin(first, true, login, sentFirst)) {
+          url = first;
+          continue;
+        }
+        if (Set.of(401, 403, 404).contains(status) && findsLogin(url, status == 401, login, sent)) {
+          continue;
+        }
+        if (signIn) {
+          throw Credentials.fault(first, "leads to a sign-in page, so the login failed");
+        }
         if (!exchange.takes(status)) {
-          if (status == 401 && (credentials.isConfigured(url) || credentials.isConfigured(first))) {
-            if (credentials.askKeyring(url) && !login.apply(url).equals(sent)) {
-              continue;
-            }
-            throw new SetupException(
-                failed(
-                    url,
-                    (sent.isPresent() ? "refuses the login" : "needs a login") + " (status 401)",
-                    "check the credentials: in your installer's settings, the netrc file or keyring"));
+          if (ofIndex
+              && (status == 401
+                  || (status == 403 && exchange.isPage() && forbidsFrontPage(first)))) {
+            throw Credentials.fault(
+                url,
+                (sent.isPresent() ? "refuses the login" : "needs a login")
+                    + " (status "
+                    + status
+                    + ")");
           }
           refuse(answer);
         }
@@ -205,6 +235,29 @@ final class Transport {
       }
     }
     throw failed(first, "redirects more than " + MOST_REDIRECTS + " times", "");
+  }
+
+  /// If not, the login works, and the index blocks one project.
+  private boolean forbidsFrontPage(URI page) {
+    return get(
+        credentials.indexOf(page),
+        new Exchange<Boolean>() {
+          @Override
+          public boolean takes(int status) {
+            return true;
+          }
+
+          @Override
+          public Boolean read(Answer answer) {
+            return answer.status() == 401 || answer.status() == 403;
+          }
+        });
+  }
+
+  private boolean findsLogin(
+      URI url, boolean certain, Function<URI, Optional<String>> login, Optional<String> sent) {
+    credentials.lookFor(url, certain);
+    return !login.apply(url).equals(sent);
   }
 
   private URI redirected(URI from, String location) {
@@ -243,7 +296,8 @@ final class Transport {
               "refuses the request (status " + status + ")",
               "check the credentials: in the index's address, in the netrc file, or in pip's configuration");
       case 407 ->
-          throw failed(url, "the proxy refuses the request (status 407)", "check its credentials");
+          throw new SetupException(
+              failed(url, "the proxy refuses the request (status 407)", "check its credentials"));
       case 408, 425, 429 -> throw new Faults.BusyException(answer);
       default -> {
         if (status >= 500) {

@@ -153,6 +153,12 @@ final class Urls {
     return (url.getScheme() + "://" + url.getHost()).toLowerCase(Locale.ROOT) + ":" + port(url);
   }
 
+  static boolean isBelow(URI url, URI folder) {
+    return origin(url).equals(origin(folder))
+        && (url.normalize().getRawPath() + "/")
+            .startsWith(folder.getRawPath().replaceFirst("/?$", "/"));
+  }
+
   /// The address with another path, and without query and fragment.
   static URI withPath(URI url, String rawPath) {
     String authority = url.getRawAuthority();

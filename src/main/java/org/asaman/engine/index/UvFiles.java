@@ -17,6 +17,9 @@ public record UvFiles(ToolSettings settings) {
   /// The project's settings, then the user's and the system's.
   public List<Table> files(Table own) {
     Optional<Path> named = settings.variable("UV_CONFIG_FILE").map(Path::of);
+    if (named.filter(Files::notExists).isPresent()) {
+      throw AsamanException.badFile(named.orElseThrow(), "not found", "correct UV_CONFIG_FILE");
+    }
     if (named.isPresent()
         || settings
             .variable("UV_NO_CONFIG")

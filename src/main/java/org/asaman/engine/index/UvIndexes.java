@@ -89,7 +89,8 @@ record UvIndexes(ToolSettings settings, boolean pip, Optional<Table> script) {
       Index index =
           ToolSettings.index(
               entry.text("url"), Path.of(table.file()).resolveSibling(""), table.file(), flat);
-      sources.add(source(entry.textIfAny("name").orElse(""), index, role));
+      sources.add(
+          source(entry.textIfAny("name").orElse(""), index, role).with(IndexAccess.of(entry)));
     }
     table
         .texts("extra-index-url")

@@ -1,6 +1,7 @@
 package org.asaman.formats.config;
 
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -70,7 +71,14 @@ public final class AcceptedFile {
   public static AcceptedFile read(Path file) {
     return new AcceptedFile(
         file.toString(),
-        Files.exists(file) ? Table.text(file, LIMIT, "") : String.join("\n", START));
+        Files.exists(file, LinkOption.NOFOLLOW_LINKS)
+            ? Table.text(
+                file,
+                LIMIT,
+                Files.exists(file)
+                    ? ""
+                    : "it is a link; create its target with the line version = 1")
+            : String.join("\n", START));
   }
 
   private AcceptedFile(String file, String text) {

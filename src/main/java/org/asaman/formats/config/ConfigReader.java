@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.net.URI;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -87,7 +88,7 @@ public record ConfigReader(Path folder) {
                 .flatMap(t -> t.tableIfAny("asaman"))
                 .filter(table -> table.keys().isEmpty() || !BACKEND_KEYS.containsAll(table.keys()))
             : Optional.empty();
-    if (!Files.exists(own)) {
+    if (!Files.exists(own, LinkOption.NOFOLLOW_LINKS)) {
       return tool.map(table ->
               new ConfigReader(folder).read(table, KEYS + " " + String.join(" ", BACKEND_KEYS)))
           .orElse(Config.NONE);
@@ -108,10 +109,12 @@ public record ConfigReader(Path folder) {
   /// A stranger's file is not parsed, and no matter if it says nothing of asaman.
   private static boolean mayHoldSettings(Path pyproject, Consumer<Path> trust) {
     if (!Files.isRegularFile(pyproject)) {
-      return false;
+      return Files.isSymbolicLink(pyproject);
     }
     try (InputStream in = Files.newInputStream(pyproject)) {
-      if (!new String(in.readNBytes((int) LIMIT), ISO_8859_1).contains("asaman")) {
+      // Without its zeros, a file in UTF-16 shows the word too.
+      if (!new String(in.readNBytes((int) LIMIT), ISO_8859_1).replace("\0", "").contains("asaman")
+          && in.read() < 0) {
         return false;
       }
     } catch (IOException e) {

@@ -269,6 +269,10 @@ public final class Table {
     return elements(key, String.class, "strings", (text, _) -> text);
   }
 
+  public List<Long> numbers(String key) {
+    return elements(key, Long.class, "numbers", (number, _) -> number);
+  }
+
   public <T> List<T> parsedAll(String key, Function<String, T> parser) {
     return texts(key).stream().map(text -> parse(key, text, parser)).toList();
   }

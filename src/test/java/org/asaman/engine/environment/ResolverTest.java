@@ -24,6 +24,7 @@ import org.asaman.engine.store.Store;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
+import org.asaman.formats.problem.SetupException;
 import org.asaman.testing.Needed;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -246,8 +247,9 @@ class ResolverTest {
 
       AsamanException error =
           catchThrowableOfType(
-              AsamanException.class,
-              () -> resolver.resolve("foo 1.0", requirements("back"), () -> NEW));
+                  SetupException.class,
+                  () -> resolver.resolve("foo 1.0", requirements("back"), () -> NEW))
+              .fault();
       Problem.IndexFailed refused = (Problem.IndexFailed) error.problem();
 
       assertThat(refused.hint()).contains("credentials");

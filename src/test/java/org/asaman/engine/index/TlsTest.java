@@ -13,6 +13,7 @@ import java.util.Map;
 import java.util.Optional;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
+import org.asaman.formats.problem.SetupException;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.testing.ConnectProxy;
 import org.asaman.testing.FakeIndex;
@@ -180,7 +181,7 @@ class TlsTest {
 
       assertThatThrownBy(
               () -> finds(server, setting.proxy("http://me:wrong@" + proxy.authority()), Map.of()))
-          .isInstanceOf(AsamanException.class)
+          .isInstanceOf(SetupException.class)
           .hasMessageContaining("proxy")
           .hasMessageNotContaining("wrong");
     }

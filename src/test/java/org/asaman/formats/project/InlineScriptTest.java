@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.asaman.formats.config.ConfigReader;
@@ -49,5 +50,41 @@ class InlineScriptTest {
   void saysWhatToDoWithAFileOfConda(String name) throws IOException {
     Path file = Files.createFile(folder.resolve(name));
     assertThatThrownBy(() -> ProjectFiles.toRead(file)).hasMessageContaining("conda or pixi");
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "# /// script\n%s# /// \n",
+        "# /// script \n%s# ///\n",
+        "#/// script\n%s# ///\n",
+        "# /// script\n\n%s# ///\n",
+        "# /// script\n%s",
+        "# /// script\n# ///\n%s",
+        "# /// script\n# ///\n\n# /// script\n%s# ///\n",
+        "# /// scrip\n%s# ///\n"
+      })
+  void neverLosesSettings(String form) throws IOException {
+    Path script =
+        Files.writeString(
+            folder.resolve("tool.py"), form.formatted("# [tool.asaman.verify]\n# strict = true\n"));
+    assertThatThrownBy(() -> InlineScript.of(script)).hasMessageContaining("block of metadata");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"tool.py", "pyproject.toml", "asaman.toml"})
+  void refusesSettingsInUtf16(String name) throws IOException {
+    Files.writeString(
+        folder.resolve(name), "# /// script\n# [tool.asaman]\n# ///\n", StandardCharsets.UTF_16);
+    assertThatThrownBy(() -> ConfigReader.beside(folder.resolve("tool.py.lock"), _ -> {}))
+        .hasMessageContaining("UTF-8");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"pyproject.toml", "asaman.toml"})
+  void refusesALinkToMissingSettings(String name) throws IOException {
+    Files.createSymbolicLink(folder.resolve(name), Path.of("gone"));
+    assertThatThrownBy(() -> ConfigReader.beside(folder.resolve("uv.lock"), _ -> {}))
+        .hasMessageContaining(name);
   }
 }
