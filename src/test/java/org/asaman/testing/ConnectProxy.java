@@ -14,9 +14,15 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 public final class ConnectProxy implements AutoCloseable {
   private final ServerSocket server = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
   private final String authorization;
+  private final int refusal;
   private final Queue<String> requests = new ConcurrentLinkedQueue<>();
 
   public ConnectProxy(String authorization) throws IOException {
+    this(authorization, 407);
+  }
+
+  public ConnectProxy(String authorization, int refusal) throws IOException {
+    this.refusal = refusal;
     this.authorization = authorization;
     Thread.ofVirtual().start(this::accept);
   }
@@ -51,7 +57,7 @@ public final class ConnectProxy implements AutoCloseable {
       List<String> lines = head(client);
       requests.add(lines.getFirst());
       if (!lines.contains("Proxy-Authorization: " + authorization)) {
-        write(client, "HTTP/1.1 407 No\r\nContent-Length: 0\r\n\r\n");
+        write(client, "HTTP/1.1 " + refusal + " No\r\nContent-Length: 0\r\n\r\n");
         return;
       }
       String target = lines.getFirst().split(" ")[1];

@@ -19,6 +19,7 @@ import org.asaman.formats.config.VerifyConfig;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Wording;
 import org.asaman.formats.requirements.ProjectName;
+import org.asaman.proof.model.FileRole;
 import org.asaman.proof.policy.Acceptance;
 import org.asaman.proof.policy.Objection;
 import org.asaman.proof.tree.FilePaths;
@@ -55,9 +56,14 @@ final class AcceptDialog {
       return open.stream().map(one -> one.accept(name, reason)).toList();
     }
 
-    /// The rules and causes of its findings.
-    Set<String> kind() {
-      return open.stream().map(Objection::id).collect(Collectors.toSet());
+    /// The rules and causes of its findings. What starts with Python is a kind of its own.
+    Set<List<?>> kind() {
+      return open.stream()
+          .<List<?>>map(one ->
+              List.of(
+                  one.id(),
+                  one.finding().filter(file -> file.role() == FileRole.STARTUP).isPresent()))
+          .collect(Collectors.toSet());
     }
   }
 

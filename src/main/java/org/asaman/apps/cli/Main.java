@@ -20,7 +20,6 @@ public final class Main {
       Map<String, String> environment = OperatingSystem.current().variables(System.getenv());
       int exitCode =
           new Program(name, new Console(environment, System.out, System.err)).run(arguments(args));
-
       System.exit(exitCode);
     } catch (LinkageError e) {
       System.err.println(

@@ -30,6 +30,7 @@ import org.asaman.proof.input.HostedWheels;
 import org.asaman.proof.input.VerifyTargets;
 import org.asaman.proof.model.VerificationResult;
 import org.asaman.proof.policy.Policy;
+import org.asaman.proof.policy.Projects;
 import org.asaman.proof.policy.StaleException;
 import org.asaman.proof.policy.Verification;
 import org.asaman.proof.recipe.Recipe;
@@ -276,6 +277,15 @@ class VerifyCommand extends ProgramCommand {
         config.trust().map(all -> key.map(own -> all.without(own.verifying())).orElse(all));
     SourceOptions what = new SourceOptions();
     what.requirements = named.files;
+    Projects projects =
+        AcceptedFiles.read(
+            named,
+            Policy.of(
+                required,
+                config
+                    .verify()
+                    .with(VerifySwitch.REPOSITORY, repository)
+                    .with(VerifySwitch.STRICT, strict)));
     VerifyOptions options =
         new VerifyOptions(
             Version.text(),
@@ -288,12 +298,7 @@ class VerifyCommand extends ProgramCommand {
             tries,
             when(),
             trust,
-            Policy.of(
-                required,
-                config
-                    .verify()
-                    .with(VerifySwitch.REPOSITORY, repository)
-                    .with(VerifySwitch.STRICT, strict)));
+            projects.shared());
     if (!quick) {
       machineCode.check(options.policy());
     }
@@ -311,8 +316,7 @@ class VerifyCommand extends ProgramCommand {
               if (ours.isPresent()) {
                 return verifier.compare(named.environments.getFirst(), ours.get());
               }
-              Verification done =
-                  AcceptedFiles.read(named, options.policy()).decide(verifier.verify(named));
+              Verification done = projects.decide(verifier.verify(named));
               finish(
                   service,
                   progress,
@@ -326,7 +330,7 @@ class VerifyCommand extends ProgramCommand {
         results.forEach(
             wheel -> wheel.attempt().recipe().ifPresent(recipe -> write(recipe, folder))));
     if (accept.enabled) {
-      accept.run(AcceptedFiles.read(named, options.policy()), verification, console);
+      accept.run(projects, verification, console);
       verification = AcceptedFiles.read(named, options.policy()).decide(verification);
       WayForward.of(Report.of(verification)).forEach(console::note);
     }

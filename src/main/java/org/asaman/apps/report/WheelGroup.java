@@ -235,7 +235,14 @@ public record WheelGroup(
   /// Names the first file and counts the others.
   String names() {
     String more =
-        wheels.size() == 1 ? "" : " and " + Wording.count(wheels.size() - 1, "more wheel");
+        wheels.size() == 1
+            ? ""
+            : " and "
+                + Wording.count(wheels.size() - 1, "more wheel")
+                + (wheels.stream().map(one -> of(List.of(one)).key()).distinct().count() > 1
+                        && !files.isEmpty()
+                    ? ", whose findings are not all the same; -v shows each"
+                    : "");
     return repository().map(open -> open.file().filename()).orElse(artifact().filename() + more);
   }
 }

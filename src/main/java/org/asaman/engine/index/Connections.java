@@ -6,6 +6,7 @@ import java.io.InputStream;
 import java.net.SocketTimeoutException;
 import java.net.URI;
 import java.nio.channels.SocketChannel;
+import java.nio.file.FileSystems;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
@@ -13,6 +14,7 @@ import java.util.TreeMap;
 import java.util.concurrent.ForkJoinPool;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
+import javax.net.ssl.SSLContext;
 import org.apache.hc.client5.http.HttpRoute;
 import org.apache.hc.client5.http.auth.UsernamePasswordCredentials;
 import org.apache.hc.client5.http.classic.methods.HttpGet;
@@ -52,12 +54,21 @@ final class Connections {
   Connections(IndexConfiguration configuration, Map<String, String> environment) {
     proxies = new HttpProxy(configuration.proxy(), environment);
     timeout = configuration.timeout();
+    TlsSocketStrategy checked =
+        tls(
+            TrustedHosts.sslContext(
+                configuration,
+                Optional.of(configuration.trust().checker(environment, FileSystems.getDefault()))));
+    Lazy<TlsSocketStrategy> unchecked =
+        new Lazy<>(() -> tls(TrustedHosts.sslContext(configuration, Optional.empty())));
     TlsSocketStrategy tls =
-        new DefaultClientTlsStrategy(
-            TrustedHosts.sslContext(configuration, environment),
-            HostnameVerificationPolicy.BUILTIN,
-            NoopHostnameVerifier.INSTANCE);
-    // An interrupt ends the wait only on the socket of a channel.
+        (socket, host, port, attachment, context) ->
+            (TrustedHosts.contains(configuration.trustedHosts(), host, port)
+                    ? unchecked.get()
+                    : checked)
+                .upgrade(socket, host, port, attachment, context);
+    // An interrupt ends the wait only on the socket of a channel. Each null takes the client's
+    // default.
     var sockets =
         new DefaultHttpClientConnectionOperator(
             _ -> SocketChannel.open().socket(),
@@ -98,6 +109,12 @@ final class Connections {
             .build();
   }
 
+  /// The JDK checks the server's name with its certificate, so the client need not.
+  private static TlsSocketStrategy tls(SSLContext context) {
+    return new DefaultClientTlsStrategy(
+        context, HostnameVerificationPolicy.BUILTIN, NoopHostnameVerifier.INSTANCE);
+  }
+
   private HttpRoute route(URI url) {
     return proxies
         .of(url)
@@ -123,7 +140,16 @@ final class Connections {
       throws IOException {
     HttpGet request = new HttpGet(Urls.withoutFragment(Urls.withoutUserInfo(url)));
     headers.forEach(request::setHeader);
-    ClassicHttpResponse response = awaitHeaders(request, context(url));
+    HttpClientContext context = context(url);
+    ClassicHttpResponse response = awaitHeaders(request, context);
+    // The client hands on a proxy's refusal as if the server had sent it.
+    if (Urls.isHttps(url) && context.getSSLSession() == null) {
+      request.abort();
+      if (response.getCode() == 407) {
+        throw HttpProxy.refusal(url);
+      }
+      throw new IOException("the proxy refuses the tunnel with status " + response.getCode());
+    }
     Map<String, String> stated = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
     for (Header header : response.getHeaders()) {
       stated.putIfAbsent(header.getName(), header.getValue());

@@ -12,6 +12,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
+import org.asaman.formats.problem.SetupException;
 
 /// Which HTTP proxy a request goes through: the configured one, else what the environment says for
 /// the scheme and host.
@@ -56,6 +57,12 @@ final class HttpProxy {
     }
     String scheme = url.getScheme().toLowerCase(Locale.ROOT);
     return variable(scheme + "_proxy").or(() -> variable("all_proxy")).map(HttpProxy::address);
+  }
+
+  static SetupException refusal(URI url) {
+    return new SetupException(
+        Transport.failed(
+            url, "the proxy refuses the request (status 407)", "check its credentials"));
   }
 
   static String basic(String userAndPassword) {

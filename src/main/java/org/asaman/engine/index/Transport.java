@@ -15,7 +15,6 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
-import org.asaman.formats.problem.SetupException;
 
 /// Gets what an address holds: with credentials for their own origin only, redirects followed by
 /// hand, and another try after a fault that may pass.
@@ -63,7 +62,6 @@ final class Transport {
 
   private final IndexConfiguration configuration;
   private final Credentials credentials;
-
   private final RetryPause pause;
   private final Map<String, String> headers;
   private final Lazy<Connections> connections;
@@ -76,7 +74,6 @@ final class Transport {
       Map<String, String> headers) {
     this.configuration = configuration;
     this.credentials = new Credentials(configuration, environment);
-
     this.pause = pause;
     this.headers = headers;
     this.connections = new Lazy<>(() -> new Connections(configuration, environment));
@@ -175,7 +172,6 @@ final class Transport {
   }
 
   private static <T> T readFile(URI url, Exchange<T> exchange) throws IOException {
-
     Path named = Urls.path(url);
     Path file = Files.isDirectory(named) ? named.resolve("index.html") : named;
     if (Files.exists(file) && !Files.isRegularFile(file)) {
@@ -239,19 +235,20 @@ final class Transport {
 
   /// If not, the login works, and the index blocks one project.
   private boolean forbidsFrontPage(URI page) {
-    return get(
-        credentials.indexOf(page),
-        new Exchange<Boolean>() {
-          @Override
-          public boolean takes(int status) {
-            return true;
-          }
-
-          @Override
-          public Boolean read(Answer answer) {
-            return answer.status() == 401 || answer.status() == 403;
-          }
-        });
+    URI front = credentials.indexOf(page);
+    try {
+      Answer answer =
+          connections
+              .get()
+              .get(
+                  front,
+                  login(front).map(value -> Map.of("Authorization", value)).orElse(Map.of()),
+                  ServerStream.Pace.OF_PAGE);
+      answer.body().close();
+      return answer.status() == 401 || answer.status() == 403;
+    } catch (IOException _) {
+      return false;
+    }
   }
 
   private boolean findsLogin(
@@ -295,9 +292,7 @@ final class Transport {
               url,
               "refuses the request (status " + status + ")",
               "check the credentials: in the index's address, in the netrc file, or in pip's configuration");
-      case 407 ->
-          throw new SetupException(
-              failed(url, "the proxy refuses the request (status 407)", "check its credentials"));
+      case 407 -> throw HttpProxy.refusal(url);
       case 408, 425, 429 -> throw new Faults.BusyException(answer);
       default -> {
         if (status >= 500) {

@@ -172,7 +172,6 @@ record Image(Digest id, List<String> layers, Parts parts, List<String> variables
   void unpack(Path folder) throws IOException {
     Limits left = RootArchive.LIMITS;
     for (String layer : layers) {
-
       LayerWriter writer = new LayerWriter(folder);
       RootArchive.read(parts.file(layer, false), left, writer);
       left = left.without(writer.bytes);

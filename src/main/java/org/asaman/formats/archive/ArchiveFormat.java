@@ -57,7 +57,6 @@ enum ArchiveFormat {
 
   /// Unpacks one stream that ends where the file ends.
   InputStream decoder(InputStream file, ArchiveReading reading) {
-
     InputStream packed = new LimitedInput(file, Long.MAX_VALUE, reading);
     try {
       return switch (this) {

@@ -19,14 +19,14 @@ public final class CheckedFolder {
   }
 
   public void directory(String path) {
-    add(path, MemberTree.Kind.FOLDER);
+    tree.add(path, MemberTree.Kind.FOLDER);
     sink.directory(path);
   }
 
   /// Gives a file of a size; a sparse one counts as what reading it gives.
   public void file(String path, boolean executable, long size, InputStream content)
       throws IOException {
-    add(path, MemberTree.Kind.FILE);
+    tree.add(path, MemberTree.Kind.FILE);
     left -= size;
     if (left < 0) {
       throw reading.refused(
@@ -39,11 +39,7 @@ public final class CheckedFolder {
   }
 
   public void symlink(String path, String target) {
-    add(path, MemberTree.Kind.LINK);
+    tree.add(path, MemberTree.Kind.LINK);
     sink.symlink(path, reading.linkTarget(path, target));
-  }
-
-  private void add(String path, MemberTree.Kind kind) {
-    tree.add(path, kind);
   }
 }

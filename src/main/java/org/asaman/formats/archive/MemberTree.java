@@ -2,10 +2,8 @@ package org.asaman.formats.archive;
 
 import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Set;
 
 /// The names of an archive's members as the tree they make; refuses what is no safe, unique name.
 ///
@@ -23,18 +21,20 @@ final class MemberTree {
     final String name;
     final Kind kind;
     boolean given;
-
     final Map<String, Node> children = new HashMap<>();
 
-    Node(String name, Kind kind) {
+    /// The children by folded name. Folders that differ only in case share this map.
+    final Map<String, Node> folded;
+
+    Node(String name, Kind kind, Map<String, Node> folded) {
       this.name = name;
       this.kind = kind;
+      this.folded = folded;
     }
   }
 
   private final ArchiveReading reading;
-  private final Set<String> given = new HashSet<>();
-  private final Node root = new Node("", Kind.FOLDER);
+  private final Node root = new Node("", Kind.FOLDER, new HashMap<>());
 
   /// Neighbours mostly share their folder, whose path is then not checked again.
   private String lastFolder = "";
@@ -56,13 +56,7 @@ final class MemberTree {
       lastFolder = path.substring(0, start);
     }
     Node node = child(lastParent, path, path.substring(start), kind);
-    reading.refuseIf(
-        !given.add(path) || node.kind != kind || (kind == Kind.LINK && node.given),
-        path,
-        "appears more than once");
-    if (node.given) {
-      count(path);
-    }
+    reading.refuseIf(node.given || node.kind != kind, path, "appears more than once");
     node.given = true;
   }
 
@@ -83,27 +77,25 @@ final class MemberTree {
       String found = parent.kind.name().toLowerCase(Locale.ROOT);
       throw reading.refused(path, "lies under a " + found + ", not a folder");
     }
-    Node child = parent.children.computeIfAbsent(fold(part), _ -> grow(path, part, kind));
-    if (!child.name.equals(part)) {
-      reading.refuseIf(
-          reading.kind() != TreeKind.CASE_SENSITIVE || kind == Kind.LINK || child.kind != kind,
-          path,
-          "differs from '" + child.name + "' only in case or Unicode form");
-      count(path);
-    }
-    return child;
+    return parent.children.computeIfAbsent(part, _ -> grow(parent, path, part, kind));
   }
 
-  private Node grow(String path, String part, Kind kind) {
-    count(path);
-    return new Node(part, kind);
-  }
-
-  private void count(String path) {
+  private Node grow(Node parent, String path, String part, Kind kind) {
     if (++nodes > reading.limits().members()) {
       throw reading.refused(
           path, "is one more than the limit of " + reading.limits().members() + " members");
     }
+    String key = fold(part);
+    Node twin = parent.folded.get(key);
+    if (twin != null
+        && (reading.kind() != TreeKind.CASE_SENSITIVE
+            || kind == Kind.LINK
+            || twin.kind == Kind.LINK)) {
+      throw reading.refused(path, "differs from '" + twin.name + "' only in case or Unicode form");
+    }
+    Node node = new Node(part, kind, twin == null ? new HashMap<>() : twin.folded);
+    parent.folded.put(key, node);
+    return node;
   }
 
   private void checkLengths(String path) {

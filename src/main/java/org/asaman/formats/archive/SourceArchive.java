@@ -38,7 +38,7 @@ public final class SourceArchive {
     }
   }
 
-  /// The same, but two files or two folders may differ in case alone.
+  /// The same, but files and folders may differ in case alone.
   public static void readCaseSensitive(String name, Path archive, Limits limits, MemberSink sink) {
     read(archive, new ArchiveReading(name, TreeKind.CASE_SENSITIVE, limits), sink);
   }

@@ -74,7 +74,7 @@ public final class BaselineReader {
   public LockDiff compare(List<RequirementsInput> inputs, Store store) {
     List<Dependency> known = new ArrayList<>();
     Set<Release> renewed = new HashSet<>();
-    Map<Path, Set<Release>> byProject = new HashMap<>();
+    Map<Path, Set<List<?>>> byProject = new HashMap<>();
     for (RequirementsInput input : inputs) {
       Path scratch = store.temporaryFolder("since");
       try {
@@ -90,10 +90,11 @@ public final class BaselineReader {
                 ? ofRevision(input, today, earlier)
                 : ofFile(input, earlier.file());
         known.addAll(own);
-        own.forEach(one ->
-            byProject.computeIfAbsent(project(input), _ -> new HashSet<>()).add(one.release()));
+        byProject
+            .computeIfAbsent(project(input), _ -> new HashSet<>())
+            .addAll(own.stream().map(Dependency::permitted).toList());
         if (own.isEmpty()) {
-          releases(input).forEach(renewed::add);
+          onAllPlatforms(input).forEach(one -> renewed.add(one.release()));
         }
       } catch (IOException e) {
         throw AsamanException.unreadable(baseline.reference(), e);
@@ -103,9 +104,11 @@ public final class BaselineReader {
     }
     // Another project may have accepted what is new in this one.
     for (RequirementsInput input : inputs) {
-      releases(input)
-          .filter(one -> !byProject.getOrDefault(project(input), Set.of()).contains(one))
-          .forEach(renewed::add);
+      onAllPlatforms(input)
+          .filter(one ->
+              byProject.size() > 1
+                  && !byProject.getOrDefault(project(input), Set.of()).contains(one.permitted()))
+          .forEach(one -> renewed.add(one.release()));
     }
     known.removeIf(one -> renewed.contains(one.release()));
     return new LockDiff(
@@ -118,14 +121,13 @@ public final class BaselineReader {
         .normalize();
   }
 
-  private Stream<Release> releases(RequirementsInput input) {
+  private Stream<Dependency> onAllPlatforms(RequirementsInput input) {
     List<RequirementLine> others =
         behindMarkers.isEmpty()
             ? List.of()
             : OtherPlatforms.lines(input, selection.withAll(true, true));
     return Stream.concat(
-            dependencies(input), others.stream().flatMap(line -> Dependency.of(line).stream()))
-        .map(Dependency::release);
+        dependencies(input), others.stream().flatMap(line -> Dependency.of(line).stream()));
   }
 
   private List<Dependency> ofFile(RequirementsInput input, Path older) throws IOException {

@@ -409,8 +409,7 @@ public final class VerifyTargets {
 
   private void dropRepeated() {
     Set<List<?>> seen = new HashSet<>();
-    dependencies.removeIf(one ->
-        !seen.add(List.of(one.release(), Set.copyOf(one.hashes()), one.files(), one.index())));
+    dependencies.removeIf(one -> !seen.add(one.permitted()));
   }
 
   private void warnOfUnreadFiles(List<RequirementsInput> inputs, Listener listener) {

@@ -2,6 +2,7 @@ package org.asaman.proof.model;
 
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import org.asaman.formats.requirements.Hash;
 import org.asaman.formats.requirements.LockedFile;
 import org.asaman.formats.requirements.LockedIndex;
@@ -48,5 +49,10 @@ public record Dependency(
         .pin()
         .filter(_ -> requirement.url().isEmpty())
         .map(version -> new Release(requirement.name(), version));
+  }
+
+  /// Equal for two dependencies that permit the same files.
+  public List<?> permitted() {
+    return List.of(release, Set.copyOf(hashes), files, index);
   }
 }

@@ -41,18 +41,24 @@ public final class Preview {
     List<String> added = codeFirst(published(finding));
     int fromSource = Math.min(dropped.size(), Math.max(count / 2, count - added.size()));
     return Stream.concat(
-            chosen(codeFirst(dropped), fromSource).map(line -> line(false, line)),
-            chosen(added, count - fromSource).map(line -> line(true, line)))
+            codeFirst(dropped).stream().limit(fromSource).map(line -> line(false, line)),
+            chosen(
+                    added,
+                    count - fromSource,
+                    !finding.expected() && finding.role() != FileRole.STARTUP)
+                .map(line -> line(true, line)))
         .toList();
   }
 
-  /// Prefers lines that run or fetch something, and takes imports last. They keep their order.
-  private static Stream<String> chosen(List<String> lines, int count) {
+  /// Prefers lines that run or fetch something. They keep their order.
+  private static Stream<String> chosen(List<String> lines, int count, boolean importsLast) {
     int[] ranks =
         lines.stream()
             .map(line -> line(true, line).text())
-            .mapToInt(
-                line -> RISKY.matcher(line).find() ? 0 : IMPORT.matcher(line).matches() ? 2 : 1)
+            .mapToInt(line ->
+                RISKY.matcher(line).find()
+                    ? 0
+                    : importsLast && IMPORT.matcher(line).matches() ? 2 : 1)
             .toArray();
     return IntStream.range(0, ranks.length)
         .boxed()

@@ -1,7 +1,9 @@
 package org.asaman.proof.policy;
 
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.function.Predicate;
 import org.asaman.formats.config.Accepted;
 import org.asaman.formats.requirements.ProjectName;
@@ -22,6 +24,13 @@ public record Projects(Policy policy, List<Projects.Own> all) {
       List<Accepted> accepted,
       Predicate<Artifact> lists,
       Predicate<ProjectName> elsewhere) {}
+
+  /// The policy for the checks themselves. It has only the decisions that all projects share.
+  public Policy shared() {
+    List<Accepted> common = new ArrayList<>(all.getFirst().accepted());
+    all.forEach(project -> common.retainAll(Set.copyOf(project.accepted())));
+    return new Policy(policy.require(), policy.config().with(common));
+  }
 
   public Verification decide(Verification run) {
     return new Verification(run.results().stream().map(this::decide).toList(), run.coverage());

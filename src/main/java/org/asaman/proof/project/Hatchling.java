@@ -10,6 +10,7 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.asaman.engine.index.Lazy;
 import org.asaman.formats.toml.Table;
+import org.asaman.proof.model.FileRole;
 import org.asaman.proof.tree.FilePaths;
 import org.asaman.proof.tree.FileTree;
 import org.asaman.proof.tree.MappedTree;
@@ -46,6 +47,7 @@ final class Hatchling implements Backend {
           .forEach((path, source) -> plan.install(path, source, Plan.Need.OPTIONAL));
     }
     if (build.folder().tree instanceof SdistTree
+        && Stream.of("sources", "packages").noneMatch(settings.at("targets.sdist")::has)
         && selected.keySet().stream().noneMatch(path -> path.endsWith(".py"))) {
       installMoved(build, settings, wheel);
     }
@@ -101,7 +103,11 @@ final class Hatchling implements Backend {
     MappedTree former = new MappedTree(sdist, origins);
     new HatchSelection(build.withFiles(former), settings, "wheel", false)
         .selected()
-        .forEach((path, source) -> build.plan().install(path, former.origin(source)));
+        .forEach((path, source) -> {
+          if (!FileRole.runsAtStart(path)) {
+            build.plan().install(path, former.origin(source));
+          }
+        });
   }
 
   /// A section of `hatch.toml` replaces that of `[tool.hatch]`.

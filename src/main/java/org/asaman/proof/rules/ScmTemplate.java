@@ -2,13 +2,16 @@ package org.asaman.proof.rules;
 
 import java.util.HashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.asaman.proof.model.FileRole;
 import org.asaman.proof.project.Plan;
+import org.asaman.proof.tree.FilePaths;
 
 /// Fills in a project's template for its version file, as setuptools-scm does.
 final class ScmTemplate {
@@ -27,13 +30,19 @@ final class ScmTemplate {
                 : plan.source(path).filter(_ -> sides.expected.has(path) || plan.owns(path)))
             .flatMap(plan::versionTemplate)
             .filter(text -> text.length() <= MOST_CHARACTERS);
-    if (template.isEmpty() || sides.shadows(path)) {
+    if (template.isEmpty() || sides.shadows(path) || FileRole.mayRunAtStart(path)) {
       return false;
     }
     String version = sides.release().version().toString();
-    return tuples(version)
-        .flatMap(tuple -> fill(template.get(), version, tuple).stream())
-        .anyMatch(sides.found.text(path)::equals);
+    List<String> forms =
+        tuples(version).flatMap(tuple -> fill(template.get(), version, tuple).stream()).toList();
+    // Settings can hold a template that no build uses. So it replaces only a file that it has
+    // written.
+    return forms.contains(sides.found.text(path))
+        && (sides.expected.has(path)
+            ? forms.contains(sides.expected.text(path))
+            : sides.link != Link.REBUILD
+                && FilePaths.name(path).toLowerCase(Locale.ROOT).contains("version"));
   }
 
   static boolean isTuple(String version, String text) {

@@ -34,6 +34,7 @@ import org.asaman.proof.tree.SdistTree;
 public final class Sides {
   private static final int MOST_RIVALS = 8;
   private static final int MOST_EQUAL = 50;
+  private static final int MOST_NAMESAKES = 2000;
 
   final Link link;
 
@@ -300,12 +301,12 @@ public final class Sides {
   /// Names the file that the sdist has at the path of an added file. A headline must not say that
   /// it has none.
   public Finding withNamesake(Finding finding, String path) {
-    if (finding.rule() != Rule.ADDED_FILE || !(project().files() instanceof SdistTree sdist)) {
+    if (finding.rule() != Rule.ADDED_FILE || !(project().files() instanceof SdistTree)) {
       return finding;
     }
-    return Stream.of("", "src/", "lib/", "python/")
-        .map(root -> root + path)
-        .filter(sdist::has)
+    return sourcesByName.get().getOrDefault(FilePaths.name(path), List.of()).stream()
+        .limit(MOST_NAMESAKES)
+        .filter(own -> ("/" + own).endsWith("/" + path))
         .findFirst()
         .map(own -> finding.naming(new Fact.SourceFile(Ledger.shown(own))))
         .orElse(finding);

@@ -27,6 +27,7 @@ public record FindingJson(
     @JsonInclude(JsonInclude.Include.NON_ABSENT) @JsonProperty("explained-by")
         Optional<String> explainedBy,
     Optional<String> fact,
+    @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<String> namesake,
     boolean hosted,
     boolean made,
     @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Excerpt> excerpt,
@@ -58,6 +59,10 @@ public record FindingJson(
         Optional.of(finding.rule()),
         finding.fact().filter(fact -> fact instanceof Fact.ExplainedBy).map(Fact::text),
         finding.fact().filter(fact -> !(fact instanceof Fact.ExplainedBy)).map(Fact::text),
+        finding
+            .fact()
+            .filter(fact -> finding.rule() == Rule.ADDED_FILE && fact instanceof Fact.SourceFile)
+            .map(Fact::text),
         finding.published(),
         finding.expected(),
         finding.excerpt(),
@@ -77,7 +82,10 @@ public record FindingJson(
           case NOT_CHECKED -> fact.map(Fact.Remark::new);
           case UNNAMED -> Optional.of(new Fact.Remark(what));
           default ->
-              fact.<Fact>map(Fact.AddedLine::new).or(() -> explainedBy.map(Fact.ExplainedBy::new));
+              namesake
+                  .<Fact>map(Fact.SourceFile::new)
+                  .or(() -> fact.map(Fact.AddedLine::new))
+                  .or(() -> explainedBy.map(Fact.ExplainedBy::new));
         };
     List<Difference> lines =
         differences.stream()

@@ -86,7 +86,8 @@ class CaCertificatesTest {
   void withoutAnyAuthorityEveryServerIsRefusedForThatReason() throws Exception {
     Path empty = PathStyle.LINUX.newFolder();
     TrustedHosts none =
-        new TrustedHosts(List.of(), CaCertificates.USUAL.checker(Map.of(), empty.getFileSystem()));
+        new TrustedHosts(
+            Optional.of(CaCertificates.USUAL.checker(Map.of(), empty.getFileSystem())));
     X509Certificate[] chain = {certificate(one)};
 
     assertThatThrownBy(() ->

@@ -188,6 +188,25 @@ class TlsTest {
   }
 
   @Test
+  void aTrustedPortIsThatOfTheServerAndNotOfTheProxy() throws Exception {
+    try (ConnectProxy proxy = new ConnectProxy("Basic bWU6c2VjcmV0")) {
+      Setting setting = Setting.NONE.proxy("http://me:secret@" + proxy.authority());
+      assertThat(finds(server, setting.trusting(server.authority()), Map.of())).isTrue();
+      assertThatThrownBy(() -> finds(server, setting.trusting(proxy.authority()), Map.of()))
+          .hasMessageContaining("no secure connection");
+    }
+  }
+
+  @Test
+  void aProxyCannotAnswerForTheServer() throws Exception {
+    try (ConnectProxy proxy = new ConnectProxy("none", 404)) {
+      assertThatThrownBy(
+              () -> finds(server, Setting.NONE.proxy("http://" + proxy.authority()), Map.of()))
+          .hasMessageContaining("the proxy refuses the tunnel");
+    }
+  }
+
+  @Test
   void noRedirectLeavesTls() {
     try (FakeIndex plain = new FakeIndex().add("foo", "foo-1.tar.gz", CONTENT)) {
       Setting setting = Setting.NONE.cert(tls.certificate());

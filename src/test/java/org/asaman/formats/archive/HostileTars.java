@@ -522,7 +522,6 @@ final class HostileTars {
     for (int i = 0; i < 20; i++) {
       globals.extension('g', records("comment", "x"));
     }
-
     return List.of(
         tar("nothing", new byte[0], "", cut),
         tar("no end", tar().file(A).unfinished(), "", cut),

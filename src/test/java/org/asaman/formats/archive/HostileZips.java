@@ -742,7 +742,6 @@ final class HostileZips {
       many.file("p-1/" + i);
     }
     String past = "expands past the limit";
-
     return List.of(
         zip("too many members", many, "", "limit of 10 members").within(limits(1 << 30, 10)),
         zip(

@@ -58,17 +58,15 @@ class SourceArchiveTest {
   @Test
   void onlyFilesOrFoldersMayDifferInCaseAlone() throws IOException {
     assertThatCode(() -> readTwins(tar().file("p-1/a").file("p-1/A"))).doesNotThrowAnyException();
-    assertThatCode(() -> readTwins(tar().file("p-1/a/b").file("p-1/A/b")))
+    assertThatCode(() -> readTwins(tar().file("p-1/a/b").file("p-1/A/b").file("p-1/A/B/c")))
         .doesNotThrowAnyException();
     assertThatThrownBy(() -> readTwins(tar().file("p-1/a").file("p-1/A").file("p-1/A")))
         .hasMessageContaining("more than once");
     assertThatThrownBy(() -> readTwins(tar().symlink("p-1/a/x", "b").file("p-1/A/x/c")))
-        .hasMessageContaining("under a link");
+        .hasMessageContaining("only in case");
     for (TarBuilder twins :
         List.of(
-            tar().symlink("p-1/a", "b").file("p-1/A"),
-            tar().file("p-1/a").symlink("p-1/A", "b"),
-            tar().file("p-1/a").file("p-1/A/c"))) {
+            tar().symlink("p-1/a", "b").file("p-1/A"), tar().file("p-1/a").symlink("p-1/A", "b"))) {
       assertThatThrownBy(() -> readTwins(twins)).hasMessageContaining("only in case");
     }
   }

@@ -150,4 +150,24 @@ final class CodeProofTest {
     assertThat(CodeProof.compare(published, published).cause())
         .isEqualTo(REBUILT_WITHOUT_STRUCTURE);
   }
+
+  @Test
+  void refusesGlibcAheadOfAnotherLibrary() throws Exception {
+    byte[] honest =
+        Samples.rebuilt(folder, Samples.SOURCE, "-Wl,--no-as-needed", "-l:libresolv.so.2", "-lm");
+    assertThat(
+            CodeProof.compare(
+                    Samples.published(
+                        folder, Samples.SOURCE, "-Wl,--no-as-needed", "-l:libresolv.so.2"),
+                    honest)
+                .cause())
+        .isNull();
+    assertThat(
+            CodeProof.compare(
+                    Samples.published(
+                        folder, Samples.SOURCE, "-Wl,--no-as-needed", "-lm", "-l:libresolv.so.2"),
+                    honest)
+                .cause())
+        .isEqualTo(CodeComparison.Cause.LINKING);
+  }
 }

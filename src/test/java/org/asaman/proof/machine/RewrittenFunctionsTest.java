@@ -220,15 +220,16 @@ final class RewrittenFunctionsTest {
 
   /// `array - 1` is also the last entry of the table before it. Counted from there, that entry
   /// leads into a later function, which has moved.
-  @Test
-  void refusesAnEntryThatOnlyFitsAReferenceIntoItsTable() throws Exception {
+  @ParameterizedTest
+  @ValueSource(strings = {"", "; .fill 32,1,0x90; jmp *%rsi"})
+  void refusesAnEntryThatOnlyFitsAReferenceIntoItsTable(String rest) throws Exception {
     String source =
         HEAD
             + FUNCTION.formatted(
                 "choose",
                 "lea table(%rip), %rdx; movslq (%rdx,%rdi,4), %rax; add %rdx, %rax; jmp *%rax; .Lcase: nop")
             + FUNCTION.formatted("first", "mov $1, %eax")
-            + FUNCTION.formatted("user", ".globl user; lea array-4(%rip), %rax")
+            + FUNCTION.formatted("user", ".globl user; lea array-4(%rip), %rax" + rest)
             + ".section .rodata\ntable: .rept 8; .long .Lcase-table; .endr; .long .Lcase+0-table\narray: .quad 1, 2\n";
     String marked = rewritten(source, "first").replace("+0", "+16");
     byte[] honest = Samples.rebuilt(folder, source);
