@@ -8,10 +8,15 @@ import java.security.cert.CertificateFactory;
 import java.security.cert.X509Certificate;
 import java.util.Arrays;
 import java.util.Base64;
+import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.asaman.formats.problem.AsamanException;
+import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
 
 /// What the index states of how a file was published (PEP 740). No signature is checked here.
 ///
@@ -26,11 +31,42 @@ public record Attestation(String publisher, Optional<String> repository, Optiona
   private static final int OCTETS = 4;
   private static final int TEXT = 12;
 
-  static Optional<Attestation> of(JsonNode provenance) {
-    JsonNode bundle = provenance.at("/attestation_bundles/0");
-    if (!bundle.at("/publisher/kind").isString()) {
-      return Optional.empty();
+  /// @throws AsamanException if the provenance is malformed, or about another file
+  static Attestation of(byte[] provenance, DistributionFile file) {
+    try {
+      JsonNode bundle = JsonMapper.shared().readTree(provenance).at("/attestation_bundles/0");
+      if (!bundle.at("/publisher/kind").isString()) {
+        throw unusable(file, "names no publisher");
+      }
+      JsonNode statement = bundle.at("/attestations/0/envelope/statement");
+      if (!statement.isMissingNode() && !isAbout(statement.asString(""), file)) {
+        throw unusable(file, "is about another file");
+      }
+      return ofBundle(bundle);
+    } catch (JacksonException | IllegalArgumentException _) {
+      throw unusable(file, "is malformed");
     }
+  }
+
+  private static AsamanException unusable(DistributionFile file, String why) {
+    return AsamanException.badFile(file.filename(), "its provenance " + why, "");
+  }
+
+  private static boolean isAbout(String statement, DistributionFile file) {
+    JsonNode subjects =
+        JsonMapper.shared().readTree(Base64.getMimeDecoder().decode(statement)).path("subject");
+    return subjects.size() == 1
+        && words(subjects.at("/0/name").asString("")).equals(words(file.filename()))
+        && file.sha256().stream()
+            .allMatch(subjects.at("/0/digest/sha256").asString("")::equalsIgnoreCase);
+  }
+
+  /// Signers normalise the project's name, and sort the tags of a wheel.
+  private static List<String> words(String filename) {
+    return Stream.of(filename.toLowerCase(Locale.ROOT).split("[-_.]+")).sorted().toList();
+  }
+
+  private static Attestation ofBundle(JsonNode bundle) {
     String publisher =
         Stream.of("kind", "repository", "email")
             .map(name -> bundle.path("publisher").path(name).asString(""))
@@ -39,16 +75,15 @@ public record Attestation(String publisher, Optional<String> repository, Optiona
     Optional<X509Certificate> certificate =
         certificate(bundle.at("/attestations/0/verification_material/certificate").asString(""));
     Optional<String> certified = certificate.flatMap(one -> extension(one, REPOSITORY));
-    return Optional.of(
-        new Attestation(
-            publisher,
-            certified.or(() ->
-                Optional.of(publisher)
-                    .filter(name -> name.matches("Git(Hub|Lab) \\S+"))
-                    .map(name -> "https://" + name.replace(" ", ".com/"))),
-            certified
-                .flatMap(_ -> extension(certificate.orElseThrow(), COMMIT))
-                .filter(id -> id.matches("[0-9a-f]{40}|[0-9a-f]{64}"))));
+    return new Attestation(
+        publisher,
+        certified.or(() ->
+            Optional.of(publisher)
+                .filter(name -> name.matches("Git(Hub|Lab) \\S+"))
+                .map(name -> "https://" + name.replace(" ", ".com/"))),
+        certified
+            .flatMap(_ -> extension(certificate.orElseThrow(), COMMIT))
+            .filter(id -> id.matches("[0-9a-f]{40}|[0-9a-f]{64}")));
   }
 
   private static Optional<X509Certificate> certificate(String base64) {

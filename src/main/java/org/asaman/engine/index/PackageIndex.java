@@ -13,6 +13,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.asaman.engine.store.Store;
@@ -21,11 +22,10 @@ import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.problem.SetupException;
+import org.asaman.formats.problem.Wording;
 import org.asaman.formats.requirements.Hash;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
-import tools.jackson.core.JacksonException;
-import tools.jackson.databind.json.JsonMapper;
 
 /// Where packages come from: folders and pages of links, and the simple repository API of indexes.
 ///
@@ -331,17 +331,24 @@ public final class PackageIndex {
 
   /// The publisher in a file's attestation, such as `GitHub psf/requests`.
   public Optional<String> publisher(DistributionFile file) {
-    return attestation(file).map(Attestation::publisher);
+    return attestation(file, _ -> {}).map(Attestation::publisher);
   }
 
   /// Empty if the index has none, or it cannot be read.
-  public Optional<Attestation> attestation(DistributionFile file) {
+  ///
+  /// @param unusable hears why an attestation that the index lists cannot be used
+  public Optional<Attestation> attestation(DistributionFile file, Consumer<String> unusable) {
     try {
       return file.provenance()
-          .flatMap(url -> read(url, MOST_PROVENANCE))
-          .flatMap(content -> Attestation.of(JsonMapper.shared().readTree(content)));
-    } catch (AsamanException | JacksonException _) {
-      return Optional.empty(); // it says nothing of the file itself
+          .map(url ->
+              Attestation.of(
+                  read(url, MOST_PROVENANCE)
+                      .orElseThrow(() ->
+                          AsamanException.badFile(Urls.shown(url), "is missing or forbidden", "")),
+                  file));
+    } catch (AsamanException e) {
+      unusable.accept(Wording.oneLine(e.problem()));
+      return Optional.empty();
     }
   }
 

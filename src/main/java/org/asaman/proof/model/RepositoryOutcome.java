@@ -155,6 +155,15 @@ public record RepositoryOutcome(
     return new RepositoryOutcome(source, obstacles, others, remarks, compared);
   }
 
+  public RepositoryOutcome remarking(String remark) {
+    return new RepositoryOutcome(
+        source,
+        obstacles,
+        findings,
+        Stream.concat(remarks.stream(), Stream.of(remark)).toList(),
+        compared);
+  }
+
   public RepositoryOutcome plus(List<Finding> more) {
     return with(
         Stream.concat(findings.stream(), more.stream()).sorted(Finding.WORST_FIRST).toList());

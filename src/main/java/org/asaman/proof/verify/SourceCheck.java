@@ -11,6 +11,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import org.asaman.engine.build.RecipeBuilds;
+import org.asaman.engine.event.Listener;
 import org.asaman.engine.fetch.SourcePackage;
 import org.asaman.engine.index.DistributionFile;
 import org.asaman.engine.index.Sdist;
@@ -58,14 +59,19 @@ final class SourceCheck {
 
   private record ScreenedSource(RepositoryOutcome outcome, Rest rest) {}
 
-  SourceCheck(BuildService service, BuildService.HostedBuilds builds, VerifyOptions options) {
+  SourceCheck(
+      BuildService service,
+      BuildService.HostedBuilds builds,
+      VerifyOptions options,
+      Listener listener) {
     hosted = new HostedWheels(service.store(), builds.index());
     check =
         new RepositoryCheck(
             service.store(),
             builds.index(),
             options.policy().config().repository(),
-            service.environment());
+            service.environment(),
+            listener);
     config =
         builds.inputs().stream().map(RequirementsInput::config).findFirst().orElse(Config.NONE);
     pythons =

@@ -192,7 +192,7 @@ public record Verifier(BuildService service, VerifyOptions options, Listener lis
         RebuildCheck.of(builds, hosted, options, witnesses(builds.index()), listener),
         this::records,
         options.policy().requiresRepository()
-            ? Optional.of(new SourceCheck(service, builds, options))
+            ? Optional.of(new SourceCheck(service, builds, options, listener))
             : Optional.empty(),
         options,
         BuildService.once(listener));

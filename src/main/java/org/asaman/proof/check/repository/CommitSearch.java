@@ -126,6 +126,15 @@ final class CommitSearch {
         });
   }
 
+  /// Whether neither these commits nor the main branches have the project.
+  boolean lacksProject(List<Candidate> tried) {
+    copy.fetchHistory(refs.mainBranches());
+    return Stream.concat(
+            tried.stream().map(Candidate::commit),
+            refs.mainBranches().stream().flatMap(branch -> copy.commit(branch.commit()).stream()))
+        .noneMatch(overlap::hasProject);
+  }
+
   /// Whether the tag cannot be that of another project in the repository.
   private boolean hasOwnTag(Candidate candidate) {
     return candidate

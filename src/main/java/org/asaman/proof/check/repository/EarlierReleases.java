@@ -61,7 +61,12 @@ record EarlierReleases(PackageIndex index, GitCache git) {
       MetadataHeaders links = links(release.name(), file);
       Version version = file.version(release.name()).orElseThrow();
       List<Remote> earlier =
-          Claim.of(index.attestation(file), Claim.links(links), git.hosts()).stream()
+          Claim.of(
+                  index.attestation(
+                      file, why -> notes.accept("an earlier attestation was not used: " + why)),
+                  Claim.links(links),
+                  git.hosts())
+              .stream()
               .map(Claim::remote)
               .toList();
       if (earlier.isEmpty()) {

@@ -11,6 +11,7 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.asaman.engine.git.Clone;
 import org.asaman.engine.git.Commit;
+import org.asaman.engine.git.CommitTree;
 import org.asaman.engine.git.CommitTree.Entry;
 import org.asaman.engine.git.CommitTree.Mode;
 import org.asaman.formats.requirements.Release;
@@ -102,6 +103,16 @@ final class Overlap {
     named.forEach(folder -> votes.putIfAbsent(folder, 0));
     votes.keySet().removeIf(place -> !mayHold(named, place));
     return Collections.max(votes.entrySet(), Map.Entry.comparingByValue()).getKey();
+  }
+
+  /// Whether a commit declares the project, or has the path of one of its Python files. A read-me
+  /// or a licence is in any repository.
+  boolean hasProject(Commit commit) {
+    CommitTree tree = copy.files(commit, Optional.empty());
+    String folder = FilePaths.asFolder(place(commit));
+    return !projects.in(tree).isEmpty()
+        || ids.keySet().stream()
+            .anyMatch(path -> path.endsWith(".py") && tree.entry(folder + path).isPresent());
   }
 
   /// A release starts in its project's folder, or above it if it has that folder too.

@@ -6,13 +6,17 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
+import org.asaman.engine.event.Event;
+import org.asaman.engine.event.Listener;
 import org.asaman.engine.git.Clone;
 import org.asaman.engine.git.CodeHosts;
 import org.asaman.engine.git.CommitTree;
 import org.asaman.engine.git.GitCache;
 import org.asaman.engine.git.Refs;
 import org.asaman.engine.git.Remote;
+import org.asaman.engine.index.Attestation;
 import org.asaman.engine.index.DistributionFile;
 import org.asaman.engine.index.PackageIndex;
 import org.asaman.engine.process.SearchPath;
@@ -30,7 +34,6 @@ import org.asaman.proof.model.RepositoryOutcome.ClaimedBy;
 import org.asaman.proof.model.RepositoryOutcome.Obstacle;
 import org.asaman.proof.model.RepositoryOutcome.Reason;
 import org.asaman.proof.model.RepositoryOutcome.Source;
-import org.asaman.proof.model.RepositoryOutcome.Status;
 import org.asaman.proof.tree.ReleaseFiles;
 
 /// Finds the repository and the commit of a release, and has its files compared with them.
@@ -40,6 +43,7 @@ public final class RepositoryCheck {
   private final PackageIndex index;
   private final RepositoryConfig config;
   private final GitCache git;
+  private final Listener listener;
 
   /// One of the ways of [SourceComparison]: with or without a build.
   public interface FileComparison {
@@ -57,9 +61,16 @@ public final class RepositoryCheck {
     }
   }
 
+  /// @param lacksProject whether an attested repository was read, and holds nothing of the project
+  private record Followed(RepositoryOutcome outcome, boolean lacksProject) {}
+
   /// @throws SetupException if git is not installed
   public RepositoryCheck(
-      Store store, PackageIndex index, RepositoryConfig config, Map<String, String> environment) {
+      Store store,
+      PackageIndex index,
+      RepositoryConfig config,
+      Map<String, String> environment,
+      Listener listener) {
 
     if (SearchPath.of(environment).find("git").isEmpty()) {
       throw new SetupException(
@@ -67,6 +78,7 @@ public final class RepositoryCheck {
     }
     this.index = index;
     this.config = config;
+    this.listener = listener;
     this.git = new GitCache(store, environment, new CodeHosts(config.hosts()));
   }
 
@@ -91,13 +103,34 @@ public final class RepositoryCheck {
 
   private RepositoryOutcome check(Subject subject, DistributionFile file)
       throws InterruptedException {
-    ReleaseFiles files = subject.files();
+
     String configured = config.repositories().get(subject.release().name());
     if (configured != null) {
-      return follow(new Claim(new Remote(configured, true), ClaimedBy.SETTINGS), subject);
+      return follow(new Claim(new Remote(configured, true), ClaimedBy.SETTINGS), subject).outcome();
     }
-    List<Claim> claims =
-        Claim.of(index.attestation(file), Claim.links(files.metadata()), git.hosts());
+    List<String> unused = new ArrayList<>();
+    RepositoryOutcome outcome =
+        followClaims(subject, index.attestation(file, unused::add), unused::add);
+    for (String why : unused) {
+      String remark = "the attestation was not used: " + why;
+      listener.on(new Event.Warning(subject.release().subject() + ": " + remark));
+      outcome = outcome.remarking(remark);
+    }
+    return outcome;
+  }
+
+  /// The index checks an attestation, while the uploader types the metadata.
+  ///
+  /// @param unused hears why the attestation does not decide
+  private RepositoryOutcome followClaims(
+      Subject subject, Optional<Attestation> attestation, Consumer<String> unused)
+      throws InterruptedException {
+    ReleaseFiles files = subject.files();
+    attestation
+        .flatMap(Attestation::repository)
+        .filter(url -> git.hosts().repository(url).isEmpty())
+        .ifPresent(url -> unused.accept(new Remote(url, false) + " is not on a known code host"));
+    List<Claim> claims = Claim.of(attestation, Claim.links(files.metadata()), git.hosts());
     if (claims.isEmpty()) {
       Optional<String> link =
           Claim.sourceLink(files.metadata()).map(url -> new Remote(url, false).toString());
@@ -105,13 +138,21 @@ public final class RepositoryCheck {
           ? RepositoryOutcome.stopped(Optional.empty(), Reason.HOST_NOT_ALLOWED, link.get())
           : followEarlierRelease(subject);
     }
-    RepositoryOutcome first = follow(claims.getFirst(), subject);
-    if (claims.size() == 1 || first.status() == Status.VERIFIED || has(first, Reason.TAG_MOVED)) {
-      return first;
+    Followed first = follow(claims.getFirst(), subject);
+    if (claims.size() == 1 || first.outcome().isVerified()) {
+      return first.outcome();
+    }
+    if (!first.lacksProject() || has(first.outcome(), Reason.TAG_MOVED)) {
+      return first
+          .outcome()
+          .remarking(
+              "the metadata names "
+                  + claims.getLast().remote()
+                  + "; if you trust that one, add it to [tool.asaman.verify.repositories]");
     }
     // Some projects publish from a second repository, which holds only the workflow.
-    RepositoryOutcome second = follow(claims.getLast(), subject);
-    return second.status() == Status.VERIFIED || has(first, Reason.NO_COMMIT) ? second : first;
+    unused.accept(claims.getFirst().remote() + " does not hold the project");
+    return follow(claims.getLast(), subject).outcome();
   }
 
   private RepositoryOutcome followEarlierRelease(Subject subject) throws InterruptedException {
@@ -125,7 +166,7 @@ public final class RepositoryCheck {
           Wording.oneLine(e.problem()));
     }
     return claim.isPresent()
-        ? follow(claim.get(), subject)
+        ? follow(claim.get(), subject).outcome()
         : RepositoryOutcome.stopped(Optional.empty(), Reason.NO_REPOSITORY, "");
   }
 
@@ -133,11 +174,12 @@ public final class RepositoryCheck {
     return outcome.obstacles().stream().anyMatch(one -> one.reason() == reason);
   }
 
-  private RepositoryOutcome follow(Claim claim, Subject subject) throws InterruptedException {
+  private Followed follow(Claim claim, Subject subject) throws InterruptedException {
     List<Obstacle> obstacles = new ArrayList<>();
     List<String> notes = new ArrayList<>();
     Source source = Source.of(claim.remote().toString(), claim.by());
     Optional<Compared> found = Optional.empty();
+    boolean lacksProject = false;
     try (Clone copy = git.open(claim.remote())) {
       Refs refs = copy.refs();
       CommitSearch search =
@@ -159,19 +201,29 @@ public final class RepositoryCheck {
           .check(refs, tagged)
           .ifPresent(obstacles::add);
       // A workflow may build another commit than the one that started it.
-      found =
+      Optional<Compared> named =
           compare(
-                  subject,
-                  search,
-                  claim
-                      .commit()
-                      .filter(id -> tagged.filter(one -> one.commit().id().equals(id)).isEmpty())
-                      .flatMap(search::attested))
-              .filter(Compared::fits);
+              subject,
+              search,
+              claim
+                  .commit()
+                  .filter(id -> tagged.filter(one -> one.commit().id().equals(id)).isEmpty())
+                  .flatMap(search::attested));
+      found = named.filter(Compared::fits);
       if (found.isEmpty()) {
         found = choose(subject, search, tagged);
       }
-      obstacle(found).ifPresent(obstacles::add);
+      boolean fits = found.filter(Compared::fits).isPresent();
+      lacksProject =
+          !fits
+              && claim.by() == ClaimedBy.ATTESTATION
+              && search.lacksProject(
+                  Stream.concat(named.stream(), found.stream()).map(Compared::candidate).toList());
+      if (!fits && !lacksProject && tagged.isEmpty() && named.isPresent()) {
+        found = named;
+      } else {
+        obstacle(found).ifPresent(obstacles::add);
+      }
       if (found.isPresent()) {
         Candidate chosen = found.get().candidate();
         source =
@@ -217,14 +269,16 @@ public final class RepositoryCheck {
           new Obstacle(reason(claim.remote(), e.problem()), Wording.oneLine(e.problem())));
     }
     Optional<SourceComparison.Outcome> files = found.map(Compared::files);
-    return new RepositoryOutcome(
-        Optional.of(source),
-        List.copyOf(obstacles),
-        files.stream()
-            .flatMap(one -> Stream.concat(one.findings().stream(), one.unchecked().stream()))
-            .toList(),
-        List.copyOf(notes),
-        Optional.empty());
+    return new Followed(
+        new RepositoryOutcome(
+            Optional.of(source),
+            List.copyOf(obstacles),
+            files.stream()
+                .flatMap(one -> Stream.concat(one.findings().stream(), one.unchecked().stream()))
+                .toList(),
+            List.copyOf(notes),
+            Optional.empty()),
+        lacksProject);
   }
 
   /// Compares with two more commits at most, since a comparison may need a build.

@@ -367,6 +367,8 @@ class ReleaseJobsTest {
         .contains("example.org/o/demo", "the index vouches");
     assertThat(outcome.remarks()).anyMatch(note -> note.contains("does not check its signature"));
     finds(INIT, MARKER);
+    sdist.put(INIT, MARKER);
+    assertThat(check().source().orElseThrow().commit()).contains(first);
 
     Repositories.git(repository, "checkout", "-q", "--detach");
     both(INIT, MARKER);
@@ -498,7 +500,8 @@ class ReleaseJobsTest {
                   "GIT_CONFIG_GLOBAL",
                   settings.toString(),
                   "GIT_ALLOW_PROTOCOL",
-                  "file"))
+                  "file"),
+              _ -> {})
           .check(release, project.files().getFirst(), archive, SourceComparison::compare);
     }
   }

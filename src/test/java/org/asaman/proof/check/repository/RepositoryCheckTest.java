@@ -6,11 +6,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.ByteArrayOutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipOutputStream;
+import org.asaman.engine.event.Event;
 import org.asaman.engine.git.GitHost;
 import org.asaman.engine.index.DistributionFile;
 import org.asaman.engine.index.IndexConfiguration;
@@ -18,6 +21,7 @@ import org.asaman.engine.index.IndexOptions;
 import org.asaman.engine.index.PackageIndex;
 import org.asaman.engine.store.Store;
 import org.asaman.formats.config.RepositoryConfig;
+import org.asaman.formats.digest.Digest;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
 import org.asaman.proof.check.source.SourceComparison;
@@ -46,6 +50,7 @@ class RepositoryCheckTest {
   @TempDir Path folder;
   private GitHost host;
   private Store store;
+  private final List<Event> events = new ArrayList<>();
   private final FakeIndex served = new FakeIndex();
   private RepositoryConfig config = RepositoryConfig.NONE;
 
@@ -105,7 +110,7 @@ class RepositoryCheckTest {
             .filter(one -> one.filename().equals("demo-" + version + ".tar.gz"))
             .findFirst()
             .orElseThrow();
-    return new RepositoryCheck(store, index, config, host.environment(""))
+    return new RepositoryCheck(store, index, config, host.environment(""), events::add)
         .check(release, file, folder.resolve(file.filename()), SourceComparison::compare);
   }
 
@@ -270,13 +275,74 @@ class RepositoryCheckTest {
         "Home-page: https://github.com/o/other",
         MARKED,
         Map.of("provenance", served.url("/attested").toString()));
-    assertThat(verified("1.1").claimedBy())
-        .as("published from a second repository")
-        .isEqualTo(ClaimedBy.METADATA);
+    assertThat(fails("1.1", Status.DIFFERS).source().orElseThrow().claimedBy())
+        .isEqualTo(ClaimedBy.ATTESTATION);
     config =
         new RepositoryConfig(
             Map.of(ProjectName.of("demo"), folder.resolve(REPO).toString()), List.of());
     assertThat(verified("1.0").claimedBy()).isEqualTo(ClaimedBy.SETTINGS);
+  }
+
+  private void publishAttested() throws Exception {
+    commit(CLEAN);
+    publish(
+        "1.0",
+        "Home-page: " + URL,
+        CLEAN,
+        Map.of("provenance", served.url("/attested").toString()));
+  }
+
+  private String publishedHash() throws Exception {
+    return Digest.ofFile(folder.resolve("demo-1.0.tar.gz")).hash();
+  }
+
+  private void attest(String repository, String name, String hash) {
+    String statement =
+        "{\"subject\": [{\"name\": \"%s\", \"digest\": {\"sha256\": \"%s\"}}]}"
+            .formatted(name, hash);
+    served.page(
+        "/attested",
+        "application/json",
+        """
+        {"attestation_bundles": [{"publisher": {"kind": "GitHub", "repository": "%s"},
+         "attestations": [{"envelope": {"statement": "%s"}}]}]}
+        """
+            .formatted(repository, Base64.getEncoder().encodeToString(statement.getBytes(UTF_8))));
+  }
+
+  private void fallsBack(String why) throws Exception {
+    events.clear();
+    RepositoryOutcome outcome = fails("1.0", Status.VERIFIED);
+    assertThat(outcome.source().orElseThrow().claimedBy()).isEqualTo(ClaimedBy.METADATA);
+    assertThat(outcome.remarks()).anyMatch(remark -> remark.contains(why));
+    assertThat(events).singleElement().asString().contains(why);
+  }
+
+  @Test
+  void leavesAnAttestedRepositoryOnlyIfItLacksTheProject() throws Exception {
+    publishAttested();
+    attest("o/jobs", "demo-1.0.tar.gz", publishedHash());
+    fails("1.0", Status.UNKNOWN, Reason.UNREACHABLE);
+    host.commit("o/jobs", Map.of("release.yml", ""));
+    fallsBack("o/jobs does not hold the project");
+    host.commit("o/jobs", Map.of("pyproject.toml", "[project]\nname = 'jobs'\n"));
+    fallsBack("o/jobs does not hold the project");
+    host.commit("o/jobs", project("lib/", MARKED));
+    assertThat(check("1.0").status()).isEqualTo(Status.DIFFERS);
+  }
+
+  @Test
+  void saysWhyProvenanceCannotBeUsed() throws Exception {
+    publishAttested();
+    fallsBack("missing or forbidden");
+    served.page("/attested", "text/html", "<html>");
+    fallsBack("malformed");
+    attest(REPO, "demo-1.1.tar.gz", publishedHash());
+    fallsBack("another file");
+    attest(REPO, "demo-1.0.tar.gz", "0".repeat(64));
+    fallsBack("another file");
+    attest(REPO, "Demo-1.0.tar.gz", publishedHash());
+    assertThat(verified("1.0").claimedBy()).isEqualTo(ClaimedBy.ATTESTATION);
   }
 
   @Test
