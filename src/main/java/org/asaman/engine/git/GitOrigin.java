@@ -1,6 +1,7 @@
 package org.asaman.engine.git;
 
 import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -11,10 +12,16 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.function.Function;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.asaman.engine.git.Reply.Kind;
+import org.asaman.engine.index.RetryPause;
 import org.asaman.engine.process.ChildProcess;
 import org.asaman.formats.problem.AsamanException;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
 
 /// Sends git's requests to one repository: follows redirects, waits for a server that throttles,
 /// and decides when the token may be used.
@@ -24,6 +31,10 @@ final class GitOrigin implements AutoCloseable {
   static final String NAME = "asaman";
   private static final Duration LISTING_TIME = Duration.ofMinutes(1);
   private static final int MOST_REDIRECTS = 3;
+  private static final int MOST_PAUSES = 3;
+  private static final RetryPause AFTER_FAULT =
+      new RetryPause(Duration.ofMillis(500), Duration.ofSeconds(10));
+  private static final String API = "https://api.github.com/";
   private static final String GITHUB = "https://github.com/";
 
   /// GitHub shows this page of a repository only to those who may read its code.
@@ -118,10 +129,13 @@ final class GitOrigin implements AutoCloseable {
   /// The address after the user's `insteadOf` settings.
   private String url() {
     if (url == null) {
-      url =
-          lister.with(settings(address), lister.environment()).text("ls-remote", "--get-url", NAME);
+      url = rewritten(address);
     }
     return url;
+  }
+
+  private String rewritten(String to) {
+    return lister.with(settings(to), lister.environment()).text("ls-remote", "--get-url", NAME);
   }
 
   /// As `https://host/`, without a login.
@@ -134,10 +148,11 @@ final class GitOrigin implements AutoCloseable {
   /// @throws SetupException if the server keeps throttling, or refuses the token
   String ask(Git git, Function<Git, ChildProcess.Ended> request) {
     int pauses = 0;
+    int faults = 0;
     redirects = 0;
     while (true) {
       if (hasToken() && !mayBePrivate && contacts.limiting.contains(server())) {
-        var _ = lookAtPage();
+        var _ = lookUp();
       }
       boolean withToken = hasToken() && (mayBePrivate || isPublic());
       Reply reply = new Reply(request.apply(prepare(git, address, withToken, remote.fromUser())));
@@ -161,6 +176,12 @@ final class GitOrigin implements AutoCloseable {
           // An organisation may refuse other people's tokens, and still serve its public code.
           tokenBarred = true;
         }
+        case BUSY -> {
+          if (faults == MOST_PAUSES) {
+            throw failure(reply);
+          }
+          AFTER_FAULT.await(faults++, reply.retryAfter());
+        }
         case PAGE, NOT_FOUND, FAILED -> throw failure(reply);
       }
     }
@@ -172,7 +193,7 @@ final class GitOrigin implements AutoCloseable {
     if (!unauthorized && !hasToken()) {
       return false;
     }
-    Kind page = lookAtPage();
+    Kind page = lookUp();
     if (page == Kind.NOT_FOUND || (unauthorized && !isPublic() && page != Kind.THROTTLED)) {
       throw AsamanException.badFile(
           remote,
@@ -190,7 +211,7 @@ final class GitOrigin implements AutoCloseable {
       throw throttle.giveUp(
           AsamanException.badFile(host, "refuses the token", "check " + Tokens.VARIABLE));
     }
-    if (!throttle.pause(earlier, reply.retryAfter())) {
+    if (earlier == MOST_PAUSES || !throttle.pause(earlier, reply.retryAfter())) {
       throw throttle.giveUp(
           AsamanException.badFile(
               host,
@@ -207,6 +228,68 @@ final class GitOrigin implements AutoCloseable {
 
   private boolean isPublic() {
     return contacts.shownPublic.contains(url());
+  }
+
+  /// Finds out whether the repository is public. GitHub limits anonymous pages too, so its API
+  /// comes first.
+  private Kind lookUp() {
+    Optional<Boolean> isPrivate =
+        !isPublic() && onGitHub && hasToken() ? isPrivateByApi() : Optional.empty();
+    if (isPrivate.isEmpty()) {
+      return lookAtPage();
+    }
+    if (isPrivate.get()) {
+      return Kind.NOT_FOUND;
+    }
+    contacts.shownPublic.add(url());
+    return Kind.PAGE;
+  }
+
+  /// Empty if the API does not say. The token of a mirror stays on that mirror.
+  private Optional<Boolean> isPrivateByApi() {
+    String api = rewritten(API);
+    Matcher name = Pattern.compile("/([\\w-]+/[\\w.-]+?)(\\.git)?/?$").matcher(url());
+    if (!name.find() || !api.startsWith(server().equals(GITHUB) ? API : server())) {
+      return Optional.empty();
+    }
+    Git plain = prepare(lister, api, false, false);
+    Map<String, String> variables = new HashMap<>(plain.environment());
+    contacts.tokens.addForApi(variables, server(), api);
+    Git git = plain.with(List.of("http." + api + ".followRedirects=false"), variables);
+    Path folder = cache.store().temporaryFolder("api");
+    try {
+      Path file = folder.resolve("first");
+      Reply reply = download(git, api + "repos/" + name.group(1), file);
+      Optional<String> renamed =
+          reply
+              .header("location")
+              .filter(to -> to.matches(Pattern.quote(api) + "repositories/\\d+"));
+      if (renamed.isPresent()) {
+        file = folder.resolve("second"); // git would resume the first
+        reply = download(git, renamed.get(), file);
+      }
+      if (reply.kind() != Kind.DONE) {
+        return reply.tracesNotFound() ? Optional.of(true) : Optional.empty();
+      }
+      return Optional.of(JsonMapper.shared().readTree(file).path("private"))
+          .filter(JsonNode::isBoolean)
+          .map(JsonNode::booleanValue);
+    } catch (JacksonException | AsamanException _) {
+      return Optional.empty();
+    } finally {
+      cache.store().discard(folder);
+    }
+  }
+
+  /// See `get` in gitremote-helpers(7). Git has it from 2.38.
+  private Reply download(Git git, String from, Path file) {
+    return new Reply(
+        git.attempt(
+            remote,
+            "get " + from + " " + file.toAbsolutePath() + "\n\n",
+            "remote-https",
+            NAME,
+            from));
   }
 
   /// Notes the repository as public if its page is there without a login, while that of a made-up

@@ -1,11 +1,11 @@
 package org.asaman.engine.git;
 
 import java.time.Duration;
-import java.time.Instant;
-import java.time.format.DateTimeFormatter;
-import java.time.format.DateTimeParseException;
 import java.util.Optional;
+import java.util.Set;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.asaman.engine.index.RetryPause;
 import org.asaman.engine.process.ChildProcess;
 
 /// What a server answered, as far as git's errors and its trace of the HTTP headers tell.
@@ -19,6 +19,8 @@ record Reply(ChildProcess.Ended ended) {
     UNAUTHORIZED,
     FORBIDDEN,
     THROTTLED,
+    /// A fault of the server or the connection that may pass.
+    BUSY,
     FAILED
   }
 
@@ -26,28 +28,49 @@ record Reply(ChildProcess.Ended ended) {
     if (ended.exitCode() == 0) {
       return Kind.DONE;
     }
-    if (says("(returned error:|HTTP) 429\\b|remote error: .*temporarily limiting")) {
+    int status = status();
+    if (status == 429
+        || (status == 403 && retryAfter().isPresent())
+        || says("rate limited by|remote error: .*temporarily limiting")) {
       return Kind.THROTTLED;
     }
-    if (says("terminal prompts disabled|Authentication failed for|(returned error:|HTTP) 401\\b")) {
+    if (status == 401 || says("terminal prompts disabled|Authentication failed for")) {
       return Kind.UNAUTHORIZED;
     }
-    if (says("(returned error:|HTTP) 403\\b")) {
+    if (status == 403) {
       return Kind.FORBIDDEN;
     }
-    if (says("returned error: 30[12378]\\b")) {
+    if (Set.of(301, 302, 303, 307, 308).contains(status)) {
       return Kind.MOVED;
     }
     if (says("repository '.*' not found$")) {
       return Kind.NOT_FOUND;
     }
+    if (RetryPause.mayHelp(status)
+        || says(
+            "Empty reply from server|Connection reset|non-properly terminated|unexpected eof|RPC failed; curl (18|52|55|56|92) ")) {
+      return Kind.BUSY;
+    }
     return says("is this a git repository\\?$") ? Kind.PAGE : Kind.FAILED;
+  }
+
+  /// The HTTP status in git's error, or 0.
+  private int status() {
+    Matcher found =
+        Pattern.compile("(?m)^(?:fatal|error): .*(?:returned error:|HTTP) ([3-5]\\d\\d)\\b")
+            .matcher(ended.errors());
+    return found.find() ? Integer.parseInt(found.group(1)) : 0;
   }
 
   private boolean says(String pattern) {
     return Pattern.compile("(?m)^(fatal|error): .*(" + pattern + ")")
         .matcher(ended.errors())
         .find();
+  }
+
+  /// The error of a plain download names no status.
+  boolean tracesNotFound() {
+    return Pattern.compile("<= Recv header: HTTP/\\S+ 404\\b").matcher(ended.errors()).find();
   }
 
   Optional<String> header(String name) {
@@ -58,19 +81,8 @@ record Reply(ChildProcess.Ended ended) {
         .reduce((_, last) -> last);
   }
 
-  /// RFC 9110, 10.2.3: seconds or a date.
   Optional<Duration> retryAfter() {
-    try {
-      return header("retry-after")
-          .map(text ->
-              text.matches("\\d{1,18}")
-                  ? Duration.ofSeconds(Long.parseLong(text))
-                  : Duration.between(
-                      Instant.now(),
-                      DateTimeFormatter.RFC_1123_DATE_TIME.parse(text, Instant::from)));
-    } catch (DateTimeParseException _) {
-      return Optional.empty();
-    }
+    return header("retry-after").flatMap(RetryPause::asked);
   }
 
   /// The trace stays out of every message.

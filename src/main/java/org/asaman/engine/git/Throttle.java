@@ -2,18 +2,17 @@ package org.asaman.engine.git;
 
 import java.time.Duration;
 import java.time.Instant;
-import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CancellationException;
+import org.asaman.engine.index.RetryPause;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.SetupException;
 import org.jspecify.annotations.Nullable;
 
 /// Holds back all threads from a server that limits requests, and gives up on it for all.
 final class Throttle {
-  private static final List<Duration> PAUSES =
-      List.of(Duration.ofSeconds(2), Duration.ofSeconds(8), Duration.ofSeconds(30));
-  private static final Duration LONGEST = Duration.ofMinutes(1);
+  private static final RetryPause PAUSE =
+      new RetryPause(Duration.ofSeconds(8), Duration.ofMinutes(1));
 
   private Instant notBefore = Instant.EPOCH;
   private @Nullable AsamanException givenUp;
@@ -33,14 +32,14 @@ final class Throttle {
     }
   }
 
-  /// Starts a pause. False if the tries are used up, or the server asks for too long a pause.
+  /// Starts a pause. False if the server asks for too long a pause.
   ///
   /// @param earlier how many pauses this request has had
   synchronized boolean pause(int earlier, Optional<Duration> asked) {
-    if (earlier >= PAUSES.size() || asked.filter(time -> time.compareTo(LONGEST) > 0).isPresent()) {
+    if (asked.filter(time -> time.compareTo(PAUSE.longest()) > 0).isPresent()) {
       return false;
     }
-    Instant end = Instant.now().plus(asked.orElse(PAUSES.get(earlier)));
+    Instant end = Instant.now().plus(asked.orElseGet(() -> PAUSE.after(earlier)));
     notBefore = end.isAfter(notBefore) ? end : notBefore;
     return true;
   }

@@ -47,7 +47,17 @@ final class Tokens {
   void addTo(Map<String, String> variables, String server) {
     String login =
         Base64.getEncoder().encodeToString(logins.getOrDefault(server, "").getBytes(UTF_8));
-    set(variables, "http." + server + ".extraHeader", "Authorization: Basic " + login);
+    authorize(variables, server, "Basic " + login);
+  }
+
+  /// Has git send a server's token to the API of that server.
+  void addForApi(Map<String, String> variables, String server, String api) {
+    authorize(
+        variables, api, "Bearer " + logins.getOrDefault(server, "").replaceFirst("^[^:]*:", ""));
+  }
+
+  private static void authorize(Map<String, String> variables, String address, String header) {
+    set(variables, "http." + address + ".extraHeader", "Authorization: " + header);
     // These traces can list settings and variables.
     for (String trace : new String[] {"GIT_TRACE2", "GIT_TRACE2_EVENT", "GIT_TRACE2_PERF"}) {
       variables.put(trace, "0");

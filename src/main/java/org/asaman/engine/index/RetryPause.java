@@ -1,12 +1,16 @@
 package org.asaman.engine.index;
 
 import java.time.Duration;
+import java.time.Instant;
+import java.time.format.DateTimeFormatter;
+import java.time.format.DateTimeParseException;
 import java.util.Optional;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.ThreadLocalRandom;
 
 /// How long to wait before the next try: doubling from `first`, with jitter, never over `longest`.
-record RetryPause(Duration first, Duration longest) {
+/// Indexes, code hosts and build servers all wait by it.
+public record RetryPause(Duration first, Duration longest) {
   static final RetryPause USUAL = new RetryPause(Duration.ofMillis(250), Duration.ofSeconds(60));
 
   /// Between half and the whole of the doubled time, and at least what the server asked for.
@@ -18,7 +22,31 @@ record RetryPause(Duration first, Duration longest) {
     return wait.compareTo(longest) > 0 ? longest : wait;
   }
 
-  void await(int failed, Optional<Duration> retryAfter) {
+  /// @param failed how many pauses came before this one
+  public Duration after(int failed) {
+    return after(failed, Optional.empty(), ThreadLocalRandom.current().nextDouble());
+  }
+
+  /// Reads the header `Retry-After`: seconds or a date (RFC 9110, 10.2.3).
+  public static Optional<Duration> asked(String header) {
+    try {
+      return Optional.of(
+          header.matches("\\d{1,18}")
+              ? Duration.ofSeconds(Long.parseLong(header))
+              : Duration.between(
+                  Instant.now(),
+                  DateTimeFormatter.RFC_1123_DATE_TIME.parse(header, Instant::from)));
+    } catch (DateTimeParseException _) {
+      return Optional.empty();
+    }
+  }
+
+  /// Whether a request that got this HTTP status may succeed a little later.
+  public static boolean mayHelp(int status) {
+    return status >= 500 || status == 408 || status == 425 || status == 429;
+  }
+
+  public void await(int failed, Optional<Duration> retryAfter) {
     try {
       Thread.sleep(after(failed, retryAfter, ThreadLocalRandom.current().nextDouble()));
     } catch (InterruptedException _) {

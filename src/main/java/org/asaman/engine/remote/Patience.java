@@ -1,6 +1,7 @@
 package org.asaman.engine.remote;
 
 import java.time.Duration;
+import org.asaman.engine.index.RetryPause;
 
 /// How long a server is waited for: for an answer, and before a call is made again.
 ///
@@ -17,8 +18,8 @@ record Patience(
       new Patience(
           5,
           10,
-          Duration.ofSeconds(2),
-          Duration.ofSeconds(16),
+          Duration.ofSeconds(3),
+          Duration.ofSeconds(22),
           Duration.ofSeconds(60),
           Duration.ofMinutes(2));
 
@@ -30,10 +31,6 @@ record Patience(
 
   /// Waits after a failure; `failures` counts from 1.
   void pause(int failures) throws InterruptedException {
-    long millis =
-        Math.min(longest.toMillis(), first.toMillis() << Math.min(20, Math.max(0, failures - 1)));
-    // Not all clients come back at the same moment.
-    long spread = (long) (millis * (0.75 + Math.random() / 2));
-    Thread.sleep(spread);
+    Thread.sleep(new RetryPause(first, longest).after(Math.max(0, failures - 1)));
   }
 }

@@ -47,7 +47,10 @@ public final class GitHost implements AutoCloseable {
   /// How many more git requests without a login are turned down.
   public final AtomicInteger throttled = new AtomicInteger();
 
-  /// 401, 429, or 200 for an error packet.
+  /// Whether it stands for the API too, and throttles every page.
+  public volatile boolean apiOnly;
+
+  /// A status, 200 for an error packet, or 0 to hang up.
   public volatile int throttleStatus = 429;
 
   public volatile String retryAfter = "0";
@@ -93,6 +96,9 @@ insteadOf = git
 insteadOf = ssh://
 """
                     .formatted(address(), root.resolve("nowhere"))
+                + (apiOnly
+                    ? "[url \"" + address() + "api/\"]\ninsteadOf = https://api.github.com/\n"
+                    : "")
                 + more);
     return Map.of(
         "PATH",
@@ -119,7 +125,9 @@ insteadOf = ssh://
       if (login != null) {
         logins.put(url.getPath(), login);
       }
-      if (!page && login == null && throttled.getAndDecrement() > 0) {
+      if (repository.startsWith("/api/")) {
+        api(exchange, repository);
+      } else if ((!page || apiOnly) && login == null && throttled.getAndDecrement() > 0) {
         throttle(exchange);
       } else if (moved != null) {
         exchange
@@ -140,7 +148,29 @@ insteadOf = ssh://
     }
   }
 
+  private void api(HttpExchange exchange, String path) throws IOException {
+    List<String> ids = renamed.values().stream().sorted().toList();
+    String rest = path.replaceFirst("/api/\\w+", "");
+    String name =
+        path.startsWith("/api/repos/") ? rest : ids.get(Integer.parseInt(rest.substring(1)));
+    if (renamed.containsKey(name)) {
+      exchange
+          .getResponseHeaders()
+          .add("Location", address() + "api/repositories/" + ids.indexOf(renamed.get(name)));
+      send(exchange, 301, "application/json", "{}");
+    } else {
+      send(
+          exchange,
+          Files.exists(root.resolve("." + name)) ? 200 : 404,
+          "application/json",
+          "{\"private\": " + hidden.contains(name) + "}");
+    }
+  }
+
   private void throttle(HttpExchange exchange) throws IOException {
+    if (throttleStatus == 0) {
+      return;
+    }
     String packet = "ERR GitHub is temporarily limiting some unauthenticated downloads\n";
     exchange.getResponseHeaders().add("Retry-After", retryAfter);
     send(

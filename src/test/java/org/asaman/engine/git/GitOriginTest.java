@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
+import org.asaman.engine.process.ChildProcess;
 import org.asaman.engine.store.Store;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.SetupException;
@@ -95,7 +96,7 @@ class GitOriginTest {
   }
 
   @ParameterizedTest
-  @ValueSource(ints = {401, 429, 200})
+  @ValueSource(ints = {401, 403, 429, 200})
   void triesAgainAndThenLeavesTheHostAlone(int status) throws Exception {
     GitCache cache = cache(host, "");
     throttle(status, 3);
@@ -109,6 +110,40 @@ class GitOriginTest {
     host.requests.clear();
     assertThatThrownBy(() -> read(cache, "third", true)).isInstanceOf(SetupException.class);
     assertThat(host.requests).isEmpty();
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {502, 0})
+  void triesAgainAfterAFaultOfTheServer(int status) throws Exception {
+    throttle(status, 1);
+    try (Clone copy = cache(host, "").open(remote("demo", false))) {
+      CommitTree tree = tip(copy);
+      throttle(status, 1);
+      assertThat(tree.content(tree.entry("a").orElseThrow(), 100)).isPresent();
+    }
+  }
+
+  @Test
+  void knowsHowNewerGitWordsALimit() {
+    String error = "fatal: rate limited by 'https://code.example/o/r/', please try again later";
+    assertThat(new Reply(new ChildProcess.Ended(128, "", error)).kind())
+        .isEqualTo(Reply.Kind.THROTTLED);
+  }
+
+  @Test
+  void asksTheApiWhenPagesAreLimitedToo() throws Exception {
+    host.apiOnly = true;
+    host.commit("o/secret", Map.of("a", "secret"));
+    host.hidden.add("/o/secret");
+    host.renamed.putAll(Map.of("/o/old", "/o/demo", "/o/decoy", "/o/secret"));
+    throttle(429, 100);
+    GitCache cache = withToken();
+    for (String name : List.of("secret", "decoy", "missing")) {
+      assertThatThrownBy(() -> read(cache, name, false))
+          .hasMessageContaining("does not exist, or needs a login");
+    }
+    assertThat(host.logins.values()).containsOnly("Bearer " + TOKEN);
+    assertThat(read(cache, "old", false)).isEqualTo("public");
   }
 
   @Test
