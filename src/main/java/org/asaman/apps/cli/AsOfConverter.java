@@ -10,7 +10,7 @@ final class AsOfConverter implements ITypeConverter<AsOf> {
   @Override
   public AsOf convert(String text) {
     try {
-      AsOf asOf = AsOf.parse(text);
+      AsOf asOf = AsOf.parse(text, Instant.now());
       if (asOf.instant().isAfter(Instant.now())) {
         throw new TypeConversionException("'" + text + "' lies in the future");
       }

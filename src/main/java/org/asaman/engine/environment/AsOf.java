@@ -64,6 +64,13 @@ public record AsOf(Instant instant, Reason reason) {
     }
   }
 
+  /// The same, or a duration such as `7 days`, which counts back from the beginning of the day.
+  public static AsOf parse(String text, Instant now) {
+    return Cooldown.duration(text)
+        .map(age -> new AsOf(today(now).instant.minus(age), Reason.ASKED))
+        .orElseGet(() -> parse(text));
+  }
+
   /// The moments to try in turn, for a package without a date of the user's.
   ///
   /// @param uploaded when the index got the package's sdist

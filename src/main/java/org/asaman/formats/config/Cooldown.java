@@ -25,10 +25,27 @@ public record Cooldown(Instant before, Optional<Duration> age) {
   /// Reads `false`, a date, a time, or a duration such as `1 week` or `P7D`. A date includes its
   /// day, in UTC.
   public static Cooldown parse(String text) {
-    String words = text.toLowerCase(Locale.ROOT);
-    if (words.equals("false")) {
+    if (text.equalsIgnoreCase("false")) {
       return NONE;
     }
+    Optional<Duration> age = duration(text);
+    if (age.isPresent()) {
+      return new Cooldown(Instant.MAX, age);
+    }
+    try {
+      return new Cooldown(
+          text.length() <= 10
+              ? LocalDate.parse(text).plusDays(1).atStartOfDay(ZoneOffset.UTC).toInstant()
+              : OffsetDateTime.parse(text.replace(' ', 'T')).toInstant(),
+          Optional.empty());
+    } catch (DateTimeParseException _) {
+      throw new IllegalArgumentException("'" + text + "' is neither a date nor a duration");
+    }
+  }
+
+  /// Empty if the text is no duration.
+  public static Optional<Duration> duration(String text) {
+    String words = text.toLowerCase(Locale.ROOT);
     // In ISO 8601, an M before the T means months, which no installer takes.
     if (words.matches("[+-]?p?(?:[t, ]*" + PART + "){1,5}(?: ago)?")
         && !words.matches("[+-]?p[^t]*m.*")) {
@@ -40,17 +57,9 @@ public record Cooldown(Instant before, Optional<Duration> age) {
                   Double.parseDouble(part.group(1))
                       * SECONDS.getOrDefault(part.group(2).charAt(0), 0))
               .sum();
-      return new Cooldown(Instant.MAX, Optional.of(Duration.ofSeconds((long) seconds)));
+      return Optional.of(Duration.ofSeconds((long) seconds));
     }
-    try {
-      return new Cooldown(
-          text.length() <= 10
-              ? LocalDate.parse(text).plusDays(1).atStartOfDay(ZoneOffset.UTC).toInstant()
-              : OffsetDateTime.parse(text.replace(' ', 'T')).toInstant(),
-          Optional.empty());
-    } catch (DateTimeParseException _) {
-      throw new IllegalArgumentException("'" + text + "' is neither a date nor a duration");
-    }
+    return Optional.empty();
   }
 
   /// Only what was uploaded before this moment is old enough.

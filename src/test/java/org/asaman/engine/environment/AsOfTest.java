@@ -86,4 +86,12 @@ class AsOfTest {
           .hasMessageContaining("'" + wrong + "' is neither a date");
     }
   }
+
+  @Test
+  void countsADurationFromTheBeginningOfTheDay() {
+    for (String week : List.of("7 days", "P7D", "2024-01-24")) {
+      assertThat(AsOf.parse(week, Instant.parse("2024-01-31T15:00:00Z")))
+          .isEqualTo(AsOf.parse("2024-01-24"));
+    }
+  }
 }
