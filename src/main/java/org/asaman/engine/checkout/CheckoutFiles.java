@@ -11,7 +11,10 @@ import java.util.function.Consumer;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.asaman.engine.event.Event;
+import org.asaman.formats.archive.FileNames;
 import org.asaman.formats.buildrecord.BuildRecord;
+import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.Wording;
 
 /// Chooses the files of a checkout for a snapshot, and decides which links are followed.
 ///
@@ -30,7 +33,7 @@ record CheckoutFiles(
     new GitFolder(tree, into, detached).add(windows);
     for (var item : tree.tracked().entrySet()) {
       Path path = tree.top().resolve(item.getKey());
-      if (into.isTooLarge() || !isPlainlyInside(path)) {
+      if (into.isTooLarge() || !isPlainlyInside(path, detached)) {
         continue;
       }
       if (windows.isPresent()
@@ -52,12 +55,28 @@ record CheckoutFiles(
   }
 
   /// git's index can name any path, also one behind a link.
-  private boolean isPlainlyInside(Path path) throws IOException {
+  private boolean isPlainlyInside(Path path, boolean forRelease) throws IOException {
     Path folder = path.resolveSibling("");
-    return path.equals(path.normalize())
-        && folder.startsWith(into.top())
-        && Files.isDirectory(folder)
-        && folder.toRealPath().equals(folder);
+    if (!path.equals(path.normalize())
+        || !folder.startsWith(into.top())
+        || !Files.isDirectory(folder)) {
+      return false;
+    }
+    Path real = folder.toRealPath();
+    // macOS finds a folder under another case or Unicode form, and git then sees no change.
+    if (!real.equals(folder)
+        && FileNames.fold(real.toString()).equals(FileNames.fold(folder.toString()))) {
+      AsamanException misspelt =
+          AsamanException.badFile(
+              real,
+              "is spelled " + into.name(folder) + " in git",
+              "rename it, or use a fresh clone");
+      if (forRelease) {
+        throw misspelt;
+      }
+      events.accept(new Event.Warning(Wording.oneLine(misspelt.problem())));
+    }
+    return real.equals(folder);
   }
 
   /// Adds what lies in a folder, but for the results of earlier builds.

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.asaman.engine.git.Repositories.commit;
 import static org.asaman.engine.git.Repositories.git;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -222,6 +223,22 @@ final class CheckoutTest {
     try (Store store = Store.open(folder.resolve("store"))) {
       assertThat(Checkout.read(project, folder, true, store, WITH_GIT, _ -> {}).untrackedIn(sdist))
           .containsExactly("link.py", "new.py");
+    }
+  }
+
+  /// The link stands for a file system that ignores case.
+  @Test
+  void refusesAReleaseWithAFolderThatGitSpellsDifferently() throws Exception {
+    Path project = repository("project");
+    Path data = Files.createDirectory(project.resolve("data"));
+    Files.writeString(data.resolve("a"), "");
+    commit(project);
+    Files.move(data, project.resolve("Data"));
+    Files.createSymbolicLink(data, Path.of("Data"));
+    assertThat(seen(project, WITH_GIT).resolve("Data/a")).exists();
+    try (Store store = Store.open(folder.resolve("store"))) {
+      assertThatThrownBy(() -> Checkout.read(project, folder, true, store, WITH_GIT, _ -> {}))
+          .hasMessageContaining("is spelled data in git");
     }
   }
 }
