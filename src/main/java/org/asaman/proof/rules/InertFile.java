@@ -61,14 +61,19 @@ public final class InertFile {
         && !FileRole.runsAtStart(name)
         && !path.startsWith(WheelTree.DATA)
         && sides.expected.hasFolder(FilePaths.folder(path))
+        && hasLitterName(name)
+        && sides.foundIs(path, content -> hasLitterContent(name, content));
+  }
+
+  public static boolean hasLitterName(String name) {
+    return LITTER.keySet().stream().anyMatch(name::matches);
+  }
+
+  public static boolean hasLitterContent(String name, byte[] content) {
+    String text = Content.text(content);
+    return !text.contains("PK\5\6")
         && LITTER.entrySet().stream()
-            .anyMatch(kind ->
-                name.matches(kind.getKey())
-                    && sides.foundIs(
-                        path,
-                        content ->
-                            Content.text(content).startsWith(kind.getValue())
-                                && !Content.text(content).contains("PK\5\6")));
+            .anyMatch(kind -> name.matches(kind.getKey()) && text.startsWith(kind.getValue()));
   }
 
   /// A header in the folder of another project could replace one of that project's.

@@ -137,15 +137,20 @@ record InstalledCheck(
               VerificationResult.unknown(Artifact.named(environment.root().toString()), ""),
               stray));
     }
-    List<String> ofPytest = environment.ofPytest();
-    if (!ofPytest.isEmpty()) {
+    warnUnchecked(environment.ofPytest(), "it is bytecode from pytest; delete it to be safe");
+    warnUnchecked(environment.litter(), "a file manager left it, and Python does not load it");
+    return results;
+  }
+
+  private void warnUnchecked(List<String> files, String why) {
+    if (!files.isEmpty()) {
       listener.on(
           new Event.Warning(
-              ofPytest.getFirst()
-                  + ResultText.andMore(ofPytest.size() - 1)
-                  + " was not checked: it is bytecode from pytest; delete it to be safe"));
+              files.getFirst()
+                  + ResultText.andMore(files.size() - 1)
+                  + " was not checked: "
+                  + why));
     }
-    return results;
   }
 
   /// A changed installation differs, whatever its wheel gave.

@@ -377,9 +377,13 @@ final class VerifyCommandTest {
     Files.writeString(root.resolve("pyvenv.cfg"), "home = /usr/bin\n");
     Path packages = Files.createDirectories(root.resolve("lib/python3.11/site-packages"));
     world.install(packages);
+    Files.writeString(packages.resolve("tool/.DS_Store"), "\0\0\0\1Bud1");
     Result fine = world.verify(root.toString());
+    assertThat(fine.err()).contains("tool/.DS_Store was not checked");
     assertThat(fine.exitCode()).as(fine.out() + fine.err()).isZero();
 
+    Files.writeString(packages.resolve(".DS_Store"), "import os\n");
+    Files.writeString(packages.resolve("._a.pth"), "\0\5\26\7\nimport os\n");
     Path forged = Files.createDirectories(packages.resolve("other-1.0.dist-info"));
     Files.writeString(
         forged.resolve("RECORD"), "other.pth,,\nother.py,,\nother-1.0.dist-info/RECORD,,\n");
@@ -404,7 +408,9 @@ final class VerifyCommandTest {
     }
     assertThat(found)
         .containsExactly(
-            Map.entry(root + " differs", List.of("_virtualenv.pth", "linked", "other.pth")),
+            Map.entry(
+                root + " differs",
+                List.of(".DS_Store", "._a.pth", "_virtualenv.pth", "linked", "other.pth")),
             Map.entry("other unknown", List.of()),
             Map.entry("tool differs", List.of("tool/core.py")));
   }

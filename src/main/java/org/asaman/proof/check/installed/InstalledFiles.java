@@ -48,8 +48,10 @@ import org.asaman.proof.model.Fact;
 import org.asaman.proof.model.FileRole;
 import org.asaman.proof.model.Finding;
 import org.asaman.proof.model.Rule;
+import org.asaman.proof.rules.InertFile;
 import org.asaman.proof.rules.Ledger;
 import org.asaman.proof.tree.Content;
+import org.asaman.proof.tree.FilePaths;
 import org.asaman.proof.tree.WheelTree;
 
 /// The packages of a virtual environment: what was changed, added or lost after their wheels were
@@ -229,6 +231,7 @@ public record InstalledFiles(Path root, Path packages, String python) {
         } else if (!owners.containsKey(path)
             && !isOfPytest(path, there.keySet())
             && !others.contains(path)
+            && !isLitter(path)
             && !isOfVirtualenv(path, file.getValue().hash())
             && !isInstallerNote(path)) {
           changes.add(new Change(Optional.empty(), path, Rule.INSTALLED_STRAY));
@@ -456,6 +459,39 @@ public record InstalledFiles(Path root, Path packages, String python) {
       return there.stream().filter(path -> isOfPytest(path, there)).toList();
     } catch (IOException e) {
       throw AsamanException.unreadable(packages, e);
+    }
+  }
+
+  /// What a file manager has added.
+  public List<String> litter() {
+    try (Stream<Path> all = Files.walk(packages)) {
+      List<String> found =
+          new ArrayList<>(
+              all.map(file -> PortablePath.between(packages, file))
+                  .filter(this::isLitter)
+                  .sorted()
+                  .toList());
+      if (!found.isEmpty()) {
+        found.removeAll(ofOthers(Set.of()));
+      }
+      return found;
+    } catch (IOException e) {
+      throw AsamanException.unreadable(packages, e);
+    }
+  }
+
+  /// Whatever reads all files with one suffix reads `._a.txt` too.
+  private boolean isLitter(String path) {
+    String name = FilePaths.name(path);
+    Path file = packages.resolve(path);
+    try {
+      return InertFile.hasLitterName(name)
+          && (!name.startsWith("._") || name.endsWith(".py"))
+          && Files.isRegularFile(file)
+          && Files.size(file) <= MOST_COMPARED
+          && InertFile.hasLitterContent(name, Files.readAllBytes(file));
+    } catch (IOException e) {
+      throw AsamanException.unreadable(file, e);
     }
   }
 
