@@ -103,7 +103,7 @@ runs:
         bin=$RUNNER_TEMP/asaman/bin
         json=$RUNNER_TEMP/asaman.json
         {
-          echo "wheels=$(realpath -m -- "$OUTPUT" | tr -d '\n')"
+          echo "wheels=$(python3 -I -c 'import os, sys; print(os.path.realpath(sys.argv[1]))' "$OUTPUT" | tr -d '\n')"
           echo "json=$json"
         } >> "$GITHUB_OUTPUT"
 

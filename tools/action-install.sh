@@ -1,8 +1,9 @@
 #!/bin/bash
 # The first step of action.yml: puts asaman into $RUNNER_TEMP/asaman/bin, from a wheel or from this checkout.
 # On the package index the name asaman belongs to someone else, so pip never looks for it there.
+# It keeps to what macOS has: bash 3.2, and no GNU tools.
 set -euo pipefail
-home=$(realpath -- "$GITHUB_ACTION_PATH")
+home=$(cd -- "$GITHUB_ACTION_PATH" && pwd -P)
 target=$RUNNER_TEMP/asaman
 offered=$RUNNER_TEMP/asaman-offered
 
@@ -56,13 +57,16 @@ link_checkout() {
   ln -s "$home/asaman" "$home/asaman-generate" "$target/bin"
   [ ! -e "$home/.tools/current" ] || return 0
   if use_cache; then
-    content=$(cd "$home" && find pom.xml .mvn src/main src/python tools -type f ! -name '*.pyc' -exec sha256sum {} + | LC_ALL=C sort | sha256sum)
-    printf '%s\n' "key=program-asaman-$(uname -m)-${content%% *}" "path=$home/.tools" >> "$GITHUB_OUTPUT"
+    sum=(sha256sum)
+    command -v sha256sum > /dev/null || sum=(shasum -a 256)
+    content=$(cd "$home" && find pom.xml .mvn src/main src/python tools -type f ! -name '*.pyc' -exec "${sum[@]}" {} + | LC_ALL=C sort | "${sum[@]}")
+    printf '%s\n' "key=program-asaman-$(uname -s)-$(uname -m)-${content%% *}" "path=$home/.tools" >> "$GITHUB_OUTPUT"
   fi
 }
 
+[ "${RUNNER_OS-}" != Windows ] || refuse 'this action does not run on Windows; use a Linux runner, or install a wheel of asaman with pip'
 [[ $MODE =~ ^(verify|build)$ ]] || refuse 'the input "mode" must be verify or build'
-[[ ${CACHE-} =~ ^(auto|true|false|)$ ]] || refuse 'the input "cache" must be auto, true or false'
+[[ ${CACHE:-auto} =~ ^(auto|true|false)$ ]] || refuse 'the input "cache" must be auto, true or false'
 [[ $VERSION =~ ^\ *([\<\>=~!]|$) ]] || VERSION="==$VERSION"
 rm -rf "$target" "$offered"
 

@@ -24,7 +24,7 @@ jobs:
           python3 -m venv "$RUNNER_TEMP/try"
           "$RUNNER_TEMP/try/bin/pip" install dist/asaman-*linux*.whl
           "$RUNNER_TEMP/try/bin/asaman" verify --quick six==1.16.0
-      - uses: actions/upload-artifact@ea165f8d65b6e75b540449e92b4886f43607fa02  # v4.6.2
+      - uses: actions/upload-artifact@bbbca2ddaa5d8feaa63e36b76fdaad77386f024f  # v7.0.0
         with:
           name: dist
           path: dist/
@@ -41,7 +41,7 @@ jobs:
       run:
         shell: bash
     steps:
-      - uses: actions/download-artifact@018cc2cf5baa6db3ef3c5f8a56943fffe632ef53  # v6.0.0
+      - uses: actions/download-artifact@3e5f45b2cfb9172054b4087a40e8e0b5a5461e7c  # v8.0.1
         with:
           name: dist
           path: dist/
@@ -62,7 +62,7 @@ jobs:
           python -m pip install wheels/*.whl
           asaman canonicalize wheels/*.whl
           asaman verify --quick six==1.16.0
-      - uses: actions/upload-artifact@ea165f8d65b6e75b540449e92b4886f43607fa02  # v4.6.2
+      - uses: actions/upload-artifact@bbbca2ddaa5d8feaa63e36b76fdaad77386f024f  # v7.0.0
         with:
           name: wheel-${{ matrix.runner }}
           path: wheels/

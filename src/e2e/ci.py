@@ -187,6 +187,10 @@ def check_origin(world):
     for wheel, word in ((wrong, "Expected sha256"), (ours.as_uri(), "must be an address")):
         status, told = action.install(wheel=wheel)
         report(status != 0 and word in told, f"the action refuses a wheel: {word}", told)
+    windows = Action(world)
+    windows.environment["RUNNER_OS"] = "Windows"
+    status, told, _ = windows.choose()
+    report(status == 2 and "does not run on Windows" in told, "the action refuses a Windows runner", told)
 
     project = world.folder / "adopter"
     project.mkdir()
