@@ -36,6 +36,7 @@ check 'it names the Maven that it downloads' grep 'asaman: downloading apache-ma
 check 'asaman-generate is installed too' without_java bin/asaman-generate --help
 without_java "$python" "$checkout/src/e2e/installed.py" 'from git' "$scratch/bin/asaman" "$uv"
 without_java "$python" "$checkout/src/e2e/proxied.py"
+check 'the JDKs of macOS and Windows are checked and unpacked' without_java "$python" "$checkout/src/e2e/jdks.py"
 without_java "$uv" tool run -q --isolated --python "$python" --from "$url" asaman --version > shown || :
 check 'uvx --from runs it' cmp version shown
 
@@ -52,6 +53,11 @@ fails_with() {
   shift
   ! "$@" > failure 2>&1 && cat failure && [ "$(grep -c "$pattern" failure)" = 1 ] && ! grep -q Traceback failure
 }
+
+for old in 3.8 3.9; do
+  sed -n '/^requires = /,/^]/s/^  "\(.*\)",$/\1/p' source/pyproject.toml > build.in
+  check "Python $old gets its build tools" "$uv" pip compile -q --python "$python" --python-version "$old" build.in
+done
 
 "$python" -m venv venv
 check 'pip says in one line that the JDK cannot be downloaded' fails_with 'asaman: cannot download openjdk-.* from ASAMAN_CONDA_MIRROR' \

@@ -6,11 +6,9 @@ import contextlib
 import hashlib
 import importlib
 import os
-import platform
 import shutil
 import subprocess
 import sys
-import sysconfig
 import tempfile
 from pathlib import Path
 from typing import IO, Callable, Iterator, cast
@@ -23,6 +21,11 @@ ROOT = Path(__file__).resolve().parents[2]
 CLASS_LIST = "org.asaman.apps.cli.ArchivedClasses"
 QUIETLY = ["-q", "-B", "-Dstyle.color=never", "-Dquick"]
 SERVER_LIBRARIES = ("HikariCP", "checker-qual", "flyway", "geantyref", "helidon", "jdbi3", "jte", "postgresql", "sqlite")
+JDK_INSTALLERS = {
+    "apt": f"apt install openjdk-{java.OLDEST}-jdk-headless",
+    "dnf": f"dnf install java-{java.OLDEST}-openjdk-devel",
+    "apk": f"apk add openjdk{java.OLDEST}-jdk",
+}
 
 
 def copy_source(root: Path, folder: Path) -> None:
@@ -102,16 +105,19 @@ class BuildTools:
         home = java.find("javac")
         if home:
             return home
-        pins = downloads.JDKS.get(sysconfig.get_platform())
-        if not pins or platform.libc_ver()[0] != "glibc":
-            raise CannotStart(f"building from source needs a JDK {java.OLDEST}, and has no download for this system; install one or set JAVA_HOME")
-        name = Path(pins[0].path).stem
-        self.say(f"found no JDK {java.OLDEST} or later; putting one into {download_folder()} (130 MB to download)")
+        pins = downloads.JDKS.get(downloads.system())
+        if not pins:
+            advice = next((f"try `{line}`" for tool, line in JDK_INSTALLERS.items() if shutil.which(tool)), "install one")
+            raise CannotStart(f"building from source needs a JDK {java.OLDEST}, and has no download for this system; {advice}, or set JAVA_HOME")
+        zipped = pins[0].source == downloads.AZUL
+        name = ("openjdk-" if zipped else "") + Path(pins[0].path).stem
+        self.say(f"found no JDK {java.OLDEST} or later; putting one into {download_folder()} (over 100 MB to download)")
         with staging(name) as work:
-            files = [downloads.download(pin, work, self.say) for pin in pins]
-            unzstd = zstd_reader(work)
-            for file in files:
-                downloads.unpack_conda(file, work / name, unzstd)
+            for file in [downloads.download(pin, work, self.say) for pin in pins]:
+                if zipped:
+                    downloads.unpack_zipped_jdk(file, work / name / "lib/jvm")
+                else:
+                    downloads.unpack_conda(file, work / name, zstd_reader(work))
         home = java.find("javac")
         if not home:
             raise CannotStart(f"{Path(download_folder(), name)} is damaged; remove it and try again")

@@ -5,8 +5,11 @@ from __future__ import annotations
 import hashlib
 import http.client
 import os
+import platform
 import ssl
+import stat
 import struct
+import sysconfig
 import tarfile
 import urllib.parse
 import urllib.request
@@ -32,15 +35,20 @@ class Pin(NamedTuple):
 
 CONDA = Source("conda-forge", "https://conda.anaconda.org/conda-forge", "ASAMAN_CONDA_MIRROR")
 CENTRAL = Source("Maven Central", "https://repo.maven.apache.org/maven2", "ASAMAN_MAVEN_MIRROR")
+AZUL = Source("Azul", "https://cdn.azul.com/zulu/bin", "ASAMAN_AZUL_MIRROR")
+ZULU = "zulu25.32.21-ca-jdk25.0.2"
 
-# By Python's name of the platform: the JDK, and the libraries that it needs without a screen.
+# By the name that system() gives: the JDK, and the libraries that it needs without a screen.
 JDKS = {
     "linux-x86_64": [
         Pin(CONDA, "linux-64/openjdk-25.0.2-h1602c4f_26.conda", "703aa71462f1b7b8804e1ba6f2663073c47808c693e8a912eb0ce3191ebe90fb"),
         Pin(CONDA, "linux-64/libzlib-1.3.2-h25fd6f3_3.conda", "eb8a0db0aa570124f7d2a93d7c7f596e3390df5e047818d873baad32985fc736"),
         Pin(CONDA, "linux-64/libgcc-16.2.0-ha9f2e26_7.conda", "e031634c3a928f9594eba868bc46ef5230d6571a364a0c63215b06c4563bfcea"),
         Pin(CONDA, "linux-64/libstdcxx-16.2.0-h934c35e_7.conda", "fa7018298629fc429971fffd6ecba3d27a7b02e4e890d6a93ea01ffebe8cb745"),
-    ]
+    ],
+    "macosx-arm64": [Pin(AZUL, f"{ZULU}-macosx_aarch64.zip", "b16d53eb5200788a61ce65e748589199638283feaedd183cb2e2161586aef5bf")],
+    "macosx-x86_64": [Pin(AZUL, f"{ZULU}-macosx_x64.zip", "cf13fc5d5a9b44ec370f3cb704f0e8b1e0afbec042de950827759c3de5027500")],
+    "win-amd64": [Pin(AZUL, f"{ZULU}-win_x64.zip", "801804c63e0f8334c144471ad5d980592105e459b943430507199dbe88beb679")],
 }
 MAVEN = Pin(
     CENTRAL, "org/apache/maven/apache-maven/3.9.16/apache-maven-3.9.16-bin.tar.gz", "80ffca22aed9e8b9713a232f3394fd81d7f20322df75efdb2b047dbd3e3a23bb"
@@ -49,6 +57,14 @@ MAVEN = Pin(
 CERTIFICATE_VARIABLES = ("PIP_CERT", "SSL_CERT_FILE", "REQUESTS_CA_BUNDLE", "CURL_CA_BUNDLE")
 SYSTEM_CERTIFICATES = ("/etc/ssl/certs/ca-certificates.crt", "/etc/pki/tls/certs/ca-bundle.crt", "/etc/ssl/ca-bundle.pem", "/etc/ssl/cert.pem")
 TRUST_STORE_PASSWORD = "changeit"  # Java's usual one; it guards no secret
+
+
+def system() -> str:
+    """Python's name of the platform. On a Mac that has a version, and may say universal2."""
+    name = sysconfig.get_platform()
+    if name.startswith("macosx"):
+        return "macosx-" + platform.machine()
+    return name + "-musl" if name.startswith("linux") and platform.libc_ver()[0] != "glibc" else name
 
 
 def named_certificates() -> list[str]:
@@ -132,3 +148,18 @@ def unpack_tar(stream: IO[bytes], folder: Path) -> None:
 def unpack_conda(file: Path, folder: Path, unzstd: Callable[[IO[bytes]], IO[bytes]]) -> None:
     with zipfile.ZipFile(file) as package, package.open(f"pkg-{file.stem}.tar.zst") as packed:
         unpack_tar(unzstd(packed), folder)
+
+
+def unpack_zipped_jdk(file: Path, home: Path) -> None:
+    """Takes the folder with bin/javac, which lies deeper on a Mac. zipfile itself keeps neither modes nor links."""
+    with zipfile.ZipFile(file) as archive:
+        top = next(name for name in archive.namelist() if name.endswith(("/bin/javac", "/bin/javac.exe"))).rpartition("bin/")[0]
+        for member in archive.infolist():
+            if member.filename.startswith(top) and not member.is_dir():
+                path, mode = home / member.filename[len(top) :], member.external_attr >> 16
+                path.parent.mkdir(parents=True, exist_ok=True)
+                if stat.S_ISLNK(mode):
+                    path.symlink_to(archive.read(member).decode())
+                else:
+                    path.write_bytes(archive.read(member))
+                    path.chmod(0o755 if path.parent.name == "bin" or path.name == "jspawnhelper" else 0o644)

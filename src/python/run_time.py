@@ -144,6 +144,10 @@ class RunTime(BuildHookInterface):
         for jar in sorted(app.rglob("*.jar")):
             build_data["force_include"][str(jar)] = "asaman/program/" + jar.relative_to(app).as_posix()
 
+    def add_sbom(self, file: Path, build_data: dict) -> None:
+        # The hatchling of Python 3.9 and older knows no such files.
+        build_data.get("sbom_files", []).append(str(file))
+
     def build(self, build_data):
         root = folder = Path(self.root)
         if not (root / "java/asaman.cdx.json").is_file():
@@ -161,7 +165,7 @@ class RunTime(BuildHookInterface):
         home = wheel_parts.TOOLS.jdk()
         if not wheel_parts.can_link(home):
             self.add_jars(wheel_parts.portable_program(home, root, java, work, self.metadata.version), build_data)
-            build_data["sbom_files"].append(str(java / "asaman.cdx.json"))
+            self.add_sbom(java / "asaman.cdx.json", build_data)
             return
         image = self.link(home, root, java, work)
         # Hatchling has no public way to set a field for one wheel; pyproject.toml pins its version.
@@ -169,7 +173,7 @@ class RunTime(BuildHookInterface):
         build_data["pure_python"] = False
         build_data["tag"] = "py3-none-" + platform(image)
         build_data["shared_data"][str(image)] = "lib/asaman"
-        build_data["sbom_files"].append(str(self.list_parts(java, work, image)))
+        self.add_sbom(self.list_parts(java, work, image), build_data)
 
     def list_parts(self, java, work, image):
         """What the wheel is made of: the libraries as Maven lists them, and the Java."""
