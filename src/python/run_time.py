@@ -32,9 +32,10 @@ from build_tools import CLASS_LIST
 OPENJDK_LICENCE = "GPL-2.0-only WITH Classpath-exception-2.0"
 
 # What libraries look up by reflection or load only where it is there is not required.
-REQUIRES = ["java.logging", "java.naming", "java.net.http", "java.sql", "java.xml", "jdk.httpserver", "jdk.management", "jdk.unsupported"]
+REQUIRES = ["java.logging", "java.naming", "java.net.http", "java.sql", "java.xml"]
+REQUIRES += ["jdk.httpserver", "jdk.management", "jdk.net", "jdk.unsupported"]
 REQUIRES_IF_THERE = ["java.desktop", "jdk.jfr"]
-ADDED = ["jdk.crypto.ec", "jdk.net"] + (["jdk.crypto.mscapi"] if os.name == "nt" else [])
+ADDED = ["jdk.crypto.ec"] + (["jdk.crypto.mscapi"] if os.name == "nt" else [])
 
 # Trust is what the machine has at run time.
 CERTIFICATES = "/java.base/lib/security/cacerts"
