@@ -36,7 +36,7 @@ check 'it names the Maven that it downloads' grep 'asaman: downloading apache-ma
 check 'asaman-generate is installed too' without_java bin/asaman-generate --help
 without_java "$python" "$checkout/src/e2e/installed.py" 'from git' "$scratch/bin/asaman" "$uv"
 without_java "$python" "$checkout/src/e2e/proxied.py"
-check 'the JDKs of macOS and Windows are checked and unpacked' without_java "$python" "$checkout/src/e2e/jdks.py"
+check 'the JDKs of macOS and Windows are checked and unpacked' without_java "$python" -B "$checkout/src/e2e/jdks.py"
 without_java "$uv" tool run -q --isolated --python "$python" --from "$url" asaman --version > shown || :
 check 'uvx --from runs it' cmp version shown
 

@@ -9,7 +9,6 @@ import tempfile
 import zipfile
 from pathlib import Path
 
-sys.dont_write_bytecode = True
 sys.path.insert(0, str(Path(__file__).resolve().parents[1] / "python"))
 
 import build_tools
