@@ -22,7 +22,7 @@ public record RetryPause(Duration first, Duration longest) {
     return wait.compareTo(longest) > 0 ? longest : wait;
   }
 
-  /// @param failed how many pauses came before this one
+  /// The pause that follows this many earlier ones.
   public Duration after(int failed) {
     return after(failed, Optional.empty(), ThreadLocalRandom.current().nextDouble());
   }
