@@ -1,6 +1,7 @@
 package org.asaman.engine.store;
 
 import java.io.IOException;
+import java.nio.file.AccessDeniedException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.FileSystemException;
 import java.nio.file.FileSystems;
@@ -20,7 +21,8 @@ import java.util.UUID;
 /// Deletes folders with all that is in them, whoever may write there meanwhile.
 ///
 /// Everything is named relative to an open folder, and no link is followed: what others put in the
-/// place of a folder is not looked at.
+/// place of a folder is not looked at. Only the mode of an unreadable folder of this user's is set
+/// by path.
 public final class Deletion {
   private Deletion() {}
 
@@ -34,11 +36,11 @@ public final class Deletion {
         Files.newDirectoryStream(Objects.requireNonNull(absolute.getParent()))) {
       if (opened instanceof SecureDirectoryStream<Path> parent) {
         Path name = Objects.requireNonNull(absolute.getFileName());
-        if (!isDeleted(parent, name)) {
+        if (!isDeleted(parent, absolute)) {
           try (SecureDirectoryStream<Path> folder = open(parent, name)) {
-            empty(folder);
+            empty(folder, absolute);
           }
-          deleteEmpty(parent, name);
+          deleteEmpty(parent, absolute);
         }
       } else {
         deleteByPath(absolute);
@@ -73,7 +75,7 @@ public final class Deletion {
   }
 
   /// Folders are moved up before they are emptied, so that trees of any depth end.
-  private static void empty(SecureDirectoryStream<Path> top) throws IOException {
+  private static void empty(SecureDirectoryStream<Path> top, Path path) throws IOException {
     Deque<Path> folders = new ArrayDeque<>(foldersOf(top));
     while (!folders.isEmpty()) {
       Path folder = folders.pop();
@@ -84,7 +86,7 @@ public final class Deletion {
           folders.push(name);
         }
       }
-      deleteEmpty(top, folder);
+      deleteEmpty(top, path.resolve(folder));
     }
   }
 
@@ -93,7 +95,7 @@ public final class Deletion {
     List<Path> folders = new ArrayList<>();
     for (Path entry : folder) {
       Path name = Objects.requireNonNull(entry.getFileName());
-      if (!isDeleted(folder, name)) {
+      if (!isDeleted(folder, entry)) {
         folders.add(name);
       }
     }
@@ -101,26 +103,37 @@ public final class Deletion {
   }
 
   /// Deletes a file, or lets its owner change a folder.
-  private static boolean isDeleted(SecureDirectoryStream<Path> parent, Path name)
+  private static boolean isDeleted(SecureDirectoryStream<Path> parent, Path entry)
       throws IOException {
+    Path name = Objects.requireNonNull(entry.getFileName());
     try {
       parent.deleteFile(name);
       return true;
     } catch (IOException _) {
-      parent
-          .getFileAttributeView(name, PosixFileAttributeView.class, LinkOption.NOFOLLOW_LINKS)
-          .setPermissions(PosixFilePermissions.fromString("rwx------"));
+      PosixFileAttributeView folder =
+          parent.getFileAttributeView(
+              name, PosixFileAttributeView.class, LinkOption.NOFOLLOW_LINKS);
+      try {
+        folder.setPermissions(PosixFilePermissions.fromString("rwx------"));
+      } catch (AccessDeniedException e) {
+        // Java opens the folder for that. One that its owner may not read takes its path.
+        if (!folder.readAttributes().isDirectory()
+            || !folder.getOwner().equals(Permissions.user())) {
+          throw e;
+        }
+        Permissions.set(entry, "rwx------");
+      }
       return false;
     }
   }
 
   /// Deletes an empty folder, or what somebody has put in its place.
-  private static void deleteEmpty(SecureDirectoryStream<Path> parent, Path name)
+  private static void deleteEmpty(SecureDirectoryStream<Path> parent, Path entry)
       throws IOException {
     try {
-      parent.deleteDirectory(name);
+      parent.deleteDirectory(Objects.requireNonNull(entry.getFileName()));
     } catch (FileSystemException e) {
-      if (!isDeleted(parent, name)) {
+      if (!isDeleted(parent, entry)) {
         throw e;
       }
     }
