@@ -40,9 +40,10 @@ import org.asaman.engine.store.FileLocks;
 import org.asaman.engine.store.Permissions;
 import org.asaman.engine.store.Store;
 import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.Problem;
 
 /// The fixed build path on the host itself, for a build without mounts: private, under a lock, gone
-/// afterwards.
+/// afterwards. `leftovers.py` removes those of killed runs.
 ///
 /// On Windows it lies in the user's own temporary folder: anyone may write to `C:\tmp`.
 record HostBox(String place, Path folder, Semaphore turn, FileChannel lock)
@@ -52,6 +53,11 @@ record HostBox(String place, Path folder, Semaphore turn, FileChannel lock)
 
   /// The folder of all ordinary builds.
   private static final String BUILDS = "/tmp/pip-wheel-build/";
+
+  /// How the folders with a random name begin.
+  private static final String RANDOM = "/tmp/asaman-box-";
+
+  private static final String MOUNT = "mount it writable, with the option exec";
 
   /// File locks hold between processes; builds of this one wait for each other here.
   private static final ConcurrentHashMap<Path, Semaphore> TURNS = new ConcurrentHashMap<>();
@@ -80,8 +86,8 @@ record HostBox(String place, Path folder, Semaphore turn, FileChannel lock)
   }
 
   static HostBox enterPrivate(String place) throws IOException, InterruptedException {
-    String name = "asaman-" + UUID.randomUUID().toString().substring(0, 8);
-    return enter(place, Path.of("/tmp", name).resolve(Path.of(place).getFileName()));
+    String name = RANDOM + UUID.randomUUID().toString().substring(0, 8);
+    return enter(place, Path.of(name).resolve(Path.of(place).getFileName()));
   }
 
   /// Whether a random folder stands in for the one in which everybody else builds.
@@ -90,8 +96,12 @@ record HostBox(String place, Path folder, Semaphore turn, FileChannel lock)
   }
 
   private static HostBox enter(String place, Path folder) throws IOException, InterruptedException {
+    if (folder.startsWith("/tmp") && !Files.isWritable(Path.of("/tmp"))) {
+      throw new AsamanException(
+          new Problem.NoSandbox("builds run in /tmp, which cannot be written", MOUNT));
+    }
     Semaphore turn =
-        folder.toString().startsWith("/tmp/asaman-")
+        folder.toString().startsWith(RANDOM)
             ? new Semaphore(1)
             : TURNS.computeIfAbsent(folder, _ -> new Semaphore(1));
     turn.acquire();
@@ -104,9 +114,9 @@ record HostBox(String place, Path folder, Semaphore turn, FileChannel lock)
     }
     try {
       Deletion.of(folder); // what a killed run left
-      Path _ = Permissions.privateFolder(folder);
+      NoExec.refuse(Permissions.privateFolder(folder), "/tmp", MOUNT);
       return entered;
-    } catch (IOException e) {
+    } catch (IOException | AsamanException e) {
       entered.close();
       throw e;
     }

@@ -101,6 +101,9 @@ record SandboxProbe(
 
   /// Why a form does not work; empty when it does.
   private Optional<String> failure(Unprivileged sandbox) {
+    if (sandbox.cannotEndBuilds()) {
+      return Optional.of("root lacks CAP_KILL, so it could not end a build in namespaces");
+    }
     Path folder = store.temporaryFolder("probe");
     try (HostBox host = sandbox.sandbox().hasMounts() ? null : HostBox.enterPrivate(PLACE)) {
       Box box =
@@ -118,6 +121,10 @@ record SandboxProbe(
               "",
               Conditions.USUAL);
       ChildProcess.Ended ended = sandbox.process(box, folder, "", LIMIT).run();
+      // Where namespaces fail, Landlock comes next, and copies the tools out of the cache.
+      if (host == null && (ended.exitCode() == 0 || !sandbox.sandbox().hasNamespaces())) {
+        NoExec.refuse(folder, "the cache", "choose another folder with --cache-dir");
+      }
       if (ended.exitCode() == 0) {
         return Optional.empty();
       }

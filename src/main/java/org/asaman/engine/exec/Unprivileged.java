@@ -2,6 +2,7 @@ package org.asaman.engine.exec;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermission;
@@ -13,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 import org.asaman.engine.process.ChildProcess;
 import org.asaman.engine.store.Permissions;
 import org.asaman.formats.project.RealPath;
@@ -36,6 +38,13 @@ record Unprivileged(HostSystem host, Sandbox sandbox, BoxLimits limits, boolean 
   /// Beyond it lie numbers that some programs take for negative ones.
   private static final long MOST_USERS = 2_000_000_000;
 
+  private static final long CAP_KILL = 1 << 5;
+
+  /// A pipe belongs to who made it, and a build opens its own again as `/dev/stderr`. Nobody else
+  /// has a path to them.
+  private static final String SHARE_PIPES =
+      "for pipe in /proc/self/fd/[012]; do [ ! -p $pipe ] || chmod a+rw $pipe || :; done\n";
+
   /// Every system has it, and everyone may enter it.
   private static final Path STAGE = Path.of("/tmp");
 
@@ -45,6 +54,21 @@ record Unprivileged(HostSystem host, Sandbox sandbox, BoxLimits limits, boolean 
     try {
       return Files.getAttribute(Path.of("/proc/self"), "unix:uid").equals(0)
           && users() > 2 * STRANGERS;
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  /// Whether its boxes belong to a user whom this process may not signal.
+  boolean cannotEndBuilds() {
+    try (Stream<String> facts =
+        Files.lines(Path.of("/proc/self/status"), StandardCharsets.ISO_8859_1)) {
+      return root
+          && sandbox.hasNamespaces()
+          && facts
+              .filter(line -> line.startsWith("CapEff:"))
+              .anyMatch(line ->
+                  (Long.parseLong(line.substring("CapEff:".length()).strip(), 16) & CAP_KILL) == 0);
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
@@ -125,7 +149,7 @@ record Unprivileged(HostSystem host, Sandbox sandbox, BoxLimits limits, boolean 
   }
 
   /// If memory runs out, the kernel ends the processes of a box first.
-  private static String start(Path filter) {
+  private String start(Path filter) {
     return """
     set -eu
     umask 022
@@ -133,7 +157,8 @@ record Unprivileged(HostSystem host, Sandbox sandbox, BoxLimits limits, boolean 
     { echo 1000 > /proc/self/oom_score_adj; } 2> /dev/null || :
     exec %d< %s
     """
-        .formatted(Sandbox.TRUSTED_PATH, FILTER, Unshare.quote(filter.toString()));
+            .formatted(Sandbox.TRUSTED_PATH, FILTER, Unshare.quote(filter.toString()))
+        + (root ? SHARE_PIPES : "");
   }
 
   /// Where everyone reaches a file: at its own path, or below a folder that is bound to the stage.
