@@ -58,7 +58,10 @@ record EmulatedRoot(Landlock landlock) implements Sandbox {
               folder,
               List.of(at(root, SYSTEM).toRealPath().toString(), folder.toString()),
               Map.of(
-                  "start_in_root", box.workingDirectory(), "user_in_root", box.conditions().uid())),
+                  "start_in_root",
+                  List.of(box.workingDirectory()),
+                  "user_in_root",
+                  List.of(box.conditions().uid()))),
           box.conditions(),
           scratch);
     } catch (IOException e) {

@@ -9,7 +9,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
 import java.util.function.UnaryOperator;
@@ -30,7 +29,15 @@ record Landlock(
     Path python, Path program, Map<String, String> environment, BoxLimits limits, int newest)
     implements Sandbox {
   private static final List<String> PROGRAM =
-      List.of("confine.py", "kernel.py", "restrictions.py", "supervisor.py", "emulated_root.py");
+      List.of(
+          "confine.py",
+          "keeper.py",
+          "leftovers.py",
+          "view.py",
+          "kernel.py",
+          "restrictions.py",
+          "supervisor.py",
+          "emulated_root.py");
 
   /// Of `/proc`, what tells nothing of other processes.
   private static final List<String> FACTS =
@@ -85,14 +92,12 @@ record Landlock(
   @Override
   public List<String> commandLine(
       HostSystem system, Box box, Path scratch, UnaryOperator<Path> reached) {
-    // Python fails on a list of types that is there and cannot be read.
-    List<String> readable = new ArrayList<>(List.of("/etc/mime.types"));
+    List<String> readable = new ArrayList<>();
     system.binds().stream()
         .filter(bind -> bind.source().toString().equals(bind.target()))
         .forEach(bind -> readable.add(bind.target()));
     readable.addAll(box.conditions().network() ? NAMES : List.of());
     Map<String, String> variables = new TreeMap<>(box.environment());
-    variables.putAll(gitVariables(box));
     box.conditions()
         .clock()
         .ifPresent(clock ->
@@ -102,9 +107,10 @@ record Landlock(
     try {
       Path folder = Path.of(box.workingDirectory());
       addStandIns(folder);
-      addGit(box);
+      List<String> passable = new ArrayList<>(system.symlinks().keySet());
+      passable.add(box.workingDirectory());
       return commandLine(
-          new Order(box.arguments(), variables, folder, readable, Map.of()),
+          new Order(box.arguments(), variables, folder, readable, Map.of("passable", passable)),
           box.conditions(),
           scratch);
     } catch (IOException e) {
@@ -121,7 +127,7 @@ record Landlock(
       Map<String, String> variables,
       Path folder,
       List<String> readable,
-      Map<String, Object> more) {}
+      Map<String, List<?>> more) {}
 
   List<String> commandLine(Order order, Conditions conditions, Path scratch) throws IOException {
     Path request = Files.writeString(scratch.resolve("request"), request(order, conditions));
@@ -158,7 +164,7 @@ record Landlock(
     order.variables().forEach((name, value) -> add.accept("variable", name + "=" + value));
     readable.forEach(path -> add.accept("readable", path));
     add.accept("folder", order.folder().toRealPath());
-    order.more().forEach(add);
+    order.more().forEach((key, values) -> values.forEach(value -> add.accept(key, value)));
     add.accept("network", conditions.network());
     add.accept("host_name", conditions.hostName());
     add.accept("processors", conditions.processors());
@@ -167,18 +173,6 @@ record Landlock(
     add.accept("user", Unprivileged.isRoot() ? Unprivileged.stranger() : 0);
     add.accept("newest", newest);
     return request.toString();
-  }
-
-  /// The machine's files are there, and git would fail on those that it cannot read.
-  private static SortedMap<String, String> gitVariables(Box box) {
-    return new TreeMap<>(
-        Map.of(
-            "GIT_CONFIG_NOSYSTEM",
-            "1",
-            "GIT_ATTR_NOSYSTEM",
-            "1",
-            "GIT_CEILING_DIRECTORIES",
-            box.workingDirectory()));
   }
 
   /// Adds to the build environment a module that each of its Pythons runs at the start.
@@ -201,23 +195,6 @@ record Landlock(
             RootFolder.listings() + Resource.text(Landlock.class, "stand_ins.py"));
         write(packages.resolve("_asaman_stand_ins.pth"), "import _asaman_stand_ins\n");
       }
-    }
-  }
-
-  /// Adds to the build environment a git that has its variables: setuptools-scm removes them.
-  private static void addGit(Box box) throws IOException {
-    Path programs = Path.of(box.workingDirectory(), "env/bin");
-    Optional<Path> git = SearchPath.of(box.environment()).find("git");
-    if (Files.isDirectory(programs, LinkOption.NOFOLLOW_LINKS)
-        && git.isPresent()
-        && !git.get().startsWith(programs)) {
-      StringBuilder script = new StringBuilder("#!/bin/sh\n");
-      gitVariables(box)
-          .forEach((name, value) -> script.append(name + "=" + Unshare.quote(value) + " "));
-      write(
-          programs.resolve("git"),
-          script + "exec " + Unshare.quote(git.get().toString()) + " \"$@\"\n");
-      Permissions.set(programs.resolve("git"), "rwxr-xr-x");
     }
   }
 

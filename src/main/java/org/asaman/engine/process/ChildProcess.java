@@ -210,7 +210,11 @@ public record ChildProcess(
     for (boolean first = true; process.isAlive(); first = false) {
       List<ProcessHandle> started = process.descendants().toList();
       // The deepest first: in a chain, that is the one about to start another.
-      started.reversed().forEach(ProcessHandle::destroyForcibly);
+      for (ProcessHandle one : started.reversed()) {
+        if (!one.destroyForcibly() && one.isAlive()) {
+          process.toHandle().destroy(); // it is another user's, so the program must end it
+        }
+      }
       if ((first && started.isEmpty()) || System.nanoTime() > deadline) {
         process.destroyForcibly();
       }

@@ -15,24 +15,24 @@ import sys
 import time
 import warnings  # noqa: F401  # os.execvpe imports it, when this Python's own files may be out of reach
 
+import keeper
 import kernel
 import restrictions
 from supervisor import Supervisor
+from view import View
 
 COMMON_FILTER = 9
-SET_PARENT_DEATH_SIGNAL, SET_SECURE_BITS, SET_SUBREAPER, SET_NO_NEW_PRIVILEGES, AMBIENT, RAISE = 1, 28, 36, 38, 47, 2
+SET_SECURE_BITS, SET_NO_NEW_PRIVILEGES, AMBIENT, RAISE = 28, 38, 47, 2
 NO_SETUID_FIXUP, DAC_OVERRIDE = 4, 1
 LOOK_EVERY = 0.1
-EVERY_KIND = 0x40000000
-# The signal can come many times, so its handler only takes note.
-stops: list[int] = []
 
 
 class Request:
     def __init__(self, path: str) -> None:
         with open(path, "rb") as file:
             entries = [os.fsdecode(entry).partition("=")[::2] for entry in file.read().split(b"\0")]
-        self.command, self.readable, variables = ([value for key, value in entries if key == name] for name in ("command", "readable", "variable"))
+        lists = ("command", "readable", "passable", "variable")
+        self.command, self.readable, self.passable, variables = ([value for key, value in entries if key == name] for name in lists)
         self.environment = dict(variable.partition("=")[::2] for variable in variables)
         one = dict(entries)
         self.folder, self.host_name, self.network = one["folder"], one["host_name"], one["network"] == "true"
@@ -84,7 +84,7 @@ def threads_of_user() -> int:
 def become_build(request: Request, version: int, supervisor: _socket.socket) -> None:
     os.setsid()
     os.chdir(request.folder)
-    kernel.prctl(SET_PARENT_DEATH_SIGNAL, signal.SIGKILL)
+    kernel.prctl(keeper.SET_PARENT_DEATH_SIGNAL, signal.SIGKILL)
     for number in (signal.SIGPIPE, signal.SIGXFSZ, signal.SIGTERM):
         signal.signal(number, signal.SIG_DFL)
     most, hard = threads_of_user() + request.processes, resource.getrlimit(resource.RLIMIT_NPROC)[1]
@@ -112,6 +112,12 @@ def used_disk(folder: str) -> int:
     return (disk.f_blocks - disk.f_bfree) * disk.f_frsize + (disk.f_files - disk.f_ffree) * 4096
 
 
+def is_full(folder: str) -> bool:
+    """A build might go on without the file that it could not write. A disk without a limit has no blocks."""
+    disk = os.statvfs(folder)
+    return disk.f_blocks > 0 and disk.f_bavail * disk.f_frsize < 1 << 20
+
+
 def fail(error: OSError) -> None:
     if not isinstance(error, FileNotFoundError):
         raise error
@@ -136,59 +142,36 @@ def holds_more(folder: str, most: int) -> bool:
         return True
 
 
-def supervise(build: int, supervisor: Supervisor, most_bytes: int, disk_before: int) -> int:
+def supervise(build: int, keeper_ends: int, supervisor: Supervisor, most_bytes: int, disk_before: int) -> int:
     events = select.poll()
     events.register(supervisor.listener, select.POLLIN)
     events.register(kernel.call("pidfd_open", build, 0), select.POLLIN)
+    events.register(keeper_ends, select.POLLIN)
     next_look = 0.0
-    while not stops:
-        if (supervisor.listener, select.POLLIN) in events.poll(LOOK_EVERY * 1000):
+    while keeper_ends not in (ready := dict(events.poll(LOOK_EVERY * 1000))):
+        if ready.get(supervisor.listener) == select.POLLIN:
             supervisor.answer_next()
         ended = -1
         while ended:
             ended, status = os.waitpid(-1, os.WNOHANG)
             if ended == build:
-                return os.WEXITSTATUS(status) if os.WIFEXITED(status) else 128 + os.WTERMSIG(status)
+                return keeper.exit_code(status)
         if time.monotonic() > next_look:
             # Counting is slow, so it waits until the whole disk has grown by that much.
             if used_disk(supervisor.folder) - disk_before > most_bytes and holds_more(supervisor.folder, most_bytes):
                 sys.exit(f"asaman: the build's files take more than {most_bytes >> 20} MiB")
+            if is_full(supervisor.folder):
+                sys.exit(f"asaman: No space left on device for {supervisor.folder}; free some space there")
             next_look = time.monotonic() + LOOK_EVERY
-    return 128 + stops[0]
-
-
-def children() -> list[int]:
-    try:
-        with open(f"/proc/self/task/{os.getpid()}/children") as listed:
-            return [int(word) for word in listed.read().split()]
-    except FileNotFoundError:  # not every kernel has the list
-        return [process for process in kernel.processes() if kernel.parent_of(process) == os.getpid()]
-
-
-def end_all() -> None:
-    """Orphans become children of this process, so it ends those until it has none."""
-    while True:
-        left = children()
-        for child in left:
-            os.kill(child, signal.SIGKILL)
-        try:
-            for child in left or [-1]:
-                os.waitpid(child, EVERY_KIND | (0 if left else os.WNOHANG))
-        except ChildProcessError:
-            return
+    return 1
 
 
 def confine(request: Request) -> int:
     version = min(restrictions.landlock_version(), request.newest)
     if version < restrictions.OLDEST_LANDLOCK:
         sys.exit("landlock: " + ("version 1 cannot rename files; it takes Linux 5.19" if version else "this kernel or container has none"))
-    asaman, folder = os.getppid(), request.folder
+    keeper_ends, folder = keeper.start(request.user), request.folder
     give_up_rights(request.user, folder, request.readable)
-    signal.signal(signal.SIGTERM, lambda number, _: stops.append(number))
-    kernel.prctl(SET_PARENT_DEATH_SIGNAL, signal.SIGTERM)
-    kernel.prctl(SET_SUBREAPER, 1)
-    if os.getppid() != asaman:
-        return 1
     disk_before = used_disk(folder)
     ours, theirs = _socket.socketpair()
     build = os.fork()
@@ -200,12 +183,13 @@ def confine(request: Request) -> int:
         os._exit(127)
     try:
         theirs.close()
+        view = View(folder, request.readable, request.passable)
         for _, _, sent in ours.recvmsg(1, _socket.CMSG_SPACE(4))[1]:
-            supervisor = Supervisor(struct.unpack("i", sent)[0], folder, request.root, request.host_name, request.processors)
-            return supervise(build, supervisor, request.most_bytes, disk_before)
+            supervisor = Supervisor(struct.unpack("i", sent)[0], folder, request.root, request.host_name, request.processors, view)
+            return supervise(build, keeper_ends, supervisor, request.most_bytes, disk_before)
         return 1
     finally:
-        end_all()
+        keeper.end_all()
 
 
 def run(request: str) -> None:

@@ -20,11 +20,18 @@ TABLE = """
     mq_open 240 180, mq_unlink 241 181, ioprio_set 251 30, inotify_add_watch 254 27, migrate_pages 256 238, openat 257 56,
     fchownat 260 54, futimesat 261 -, fchmodat 268 53, move_pages 279 239, utimensat 280 88, fallocate 285 47,
     rt_tgsigqueueinfo 297 240, fanotify_init 300 262, prlimit64 302 261, setns 308 268, sched_setattr 314 274, seccomp 317 277,
+    stat 4 -, lstat 6 -, rt_sigaction 13 134, access 21 -, execve 59 221, chdir 80 49, mkdir 83 -, creat 85 -, readlink 89 -, statfs 137 43,
+    mkdirat 258 34, newfstatat 262 79, readlinkat 267 78, faccessat 269 48, execveat 322 281, statx 332 291, faccessat2 439 439,
     pidfd_send_signal 424 424, pidfd_open 434 434, openat2 437 437, process_madvise 440 440, quotactl_fd 443 443,
     landlock_create_ruleset 444 444, landlock_add_rule 445 445, landlock_restrict_self 446 446, process_mrelease 448 448, fchmodat2 452 452
 """
 COLUMN = 1 if os.uname().machine == "x86_64" else 2
 NUMBERS = {row[0]: int(row[COLUMN]) for row in map(str.split, TABLE.split(",")) if row[COLUMN] != "-"}
+AT_FDCWD, AT_SYMLINK_NOFOLLOW, AT_EMPTY_PATH = -100, 0x100, 0x1000
+
+
+def signed(word: int) -> int:
+    return ctypes.c_int32(word).value
 
 
 def call(name: str, *arguments: object) -> int:

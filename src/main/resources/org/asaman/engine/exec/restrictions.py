@@ -8,7 +8,8 @@ import os
 import stat
 import struct
 
-from kernel import NUMBERS, call
+from kernel import AT_EMPTY_PATH, NUMBERS, call
+from view import LOOKUPS
 
 # Version 1 refuses to rename a file into another folder, which builds must do.
 OLDEST_LANDLOCK = 2
@@ -19,7 +20,7 @@ DEVICES = ("/dev/null", "/dev/zero", "/dev/full", "/dev/random", "/dev/urandom")
 LOAD, AND, IF_EQUAL, IF_AT_LEAST, IF_ANY_BIT, RETURN = 0x20, 0x54, 0x15, 0x35, 0x45, 0x06
 ALLOW, ASK, FAIL = 0x7FFF0000, 0x7FC00000, 0x50000
 NEW_LISTENER, KILLABLE_WAIT, NO_SLOWER = 8, 32, 4
-NO_ACCESS = 3
+NO_ACCESS, SIGCHLD = 3, 17
 INET, NETLINK, INET6, STREAM, SEQPACKET = 2, 16, 10, 1, 5
 F_SETOWN, F_SETOWN_EX, F_SETLEASE, TIOCSTI, TIOCLINUX = 8, 15, 1024, 0x5412, 0x541C
 
@@ -98,10 +99,14 @@ def call_filter(network: bool, decided: list[str], traces: bool) -> bytes:
     # Landlock does not check a file that is opened neither to read nor to write. Before version 3, opening to read may empty it.
     opening = [case(mode, denied) for mode in (NO_ACCESS, NO_ACCESS | os.O_TRUNC, os.O_RDONLY | os.O_TRUNC)]
     flags = NO_ACCESS | os.O_TRUNC
+    lookup = ALLOW if traces else ASK  # the tracer shows a root of its own
     rules = [
         case(NUMBERS["fchmodat2"], FAIL | errno.ENOSYS, IF_AT_LEAST),  # and all newer calls, which nobody has judged
-        rule("openat", argument(2, flags), *opening, otherwise=ALLOW),
-        rule("open", argument(1, flags), *opening, otherwise=ALLOW),
+        rule("openat", argument(2, flags), *opening, otherwise=lookup),
+        rule("open", argument(1, flags), *opening, otherwise=lookup),
+        rule("newfstatat", argument(3), case(AT_EMPTY_PATH, ALLOW), otherwise=lookup),  # glibc's fstat names no path
+        *(rule(name, otherwise=lookup) for name in LOOKUPS),
+        rule("rt_sigaction", argument(0), case(SIGCHLD, ASK), otherwise=ALLOW),
         *(rule(name, otherwise=FAIL | errno.ENOSYS) for name in ABSENT if not (traces and name == "ptrace")),
         *(rule(name, otherwise=FAIL | errno.EOPNOTSUPP) for name in UNSUPPORTED),
         *(rule(name, otherwise=FAIL) for name in IGNORED),

@@ -5,21 +5,18 @@ A build can change a path after the supervisor has read it. So the supervisor op
 
 from __future__ import annotations
 
-import ctypes
 import errno
+import fcntl
 import os
 import struct
 
-from kernel import NUMBERS, call, descends, processes
+from kernel import AT_EMPTY_PATH, AT_FDCWD, AT_SYMLINK_NOFOLLOW, NUMBERS, call, descends, processes, signed
+from view import LOOKUPS, View
 
 RECEIVE, SEND, IS_VALID, SET_FLAGS = 0xC0502100, 0xC0182101, 0x40082102, 0x40082104
 CONTINUE = SAME_PROCESSOR = 1
-AT_FDCWD, AT_SYMLINK_NOFOLLOW, AT_EMPTY_PATH = -100, 0x100, 0x1000
+SA_RESTART = 0x10000000
 NAMES = {number: name for name, number in NUMBERS.items()}
-
-
-def signed(word: int) -> int:
-    return ctypes.c_int32(word).value
 
 
 def mount_of(file: int) -> bytes:
@@ -62,7 +59,8 @@ class Caller:
 
 
 class Supervisor:
-    def __init__(self, listener: int, folder: str, root: str, host_name: str, processors: int) -> None:
+    def __init__(self, listener: int, folder: str, root: str, host_name: str, processors: int, view: View) -> None:
+        self.view = view
         self.listener, self.folder, self.root, self.host_name, self.processors = listener, folder, root, host_name, processors
         self.mount = mount_of(os.open(folder, os.O_PATH))
         try:
@@ -71,20 +69,25 @@ class Supervisor:
             pass  # before Linux 6.6
 
     def answer_next(self) -> None:
-        question = ctypes.create_string_buffer(80)
+        question = bytearray(80)
         try:
-            call("ioctl", self.listener, RECEIVE, question)
-            request, thread, _, number, _, _, *arguments = struct.unpack("QIIiIQ6Q", question.raw)
+            fcntl.ioctl(self.listener, RECEIVE, question)
+            request, thread, _, number, _, _, *arguments = struct.unpack("QIIiIQ6Q", question)
             try:
                 answer = self.decide(request, thread, NAMES[number], arguments)
             except (OSError, OverflowError) as refusal:
                 answer = (0, -(getattr(refusal, "errno", None) or errno.EFAULT), 0)
-            call("ioctl", self.listener, SEND, struct.pack("QqiI", request, *answer))
+            fcntl.ioctl(self.listener, SEND, struct.pack("QqiI", request, *answer))
         except (FileNotFoundError, InterruptedError):
             pass  # the caller has ended, or asks again
 
     def decide(self, request: int, thread: int, name: str, arguments: list[int]) -> tuple[int, int, int]:
         """The result, the error and the flags of the answer."""
+        if name in LOOKUPS:
+            return (0, -errno.ENOENT, 0) if self.view.hides(thread, name, arguments) else (0, 0, CONTINUE)
+        if name == "rt_sigaction":
+            self.restart_calls(request, thread, arguments[1])
+            return 0, 0, CONTINUE
         if not hasattr(self, name):
             require_own_process(signed(arguments[0]))
             return 0, 0, CONTINUE
@@ -93,6 +96,18 @@ class Supervisor:
             return getattr(self, name)(caller, *arguments) or 0, 0, 0
         finally:
             caller.close()
+
+    def restart_calls(self, request: int, thread: int, action: int) -> None:
+        """A signal interrupts a call that waits for the supervisor, and no shell expects that of `stat`. So a handler of SIGCHLD gets SA_RESTART."""
+        try:
+            caller = Caller(self.listener, request, thread, self.folder, self.root, self.mount)
+            try:
+                handler, flags = struct.unpack("QQ", os.pread(caller.memory, 16, action))
+                os.pwrite(caller.memory, struct.pack("QQ", handler, flags | SA_RESTART), action)
+            finally:
+                caller.close()
+        except (OSError, struct.error):
+            pass  # the call sets no handler
 
     def fchmodat(self, caller: Caller, start: int, path: int, mode: int, *_: int) -> None:
         os.chmod(f"/proc/self/fd/{caller.own_file(start, path)}", mode & 0o1777)

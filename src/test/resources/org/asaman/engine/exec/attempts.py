@@ -13,7 +13,8 @@ import subprocess
 import sys
 import threading
 
-OUTSIDE, PROCESS, PORT = sys.argv[1], int(sys.argv[2]), int(sys.argv[3])
+# The supervisor hides nothing on this way, so Landlock itself must refuse.
+OUTSIDE, PROCESS, PORT = "/proc/self/root" + sys.argv[1], int(sys.argv[2]), int(sys.argv[3])
 SECRET, SHOWN = OUTSIDE + "/secret", OUTSIDE + "/shown/file"
 libc = ctypes.CDLL(None, use_errno=True)
 
