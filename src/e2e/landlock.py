@@ -8,6 +8,7 @@ import json
 import os
 import re
 import shutil
+import signal
 import socket
 import subprocess
 import sys
@@ -28,10 +29,29 @@ COMPILE = """import subprocess
 subprocess.run(["cargo", "build", "--offline"], check=True)
 MADE = __import__("hashlib").sha256(open("target/debug/demo", "rb").read()).hexdigest()
 """
-NEEDS = """import os, pwd, subprocess
+NEEDS = """import mimetypes, os, pwd, shutil, subprocess
 subprocess.run(["git", "config", "--list"], env={"PATH": os.environ["PATH"]}, check=True)
 pool = "import multiprocessing as m; print([m.get_context(way).Pool(2).map(abs, [-1, -2]) for way in ('fork', 'spawn')])"
 MADE = subprocess.check_output(["python", "-c", pool]), pwd.getpwuid(os.getuid()).pw_name, os.listdir()
+os.makedirs("tree/branch")
+shutil.rmtree("tree", **{"dir_fd": os.open(".", os.O_RDONLY)} if os.sys.version_info >= (3, 11) else {})
+os.symlink("/etc/mime.types", "link")
+MADE += shutil.rmtree.avoids_symlink_attacks, mimetypes.guess_type("a.planted"), shutil.which("node") and subprocess.call(["node", "-e", "1"])
+MADE += ([(os.path.exists(path), os.path.lexists(path)) for path in ("link", "../../../.gitignore", "/usr/../var", "/sys", "/bin/sh")],)
+subprocess.run("echo hello > /dev/stderr; echo hello > /dev/stdout", shell=True, check=True)
+subprocess.run("for i in $(seq 200); do true & for j in 1 2 3 4 5; do [ -d /usr ] || exit; done; done; wait", shell=True, check=True)
+"""
+CLOSE = """import os
+os.makedirs("a/b/c")
+MADE = os.chmod("a/b", 0), os.chmod("a", 0)
+"""
+STAY = """import subprocess, time
+child = subprocess.Popen(["sleep", "600"], start_new_session=True)
+open("../started", "w").write(f"{os.getppid()} {child.pid}")
+time.sleep(600)
+"""
+FILL = """import subprocess
+MADE = subprocess.call("cat /dev/zero > big; sleep 5; rm big", shell=True)
 """
 
 
@@ -41,14 +61,35 @@ def say(good, name, output=""):
     print(f"{'ok' if good else 'not ok'} landlock: {name}", flush=True)
 
 
-def command(user, *words, namespaces=False):
-    """Each user has a home of its own, and works there."""
+def command(user, *words, namespaces=False, mounts=None, capabilities=DOCKER):
+    """Each user has a home of its own, and works there. `mounts` is a script that first runs in a mount namespace of its own."""
     home = SCRATCH / f"home-{user}{'-with-namespaces' * namespaces}"
     home.mkdir(exist_ok=True)
     os.chown(home, user, user)
-    demotion = ["setpriv", f"--reuid={user}", f"--regid={user}", "--clear-groups"] if user else ["setpriv", f"--bounding-set={DOCKER}"]
+    demotion = ["setpriv", f"--reuid={user}", f"--regid={user}", "--clear-groups"] if user else ["setpriv", f"--bounding-set={capabilities}"]
     variables = {**os.environ, "XDG_CACHE_HOME": str(home / "cache"), **({"HOME": str(home), "PATH": "/usr/bin:/bin"} if user else {})}
-    return {"args": [*([] if namespaces else [*DENY, *demotion]), CHECKOUT / "asaman", *words], "cwd": home, "env": variables, "umask": 0o077}
+    before = ["unshare", "--mount", "sh", "-ec", f'{mounts}; exec "$@"', "sh"] if mounts else []
+    before += [] if namespaces else [*DENY, *demotion]
+    return {"args": [*before, CHECKOUT / "asaman", *words], "cwd": home, "env": variables, "umask": 0o077}
+
+
+def private_tmp():
+    """A new folder, and the script that makes it /tmp. The checkout stays where it is."""
+    folder = Path(tempfile.mkdtemp(dir=SCRATCH))
+    folder.chmod(0o1777)
+    script = f"mount --rbind {folder} /tmp"
+    if CHECKOUT.is_relative_to("/tmp"):
+        inside = folder / CHECKOUT.relative_to("/tmp")
+        inside.mkdir(parents=True)
+        script = f"mount --rbind '{CHECKOUT}' '{inside}'; {script}"
+    return folder, script
+
+
+def eventually(condition):
+    deadline = time.monotonic() + 60
+    while not (value := condition()) and time.monotonic() < deadline:
+        time.sleep(0.1)
+    return value
 
 
 def asaman(user, *words, **options):
@@ -97,28 +138,71 @@ def rust():
 
 
 def folder_of_another_user():
-    """A private /tmp keeps the planted folder from other tests."""
-    private = 'exec 3<"$0" && mount -t tmpfs none /tmp && mkdir -p "$0" && mount --no-canonicalize --rbind /proc/self/fd/3 "$0"'
-    plant = ["unshare", "--mount", "sh", "-c", f'{private} && ln -s /etc {USUAL_FOLDER} && exec "$@"', CHECKOUT]
-    for name, code, good in (("plain", "MADE = 1\n", True), ("telling", "import os\nMADE = hash(os.getcwd())\n", False)):
-        given = command(54302, "build", sdist(name, code))
-        given["args"] = plant + given["args"]
-        ended = subprocess.run(**given, capture_output=True, text=True, check=False)
-        say(ended.returncode == 0 if good else "changes with the folder of its build" in ended.stderr,
-            "a planted folder " + ("blocks no build" if good else "never changes a wheel unnoticed"), ended.stderr)
+    tmp, mounts = private_tmp()
+    (tmp / USUAL_FOLDER.name).symlink_to(tempfile.mkdtemp(dir=SCRATCH))
+    built, _, shown = build(54302, sdist("plain", "MADE = 1\n"), mounts=mounts)
+    say(built, "a planted folder blocks no build", shown)
+    _, _, shown = build(54302, sdist("telling", "import os\nMADE = hash(os.getcwd())\n"), mounts=mounts)
+    say("changes with the folder of its build" in shown, "a planted folder never changes a wheel unnoticed", shown)
 
 
 def what_mounts_give():
     """A private /etc has the settings that GitHub's runners have for git."""
-    plant = ["unshare", "--mount", "sh", "-c", 'mount -t overlay -o "lowerdir=$0:/etc" none /etc && exec "$@"', SCRATCH / "etc"]
-    plant[-1].mkdir()
-    (plant[-1] / "gitconfig").write_text("[safe]\ndirectory = *\n")
-    file = sdist("needy", NEEDS, **dict.fromkeys("bfcgead", ""))
-    given = command(54304, "build", file, "--python", "/usr/bin/python3")
-    ended = subprocess.run(**given | {"args": plant + given["args"]}, capture_output=True, text=True, check=False)
-    built = {wheel.name: hashlib.sha256(wheel.read_bytes()).hexdigest() for wheel in given["cwd"].glob("wheels/*.whl")}
-    say(built and built == build(0, file, "--python", "/usr/bin/python3", namespaces=True)[0],
-        "git, pools of processes, the user's name and listings are as with bubblewrap", ended.stderr)
+    tmp, mounts = private_tmp()
+    (tmp / ".gitignore").symlink_to(USUAL_FOLDER / "needy-1.0/src/a")
+    (etc := SCRATCH / "etc").mkdir()
+    (etc / "gitconfig").write_text("[safe]\ndirectory = *\n")
+    (etc / "mime.types").write_text("text/planted planted\n")
+    words = (sdist("needy", NEEDS, **dict.fromkeys("bfcgead", "")), "--python", "/usr/bin/python3")
+    expected, _, first = build(0, *words, namespaces=True)
+    for user in (0, 54304):
+        built, _, shown = build(user, *words, mounts=f"{mounts}; mount -t overlay -o lowerdir={etc}:/etc none /etc")
+        say(built and built == expected, f"user {user} has the files, tools, pipes, name and listings of bubblewrap", first + shown)
+
+
+def refusals():
+    plain, (_, mounts) = sdist("plain", "MADE = 1\n"), private_tmp()
+    for file, change, cause in (
+        (plain, "mount -o remount,bind,noexec /tmp", "/tmp is mounted noexec"),
+        (plain, "mount -o remount,bind,ro /tmp", "mount it writable"),
+        (sdist("fixed", "import os\nMADE = os.system('touch /tmp/fixed')\n"), ":", "the build writes '/tmp/fixed'"),
+        (sdist("big", FILL), f"mount -t tmpfs -o X-mount.mkdir,size=8m,mode=711,uid=54302 none {USUAL_FOLDER}", "No space left on device for"),
+    ):
+        built, _, shown = build(54302, file, "--cache-dir", "empty", mounts=f"{mounts}; {change}")
+        say(not built and cause in shown, f"a build stops with: {cause}", shown)
+    mounts = "mount -t tmpfs -o X-mount.mkdir,noexec,mode=755 none disk"
+    built, _, shown = build(0, plain, "--cache-dir", "disk/cache", namespaces=True, mounts=mounts)
+    say(not built and "the cache is mounted noexec" in shown, "bubblewrap refuses a noexec cache", shown)
+
+
+def interrupt(user, killed, tmp, *words, **options):
+    """Kills these processes of a build that would go on. Returns whether the build has ended, and the output."""
+    given = command(user, "build", sdist("stay", CLOSE + STAY), *words, **options)
+    started = tmp / USUAL_FOLDER.name / "stay-1.0/started"
+    with subprocess.Popen(**given, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True) as run:
+        try:
+            supervisor, child = map(int, eventually(lambda: started.exists() and started.read_text()).split())
+            keeper = int(Path(f"/proc/{supervisor}/stat").read_text().split()[3])
+            for number in (signal.SIGSTOP, signal.SIGKILL):
+                for name in killed:
+                    os.kill({"asaman": run.pid, "keeper": keeper, "supervisor": supervisor}[name], number)
+            return eventually(lambda: not os.path.exists(f"/proc/{child}")), run.communicate(timeout=60)[0]
+        finally:
+            run.kill()
+
+
+def nothing_is_left():
+    tmp, mounts = private_tmp()
+    folder, no_kill = tmp / USUAL_FOLDER.name, DOCKER.replace(",+kill", "")
+    for user, name in ((54302, "supervisor"), (54302, "asaman"), (0, "asaman")):
+        ended, shown = interrupt(user, [name], tmp, mounts=mounts, capabilities=no_kill)
+        say(ended and eventually(lambda: not folder.exists()), f"a killed {name} of user {user} leaves no process and no file", shown)
+    ended, shown = interrupt(0, [], tmp, "--timeout", "5", mounts=mounts, capabilities=no_kill)
+    say(ended and not folder.exists(), "root without CAP_KILL ends a build when its time is up", shown)
+    ended, shown = interrupt(54302, ["keeper", "asaman"], tmp, mounts=mounts)
+    say(ended and folder.exists(), "a killed keeper leaves only files", shown)
+    built, _, shown = build(54302, sdist("closed", CLOSE), mounts=mounts)
+    say(built and not folder.exists(), "the next run removes those, and its own closed folders", shown)
 
 
 def other_commands():
@@ -162,5 +246,5 @@ with tempfile.TemporaryDirectory(prefix="asaman-landlock-", dir="/var/tmp") as n
     SCRATCH = Path(name)
     SCRATCH.chmod(0o755)
     REQUIREMENTS = SCRATCH / "requirements.txt"
-    for test in (same_bytes, rust, folder_of_another_user, what_mounts_give, other_commands, serve):
+    for test in (same_bytes, rust, folder_of_another_user, what_mounts_give, refusals, nothing_is_left, other_commands, serve):
         test()
