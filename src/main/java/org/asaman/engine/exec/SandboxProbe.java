@@ -33,6 +33,7 @@ record SandboxProbe(
   /// Bubblewrap can limit the size of a sandbox's files since 0.7.
   private static final Pattern TOO_OLD = Pattern.compile("bubblewrap 0\\.[0-6]\\.\\d+");
 
+  private static final String NO_KILL = "root lacks CAP_KILL, so it could not end a build";
   private static final String PLACE = "/tmp/probe";
   private static final Duration LIMIT = Duration.ofSeconds(20);
 
@@ -75,6 +76,10 @@ record SandboxProbe(
               ? new Problem.NoSandbox("python3 is not on PATH", "install it" + otherwise)
               : new Problem.NoSandbox("bubblewrap (bwrap) is not on PATH", INSTALL + otherwise));
     }
+    if (failures.equals(Set.of(NO_KILL))) {
+      throw new AsamanException(
+          new Problem.NoSandbox(NO_KILL, "add that capability, or build as an ordinary user"));
+    }
     Optional<String> old =
         forms.getLast() instanceof Bubblewrap only ? oldVersion(only) : Optional.empty();
     if (old.isPresent()) {
@@ -102,7 +107,7 @@ record SandboxProbe(
   /// Why a form does not work; empty when it does.
   private Optional<String> failure(Unprivileged sandbox) {
     if (sandbox.cannotEndBuilds()) {
-      return Optional.of("root lacks CAP_KILL, so it could not end a build in namespaces");
+      return Optional.of(NO_KILL);
     }
     Path folder = store.temporaryFolder("probe");
     try (HostBox host = sandbox.sandbox().hasMounts() ? null : HostBox.enterPrivate(PLACE)) {
