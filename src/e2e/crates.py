@@ -77,14 +77,19 @@ def project(folder, dependency):
 def start_registry():
     server = http.server.ThreadingHTTPServer(("127.0.0.1", 0), functools.partial(Registry, directory="registry"))
     threading.Thread(target=server.serve_forever, daemon=True).start()
-    address, lines = f"http://127.0.0.1:{server.server_port}", []
-    for patch in range(4):
-        version, file = f"1.0.{patch}", pathlib.Path(f"registry/helper/1.0.{patch}/download")
-        write("crate", {"Cargo.toml": f'[package]\nname = "helper"\nversion = "{version}"\n', "src/lib.rs": HELPER % patch})
-        pack("crate", file, f"helper-{version}")
-        lines.append(json.dumps({"name": "helper", "vers": version, "deps": [], "cksum": hashlib.sha256(file.read_bytes()).hexdigest(),
-                                 "features": {}, "yanked": False, "pubtime": f"2025-0{patch + 1}-01T00:00:00Z"}))
-    write(".", {"registry/config.json": json.dumps({"dl": address}), "registry/he/lp/helper": "\n".join(lines),
+    address, pages = f"http://127.0.0.1:{server.server_port}", {}
+    # The last release of `other` is too new for any upload here, so it must not choose the version of `helper`.
+    for name, patch, needs in [*(("helper", patch, []) for patch in range(4)), ("other", 0, []), ("other", 3, ["=1.0.0"])]:
+        version, file = f"1.0.{patch}", pathlib.Path(f"registry/{name}/1.0.{patch}/download")
+        manifest = f'[package]\nname = "{name}"\nversion = "{version}"\n' + "".join(f'[dependencies]\nhelper = "{need}"\n' for need in needs)
+        write("crate", {"Cargo.toml": manifest, "src/lib.rs": HELPER % patch})
+        pack("crate", file, f"{name}-{version}")
+        deps = [{"name": "helper", "req": need, "features": [], "optional": False, "default_features": True} for need in needs]
+        page = f"registry/{name[:2]}/{name[2:4]}/{name}"
+        pages[page] = pages.get(page, "") + json.dumps({
+            "name": name, "vers": version, "deps": deps, "cksum": hashlib.sha256(file.read_bytes()).hexdigest(),
+            "features": {}, "yanked": False, "pubtime": f"2025-0{patch + 1}-01T00:00:00Z"}) + "\n"
+    write(".", {"registry/config.json": json.dumps({"dl": address}), **pages,
                 "cargo/config.toml": f'net.git-fetch-with-cli = true\n[source.crates-io]\nreplace-with = "own"\n'
                                      f'[source.own]\nregistry = "sparse+{address}/"\n'})
 
@@ -109,13 +114,14 @@ def check_git():
 
 
 def check_versions():
-    project("unlocked", '"1"')
+    project("unlocked", '"1"\nother = "1"')
     for version, code, text, name in (("1.0.2", 0, "Cargo chose helper-1.0.2", "the version of the upload's day passes, and is listed"),
                                       ("1.0.1", 0, "Cargo chose helper-1.0.1", "so does that of the day before"),
                                       ("1.0.0", 1, "at its upload: helper 1.0.0", "any other version is a finding that names it")):
         shutil.copytree("unlocked", version)
         pack("unlocked", f"{version}/files/tool-1.0.tar.gz", "tool-1.0")
-        shell(version, f"cargo generate-lockfile -q && cargo update -q helper --precise {version} && {PUBLISH}")
+        shell(version, "cargo generate-lockfile -q && cargo update -q other --precise 1.0.0")
+        shell(version, f"cargo update -q helper --precise {version} && {PUBLISH}")
         write(version, {"requirements.txt": "-f files\ntool==1.0\n"})
         found, log = asaman(f"verify {version}/requirements.txt --machine-code --require equivalent --exclude-newer 2025-03-01T12:00:00Z -v")
         report(found == code and text in log, name, log)

@@ -122,6 +122,14 @@ def check_accepted():
 def check_stable_abi():
     asked = '[os.environ.get(name) for name in ("EXTENSION_HELPERS_PY_LIMITED_API", "SKBUILD_WHEEL_PY_API")]'
     backend = BACKEND.replace("py3-none-any", "cp39-abi3-linux_x86_64").replace('(root / "debug").is_dir()', asked)
+    backend += """
+def get_requires_for_build_wheel(*_):
+    os.environ["DIST_EXTRA_CONFIG"] = "as extension-helpers sets it"
+    return []
+def build_wheel(*arguments, build=build_wheel):
+    assert "DIST_EXTRA_CONFIG" not in os.environ
+    return build(*arguments)
+"""
     stable = Release({"backend.py": backend}, wheel={"tool/config.py": "DEBUG = ['cp39', 'cp39']\n"})
     stable.gives("a wheel's tag asks its build for the stable ABI", "--require match", 0)
 

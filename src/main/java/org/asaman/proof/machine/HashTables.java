@@ -59,6 +59,11 @@ final class HashTables {
     return last + 1;
   }
 
+  /// The loader does not find the symbols before this one.
+  long firstListed() {
+    return dynamic.has(Dynamic.Tag.GNU_HASH) ? gnu().first : 1;
+  }
+
   void check(List<Symbol> symbols) {
     if (dynamic.has(Dynamic.Tag.GNU_HASH)) {
       checkGnu(symbols);

@@ -168,6 +168,7 @@ final class LinkCheck {
           ours != null
               && ours.attributes() == theirs.attributes()
               && ours.defined() == theirs.defined()
+              && ours.findable() == theirs.findable()
               && publishedSize(pair, ours) == theirs.size()
               && ((ours.defined() && !ours.threadLocal())
                   ? pair.same(0, ours.value(), theirs.value())

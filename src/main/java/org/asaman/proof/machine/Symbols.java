@@ -14,8 +14,20 @@ import java.util.Set;
 /// The imports and exports, with their versions.
 final class Symbols {
   /// @param attributes the type, binding and visibility
+  /// @param listed whether the hash table has it
   record Symbol(
-      String name, String version, int attributes, boolean defined, long value, long size) {
+      String name,
+      String version,
+      int attributes,
+      boolean defined,
+      long value,
+      long size,
+      boolean listed) {
+    /// Whether `dlsym` takes it for the file's own. It does so even for some imports.
+    boolean findable() {
+      return listed && (value != 0 || threadLocal());
+    }
+
     String key() {
       return version.isEmpty() ? name : name + "@" + version;
     }
@@ -67,7 +79,8 @@ final class Symbols {
               (int) image.read(at + 4, 2),
               section != 0,
               image.read(at + 8, 8),
-              image.read(at + 16, 8)));
+              image.read(at + 16, 8),
+              i >= hashes.firstListed()));
     }
     require(unused.isEmpty(), UNSUPPORTED, "unused symbol version");
     require(count > 0 && image.read(table, 8) == 0, MALFORMED, "first symbol");

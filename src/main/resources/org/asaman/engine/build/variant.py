@@ -67,6 +67,12 @@ class Variant(Build):  # noqa: F821
         if "platform" in self.variant:
             self.repair(self.variant["platform"])
 
+    def write(self, name, value):
+        super().write(name, value)
+        # A hook has ended. extension-helpers sets this variable in each hook, and fails if it is set already.
+        if "EXTENSION_HELPERS_PY_LIMITED_API" in os.environ:
+            os.environ.pop("DIST_EXTRA_CONFIG", None)
+
     def sdist(self):
         """Makes the project's source distribution, and no wheel."""
         runner = Build.run.__globals__  # noqa: F821

@@ -120,6 +120,31 @@ final class CodeProofTest {
         .isFalse();
   }
 
+  @ParameterizedTest
+  @CsvSource({"gnu, true", "both, true", "sysv, false"})
+  void theLoaderMustFindAnImportedThreadLocalInBothFilesOrInNeither(String style, boolean proven)
+      throws Exception {
+    String source = Samples.SOURCE + "extern __thread int level; int get(void) { return level; }";
+    byte[] theirs = Samples.published(folder, source, "-Wl,--hash-style=" + style);
+    assertThat(CodeProof.compare(theirs, Samples.rebuilt(folder, source)).proven())
+        .isEqualTo(proven);
+  }
+
+  @Test
+  void aLibraryRunsAsAProgramInBothFilesOrInNeither() throws Exception {
+    String source =
+        Samples.SOURCE
+            + "const char loader[] __attribute__((section(\".interp\"))) = \"/lib/ld.so\";";
+    byte[] theirs = Samples.published(folder, source);
+    // Drops the first two program headers: PT_PHDR and PT_INTERP.
+    assertThat(theirs[64 + 56]).isEqualTo((byte) 3);
+    theirs[56] -= 2;
+    System.arraycopy(theirs, 64 + 112, theirs, 64, 56 * theirs[56]);
+    Arrays.fill(theirs, 64 + 56 * theirs[56], 64 + 56 * theirs[56] + 112, (byte) 0);
+    assertThat(CodeProof.compare(theirs, Samples.rebuilt(folder, source)).cause())
+        .isEqualTo(Cause.LINKING);
+  }
+
   @Test
   void needsNoSectionHeadersInThePublishedFile() {
     byte[] forged = published.clone();
