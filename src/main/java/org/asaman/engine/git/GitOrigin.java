@@ -15,7 +15,7 @@ import java.util.function.Function;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.asaman.engine.git.Reply.Kind;
-import org.asaman.engine.index.RetryPause;
+import org.asaman.engine.process.Backoff;
 import org.asaman.engine.process.ChildProcess;
 import org.asaman.formats.problem.AsamanException;
 import org.jspecify.annotations.Nullable;
@@ -32,8 +32,8 @@ final class GitOrigin implements AutoCloseable {
   private static final Duration LISTING_TIME = Duration.ofMinutes(1);
   private static final int MOST_REDIRECTS = 3;
   private static final int MOST_PAUSES = 3;
-  private static final RetryPause AFTER_FAULT =
-      new RetryPause(Duration.ofMillis(500), Duration.ofSeconds(10));
+  private static final Backoff AFTER_FAULT =
+      new Backoff(Duration.ofMillis(500), Duration.ofSeconds(10));
   private static final String API = "https://api.github.com/";
   private static final String GITHUB = "https://github.com/";
 
@@ -177,10 +177,9 @@ final class GitOrigin implements AutoCloseable {
           tokenBarred = true;
         }
         case BUSY -> {
-          if (faults == MOST_PAUSES) {
+          if (!AFTER_FAULT.again(faults++, MOST_PAUSES, reply.retryAfter())) {
             throw failure(reply);
           }
-          AFTER_FAULT.await(faults++, reply.retryAfter());
         }
         case PAGE, NOT_FOUND, FAILED -> throw failure(reply);
       }

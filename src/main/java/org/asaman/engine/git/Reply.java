@@ -5,7 +5,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import org.asaman.engine.index.RetryPause;
+import org.asaman.engine.process.Backoff;
 import org.asaman.engine.process.ChildProcess;
 
 /// What a server answered, as far as git's errors and its trace of the HTTP headers tell.
@@ -46,7 +46,7 @@ record Reply(ChildProcess.Ended ended) {
     if (says("repository '.*' not found$")) {
       return Kind.NOT_FOUND;
     }
-    if (RetryPause.mayHelp(status)
+    if (Backoff.mayHelp(status)
         || says(
             "Empty reply from server|Connection reset|non-properly terminated|unexpected eof|RPC failed; curl (18|52|55|56|92) ")) {
       return Kind.BUSY;
@@ -82,7 +82,7 @@ record Reply(ChildProcess.Ended ended) {
   }
 
   Optional<Duration> retryAfter() {
-    return header("retry-after").flatMap(RetryPause::asked);
+    return header("retry-after").flatMap(Backoff::asked);
   }
 
   /// The trace stays out of every message.

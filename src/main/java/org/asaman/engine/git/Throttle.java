@@ -4,15 +4,14 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
 import java.util.concurrent.CancellationException;
-import org.asaman.engine.index.RetryPause;
+import org.asaman.engine.process.Backoff;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.SetupException;
 import org.jspecify.annotations.Nullable;
 
 /// Holds back all threads from a server that limits requests, and gives up on it for all.
 final class Throttle {
-  private static final RetryPause PAUSE =
-      new RetryPause(Duration.ofSeconds(8), Duration.ofMinutes(1));
+  private static final Backoff PAUSE = new Backoff(Duration.ofSeconds(8), Duration.ofMinutes(1));
 
   private Instant notBefore = Instant.EPOCH;
   private @Nullable AsamanException givenUp;

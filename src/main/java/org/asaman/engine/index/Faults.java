@@ -13,6 +13,7 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLException;
 import org.apache.hc.client5.http.ConnectTimeoutException;
+import org.asaman.engine.process.Backoff;
 
 /// What goes wrong between here and a server: which faults may pass, and their words.
 final class Faults {
@@ -25,11 +26,7 @@ final class Faults {
 
     BusyException(Transport.Answer answer) {
       super("answers with status " + answer.status());
-      this.retryAfter =
-          answer
-              .header("Retry-After")
-              .filter(text -> text.matches("\\d{1,5}"))
-              .map(seconds -> Duration.ofSeconds(Long.parseLong(seconds)));
+      this.retryAfter = answer.header("Retry-After").flatMap(Backoff::asked);
     }
   }
 

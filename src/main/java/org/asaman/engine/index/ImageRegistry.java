@@ -12,6 +12,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.asaman.engine.process.Backoff;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.requirements.Hash;
@@ -61,7 +62,7 @@ public record ImageRegistry(Transport transport, URI registry, String name, Stri
     ImageRegistry registry =
         new ImageRegistry(
             new Transport(
-                IndexConfiguration.of(), environment, RetryPause.USUAL, Map.of("Accept", ACCEPT)),
+                IndexConfiguration.of(), environment, Backoff.USUAL, Map.of("Accept", ACCEPT)),
             URI.create((here ? "http://" : "https://") + host + "/v2/"),
             parts.group("name"),
             Optional.ofNullable(parts.group("digest")).orElse(""));

@@ -16,6 +16,7 @@ import java.util.concurrent.ConcurrentMap;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import org.asaman.engine.process.Backoff;
 import org.asaman.engine.store.Store;
 import org.asaman.formats.archive.ZipArchive;
 import org.asaman.formats.digest.Digest;
@@ -53,7 +54,7 @@ public final class PackageIndex {
       IndexOptions options,
       Supplier<IndexConfiguration> configuration,
       Map<String, String> environment) {
-    this(options, configuration, environment, RetryPause.USUAL, Optional.empty());
+    this(options, configuration, environment, Backoff.USUAL, Optional.empty());
   }
 
   /// Nothing but what `where`, such as `in bundle.tar`, has already given: all else is not found.
@@ -62,7 +63,7 @@ public final class PackageIndex {
         new IndexOptions(Optional.empty(), List.of(), List.of(), true, List.of()),
         IndexConfiguration::of,
         Map.of(),
-        RetryPause.USUAL,
+        Backoff.USUAL,
         Optional.of(where));
   }
 
@@ -79,7 +80,7 @@ public final class PackageIndex {
       IndexOptions options,
       Supplier<IndexConfiguration> configuration,
       Map<String, String> environment,
-      RetryPause pause,
+      Backoff pause,
       Optional<String> offline) {
     this.offline = offline;
     this.configuration = new Lazy<>(configuration);

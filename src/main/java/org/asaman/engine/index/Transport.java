@@ -13,6 +13,7 @@ import java.util.Set;
 import java.util.concurrent.CancellationException;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
+import org.asaman.engine.process.Backoff;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
 
@@ -62,7 +63,7 @@ final class Transport {
 
   private final IndexConfiguration configuration;
   private final Credentials credentials;
-  private final RetryPause pause;
+  private final Backoff pause;
   private final Map<String, String> headers;
   private final Lazy<Connections> connections;
 
@@ -70,7 +71,7 @@ final class Transport {
   Transport(
       IndexConfiguration configuration,
       Map<String, String> environment,
-      RetryPause pause,
+      Backoff pause,
       Map<String, String> headers) {
     this.configuration = configuration;
     this.credentials = new Credentials(configuration, environment);
@@ -102,7 +103,9 @@ final class Transport {
         if (Thread.currentThread().isInterrupted()) {
           throw new CancellationException("interrupted while asking " + Urls.shown(url));
         }
-        if (Urls.isFile(url) || failed >= configuration.retries() || !Faults.mayPass(e)) {
+        if (Urls.isFile(url)
+            || !Faults.mayPass(e)
+            || !pause.again(failed, configuration.retries(), Faults.retryAfter(e))) {
           throw new AsamanException(
               new Problem.IndexFailed(
                   Urls.shown(url),
@@ -111,7 +114,6 @@ final class Transport {
                   Faults.hint(e)),
               e);
         }
-        pause.await(failed, Faults.retryAfter(e));
       }
     }
   }
@@ -293,9 +295,9 @@ final class Transport {
               "refuses the request (status " + status + ")",
               "check the credentials: in the index's address, in the netrc file, or in pip's configuration");
       case 407 -> throw HttpProxy.refusal(url);
-      case 408, 425, 429 -> throw new Faults.BusyException(answer);
+
       default -> {
-        if (status >= 500) {
+        if (Backoff.mayHelp(status)) {
           throw new Faults.BusyException(answer);
         }
         throw failed(url, "answers with status " + status, "");

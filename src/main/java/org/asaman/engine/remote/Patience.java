@@ -1,7 +1,7 @@
 package org.asaman.engine.remote;
 
 import java.time.Duration;
-import org.asaman.engine.index.RetryPause;
+import org.asaman.engine.process.Backoff;
 
 /// How long a server is waited for: for an answer, and before a call is made again.
 ///
@@ -31,6 +31,6 @@ record Patience(
 
   /// Waits after a failure; `failures` counts from 1.
   void pause(int failures) throws InterruptedException {
-    Thread.sleep(new RetryPause(first, longest).after(Math.max(0, failures - 1)));
+    Thread.sleep(new Backoff(first, longest).after(Math.max(0, failures - 1)));
   }
 }

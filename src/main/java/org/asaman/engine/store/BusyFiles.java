@@ -10,12 +10,14 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.util.concurrent.locks.LockSupport;
+import org.asaman.engine.process.Backoff;
 import org.asaman.engine.process.OperatingSystem;
 
 /// Windows refuses to rename, delete or copy a file while some programs have it open, such as a
 /// virus scanner. That passes, so these steps try again for a few seconds.
 public final class BusyFiles {
   private static final int TRIES = 8;
+  private static final Backoff PAUSE = new Backoff(Duration.ofMillis(20), Duration.ofSeconds(3));
 
   private BusyFiles() {}
 
@@ -54,7 +56,7 @@ public final class BusyFiles {
         if (!OperatingSystem.isWindows() || tries == TRIES) {
           throw e;
         }
-        LockSupport.parkNanos(Duration.ofMillis(10L << tries).toNanos());
+        LockSupport.parkNanos(PAUSE.after(tries).toNanos());
       }
     }
   }

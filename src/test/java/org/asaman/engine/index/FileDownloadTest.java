@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
+import org.asaman.engine.process.Backoff;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
@@ -50,7 +51,7 @@ class FileDownloadTest {
         IndexOptions.NONE,
         () -> IndexConfiguration.of(fake.index()),
         Map.of(),
-        new RetryPause(Duration.ofMillis(1), Duration.ofMillis(2)),
+        new Backoff(Duration.ofMillis(1), Duration.ofMillis(2)),
         Optional.empty());
   }
 

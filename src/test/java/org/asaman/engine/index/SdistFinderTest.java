@@ -11,6 +11,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import org.asaman.engine.process.Backoff;
 import org.asaman.engine.store.Store;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
@@ -61,7 +62,7 @@ class SdistFinderTest {
             options,
             () -> IndexConfiguration.of().with(options),
             Map.of(),
-            new RetryPause(Duration.ofMillis(1), Duration.ofMillis(1)),
+            new Backoff(Duration.ofMillis(1), Duration.ofMillis(1)),
             Optional.empty()));
   }
 

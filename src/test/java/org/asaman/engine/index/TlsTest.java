@@ -11,6 +11,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import org.asaman.engine.process.Backoff;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.problem.SetupException;
@@ -84,7 +85,7 @@ class TlsTest {
             false,
             List.of(),
             List.of());
-    RetryPause atOnce = new RetryPause(Duration.ofMillis(1), Duration.ofMillis(1));
+    Backoff atOnce = new Backoff(Duration.ofMillis(1), Duration.ofMillis(1));
     return new PackageIndex(
             IndexOptions.NONE, () -> configuration, environment, atOnce, Optional.empty())
         .project(FOO)

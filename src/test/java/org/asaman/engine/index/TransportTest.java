@@ -14,6 +14,7 @@ import java.util.Optional;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.FutureTask;
 import java.util.stream.IntStream;
+import org.asaman.engine.process.Backoff;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.problem.SetupException;
@@ -31,8 +32,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class TransportTest {
   private static final ProjectName FOO = ProjectName.of("foo");
   private static final String PAGE = "/simple/foo/";
-  private static final RetryPause AT_ONCE =
-      new RetryPause(Duration.ofMillis(1), Duration.ofMillis(2));
+  private static final Backoff AT_ONCE = new Backoff(Duration.ofMillis(1), Duration.ofMillis(2));
   private static final String ME = "Basic bWU6c2VjcmV0"; // me:secret
 
   @TempDir Path folder;

@@ -1,4 +1,4 @@
-package org.asaman.engine.index;
+package org.asaman.engine.process;
 
 import java.time.Duration;
 import java.time.Instant;
@@ -8,10 +8,10 @@ import java.util.Optional;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.ThreadLocalRandom;
 
-/// How long to wait before the next try: doubling from `first`, with jitter, never over `longest`.
-/// Indexes, code hosts and build servers all wait by it.
-public record RetryPause(Duration first, Duration longest) {
-  static final RetryPause USUAL = new RetryPause(Duration.ofMillis(250), Duration.ofSeconds(60));
+/// When to try again: the pause doubles from `first`, with jitter, and is never over `longest`.
+/// Indexes, code hosts, build servers and busy files all retry by it.
+public record Backoff(Duration first, Duration longest) {
+  public static final Backoff USUAL = new Backoff(Duration.ofMillis(250), Duration.ofSeconds(60));
 
   /// Between half and the whole of the doubled time, and at least what the server asked for.
   Duration after(int failed, Optional<Duration> retryAfter, double jitter) {
@@ -46,9 +46,14 @@ public record RetryPause(Duration first, Duration longest) {
     return status >= 500 || status == 408 || status == 425 || status == 429;
   }
 
-  public void await(int failed, Optional<Duration> retryAfter) {
+  /// Waits for the next try. False, at once, if all `retries` have been used.
+  public boolean again(int used, int retries, Optional<Duration> retryAfter) {
+    if (used >= retries) {
+      return false;
+    }
     try {
-      Thread.sleep(after(failed, retryAfter, ThreadLocalRandom.current().nextDouble()));
+      Thread.sleep(after(used, retryAfter, ThreadLocalRandom.current().nextDouble()));
+      return true;
     } catch (InterruptedException _) {
       Thread.currentThread().interrupt();
       throw new CancellationException("interrupted between two tries");

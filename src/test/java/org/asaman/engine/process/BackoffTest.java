@@ -1,4 +1,4 @@
-package org.asaman.engine.index;
+package org.asaman.engine.process;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -6,8 +6,8 @@ import java.time.Duration;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
-class RetryPauseTest {
-  private final RetryPause backoff = new RetryPause(Duration.ofMillis(100), Duration.ofSeconds(10));
+class BackoffTest {
+  private final Backoff backoff = new Backoff(Duration.ofMillis(100), Duration.ofSeconds(10));
 
   @Test
   void doublesWithJitterDownToTheHalf() {
