@@ -1,0 +1,51 @@
+# Runs the parts of ./check side by side. This workflow has never run: only actionlint and zizmor have read it.
+name: check
+on:
+  pull_request:
+  push:
+    branches: [main]
+permissions: {}
+jobs:
+  list:
+    runs-on: ubuntu-24.04
+    permissions:
+      contents: read
+    outputs:
+      parts: ${{ steps.list.outputs.parts }}
+    steps:
+      - uses: actions/checkout@08c6903cd8c0fde910a37f88322edcfb5dd907a8  # v5.0.0
+        with:
+          persist-credentials: false
+      - id: list
+        run: echo "parts=$(awk '!/^#/ { print $1 }' tools/parts.txt | jq -Rnc '[inputs]')" >> "$GITHUB_OUTPUT"
+
+  part:
+    needs: list
+    strategy:
+      fail-fast: false
+      matrix:
+        part: ${{ fromJSON(needs.list.outputs.parts) }}
+    runs-on: ubuntu-24.04
+    timeout-minutes: 45
+    permissions:
+      contents: read
+    steps:
+      - uses: actions/checkout@08c6903cd8c0fde910a37f88322edcfb5dd907a8  # v5.0.0
+        with:
+          persist-credentials: false
+      - run: sudo sysctl -w kernel.apparmor_restrict_unprivileged_userns=0
+      - name: Install micromamba, and the Python that the manual shows
+        run: |
+          sudo "$CONDA/bin/conda" create -q -y -p /opt/tools --override-channels -c conda-forge micromamba
+          sudo ln -s /opt/tools/bin/micromamba /usr/local/bin/
+          sudo apt-get update -qq && sudo apt-get install -y -qq debian-archive-keyring
+          echo "$RUNNER_TOOL_CACHE"/Python/3.11.*/x64/bin >> "$GITHUB_PATH"
+      - if: matrix.part == 'ci'
+        run: JAVA_HOME="$JAVA_HOME_25_X64" ./package
+      # Tests also run as other users, who cannot enter the runner's home.
+      - run: sudo cp -R . /opt/asaman
+      # The runner has no pyenv, so that one test may skip.
+      - run: sudo env PATH="$PATH" JAVA_HOME="$JAVA_HOME_25_X64" RUSTUP_HOME="$HOME/.rustup" CI="$STRICT" /opt/asaman/check "$PART"
+        env:
+          PART: ${{ matrix.part }}
+          STRICT: ${{ matrix.part != 'pythons' }}
