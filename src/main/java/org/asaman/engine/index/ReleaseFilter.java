@@ -18,7 +18,10 @@ record ReleaseFilter(Set<String> numbers) {
   /// Only names that every installer reads alike. All others are kept.
   private static final Pattern PLAIN =
       Pattern.compile(
-          "[\\w.]++-((?:0|[1-9]\\d*+)(?:\\.(?:0|[1-9]\\d*+)){0,8})(?:(?:a|b|rc|\\.dev)\\d++)?(?:-[\\w.]++-\\w++-[\\w.]+\\.whl|\\.tar\\.gz)");
+          // An old sdist's name has hyphens, but no version can begin at those.
+          "[\\w.]++(?:-(?![vV]\\d|.*\\.whl)[a-zA-Z][\\w.]*+){0,8}"
+              + "-((?:0|[1-9]\\d*+)(?:\\.(?:0|[1-9]\\d*+)){0,8})(?:(?:a|b|rc|\\.dev|\\.post)\\d++)?"
+              + "(?:-[\\w.]++-\\w++-[\\w.]+\\.whl|\\.tar\\.gz|\\.zip|(?:-py|\\.win)[\\w.-]+\\.(?:egg|exe))");
 
   static ReleaseFilter of(List<Version> versions) {
     return new ReleaseFilter(

@@ -12,6 +12,13 @@ final class ReleaseFilterTest {
   @CsvSource({
     "1.0, a-1.1-py3-none-any.whl, true",
     "1.0, a-10.tar.gz, true",
+    "1.0, a-b-2.zip, true",
+    "1.0, a-2.post1.tar.gz, true",
+    "1.0, a-2-py2.7.egg, true",
+    "1.0, a-b-1.tar.gz, false",
+    "1.post2, a-1.0.post2.tar.gz, false",
+    "1.post2, a-v1-2.tar.gz, false",
+    "1.0, a-b-2-py3-none-any.whl, false",
     "1.0, a-1-py3-none-any.whl, false",
     "1, a-1.0.0.tar.gz, false",
     "1.0, a-01.00-py3-none-any.whl, false",
