@@ -166,10 +166,14 @@ def refusals():
         (plain, "mount -o remount,bind,noexec /tmp", "/tmp is mounted noexec"),
         (plain, "mount -o remount,bind,ro /tmp", "mount it writable"),
         (sdist("fixed", "import os\nMADE = os.system('touch /tmp/fixed')\n"), ":", "the build writes '/tmp/fixed'"),
+        (sdist("linked", "import os\nMADE = os.system('ln -s a /tmp/linked')\n"), ":", "the build writes '/tmp/linked'"),
         (sdist("big", FILL), f"mount -t tmpfs -o X-mount.mkdir,size=8m,mode=711,uid=54302 none {USUAL_FOLDER}", "No space left on device for"),
     ):
         built, _, shown = build(54302, file, "--cache-dir", "empty", mounts=f"{mounts}; {change}")
         say(not built and cause in shown, f"a build stops with: {cause}", shown)
+    child = "import subprocess, sys\nMADE = subprocess.check_call([sys.executable, '-c', 'import tempfile; tempfile.mkstemp()'], env={})\n"
+    built, _, shown = build(54302, sdist("bare", child), "--cache-dir", "empty", mounts=mounts)
+    say(built, "a Python without variables still has a temporary folder", shown)
     mounts = "mount -t tmpfs -o X-mount.mkdir,noexec,mode=755 none disk"
     built, _, shown = build(0, plain, "--cache-dir", "disk/cache", namespaces=True, mounts=mounts)
     say(not built and "the cache is mounted noexec" in shown, "bubblewrap refuses a noexec cache", shown)

@@ -26,6 +26,8 @@ class Index(accept.Index):
 
     def do_GET(self):
         mode, login = self.path.split("/")[1].replace("files", Index.files), self.headers["Authorization"]
+        if mode == "neighbour":
+            return self.send_error(400 if login else 404)
         if mode == "open" or login == (None if mode == "anonymous" else "Basic " + base64.b64encode(b"ci:secret").decode()):
             return super().do_GET()
         self.send_response(int({"redirect": 302, "anonymous": 400, "form": 200, "empty": 200, "portal": 200}.get(mode, mode)))
@@ -62,6 +64,7 @@ check("always sends it at once", "empty", "secret", 0, 'authenticate = "always"'
 check("and needs one", "open", "", 2, 'authenticate = "always"')
 check("never sends none", "anonymous", "secret", 0, 'authenticate = "never"')
 check("ignore-error-codes leads on to the next index", "open", "", 0, more=f'[[index]]\nurl = "{ROOT}/401/simple"\nignore-error-codes = [401]\n')
+check("another index on its host does not get the login", "401", "secret", 0, more=f'[[index]]\nurl = "{ROOT}/neighbour/simple"\n')
 for refusal in ("401", "403", "redirect", "form"):
     check(f"an expired login is an error ({refusal})", refusal, "expired", 2)
 check("so is a sign-in page in place of a file", "open", "", 2, files="redirect")

@@ -20,7 +20,7 @@ final class ToolchainOption {
       names = "--hermetic",
       order = Help.BUILD,
       description =
-          "Take Python, compilers and libraries from conda-forge, so that every Linux machine builds the same wheels.")
+          "Take Python, compilers and libraries from conda-forge, so that every x86-64 Linux builds the same wheels.")
   boolean hermetic;
 
   static final class Converter implements ITypeConverter<ToolchainSpec> {

@@ -52,13 +52,15 @@ public record Attestation(String publisher, Optional<String> repository, Optiona
     return AsamanException.badFile(file.filename(), "its provenance " + why, "");
   }
 
+  /// The digest decides, or an uploader could shed an attestation by the spelling of a name.
   private static boolean isAbout(String statement, DistributionFile file) {
     JsonNode subjects =
         JsonMapper.shared().readTree(Base64.getMimeDecoder().decode(statement)).path("subject");
     return subjects.size() == 1
-        && words(subjects.at("/0/name").asString("")).equals(words(file.filename()))
-        && file.sha256().stream()
-            .allMatch(subjects.at("/0/digest/sha256").asString("")::equalsIgnoreCase);
+        && file.sha256()
+            .map(subjects.at("/0/digest/sha256").asString("")::equalsIgnoreCase)
+            .orElseGet(
+                () -> words(subjects.at("/0/name").asString("")).equals(words(file.filename())));
   }
 
   /// Signers normalise the project's name, and sort the tags of a wheel.

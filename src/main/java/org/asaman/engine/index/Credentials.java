@@ -116,8 +116,10 @@ final class Credentials {
     }
   }
 
+  /// A file outside every index may belong to any on its server.
   private Optional<String> storedByUv(URI url) {
-    return Stream.concat(Stream.of(url), places(url))
+    boolean inIndex = url.getRawPath().startsWith(indexOf(url).getRawPath());
+    return Stream.concat(Stream.of(url), inIndex ? Stream.of(indexOf(url)) : places(url))
         .filter(_ -> refusing.contains(Urls.origin(url)) && lacksPassword(url))
         .flatMap(place -> ofUv.get().authorization(place, user(url)).stream())
         .findFirst();

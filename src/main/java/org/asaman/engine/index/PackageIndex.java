@@ -332,12 +332,17 @@ public final class PackageIndex {
 
   /// The publisher in a file's attestation, such as `GitHub psf/requests`.
   public Optional<String> publisher(DistributionFile file) {
-    return attestation(file, _ -> {}).map(Attestation::publisher);
+    try {
+      return attestation(file, _ -> {}).map(Attestation::publisher);
+    } catch (AsamanException _) {
+      return Optional.empty();
+    }
   }
 
   /// Empty if the index has none, or it cannot be read.
   ///
   /// @param unusable hears why an attestation that the index lists cannot be used
+  /// @throws AsamanException if the server keeps failing
   public Optional<Attestation> attestation(DistributionFile file, Consumer<String> unusable) {
     try {
       return file.provenance()
@@ -348,6 +353,9 @@ public final class PackageIndex {
                           AsamanException.badFile(Urls.shown(url), "is missing or forbidden", "")),
                   file));
     } catch (AsamanException e) {
+      if (e.getCause() instanceof Faults.BusyException) {
+        throw e; // a passing fault must not change a verdict
+      }
       unusable.accept(Wording.oneLine(e.problem()));
       return Optional.empty();
     }

@@ -235,7 +235,7 @@ final class Transport {
     throw failed(first, "redirects more than " + MOST_REDIRECTS + " times", "");
   }
 
-  /// If not, the login works, and the index blocks one project.
+  /// If not, the index blocks one project. Only a readable front page shows that a login works.
   private boolean forbidsFrontPage(URI page) {
     URI front = credentials.indexOf(page);
     try {
@@ -247,7 +247,9 @@ final class Transport {
                   login(front).map(value -> Map.of("Authorization", value)).orElse(Map.of()),
                   ServerStream.Pace.OF_PAGE);
       answer.body().close();
-      return answer.status() == 401 || answer.status() == 403;
+      return answer.status() == 401
+          || answer.status() == 403
+          || (answer.status() != 200 && login(page).isPresent());
     } catch (IOException _) {
       return false;
     }

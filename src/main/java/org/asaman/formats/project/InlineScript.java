@@ -1,5 +1,6 @@
 package org.asaman.formats.project;
 
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -24,6 +25,9 @@ public record InlineScript(Path file, Table metadata) {
   /// Empty if the file is missing or has no such block in its first MiB. A block that cannot be
   /// read is an error.
   public static Optional<InlineScript> of(Path file) {
+    if (Files.isSymbolicLink(file) && Files.notExists(file)) {
+      throw AsamanException.badFile(file, "is a link to a missing file", "restore the script");
+    }
     List<String> lines = ProjectFiles.start(file, MOST_BYTES).lines().toList();
     // A file in UTF-16 has these between its letters.
     int[] starts =
@@ -57,9 +61,10 @@ public record InlineScript(Path file, Table metadata) {
           "the block of metadata is not closed",
           "start each of its lines with '# ', and end it with exactly '# ///'");
     }
-    if (starts.length > 1) {
+    if (starts.length > 1 && lines.lastIndexOf("# ///") > starts[1]) {
       throw refused(file, starts[1] + 1, "there is a second block of metadata", "join the two");
     }
+    requireNoSettings(file, lines.subList(0, first), 0);
     requireNoSettings(file, lines, first + last);
     // Empty lines keep the numbers of the others.
     String toml =
@@ -72,7 +77,7 @@ public record InlineScript(Path file, Table metadata) {
 
   private static void requireNoSettings(Path file, List<String> lines, int from) {
     for (int i = from; i < lines.size() && file.toString().endsWith(".py"); i++) {
-      if (lines.get(i).matches("\\s*#\\s*\\[tool\\.asaman[\\w.]*]\\s*")) {
+      if (lines.get(i).matches("\\s*#\\s*\\[{1,2}tool\\.asaman(\\.[^]]*)?]{1,2}\\s*(#.*)?")) {
         throw refused(
             file,
             i + 1,

@@ -22,6 +22,7 @@ TABLE = """
     rt_tgsigqueueinfo 297 240, fanotify_init 300 262, prlimit64 302 261, setns 308 268, sched_setattr 314 274, seccomp 317 277,
     stat 4 -, lstat 6 -, rt_sigaction 13 134, access 21 -, execve 59 221, chdir 80 49, mkdir 83 -, creat 85 -, readlink 89 -, statfs 137 43,
     mkdirat 258 34, newfstatat 262 79, readlinkat 267 78, faccessat 269 48, execveat 322 281, statx 332 291, faccessat2 439 439,
+    rename 82 -, link 86 -, symlink 88 -, renameat 264 38, linkat 265 37, symlinkat 266 36, renameat2 316 276,
     pidfd_send_signal 424 424, pidfd_open 434 434, openat2 437 437, process_madvise 440 440, quotactl_fd 443 443,
     landlock_create_ruleset 444 444, landlock_add_rule 445 445, landlock_restrict_self 446 446, process_mrelease 448 448, fchmodat2 452 452
 """

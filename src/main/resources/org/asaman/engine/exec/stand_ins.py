@@ -41,6 +41,8 @@ class SemLock(_multiprocessing.SemLock):  # type: ignore[misc]
     memory: object
 
 
+# A build may start Python with no variables. This file lies in env/lib/pythonX.Y/site-packages.
+os.environ.setdefault("TMPDIR", __file__.rsplit("/", 5)[0] + "/tmp")
 vars(pwd).update(getpwuid=getpwuid)
 vars(_multiprocessing).update(SemLock=SemLock)
 if sys.version_info >= (3, 14):

@@ -10,14 +10,17 @@ import sys
 
 from kernel import AT_FDCWD, AT_SYMLINK_NOFOLLOW, signed
 
-# For each call: which argument is the path, and which holds the flags. A path in second place starts at the folder in the first.
+# Which argument is the new name.
+NAMING = {"mkdir": 0, "mkdirat": 1, "rename": 1, "link": 1, "symlink": 1, "symlinkat": 2, "linkat": 3, "renameat": 3, "renameat2": 3}
+# For each call: which argument is the path, and which holds the flags. The argument before a path is most often the folder where it starts.
 LOOKUPS: dict[str, tuple[int, int | None]] = {
-    **dict.fromkeys(("stat", "lstat", "access", "readlink", "chdir", "statfs", "execve", "creat", "mkdir"), (0, None)),
-    **dict.fromkeys(("faccessat", "readlinkat", "mkdirat"), (1, None)),
+    **dict.fromkeys(("stat", "lstat", "access", "readlink", "chdir", "statfs", "execve", "creat"), (0, None)),
+    **dict.fromkeys(("faccessat", "readlinkat"), (1, None)),
+    **{name: (at, None) for name, at in NAMING.items()},
     "open": (0, 1), "openat": (1, 2), "statx": (1, 2), "newfstatat": (1, 3), "faccessat2": (1, 3), "execveat": (1, 4),
 }
-ON_THE_LINK = {"lstat", "readlink", "readlinkat", "mkdir", "mkdirat"}
-MAKING = {"creat", "mkdir", "mkdirat"}
+ON_THE_LINK = {"lstat", "readlink", "readlinkat", *NAMING}
+MAKING = {"creat", *NAMING}
 # Their links depend on who reads them.
 OF_THE_KERNEL = (b"/proc", b"/dev")
 # Every JVM tries to make this folder, and works the same without.
@@ -32,7 +35,8 @@ class View:
         self.own = os.fsencode(folder) + b"/"
         self.links: dict[bytes, bytes] = {}
         self.trees = tuple(os.fsencode(os.path.realpath(path)) + b"/" for path in (folder, *readable))
-        self.ways = {place for path in (folder, "/tmp", *OF_THE_KERNEL, *readable, *passable) for place, _ in self.walk(os.fsencode(path), True)}
+        goals = [*OF_THE_KERNEL, *map(os.fsencode, (folder, "/tmp", *readable, *passable))]
+        self.ways = {place for path in goals for place, _ in self.walk(path, True)}
 
     def target(self, place: bytes) -> bytes:
         """Empty if it is no link. Only the build's own links can change."""
@@ -69,7 +73,8 @@ class View:
         at, flags_at = LOOKUPS[name]
         flags, opens = arguments[flags_at] if flags_at else 0, name.startswith("open")
         follow = name not in ON_THE_LINK and not flags & (os.O_NOFOLLOW if opens else AT_SYMLINK_NOFOLLOW)
-        for place, is_last in self.walk(absolute_path(thread, signed(arguments[0]) if at else AT_FDCWD, arguments[at]), follow):
+        start = signed(arguments[at - 1]) if at and name not in ("rename", "link", "symlink") else AT_FDCWD
+        for place, is_last in self.walk(absolute_path(thread, start, arguments[at]), follow):
             if place not in self.ways and not place.startswith(self.trees):
                 makes = is_last and (name in MAKING or (opens and flags & os.O_CREAT))
                 if makes and place.startswith(b"/tmp/") and not place.startswith(JAVA_STATISTICS):

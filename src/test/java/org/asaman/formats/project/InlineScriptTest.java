@@ -60,6 +60,8 @@ class InlineScriptTest {
         "#/// script\n%s# ///\n",
         "# /// script\n\n%s# ///\n",
         "# /// script\n%s",
+        "%s# /// script\n# ///\n",
+        "# /// script\n# ///\n# [tool.asaman.packages.a-b] # why\n",
         "# /// script\n# ///\n%s",
         "# /// script\n# ///\n\n# /// script\n%s# ///\n",
         "# /// scrip\n%s# ///\n"
@@ -81,10 +83,10 @@ class InlineScriptTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"pyproject.toml", "asaman.toml"})
+  @ValueSource(strings = {"tool.py", "pyproject.toml", "asaman.toml"})
   void refusesALinkToMissingSettings(String name) throws IOException {
     Files.createSymbolicLink(folder.resolve(name), Path.of("gone"));
-    assertThatThrownBy(() -> ConfigReader.beside(folder.resolve("uv.lock"), _ -> {}))
+    assertThatThrownBy(() -> ConfigReader.beside(folder.resolve("tool.py.lock"), _ -> {}))
         .hasMessageContaining(name);
   }
 }

@@ -1,5 +1,6 @@
 package org.asaman.proof.check.repository;
 
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -106,11 +107,14 @@ final class Overlap {
   }
 
   /// Whether a commit declares the project, or has the path of one of its Python files. A read-me
-  /// or a licence is in any repository.
+  /// or a licence is in any repository. A `setup.py` may compute any name.
   boolean hasProject(Commit commit) {
     CommitTree tree = copy.files(commit, Optional.empty());
     String folder = FilePaths.asFolder(place(commit));
+    List<String> paths = new ArrayList<>();
+    tree.walk("", entry -> paths.add(entry.path()));
     return !projects.in(tree).isEmpty()
+        || paths.stream().anyMatch(path -> ("/" + path).endsWith("/setup.py"))
         || ids.keySet().stream()
             .anyMatch(path -> path.endsWith(".py") && tree.entry(folder + path).isPresent());
   }

@@ -110,13 +110,30 @@ public final class RepositoryCheck {
     }
     List<String> unused = new ArrayList<>();
     RepositoryOutcome outcome =
-        followClaims(subject, index.attestation(file, unused::add), unused::add);
+        followClaims(
+            subject,
+            index.attestation(attested(subject.release(), file), unused::add),
+            unused::add);
     for (String why : unused) {
       String remark = "the attestation was not used: " + why;
       listener.on(new Event.Warning(subject.release().subject() + ": " + remark));
       outcome = outcome.remarking(remark);
     }
     return outcome;
+  }
+
+  /// Whoever uploads an sdist by hand must not escape the attestation of the release's wheels.
+  private DistributionFile attested(Release release, DistributionFile file) {
+    if (file.provenance().isPresent() || PackageIndex.publicUrl(file.url()).isEmpty()) {
+      return file;
+    }
+    return index.project(release.name()).stream()
+        .flatMap(project -> project.files().stream())
+        .filter(other ->
+            other.provenance().isPresent()
+                && other.version(release.name()).equals(Optional.of(release.version())))
+        .findFirst()
+        .orElse(file);
   }
 
   /// The index checks an attestation, while the uploader types the metadata.

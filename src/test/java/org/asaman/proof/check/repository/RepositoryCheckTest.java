@@ -2,12 +2,14 @@ package org.asaman.proof.check.repository;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.ByteArrayOutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Base64;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -327,8 +329,32 @@ class RepositoryCheckTest {
     fallsBack("o/jobs does not hold the project");
     host.commit("o/jobs", Map.of("pyproject.toml", "[project]\nname = 'jobs'\n"));
     fallsBack("o/jobs does not hold the project");
+    host.commit("o/jobs", Map.of("setup.py", "setup(name=title())"));
+    assertThat(check("1.0").isVerified()).isFalse();
     host.commit("o/jobs", project("lib/", MARKED));
     assertThat(check("1.0").status()).isEqualTo(Status.DIFFERS);
+  }
+
+  @Test
+  void theAttestationOfAWheelCountsForAnSdistWithoutOne() throws Exception {
+    commit(MARKED);
+    publish("1.0", URL, MARKED);
+    host.commit("o/real", project("", CLEAN));
+    String wheel = "demo-1.0-py3-none-any.whl";
+    served.add(
+        "demo", wheel, new byte[1], Map.of("provenance", served.url("/attested").toString()));
+    attest("o/real", wheel, FakeIndex.sha256(new byte[1]));
+    assertThat(check("1.0").status()).isEqualTo(Status.DIFFERS);
+  }
+
+  @Test
+  void aFaultOfTheServerDropsNoAttestation() throws Exception {
+    publishAttested();
+    served.failing(
+        "/attested",
+        Collections.nCopies(6, new FakeIndex.Fault.Status(502, Map.of()))
+            .toArray(FakeIndex.Fault[]::new));
+    assertThatThrownBy(() -> check("1.0")).hasMessageContaining("502");
   }
 
   @Test
@@ -337,11 +363,10 @@ class RepositoryCheckTest {
     fallsBack("missing or forbidden");
     served.page("/attested", "text/html", "<html>");
     fallsBack("malformed");
-    attest(REPO, "demo-1.1.tar.gz", publishedHash());
-    fallsBack("another file");
+
     attest(REPO, "demo-1.0.tar.gz", "0".repeat(64));
     fallsBack("another file");
-    attest(REPO, "Demo-1.0.tar.gz", publishedHash());
+    attest(REPO, "Demo-1.0.0.tar.gz", publishedHash());
     assertThat(verified("1.0").claimedBy()).isEqualTo(ClaimedBy.ATTESTATION);
   }
 
