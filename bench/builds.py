@@ -111,7 +111,7 @@ class Builds:
         })
         same = in_turn(max(runs, 5), {"asaman": lambda run: self.ours(self.work / "store", EPOCH + 1)})
         return "\n\n".join([
-            "## Building %d wheels" % len(self.sdists),
+            "### Building %d wheels" % len(self.sdists),
             "asaman checks hashes, pins the build requirements, builds in the sandbox, writes canonical wheels and records; the others build.",
             "Cold: every cache is empty, the sdists are at hand.", table(cold),
             "Warm: whatever was downloaded or resolved is at hand, and nothing that was built. The floor is each backend's `build_wheel` in its"

@@ -1,4 +1,4 @@
-"""The five speed goals, each measured beside its yardstick. This is the default part of run.py."""
+"""The four speed goals of builds, each beside its yardstick: the default part of run.py. Its --released adds a row for verify."""
 
 import json
 import os
@@ -76,8 +76,8 @@ def totals(found: dict[str, str]) -> str:
 
 
 def page(rows: list[Row]) -> str:
-    lines = ["## Goals", "", "| | goal | measured | met |", "| --- | --- | --- | --- |", *(row.line() for row in rows)]
-    lines += ["", "## Measurements", "", "| | runs | wall, s | CPU, s | asaman's own share of the CPU | largest process, MB |", "| --- " * 6 + "|"]
+    lines = ["| | goal | measured | met |", "| --- | --- | --- | --- |", *(row.line() for row in rows)]
+    lines += ["", "| | runs | wall, s | CPU, s | asaman's own share of the CPU | largest process, MB |", "| --- " * 6 + "|"]
     for row in rows:
         for name, runs in row.runs.items():
             share = f"{statistics.median(run.own_cpu / run.cpu for run in runs):.1%}" if "asaman" in name else ""
@@ -122,7 +122,7 @@ class Goals:
         note = (f"The first three goals build {len(self.builds.sdists)} pure sdists from disk. After the first run, asaman's cache holds "
                 f"{count_files(self.work / 'cache-0'):,} files, and uv's holds {count_files(self.work / 'uv-0'):,}.")
         what = f"empty cache, speed against `uv build`, {PROCESSORS} at a time"
-        return Row(what, "at least 1.2 x", f"{theirs / ours:.2f} x", theirs / ours >= 1.2, runs, note)
+        return Row(what, "at least 1.3 x", f"{theirs / ours:.2f} x", theirs / ours >= 1.3, runs, note)
 
     def warm(self) -> Row:
         # One uncounted run compiles what the backends import. That is quicker than compiling all modules.

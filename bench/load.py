@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Measures asaman where there is much of everything; writes bench/load.md. Let nothing else run.
+"""Measures asaman where there is much of everything; writes its section of bench/results.md. Let nothing else run.
 
 Usage: bench/load.py [-o FILE]
 
@@ -19,7 +19,7 @@ import tarfile
 import tempfile
 import zipfile
 
-from measure import PROCESSORS, Figures
+from measure import PROCESSORS, RESULTS, Figures, write_section
 
 HOME = pathlib.Path(__file__).resolve().parent.parent
 sys.path.insert(0, str(HOME / "src/e2e"))
@@ -106,10 +106,10 @@ def rows(work):
 
 def main():
     parser = argparse.ArgumentParser(description=__doc__.splitlines()[0])
-    parser.add_argument("-o", "--output", type=pathlib.Path, default=HOME / "bench/load.md")
+    parser.add_argument("-o", "--output", type=pathlib.Path, default=RESULTS)
     output = parser.parse_args().output
     subprocess.run([PROGRAM, "--version"], check=True)
-    lines = ["# Large inputs and parallel runs", "", f"Made by `bench/load.py` on {datetime.date.today():%-d %B %Y}: {PROCESSORS} processors, one run each. Each package is tiny, and builds in a tenth of a second.",
+    lines = ["## Large inputs and parallel runs", "", f"Made by `bench/load.py` on {datetime.date.today():%-d %B %Y}: {PROCESSORS} processors, one run each. Each package is tiny, and builds in a tenth of a second.",
              "", "| | seconds | CPU seconds | memory, MB |", "| --- | --- | --- | --- |"]
     with tempfile.TemporaryDirectory(prefix="asaman-load.") as work:
         for what, figures, good in rows(pathlib.Path(work)):
@@ -117,7 +117,7 @@ def main():
             print(lines[-1], "" if good else "FAILED", flush=True)
             if not good:
                 sys.exit("not measured: a run failed")
-    output.write_text("\n".join(lines) + "\n")
+    write_section(output, "\n".join(lines) + "\n")
 
 
 if __name__ == "__main__":

@@ -3,6 +3,8 @@
 import contextlib
 import ctypes
 import os
+import pathlib
+import re
 import resource
 import statistics
 import subprocess
@@ -15,6 +17,7 @@ from concurrent.futures import ThreadPoolExecutor
 PROCESSORS = len(os.sched_getaffinity(0))
 PR_SET_CHILD_SUBREAPER = 36
 EPOCH = 1309379017
+RESULTS = pathlib.Path(__file__).resolve().with_name("results.md")
 
 
 def used():
@@ -90,6 +93,13 @@ class Figures:
                 os.wait()
         except ChildProcessError:
             pass
+
+
+def write_section(page: pathlib.Path, section: str) -> None:
+    """Replace the section of a page that has the same heading, or add it."""
+    old = re.split(r"(?m)^(?=## )", page.read_text()) if page.exists() else []
+    sections = {text.partition("\n")[0]: text.strip() for text in [*old, section] if text}
+    page.write_text("\n\n".join(sections.values()) + "\n")
 
 
 def spread(values, digits=2):

@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Measures the time and memory of `asaman verify --quick`, and writes bench/quick.md."""
+"""Measures the time and memory of `asaman verify --quick`, and writes its section of bench/results.md."""
 
 import argparse
 import base64
@@ -23,7 +23,7 @@ from collections.abc import Iterable
 from pathlib import Path
 from typing import Any
 
-from measure import PROCESSORS, Figures, spread
+from measure import PROCESSORS, RESULTS, Figures, spread, write_section
 
 HERE = Path(__file__).resolve().parent
 APP = HERE / "web-app.txt"
@@ -131,7 +131,7 @@ def large_inputs(asaman: Path, work: Path, rows: dict[str, list[Figures]]) -> No
 
 def report(rows: dict[str, list[Figures]], downloads: list[float]) -> str:
     lines = [
-        "# Verification without a build\n",
+        "## Verification without a build\n",
         f"Written by `bench/quick.py` on {PROCESSORS} processors, for the 48 packages of `web-app.txt`. Times are medians, with their range.",
         f"For the update, the cache holds every package but {BUMPED}.\n",
         "| | wall, s | CPU, s | memory, MB |\n| --- | --- | --- | --- |",
@@ -147,7 +147,7 @@ def main() -> None:
     parser.add_argument("--asaman", type=Path, default=HERE.parent / "asaman")
     parser.add_argument("--index-url", help="use this index, and also time the bare download from it")
     parser.add_argument("--runs", type=int, default=5)
-    parser.add_argument("--output", type=Path, default=HERE / "quick.md")
+    parser.add_argument("--output", type=Path, default=RESULTS)
     options = parser.parse_args()
     subprocess.run([options.asaman, "--version"], check=True)  # the first start builds the program
     rows: dict[str, list[Figures]] = defaultdict(list)
@@ -158,7 +158,7 @@ def main() -> None:
     print(text)
     if failed := [name for name, runs in rows.items() if any(run.failed for run in runs)]:
         sys.exit(f"unexpected exit code: {failed}")
-    options.output.write_text(text)
+    write_section(options.output, text)
 
 
 if __name__ == "__main__":

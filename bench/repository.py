@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Measures what `--repository` adds to `asaman verify --quick`, and writes bench/repository.md."""
+"""Measures what `--repository` adds to `asaman verify --quick`, and writes its section of bench/results.md."""
 
 import argparse
 import statistics
@@ -8,7 +8,7 @@ import sys
 import tempfile
 from pathlib import Path
 
-from measure import EPOCH, PROCESSORS, Figures
+from measure import EPOCH, PROCESSORS, RESULTS, Figures, write_section
 from quick import HERE, publish
 
 SIZES = (1_000, 10_000, 100_000)
@@ -69,17 +69,17 @@ def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("releases", nargs="*", metavar="NAME==VERSION", help="also time these; all must pass")
     parser.add_argument("--asaman", type=Path, default=HERE.parent / "asaman")
-    parser.add_argument("--output", type=Path, default=HERE / "repository.md")
+    parser.add_argument("--output", type=Path, default=RESULTS)
     options = parser.parse_args()
     subprocess.run([options.asaman, "--version"], check=True)  # the first start builds the program
-    lines = ["# Comparison with the repository\n", f"Written by `bench/repository.py` on {PROCESSORS} processors.\n"]
+    lines = ["## Comparison with the repository\n", f"Written by `bench/repository.py` on {PROCESSORS} processors.\n"]
     with tempfile.TemporaryDirectory() as work:
         lines += memory(options.asaman, Path(work))
         if options.releases:
             lines += cost(options.asaman, Path(work), options.releases)
     text = "\n".join(lines) + "\n"
     print(text)
-    options.output.write_text(text)
+    write_section(options.output, text)
 
 
 if __name__ == "__main__":

@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 """Measures asaman beside its peers, and beside the build backends alone.
 
-The default part, goals, writes bench/benchmarks.md after each row. The other parts print their tables, unless you pass -o.
+The default part, goals, writes its section of bench/results.md after each row. The other parts print their tables, unless you pass -o.
 Let nothing else run. The exit code is 1 if a measured command failed.
 
 The peers are installed by the hashes in bench/peers.txt; strip-nondeterminism is taken from the system if it is there. asaman is the
@@ -26,7 +26,7 @@ import zipfile
 import projects
 from builds import Builds
 from goals import Goals
-from measure import EPOCH, PROCESSORS, Figures, in_turn, table
+from measure import EPOCH, PROCESSORS, RESULTS, Figures, in_turn, table, write_section
 
 HOME = pathlib.Path(__file__).resolve().parent.parent
 
@@ -45,7 +45,7 @@ class Starts:
             "`python3 -m build --version`": [self.bench.tool("python"), "-m", "build", "--version"],
         }
         figures = in_turn(max(10, runs), {name: lambda run, c=command: Figures([c]) for name, command in commands.items()})
-        return "## Starting\n\n" + table(figures)
+        return "### Starting\n\n" + table(figures)
 
 
 class Generate:
@@ -76,7 +76,7 @@ class Generate:
             (folder / "requirements.txt").write_text("".join(lines))
             command = (folder, [str(self.bench.asaman) + "-generate", "requirements.txt"])
             tools["%d requirements" % number] = lambda run, c=command: Figures([c])
-        return "## asaman-generate\n\n" + table(in_turn(runs, tools))
+        return "### asaman-generate\n\n" + table(in_turn(runs, tools))
 
 
 class Archives:
@@ -107,7 +107,7 @@ class Archives:
         tools["diffoscope"] = lambda run: Figures([[self.bench.tool("diffoscope"), wheel, other]], fine=1)
         figures = in_turn(runs, tools)
         speeds = ", ".join("%s %.0f MB/s" % (name, size / statistics.median(r.wall for r in rows)) for name, rows in figures.items())
-        return "## Archives\n\n%s, %.1f MB of content; deflate at level 6. Of its content: %s.\n\n%s" % (
+        return "### Archives\n\n%s, %.1f MB of content; deflate at level 6. Of its content: %s.\n\n%s" % (
             wheel.name, size, speeds, table(figures))
 
 
@@ -125,7 +125,7 @@ class Chain:
             "asaman, newest build requirements": lambda run: self.asaman(run, "--as-of", datetime.date.today().isoformat()),
             "fromager bootstrap": lambda run: self.measure([["fromager", "bootstrap", self.PACKAGE]]),
         })
-        return "## A chain from source\n\n%s, with every build requirement built from its sdist; nothing is at hand.\n\n%s" % (
+        return "### A chain from source\n\n%s, with every build requirement built from its sdist; nothing is at hand.\n\n%s" % (
             self.PACKAGE, table(figures))
 
     def asaman(self, run, *options):
@@ -159,7 +159,7 @@ class Many:
                     "%d packages: %s" % (number, what): lambda run: Figures([(work, command)], env=environment)
                     for what in ("built", "nothing changed")}))
             shutil.rmtree(work)
-        return "## Many packages\n\nEach is fetched from an index on this machine and builds in no time.\n\n" + table(figures)
+        return "### Many packages\n\nEach is fetched from an index on this machine and builds in no time.\n\n" + table(figures)
 
 
 PARTS = {"builds": Builds, "start": Starts, "generate": Generate, "archives": Archives, "chain": Chain, "many": Many}
@@ -214,13 +214,13 @@ def main():
     peers = re.split(r"\n(?=\w)", (HOME / "bench/peers.txt").read_text())
     if parts == ["goals"]:
         peers = [peer for peer in peers if peer.startswith("uv==")]
-        output = output or HOME / "bench/benchmarks.md"
+        output = output or RESULTS
     with tempfile.TemporaryDirectory(prefix="asaman-bench-") as folder:
         bench = Bench(pathlib.Path(folder), arguments.asaman, peers)
         versions = [line.split(" ")[0] for line in peers
                     if line.startswith(("asaman==", "build==", "uv==", "pip==", "diffoscope==", "fromager=="))]
         texts = [
-            "# Benchmarks",
+            "## Building",
             "Made by `bench/run.py` on %s: %s; %s. Medians of runs in turn, with the least and the most. What lies behind these figures:"
             " [performance.md](performance.md)." % (
                 datetime.date.today().strftime("%d %B %Y").lstrip("0"), machine(), ", ".join(versions))]
@@ -233,7 +233,7 @@ def main():
                 drafts = [PARTS[name](bench, arguments.requirements or HOME / "bench/pure.txt").text(arguments.n)]
             for text in drafts:
                 if output:
-                    output.write_text("\n\n".join([*texts, text]) + "\n")
+                    write_section(output, "\n\n".join([*texts, text]) + "\n")
             texts.append(text)
             print(text, flush=True)
     if Figures.all_failed:

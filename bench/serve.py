@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Measures `asaman serve` beside devpi and pypiserver; writes bench/serving.md. Let nothing else run.
+"""Measures `asaman serve` beside devpi and pypiserver; writes its section of bench/results.md. Let nothing else run.
 
 Usage: bench/serve.py [-n RUNS] [-o FILE]; needs hey (the Debian package). All serve the same: a project with 30 files, one with 2,000,
 and a wheel of 2 MB; asaman and devpi from an index of this machine, pypiserver from a folder. The servers take turns.
@@ -24,7 +24,7 @@ import time
 import urllib.parse
 import urllib.request
 
-from measure import PROCESSORS, spread
+from measure import PROCESSORS, RESULTS, spread, write_section
 
 HOME = pathlib.Path(__file__).resolve().parent.parent
 PEERS = ["devpi-server==6.22.0", "pypiserver==2.4.3"]
@@ -138,7 +138,7 @@ def rate(url):
 def main():
     parser = argparse.ArgumentParser()
     parser.add_argument("-n", type=int, default=5)
-    parser.add_argument("-o", type=pathlib.Path, default=HOME / "bench/serving.md")
+    parser.add_argument("-o", type=pathlib.Path, default=RESULTS)
     options = parser.parse_args()
     with tempfile.TemporaryDirectory(dir=os.environ.get("TMPDIR")) as name, open(pathlib.Path(name, "log"), "w") as log:
         work = pathlib.Path(name)
@@ -172,8 +172,8 @@ def report(options, servers):
     for label, server in servers.items():
         rates = " | ".join(spread(values, 0) for values in figures[label].values())
         lines.append("| %s | %s | %.0f |" % (label, rates, server.memory()))
-    options.o.write_text(
-        "# Serving packages\n\nMade by `bench/serve.py` on %s: %d processors, shared by the server and %d clients. Medians of %d alternating runs, "
+    write_section(options.o,
+        "## Serving packages\n\nMade by `bench/serve.py` on %s: %d processors, shared by the server and %d clients. Medians of %d alternating runs, "
         "with their range. asaman and devpi proxy another index; pypiserver serves a folder.\n\n%s\n"
         % (datetime.date.today().strftime("%-d %B %Y"), PROCESSORS, CLIENTS, options.n, "\n".join(lines)))
 
