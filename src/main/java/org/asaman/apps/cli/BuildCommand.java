@@ -5,7 +5,6 @@ import static org.asaman.formats.problem.AsamanException.refuseIf;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.Stream;
 import org.asaman.engine.build.Outcome;
 import org.asaman.engine.build.OutputLayout;
 import org.asaman.engine.service.BuildRequest;
@@ -95,10 +94,7 @@ final class BuildCommand extends ProgramCommand {
     files.prepare(console);
     what.resolve(release);
     refuseIf(
-        release
-            && (what.projects.size() != 1
-                || !Stream.of(what.requirements, what.sources, what.directories)
-                    .allMatch(List::isEmpty)),
+        release && !what.isOneProject(),
         "--release takes one project folder",
         "run asaman build . --release in your project");
     refuseIf(
@@ -160,8 +156,7 @@ final class BuildCommand extends ProgramCommand {
   }
 
   private Path output() {
-    return output.orElseGet(
-        () -> release ? what.projects.getFirst().resolve("dist").normalize() : Path.of("./wheels"));
+    return output.orElseGet(() -> release ? what.releaseFolder() : Path.of("./wheels"));
   }
 
   private OutputLayout layout() {

@@ -151,6 +151,17 @@ final class SourceOptions {
     checkUsage();
   }
 
+  /// Whether the only target is a project folder, as for a release.
+  boolean isOneProject() {
+    return projects.size() == 1
+        && Stream.of(requirements, sources, directories).allMatch(List::isEmpty);
+  }
+
+  /// Where the release of that project goes by default.
+  Path releaseFolder() {
+    return projects.getFirst().resolve("dist").normalize();
+  }
+
   private void add(Path target) {
     Optional<Path> project = project(target);
     if (project.isPresent()) {

@@ -9,8 +9,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
+import org.asaman.engine.build.OutputLayout;
 import org.asaman.engine.exec.SandboxChoice;
 import org.asaman.engine.service.BuildRequest;
+import org.asaman.engine.service.ServerChoice;
 import org.asaman.engine.source.BuildSystem;
 import org.asaman.engine.store.Store;
 import org.asaman.formats.digest.Digest;
@@ -92,8 +94,7 @@ final class StressCommand extends ProgramCommand {
         !remote.addresses.isEmpty() && (naked || !vary.isEmpty()),
         "--vary and --without-asaman are for rebuilds here",
         "leave out these or --remote");
-    BuildRequest request =
-        common.request(what, repair.repair(), remote.choice(console.environment()));
+    BuildRequest request = request();
     Stress stress = new Stress(variations(), naked, fresh, List.of());
     Optional<SigningKey> key = evidence.key(console);
     List<Verdict> verdicts =
@@ -109,6 +110,16 @@ final class StressCommand extends ProgramCommand {
               return all;
             });
     return new VerdictReport(console, common.quiet, files, what.projects).of(verdicts);
+  }
+
+  /// A project is built as `asaman build --release` builds it, so the verdicts are about the files
+  /// that get uploaded.
+  private BuildRequest request() {
+    ServerChoice servers = remote.choice(console.environment());
+    return what.isOneProject() && !what.noIsolation
+        ? common.request(
+            what, what.releaseFolder(), false, OutputLayout.RELEASE, repair.repair(), servers)
+        : common.request(what, repair.repair(), servers);
   }
 
   private static void sign(List<Verdict> verdicts, EvidenceFolder folder, Store store) {

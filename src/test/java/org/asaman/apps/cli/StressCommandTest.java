@@ -11,9 +11,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import org.asaman.engine.exec.FakeTime;
+import org.asaman.engine.git.Repositories;
 import org.asaman.testing.Commands;
 import org.asaman.testing.FakeIndex;
 import org.asaman.testing.Needed;
+import org.asaman.testing.SdistBuilder;
 import org.asaman.testing.Suspect;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -203,6 +205,26 @@ final class StressCommandTest {
     assertThat(result.exitCode()).isEqualTo(1);
     assertThat(result.out()).contains("different", "time - x.txt, line 1", "hint: ");
     assertThat(wheels.resolve("suspect-1.0-py3-none-any.whl")).exists();
+  }
+
+  /// The backend writes down the branch, as setuptools-scm does. A release does not see it.
+  @Test
+  void aProjectIsRebuiltAsItsRelease() throws Exception {
+    Path project =
+        new SdistBuilder("demo", "1.0")
+            .backend(
+                "if os.path.isdir('.git'): open('branch', 'w').write(open('.git/HEAD').read())")
+            .writeProject(folder.resolve("project"));
+    Repositories.git(project, "init", "-q");
+    Repositories.commit(project);
+    Commands.Result stressed = run("stress", project.toString(), "--vary", "nothing");
+    assertThat(stressed.exitCode()).as(stressed.err() + stressed.out()).isZero();
+    assertThat(project.resolve("dist")).doesNotExist();
+
+    assertThat(run("build", project.toString(), "--release").exitCode()).isZero();
+    for (String file : List.of("dist/demo-1.0.tar.gz", "dist/demo-1.0-py3-none-any.whl")) {
+      assertThat(stressed.out()).contains(LockWorld.sha256(project.resolve(file)).substring(0, 12));
+    }
   }
 
   private String sdist() {
