@@ -89,7 +89,6 @@ printf 'idna==3.10\nsix==1.16.0\n' > requirements.txt
 check 'the requirements file of the folder is taken' sh -c "'$checkout/asaman' verify 2>&1 | grep 'verifying requirements.txt'"
 "$python" -m venv environment
 environment/bin/pip install -q --disable-pip-version-check -r requirements.txt
-environment/bin/pip uninstall -q -y pip setuptools
 check 'a virtual environment as pip made it' "$checkout/asaman" verify environment
 packages=$(echo environment/lib/python*/site-packages)
 environment/bin/python -c 'import six'

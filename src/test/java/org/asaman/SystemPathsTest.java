@@ -43,7 +43,7 @@ class SystemPathsTest {
                   "environment.UvEnvironment", "where a caller has no PATH, on Linux and macOS"),
               Map.entry("index.PipSettings", "where pip has its files on each system"),
               Map.entry(
-                  "verify.OwnWheelsCheck",
+                  "verify.SeedWheels",
                   "where Debian has the pip for new environments, if it is there"),
               Map.entry("index.UvFiles", "where uv has its system settings, if they are there"),
               Map.entry("process.HardLimit", "tells the limits on Linux, if it is there"),

@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.asaman.engine.event.Event;
@@ -22,6 +23,7 @@ import org.asaman.proof.input.HostedWheels;
 import org.asaman.proof.input.Original;
 import org.asaman.proof.input.WheelSelector;
 import org.asaman.proof.model.Artifact;
+import org.asaman.proof.model.Coverage;
 import org.asaman.proof.model.Finding;
 import org.asaman.proof.model.NotRun;
 import org.asaman.proof.model.Publication;
@@ -53,9 +55,20 @@ record InstalledCheck(
     return hosted.store().path(hosted.fetch(wheel));
   }
 
+  boolean isInstalled(Path wheel) {
+    return environment.distance(wheel) == 0 && environment.changesOutside(wheel).isEmpty();
+  }
+
   /// Adds what was changed after installation to the results of the environment's wheels.
-  List<VerificationResult> check(List<VerificationResult> wheels) {
-    Map<Release, Path> files = new HashMap<>();
+  ///
+  /// @param seeds the wheels that came with its Python, which get a result only if something was
+  ///   changed
+  /// @param leftOut takes the other seeds
+  List<VerificationResult> check(
+      List<VerificationResult> wheels,
+      Map<Release, Path> seeds,
+      Consumer<Coverage.LeftOut> leftOut) {
+    Map<Release, Path> files = new HashMap<>(seeds);
     for (VerificationResult wheel : wheels) {
       Artifact artifact = wheel.artifact();
       artifact
@@ -79,6 +92,14 @@ record InstalledCheck(
               ? ofAnyWheel(wheel, changes.getOrDefault(release, List.of()), stray)
               : wheel.with(
                   new NotRun("has no published wheel to compare its installed files with")));
+    }
+    for (Release seed : seeds.keySet()) {
+      List<Finding> findings = changes.getOrDefault(Optional.of(seed), List.of());
+      if (findings.isEmpty()) {
+        leftOut.accept(new Coverage.LeftOut(Coverage.Reason.SEED, seed.subject()));
+      } else {
+        results.add(changed(VerificationResult.unknown(Artifact.of(seed), ""), findings));
+      }
     }
     return withStrays(results, stray);
   }

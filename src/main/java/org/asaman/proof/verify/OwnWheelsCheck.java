@@ -1,6 +1,5 @@
 package org.asaman.proof.verify;
 
-import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -12,11 +11,8 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.asaman.engine.build.Settings;
 import org.asaman.engine.event.Event;
-import org.asaman.engine.python.Interpreter;
 import org.asaman.engine.service.WheelFolder;
-import org.asaman.formats.archive.CanonicalZip;
 import org.asaman.formats.archive.ZipArchive;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Wording;
@@ -42,9 +38,6 @@ import org.asaman.proof.policy.Verification;
 
 /// Compares a virtual environment with a folder of the user's wheels, and with no source.
 final class OwnWheelsCheck {
-  /// What `python -m venv` and virtualenv put into a new environment.
-  private static final Set<String> SEEDS = Set.of("pip", "setuptools", "wheel");
-
   private final InstalledCheck check;
   private final InstalledFiles environment;
   private final WheelFolder folder;
@@ -106,8 +99,9 @@ final class OwnWheelsCheck {
     boolean listed = !folder.versions(release.name()).isEmpty();
     if (!listed && ownProject) {
       leftOut.add(new Coverage.LeftOut(Coverage.Reason.OWN_PROJECT, release.subject()));
-    } else if (!listed && SEEDS.contains(release.name().value())) {
-      bundled(release)
+    } else if (!listed && SeedWheels.isSeed(release)) {
+      new SeedWheels(check)
+          .bundled(release)
           .or(() -> published(release))
           .ifPresentOrElse(
               wheel -> wheels.put(release, wheel),
@@ -126,7 +120,7 @@ final class OwnWheelsCheck {
         folder.of(release).stream()
             .min(Comparator.comparingLong(wheel -> environment.distance(wheel.file())));
     boolean same =
-        ours.filter(wheel -> isInstalled(wheel.file()) && !hasMore(release, wheel.file()))
+        ours.filter(wheel -> check.isInstalled(wheel.file()) && !hasMore(release, wheel.file()))
             .isPresent();
     Optional<Path> published = same ? Optional.empty() : published(release);
     published
@@ -185,10 +179,6 @@ final class OwnWheelsCheck {
     return !WheelContents.of(ZipArchive.names(wheel).orElse(List.of())).lacks(installed).isEmpty();
   }
 
-  private boolean isInstalled(Path wheel) {
-    return environment.distance(wheel) == 0 && environment.changesOutside(wheel).isEmpty();
-  }
-
   private VerificationResult equal(WheelFolder.Checked wheel) {
     Artifact artifact =
         Artifact.of(
@@ -211,40 +201,6 @@ final class OwnWheelsCheck {
             .with(Publication.Status.ALTERED));
   }
 
-  /// The wheel that a Python of this machine puts into new environments, if that is installed.
-  /// Debian and Fedora patch theirs.
-  private Optional<Path> bundled(Release release) {
-    Interpreter python = check.python();
-    return Stream.of(
-            python.basePrefix().resolve(python.sitePackages()).resolveSibling("ensurepip/_bundled"),
-            Path.of("/usr/share/python-wheels"))
-        .flatMap(place ->
-            ProjectFiles.matching(place, release.name() + "-" + release.version() + "-*.whl")
-                .stream())
-        .map(this::repacked)
-        .filter(this::isInstalled)
-        .findFirst();
-  }
-
-  /// A patched wheel may have gaps between its files, which asaman's own reader refuses.
-  private Path repacked(Path wheel) {
-    Path copy =
-        check.hosted().store().temporaryFolder("seed").resolve(String.valueOf(wheel.getFileName()));
-    try (java.util.zip.ZipFile zip = new java.util.zip.ZipFile(wheel.toFile())) {
-      CanonicalZip.write(
-          copy,
-          zip.stream()
-              .filter(entry -> !entry.isDirectory())
-              .map(entry ->
-                  new CanonicalZip.Item(entry.getName(), false, () -> zip.getInputStream(entry)))
-              .toList(),
-          Settings.DEFAULT_EPOCH);
-      return copy;
-    } catch (IOException e) {
-      throw AsamanException.unreadable(wheel, e);
-    }
-  }
-
   /// The published wheel, if that is installed.
   private Optional<Path> published(Release release) {
     HostedWheels hosted = check.hosted();
@@ -253,7 +209,7 @@ final class OwnWheelsCheck {
               hosted.store(), hosted.index(), check.python(), HostedWheels.Kind.BEST)
           .select(Dependency.of(release)).wheels().stream()
               .map(check::file)
-              .filter(this::isInstalled)
+              .filter(check::isInstalled)
               .findFirst();
     } catch (AsamanException _) {
       return Optional.empty(); // the package fails all the same

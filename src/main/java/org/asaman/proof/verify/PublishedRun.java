@@ -2,6 +2,7 @@ package org.asaman.proof.verify;
 
 import static org.asaman.formats.problem.AsamanException.refuseIf;
 
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -115,14 +116,22 @@ final class PublishedRun {
         new ArrayList<>(withNews(plans, checks.run(plans, this::depth, listener)));
     for (InstalledFiles environment : targets.environments) {
       InstalledCheck installed = new InstalledCheck(environment, hosted, python, listener);
+      Map<Release, Path> seeds = new SeedWheels(installed).installed();
+      seeds
+          .keySet()
+          .forEach(seed ->
+              listener.on(
+                  new Event.Finished(
+                      seed.subject(), Event.Outcome.CACHED, "came with your Python")));
       List<ReleasePlan> own =
           Parallel.fetch(
-              environment.releases(false),
+              environment.releases(false).stream().filter(one -> !seeds.containsKey(one)).toList(),
               release ->
                   ReleasePlan.of(
                       Dependency.of(release),
                       dependency -> installed.installed(release, selections.select(dependency))));
-      results.addAll(installed.check(checks.run(own, this::depth, rebuilding(listener))));
+      results.addAll(
+          installed.check(checks.run(own, this::depth, rebuilding(listener)), seeds, leftOut::add));
     }
     checks.rebuilds().witnesses().filter(_ -> releases > 0).ifPresent(Witnesses::warnOfUseless);
     selections.warning().ifPresent(listener::on);

@@ -1,0 +1,71 @@
+package org.asaman.proof.verify;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+import org.asaman.engine.build.Settings;
+import org.asaman.engine.python.Interpreter;
+import org.asaman.formats.archive.CanonicalZip;
+import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.project.ProjectFiles;
+import org.asaman.formats.requirements.Release;
+
+/// The packages that came with a new virtual environment. They are part of its Python, and need not
+/// be the published ones.
+record SeedWheels(InstalledCheck check) {
+  /// What `python -m venv` and virtualenv put into a new environment.
+  private static final Set<String> SEEDS = Set.of("pip", "setuptools", "wheel");
+
+  static boolean isSeed(Release release) {
+    return SEEDS.contains(release.name().value());
+  }
+
+  /// Those that are still installed as their Python has them, each with its wheel.
+  Map<Release, Path> installed() {
+    Map<Release, Path> wheels = new TreeMap<>();
+    for (Release release : check.environment().releases(false)) {
+      if (isSeed(release)) {
+        bundled(release).ifPresent(wheel -> wheels.put(release, wheel));
+      }
+    }
+    return wheels;
+  }
+
+  /// The wheel that a Python of this machine puts into new environments, if that is installed.
+  /// Debian and Fedora patch theirs.
+  Optional<Path> bundled(Release release) {
+    Interpreter python = check.python();
+    return Stream.of(
+            python.basePrefix().resolve(python.sitePackages()).resolveSibling("ensurepip/_bundled"),
+            Path.of("/usr/share/python-wheels"))
+        .flatMap(place ->
+            ProjectFiles.matching(place, release.name() + "-" + release.version() + "-*.whl")
+                .stream())
+        .map(this::repacked)
+        .filter(check::isInstalled)
+        .findFirst();
+  }
+
+  /// A patched wheel may have gaps between its files, which asaman's own reader refuses.
+  private Path repacked(Path wheel) {
+    Path copy =
+        check.hosted().store().temporaryFolder("seed").resolve(String.valueOf(wheel.getFileName()));
+    try (java.util.zip.ZipFile zip = new java.util.zip.ZipFile(wheel.toFile())) {
+      CanonicalZip.write(
+          copy,
+          zip.stream()
+              .filter(entry -> !entry.isDirectory())
+              .map(entry ->
+                  new CanonicalZip.Item(entry.getName(), false, () -> zip.getInputStream(entry)))
+              .toList(),
+          Settings.DEFAULT_EPOCH);
+      return copy;
+    } catch (IOException e) {
+      throw AsamanException.unreadable(wheel, e);
+    }
+  }
+}
