@@ -1,88 +1,148 @@
 #!/usr/bin/env python3
-"""What pages of docs/ show is what happens: runs their commands in order, as an ordinary user in an empty folder.
+"""Runs the commands of the README and of some pages in docs/, as an ordinary user in an empty folder, and compares their output.
 
-Blocks of `sh` are run. In blocks of `console` a line with `$` is a command, and what follows is what it says: the same lines,
-but for times; lines of packages that are built at once may come in another order. An ellipsis stands for any lines.
+In a `console` block, a line with `$` is a command, and the lines below it are its output. Their order does not count, as packages
+are built in parallel. Nor do times, the version of Python, and what depends on the day of a hermetic lock.
+An ellipsis stands for other lines, but never for a result. An `sh` block is one command, whose output is an ellipsis.
+A command must exit with 0, unless `$ echo $?` follows and shows its exit code.
 
 Usage: pages.py [guide | offline]
 """
 
 import os
-import pathlib
 import re
 import subprocess
 import sys
 import tempfile
+from dataclasses import dataclass
+from pathlib import Path
 
-CHECKOUT = pathlib.Path(__file__).resolve().parents[2]
-# The pages of each share one folder.
-PARTS = {"guide": ("quick-start", "results", "accept", "ci", "build", "release"), "offline": ("offline",)}
+CHECKOUT = Path(__file__).resolve().parents[2]
+GUIDE = tuple(f"docs/{name}.md" for name in ("quick-start", "results", "accept", "ci", "build", "release"))
+# The walks of a part share one cache. The pages of a walk share one folder.
+PARTS: dict[str, list[tuple[str, ...]]] = {"guide": [("README.md",), GUIDE], "offline": [("docs/offline.md",)]}
 # What that page locks is older than its Python, and so as of that Python's release.
 PYTHON_OF_OFFLINE = (3, 11)
+NOBODY = 65534
+ELLIPSIS = "…"
+RESULT = re.compile(
+    r"\b(match|matches|repacked|equivalent|compiled|differs?|unknown|traced|unexplained|verified|equal|reproducible|different|unbuildable|failed)"
+    r"(?![\w-])|^(error|warning): | built(,|$)"
+)
+VARYING = {
+    r"^for Python [\w.+]+": "for Python VERSION",
+    r"\b(\d+m)?\d+(\.\d+)?s\b": "TIME",
+    # A new hermetic lock pins the newest libraries.
+    r"(manylinux\S+\.whl) +[0-9a-f]{12}\b": r"\1 HASH",
+    # The README builds the same application as the guide.
+    r"\bcached$": "built",
+}
 
 
-def commands(text):
-    """Each command of a page with the lines that it says; what a block of `sh` says is not compared."""
+@dataclass
+class Step:
+    command: str
+    shown: list[str]
+    code: int = 0
+
+
+def steps(text: str) -> list[Step]:
+    found: list[Step] = []
     for language, block in re.findall(r"^```(sh|console)\n(.*?)^```$", text, re.MULTILINE | re.DOTALL):
         if language == "sh":
-            yield block, ["…"]
+            found.append(Step(block, [ELLIPSIS]))
             continue
         for part in re.split(r"^\$ ", block, flags=re.MULTILINE)[1:]:
             command, *shown = part.splitlines()
-            yield command, shown
+            if command == "echo $?":
+                (found[-1].code,) = map(int, shown)
+            else:
+                found.append(Step(command, shown))
+    return found
 
 
-def plain(line):
-    """A line without times, and without the width of columns that comes from them."""
-    line = re.sub(r"^for Python [\w.+]+", "for Python VERSION", line)
-    return " ".join(re.sub(r"\b(\d+m)?\d+(\.\d+)?s\b", "TIME", line).split())
+def plain(line: str) -> str:
+    for pattern, replacement in VARYING.items():
+        line = re.sub(pattern, replacement, line)
+    return " ".join(line.split())
 
 
-def agree(shown, said):
-    shown, said = [sorted(map(plain, lines)) for lines in (shown, said)]
-    if "…" in shown:
-        return all(line in said for line in shown if line != "…")
-    return shown == said
+def repeats(line: str, shown: list[str]) -> bool:
+    """Whether this starts with a result, a package and a version, and a line of the page has all three."""
+    return bool(RESULT.match(line)) and any(set(line.split()[:3]) <= set(other.split()) for other in shown)
 
 
-def run(page, folder, environment, **user):
-    """Returns the lines that each command printed."""
-    printed = {}
-    for command, shown in commands((CHECKOUT / "docs" / f"{page}.md").read_text()):
-        done = subprocess.run(["sh", "-c", command], cwd=folder, env=environment, text=True, stdin=subprocess.DEVNULL,
-                              stdout=subprocess.PIPE, stderr=subprocess.STDOUT, **user)
-        printed[command] = done.stdout.splitlines()
-        name = f"pages: {page}: {command.splitlines()[0]}"
-        if agree(shown, printed[command]) and (done.returncode == 0 or shown != ["…"] or "--html" in command):
-            print(f"ok {name}", flush=True)
+def faults(step: Step, output: str, code: int) -> list[str]:
+    shown = [plain(line) for line in step.shown if line and line != ELLIPSIS]
+    rest = [plain(line) for line in output.splitlines() if line]
+    found = [] if code == step.code else [f"the exit code is {code}, not {step.code}"]
+    for line in shown:
+        if line in rest:
+            rest.remove(line)
         else:
-            print("".join(f"  | {line}\n" for line in done.stdout.splitlines()) + f"not ok {name}", flush=True)
-            break
-    return printed
+            found.append(f"not printed: {line}")
+    if ELLIPSIS in step.shown:
+        # What follows a bar is quoted code.
+        rest = [line for line in rest if RESULT.search(line.partition("| ")[0]) and not repeats(line, shown)]
+    return found + [f"not on the page: {line}" for line in rest]
 
 
-def check_readme(guide):
-    """Its example is a shorter form of what the guide's commands print."""
-    for command, shown in commands((CHECKOUT / "README.md").read_text()):
-        print(f"{'ok' if agree(shown, guide.get(command, [])) else 'not ok'} pages: README: {command}", flush=True)
+def check_comparison() -> None:
+    """A page that hides a result, or an exit code, must fail."""
+    output = "note: reading\ndiffers demo 1.0\ndiffers  demo 1.0  a.py is new\n"
+    pages = {
+        "…\ndiffers demo 1.0 a.py is new\n$ echo $?\n1": True,
+        "…\ndiffers demo 1.0 a.py is new": False,
+        "…\ndiffers demo 1.0 a.py is new\n$ echo $?\n2": False,
+        "…\nunexplained demo 1.0 a.py is new\n$ echo $?\n1": False,
+        "note: reading\n…\n$ echo $?\n1": False,
+        "differs demo 1.0 a.py is new\n$ echo $?\n1": False,
+    }
+    wrong = [page for page, good in pages.items() if good == bool(faults(steps(f"```console\n$ run\n{page}\n```")[0], output, 1))]
+    report("a hidden result or exit code fails", [repr(page) for page in wrong])
 
 
-def main(*parts):
-    user = {"user": 65534, "group": 65534, "extra_groups": []} if os.getuid() == 0 else {}
+def report(name: str, wrong: list[str]) -> None:
+    print("".join(f"  | {line}\n" for line in wrong) + f"{'not ok' if wrong else 'ok'} pages: {name}", flush=True)
+
+
+def walk(pages: tuple[str, ...], home: Path, environment: dict[str, str]) -> None:
+    """Runs each command in the folder where the last one ended. Stops at a wrong exit code, as later steps build on earlier ones."""
+    folder = home / Path(pages[0]).stem / "start"
+    folder.mkdir(parents=True)
+    user = NOBODY if os.getuid() == 0 else None
+    if user:
+        for path in (home, folder.parent, folder):
+            os.chown(path, user, user)
+    for page in pages:
+        for step in steps((CHECKOUT / page).read_text(encoding="utf-8")):
+            done = subprocess.run(["sh", "-ec", f"trap 'pwd > ~/folder' EXIT\n{step.command}"], cwd=folder, env=environment, text=True,
+                                  stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, check=False,
+                                  user=user, group=user, extra_groups=[] if user else None)
+            wrong = faults(step, done.stdout, done.returncode)
+            report(f"{Path(page).stem}: {step.command.splitlines()[0]}", wrong and [*done.stdout.splitlines(), "", *wrong])
+            if done.returncode != step.code:
+                return
+            folder = Path((home / "folder").read_text().rstrip("\n"))
+
+
+def main(*parts: str) -> None:
+    check_comparison()
+    # The first start builds asaman and fetches uv, which an ordinary user may not do in this checkout.
+    subprocess.run([CHECKOUT / "asaman", "--version"], stdout=subprocess.DEVNULL, check=True)
+    uv = next(CHECKOUT.glob(".tools/uv-*/uv"))
     for part in parts or PARTS:
         if part == "offline" and sys.version_info[:2] != PYTHON_OF_OFFLINE:
-            print(f"skip pages: {part} (it shows what Python %d.%d locks)" % PYTHON_OF_OFFLINE)
+            print(f"skip pages: {part} (it shows what Python {'.'.join(map(str, PYTHON_OF_OFFLINE))} locks)")
             continue
-        with tempfile.TemporaryDirectory(prefix="asaman-pages.") as folder:
-            if user:
-                os.chown(folder, 65534, 65534)
-            environment = {name: value for name, value in os.environ.items() if name not in ("PIP_FIND_LINKS", "XDG_CACHE_HOME")}
-            environment.update(PATH=f"{CHECKOUT}:{os.environ['PATH']}", HOME=folder, PIP_DISABLE_PIP_VERSION_CHECK="1")
+        with tempfile.TemporaryDirectory(prefix="asaman-pages.") as home:
+            environment = {name: value for name, value in os.environ.items() if name not in ("PIP_FIND_LINKS", "XDG_CACHE_HOME", "VIRTUAL_ENV")}
+            environment.update(PATH=f"{CHECKOUT}:{uv.parent}:{os.environ['PATH']}", HOME=home, PIP_DISABLE_PIP_VERSION_CHECK="1")
             for role in ("AUTHOR", "COMMITTER"):
-                environment.update({f"GIT_{role}_NAME": "Test", f"GIT_{role}_EMAIL": "test@example.org"})
-            printed = {command: lines for page in PARTS[part] for command, lines in run(page, folder, environment, **user).items()}
-            if part == "guide":
-                check_readme(printed)
+                # The date of the guide's commit decides the hashes of its release.
+                environment |= {f"GIT_{role}_NAME": "Test", f"GIT_{role}_EMAIL": "test@example.org", f"GIT_{role}_DATE": "2026-12-01T12:00:00Z"}
+            for pages in PARTS[part]:
+                walk(pages, Path(home), environment)
 
 
 if __name__ == "__main__":
