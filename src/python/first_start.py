@@ -69,7 +69,7 @@ class Setup:
             self.fetch_uv(uv)
         if not java.fits(home):
             home = java.find() or self.build_tools.jdk()
-        archive = app / "classes.jsa"
+        archive = Path(launcher.class_archive(str(app)))
         if home != previous_home or not archive.exists() or Path(home, "release").stat().st_mtime > archive.stat().st_mtime:
             self.archive_classes(home, app, uv / "uv")
 
@@ -103,7 +103,8 @@ class Setup:
     def archive_classes(self, home: str, app: Path, uv: Path) -> None:
         """Saves classes as the JVM has them in memory: a short run then starts faster. The program also works without."""
         work = self.work
-        (app / "classes.jsa").unlink(missing_ok=True)
+        for old in app.glob("*.jsa"):
+            old.unlink()
         (work / "sample.txt").write_text(f"sample==1 --hash=sha256:{0:064}\n")
         with (self.tools / "archive.log").open("wb") as log:
 
@@ -119,7 +120,7 @@ class Setup:
             lines = [line.partition(" id: ")[0] for listed in sorted(work.glob("*.list")) for line in listed.read_text().splitlines()]
             (work / "archived").write_text("\n".join(dict.fromkeys(lines)) + "\n")
             if run(["-Xshare:dump", "-XX:SharedClassListFile=archived", "-XX:SharedArchiveFile=classes.jsa"]) == 0:
-                (work / "classes.jsa").rename(app / "classes.jsa")
+                (work / "classes.jsa").rename(launcher.class_archive(str(app)))
 
 
 def set_up(root: str, program: str) -> None:

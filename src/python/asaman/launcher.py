@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import binascii
 import os
 import subprocess
 import sys
@@ -61,6 +62,11 @@ def jars(folder: str) -> list[str]:
     return [os.path.join(folder, name) for name in sorted(os.listdir(folder)) if name.endswith(".jar")]
 
 
+def class_archive(app: str) -> str:
+    """An archive holds the paths of the jars, and makes a sealed jar fail anywhere else. So its name depends on its folder."""
+    return os.path.join(app, f"classes-{binascii.crc32(os.fsencode(os.path.realpath(app))):08x}.jsa")
+
+
 def jvm(home: str, app: str | None, *options: str, server: bool = False, quick: bool = False, main: str = MAIN) -> list[str]:
     """The command up to the program's arguments. The program is in the folder `app`, or else a module of the Java in `home`."""
     line = [java.tool(home), *SPEED, *([] if server else COMPILER if quick else COMPILER + SHORT_RUNS), *BEHAVIOUR]
@@ -70,7 +76,7 @@ def jvm(home: str, app: str | None, *options: str, server: bool = False, quick: 
         raise CannotStart(f'cannot run in a folder with "{os.pathsep}" in its path: {app}')
     # What only a server needs would cost every other command a tenth of its start.
     path = [os.path.join(app, "asaman.jar"), *jars(os.path.join(app, "lib")), *(jars(os.path.join(app, "server")) if server else [])]
-    archive = os.path.join(app, "classes.jsa")
+    archive = class_archive(app)
     if os.path.exists(archive):
         line.append("-XX:SharedArchiveFile=" + archive)
     return [*line, "--enable-native-access=ALL-UNNAMED", *options, "-cp", os.pathsep.join(path), main]
