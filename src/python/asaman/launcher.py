@@ -18,13 +18,12 @@ NO_JAVA = f"found no Java {java.OLDEST} or later; install one, set JAVA_HOME, or
 # bench/performance.md has what each of these wins.
 SPEED = ["-XX:+UseSerialGC", "-Xms48m"]
 SHORT_RUNS = ["-XX:CompileThresholdScaling=3", "-XX:FreqInlineSize=35"]  # most runs end before compiling has paid off
-# A run uses much code a few times. The optimising compiler pays only for ciphers, hashes, compression and the proof of machine code.
-OPTIMISED = ["com.sun.crypto.provider", "sun.security.provider", "com.jcraft.jzlib", "io.airlift.compress", "org.tukaani.xz",
-             "org.apache.commons.compress.compressors", "org.asaman.proof.machine", "org.asaman.proof.function"]
-COMPILER = [
+# A quick check runs much code a few times. The optimising compiler pays only for ciphers and hashes, where it uses the processor's own instructions.
+QUICK = [
     "-XX:CompileCommand=quiet",
     "-XX:CompileCommand=MaxNodeLimit,*::*,1",
-    *(f"-XX:CompileCommand=MaxNodeLimit,{package}.*::*,80000" for package in OPTIMISED),
+    "-XX:CompileCommand=MaxNodeLimit,com.sun.crypto.provider.*::*,80000",
+    "-XX:CompileCommand=MaxNodeLimit,sun.security.provider.*::*,80000",
     "-XX:CompileCommand=CompileThresholdScaling,com.sun.crypto.provider.G*::*,0.02",
     "-XX:CompileCommand=CompileThresholdScaling,sun.security.provider.DigestBase::*,0.05",
 ]
@@ -69,7 +68,7 @@ def class_archive(app: str) -> str:
 
 def jvm(home: str, app: str | None, *options: str, server: bool = False, quick: bool = False, main: str = MAIN) -> list[str]:
     """The command up to the program's arguments. The program is in the folder `app`, or else a module of the Java in `home`."""
-    line = [java.tool(home), *SPEED, *([] if server else COMPILER if quick else COMPILER + SHORT_RUNS), *BEHAVIOUR]
+    line = [java.tool(home), *SPEED, *([] if server else QUICK if quick else SHORT_RUNS), *BEHAVIOUR]
     if app is None:
         return [*line, "--enable-native-access=" + MODULE, *options, "-m", f"{MODULE}/{main}"]
     if os.pathsep in app:
