@@ -67,14 +67,15 @@ def publish(name, version, added):
     return f"{name}=={version}" + "".join(f" --hash=sha256:{sha256}" for sha256 in hashes.values()) + "\n"
 
 
-def verify(*words, days=0, typed=None):
-    command = [PROGRAM, "verify", "--quick", "--index-url", URL, "--cache-dir", "cache", *words]
+def verify(*words, days=0, typed=None, url=None, **variables):
+    command = [PROGRAM, "verify", "--quick", "--index-url", url or URL, "--cache-dir", "cache", *words]
     keyboard, terminal = pty.openpty()
     os.write(keyboard, (typed or "").encode())
     done = subprocess.run(
         ["faketime", "-m", "-f", f"+{days}d", *command] if days else command,
         stdin=subprocess.DEVNULL if typed is None else terminal,
-        env={**os.environ, "FAKETIME_DONT_FAKE_MONOTONIC": "1", "FAKETIME_FORCE_MONOTONIC_FIX": "0", "NO_FAKE_STAT": "1", "PIP_RETRIES": "0"},
+        env={**os.environ, "FAKETIME_DONT_FAKE_MONOTONIC": "1", "FAKETIME_FORCE_MONOTONIC_FIX": "0", "NO_FAKE_STAT": "1", "PIP_RETRIES": "0",
+             **variables},
         capture_output=True, text=True, check=False, timeout=120)
     return done.returncode, done.stdout + done.stderr
 
@@ -121,6 +122,19 @@ def later_days():
     say(verify(days=7)[0] == 1, "it does not pass again when the index is down")
 
 
+def later_minutes():
+    """An index on this machine is asked each time. So the server stands in for another host, as its proxy."""
+    publish("loose", "1.0", {})
+    pathlib.Path("requirements.txt").write_text("loose==1.0\n")
+    remote = {"url": "http://index.invalid/simple/", "PIP_PROXY": URL.removesuffix("/simple/"), "PIP_TRUSTED_HOST": "index.invalid"}
+    verify(**remote)
+    publish("loose", "1.0", {"loose/marker.py": "MARKER = 1\n"})
+    ANSWERS.clear()
+    say(verify(**remote)[0] == 0 and not ANSWERS, "the answer for a pin without hashes is kept for some minutes")
+    code, text = verify(days=0.01, **remote)
+    say(code == 1 and "marker.py" in text, "a quarter of an hour later, a new upload is found")
+
+
 if __name__ == "__main__":
     server = http.server.ThreadingHTTPServer(("127.0.0.1", 0), Index)
     threading.Thread(target=server.serve_forever, daemon=True).start()
@@ -131,5 +145,6 @@ if __name__ == "__main__":
         one_reason_for_a_kind()
         if shutil.which("faketime"):
             later_days()
+            later_minutes()
         else:
             print("skip accept: there is no faketime")
