@@ -159,8 +159,12 @@ record ProjectPython(List<Path> inputs, Map<String, String> environment) {
         .filter(folder -> !home.startsWith(folder));
   }
 
+  /// An environment may hold a whole Python, at any depth. One in the root folder hides no Python
+  /// of the system.
   private static boolean isInEnvironment(Path folder) {
-    return Files.exists(folder.resolve("pyvenv.cfg"))
-        || Files.exists(folder.resolveSibling("pyvenv.cfg"));
+    return Files.exists(folder.resolveSibling("pyvenv.cfg"))
+        || Stream.iterate(
+                folder, above -> above != null && above.getNameCount() > 0, Path::getParent)
+            .anyMatch(above -> Files.exists(above.resolve("pyvenv.cfg")));
   }
 }

@@ -76,10 +76,15 @@ final class Correspondence {
   /// A switch adds its table's address to an entry, and jumps there.
   private void noteSwitches(Block function, Map<Long, List<Long>> own) {
     Map<Integer, Long> loaded = new HashMap<>();
+    Map<Integer, Integer> readFrom = new HashMap<>();
     Map<Integer, Long> summed = new HashMap<>();
     for (Instruction one : Code.instructions(rebuilt.image(), function.start(), function.size())) {
       int register = one.getOp0Register();
       Long table = summed.remove(register);
+      Integer base = readFrom.remove(register);
+      if (Code.End.of(one) != Code.End.RUNS_ON) {
+        summed.clear();
+      }
       if (one.isJmpNearIndirect() && table != null && own.containsKey(table)) {
         if (own.get(table).stream()
             .filter(target -> target != function.end())
@@ -89,7 +94,12 @@ final class Correspondence {
         }
       } else if (one.getMnemonic() == Mnemonic.LEA && one.isIPRelativeMemoryOperand()) {
         loaded.put(register, one.ipRelativeMemoryAddress());
-      } else if (one.getMnemonic() == Mnemonic.ADD && loaded.containsKey(one.getOp1Register())) {
+      } else if (one.getMnemonic() == Mnemonic.MOVSXD && one.getMemoryIndexScale() == 4) {
+        readFrom.put(register, one.getMemoryBase());
+      } else if (one.getMnemonic() == Mnemonic.ADD
+          && base != null
+          && base == one.getOp1Register()
+          && loaded.containsKey(one.getOp1Register())) {
         summed.put(register, loaded.get(one.getOp1Register()));
       }
     }

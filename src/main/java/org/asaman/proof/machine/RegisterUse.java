@@ -15,6 +15,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
@@ -148,7 +149,7 @@ final class RegisterUse {
           return new Conventions.Callee(
               Registers.ARGUMENTS | (reads & Registers.POINTER_ARGUMENTS),
               Registers.SCRATCH,
-              0,
+              own == null ? 0 : keeps(own),
               symbol == null || (reads & RAX) != 0 || !FIXED_ARGUMENTS.matcher(symbol).matches(),
               symbol == null || own != null || !NO_RETURN.matcher(symbol).matches());
         });
@@ -189,6 +190,14 @@ final class RegisterUse {
     return next != null && runningOn.contains(function) ? next.getValue() : null;
   }
 
+  /// With `-fPIE`, GCC relies on what an export leaves alone, though a stub leads to it.
+  private long keeps(long own) {
+    Block function = function(own);
+    return function == null || knownChanges.computeIfAbsent(function, this::changes).callsOut
+        ? 0
+        : uses(List.of(own), true).passes & Registers.SCRATCH;
+  }
+
   private Changes changes(Block function) {
     long written = Registers.FLAGS; // every compiler takes them for changed
     boolean jumpsAnywhere = false;
@@ -200,16 +209,18 @@ final class RegisterUse {
       for (Instruction instruction : Code.instructions(image, block.start(), block.size())) {
         written |= registers(instruction, false);
         jumpsAnywhere |= instruction.getFlowControl() == FlowControl.INDIRECT_BRANCH;
-        if (!instruction.isCallNear()
-            && (instruction.getNearBranchTarget() == block.end()
-                || empty.contains(instruction.getNearBranchTarget()))) {
+        long to = instruction.getNearBranchTarget();
+        Block before = function(to - 1);
+        if (empty.contains(to)
+            || (!instruction.isCallNear() && before != null && before.end() == to)) {
           jumpsAnywhere = true;
           continue;
         }
         Block target =
             instruction.getOp0Kind() == OpKind.NEAR_BRANCH64
-                ? function(instruction.getNearBranchTarget())
+                ? function(Objects.requireNonNullElse(export(to), to))
                 : block;
+        jumpsAnywhere |= export(to) != null;
         if (target == null || instruction.getFlowControl() == FlowControl.INDIRECT_CALL) {
           return new Changes(written, true, jumpsAnywhere);
         }
@@ -278,7 +289,10 @@ final class RegisterUse {
       if (Code.End.of(instruction) != Code.End.STOPS) {
         open.push(
             new long[] {
-              instruction.getNextIP(), leaves && calls ? left & Registers.PRESERVED : left
+              instruction.getNextIP(),
+              leaves && calls && export(instruction.getNearBranchTarget()) == null
+                  ? left & Registers.PRESERVED
+                  : left
             });
       }
     }
@@ -316,6 +330,9 @@ final class RegisterUse {
   /// The registers of whose old value nothing is left. Compilers write a byte without caring for
   /// the rest, but assembly may care.
   private long replaced(Instruction instruction) {
+    if (instruction.getMnemonic() == Mnemonic.VZEROUPPER) {
+      return 0;
+    }
     long set =
         (instruction.getRflagsModified() & 63) == 63
                 && !instruction.isStringInstruction()

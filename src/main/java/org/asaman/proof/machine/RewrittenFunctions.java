@@ -1,5 +1,6 @@
 package org.asaman.proof.machine;
 
+import com.github.icedland.iced.x86.Mnemonic;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -95,9 +96,18 @@ final class RewrittenFunctions {
   }
 
   /// Without their symbols, several functions lie in one block, and each seems to use the registers
-  /// of all.
+  /// of all. The start-up code has the local symbol `frame_dummy`. The decoder lists too few
+  /// registers for some instructions.
   private static boolean hasKnownConventions(Correspondence pair) {
     return pair.functions.stream().noneMatch(code -> RUST.matcher(code.block().name()).matches())
+        && pair.structure.sections.labels().stream()
+            .anyMatch(label -> label.name().equals("frame_dummy"))
+        && pair.functions.stream()
+            .flatMap(code ->
+                Code.instructions(pair.rebuilt.image(), code.block().start(), code.block().size())
+                    .stream())
+            .noneMatch(
+                one -> one.isSaveRestoreInstruction() || one.getMnemonic() == Mnemonic.INSERTQ)
         && pair.rebuilt.frames().stream()
             .filter(frame -> frame.size() > 0)
             .map(frame -> pair.structure.blockAt(frame.start()))

@@ -56,6 +56,10 @@ final class ProjectPythonTest {
     Files.delete(program);
     Files.copy(python.binary(), program);
     assertThat(project.defaultProgram()).isEqualTo("python3");
+    Path deep =
+        Files.createDirectories(folder.resolve(".venv/share/python/bin")).resolve("python3");
+    Files.createSymbolicLink(program, Files.move(program, deep));
+    assertThat(project.defaultProgram()).isEqualTo("python3");
   }
 
   @Test

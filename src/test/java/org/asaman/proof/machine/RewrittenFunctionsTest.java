@@ -144,6 +144,7 @@ final class RewrittenFunctionsTest {
           long g(char *s) { long r; asm volatile("syscall" : "=a"(r) : "a"(1), "S"(s)); return r; } long f(char *s) { return g(s) + 1; } | call\\tg | inc %rdx; $0
           long PyOwn(long x, ...) { __builtin_va_list l; __builtin_va_start(l, x); return __builtin_va_arg(l, double); } long f() { return PyOwn(1, 2.5) + 1; } | call\\tPyOwn | xor %eax,%eax; $0
           long f(long (*p)()) { return __builtin_call_with_static_chain(p(), (void *) 41) + 1; } | \\$41 | \\$42
+          long g(double x) { asm volatile("vzeroupper"); return x; } long f(int c) { return g(c) + 1; } | call\\tg | xorps %xmm0,%xmm0; $0
           long f() { __builtin_ia32_pause(); return 1; } | 'rep nop|pause' | .byte 0xf3,0x49,0x90
           long g(long k) { if (k < 0) { hook = 0; asm volatile("" ::: "memory"); __builtin_unreachable(); } return k * 3; } __attribute__((cold)) long h() { return g(getuid()) + 1; } long f(long x, long y) { return g(x) * y; } | (?s)(\\nf:.*?)call\\tg | $1inc %rsi; call g
           long f() { return getuid() + getuid(); } | (?s)call\\tgetuid@PLT(.*) | call 1f $1; .text; 1: jmp *getuid@GOTPCREL(%rip)
@@ -206,6 +207,12 @@ final class RewrittenFunctionsTest {
     assertThat(withLongerFunction(code).cause()).isEqualTo(CodeComparison.Cause.FUNCTIONS);
   }
 
+  @ParameterizedTest
+  @ValueSource(strings = {"fxrstor (%rdi)", "insertq $1, $2, %xmm1, %xmm0"})
+  void refusesOtherInstructionsWhereTheDecoderMissesRegisters(String code) throws Exception {
+    assertThat(withLongerFunction(code).cause()).isEqualTo(CodeComparison.Cause.FUNCTIONS);
+  }
+
   private static CodeComparison withLongerFunction(String user) throws Exception {
     String source =
         HEAD
@@ -221,7 +228,12 @@ final class RewrittenFunctionsTest {
   /// `array - 1` is also the last entry of the table before it. Counted from there, that entry
   /// leads into a later function, which has moved.
   @ParameterizedTest
-  @ValueSource(strings = {"", "; .fill 32,1,0x90; jmp *%rsi"})
+  @ValueSource(
+      strings = {
+        "",
+        "; .fill 32,1,0x90; jmp *%rsi",
+        "; .fill 32,1,0x90; add %rax, (%rdi); jmp *(%rsi)"
+      })
   void refusesAnEntryThatOnlyFitsAReferenceIntoItsTable(String rest) throws Exception {
     String source =
         HEAD
@@ -268,6 +280,9 @@ final class RewrittenFunctionsTest {
       textBlock =
           """
           ja empty.cold | mov $1, %r8d
+          call empty.cold | mov $1, %r8d
+          ja .Lbehind   | mov $1, %r8d
+          call leaf@PLT | mov $1, %r11d
           call upper    | pxor %xmm5, %xmm5
           """)
   void refusesToChangeWhatACallerMayKeep(String code, String change) throws Exception {
@@ -277,7 +292,9 @@ final class RewrittenFunctionsTest {
             + FUNCTION.formatted("upper", "vzeroupper")
             + FUNCTION.formatted("outer", ".globl outer; call inner; nop")
             + ".p2align 4; .type empty.cold,@function; empty.cold:\n"
-            + FUNCTION.formatted("other", "call getpid@PLT");
+            + FUNCTION.formatted("other", "call getpid@PLT")
+            + FUNCTION.formatted("leaf", ".globl leaf; .fill 15,1,0x90")
+            + FUNCTION.formatted("last", ".Lbehind: call getpid@PLT");
     byte[] expected = Samples.rebuilt(folder, source);
     assertThat(
             CodeProof.compare(Samples.published(folder, rewritten(source, "outer")), expected)
