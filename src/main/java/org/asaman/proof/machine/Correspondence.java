@@ -73,7 +73,8 @@ final class Correspondence {
     tables.forEach(this::noteSwitches);
   }
 
-  /// A switch adds its table's address to an entry, and jumps there.
+  /// A switch loads its table's address, adds an entry, and jumps there, with no call or jump
+  /// between.
   private void noteSwitches(Block function, Map<Long, List<Long>> own) {
     Map<Integer, Long> loaded = new HashMap<>();
     Map<Integer, Integer> readFrom = new HashMap<>();
@@ -82,7 +83,9 @@ final class Correspondence {
       int register = one.getOp0Register();
       Long table = summed.remove(register);
       Integer base = readFrom.remove(register);
+      loaded.remove(register);
       if (Code.End.of(one) != Code.End.RUNS_ON) {
+        loaded.clear();
         summed.clear();
       }
       if (one.isJmpNearIndirect() && table != null && own.containsKey(table)) {

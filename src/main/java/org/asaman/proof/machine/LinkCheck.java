@@ -97,9 +97,7 @@ final class LinkCheck {
             && IntStream.range(0, own.size())
                 .allMatch(i ->
                     own.get(i).equals(other.get(i)) || bundle.isRenamed(own.get(i), other.get(i)))
-            && ((aheadOfOthers(theirs).isEmpty()
-                    && aheadOfOthers(ours).values().stream().noneMatch(theirs.needed::contains))
-                || aheadOfOthers(theirs).equals(aheadOfOthers(ours)))
+            && aheadOfOthers(theirs).equals(aheadOfOthers(ours))
             && (!searches
                 || theirs.needed.stream().filter(GLIBC::contains).allMatch(ours.needed::contains)),
         LINKING,

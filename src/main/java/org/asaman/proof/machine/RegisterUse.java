@@ -193,9 +193,10 @@ final class RegisterUse {
   /// With `-fPIE`, GCC relies on what an export leaves alone, though a stub leads to it.
   private long keeps(long own) {
     Block function = function(own);
+    Uses uses = uses(List.of(own), true);
     return function == null || knownChanges.computeIfAbsent(function, this::changes).callsOut
         ? 0
-        : uses(List.of(own), true).passes & Registers.SCRATCH;
+        : (uses.passes | uses.reads) & Registers.SCRATCH;
   }
 
   private Changes changes(Block function) {
@@ -210,16 +211,14 @@ final class RegisterUse {
         written |= registers(instruction, false);
         jumpsAnywhere |= instruction.getFlowControl() == FlowControl.INDIRECT_BRANCH;
         long to = instruction.getNearBranchTarget();
+        long callee = Objects.requireNonNullElse(export(to), to);
         Block before = function(to - 1);
-        if (empty.contains(to)
+        if (empty.contains(callee)
             || (!instruction.isCallNear() && before != null && before.end() == to)) {
           jumpsAnywhere = true;
           continue;
         }
-        Block target =
-            instruction.getOp0Kind() == OpKind.NEAR_BRANCH64
-                ? function(Objects.requireNonNullElse(export(to), to))
-                : block;
+        Block target = instruction.getOp0Kind() == OpKind.NEAR_BRANCH64 ? function(callee) : block;
         jumpsAnywhere |= export(to) != null;
         if (target == null || instruction.getFlowControl() == FlowControl.INDIRECT_CALL) {
           return new Changes(written, true, jumpsAnywhere);

@@ -95,13 +95,15 @@ final class RewrittenFunctions {
     }
   }
 
-  /// Without their symbols, several functions lie in one block, and each seems to use the registers
-  /// of all. The start-up code has the local symbol `frame_dummy`. The decoder lists too few
-  /// registers for some instructions.
+  /// Each function needs a symbol of its own, or it seems to use the registers of its neighbours.
+  /// For some instructions, the decoder lists too few registers.
   private static boolean hasKnownConventions(Correspondence pair) {
+    Set<Long> named =
+        pair.structure.sections.labels().stream()
+            .filter(Sections.Label::function)
+            .map(Sections.Label::start)
+            .collect(Collectors.toCollection(HashSet::new));
     return pair.functions.stream().noneMatch(code -> RUST.matcher(code.block().name()).matches())
-        && pair.structure.sections.labels().stream()
-            .anyMatch(label -> label.name().equals("frame_dummy"))
         && pair.functions.stream()
             .flatMap(code ->
                 Code.instructions(pair.rebuilt.image(), code.block().start(), code.block().size())
@@ -112,7 +114,7 @@ final class RewrittenFunctions {
             .filter(frame -> frame.size() > 0)
             .map(frame -> pair.structure.blockAt(frame.start()))
             .filter(block -> block != null && block.code())
-            .allMatch(new HashSet<>()::add);
+            .allMatch(block -> named.remove(block.start()));
   }
 
   private void prove(List<Code> function) {

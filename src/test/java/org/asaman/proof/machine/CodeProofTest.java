@@ -145,6 +145,15 @@ final class CodeProofTest {
         .isEqualTo(Cause.LINKING);
   }
 
+  @ParameterizedTest
+  @CsvSource({"-lm -lz, true", "-lz -lm, false", "-lz, false"})
+  void glibcStaysAheadOfAProjectsLibrary(String libraries, boolean proven) throws Exception {
+    byte[] theirs =
+        Samples.published(folder, Samples.SOURCE, ("-Wl,--no-as-needed " + libraries).split(" "));
+    byte[] ours = Samples.rebuilt(folder, Samples.SOURCE, "-Wl,--no-as-needed", "-lm", "-lz");
+    assertThat(CodeProof.compare(theirs, ours).proven()).isEqualTo(proven);
+  }
+
   @Test
   void needsNoSectionHeadersInThePublishedFile() {
     byte[] forged = published.clone();

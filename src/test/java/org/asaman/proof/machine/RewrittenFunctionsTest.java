@@ -232,6 +232,7 @@ final class RewrittenFunctionsTest {
       strings = {
         "",
         "; .fill 32,1,0x90; jmp *%rsi",
+        "; .fill 32,1,0x90; ret; movslq (%rax,%rdi,4), %rdx; add %rax, %rdx; jmp *%rdx",
         "; .fill 32,1,0x90; add %rax, (%rdi); jmp *(%rsi)"
       })
   void refusesAnEntryThatOnlyFitsAReferenceIntoItsTable(String rest) throws Exception {
