@@ -145,12 +145,14 @@ final class RegisterUse {
           String symbol = pair.rebuilt.plt().knownStub(address);
           // A name says nothing about a function that this file defines.
           Long own = export(address);
-          long reads = own == null ? 0 : uses(List.of(own), true).reads;
+          Uses uses = own == null ? new Uses(0, 0) : uses(List.of(own), true);
           return new Conventions.Callee(
-              Registers.ARGUMENTS | (reads & Registers.POINTER_ARGUMENTS),
+              Registers.ARGUMENTS | (uses.reads & Registers.POINTER_ARGUMENTS),
               Registers.SCRATCH,
-              own == null ? 0 : keeps(own),
-              symbol == null || (reads & RAX) != 0 || !FIXED_ARGUMENTS.matcher(symbol).matches(),
+              own == null ? 0 : keeps(own, uses),
+              symbol == null
+                  || (uses.reads & RAX) != 0
+                  || !FIXED_ARGUMENTS.matcher(symbol).matches(),
               symbol == null || own != null || !NO_RETURN.matcher(symbol).matches());
         });
   }
@@ -191,9 +193,8 @@ final class RegisterUse {
   }
 
   /// With `-fPIE`, GCC relies on what an export leaves alone, though a stub leads to it.
-  private long keeps(long own) {
+  private long keeps(long own, Uses uses) {
     Block function = function(own);
-    Uses uses = uses(List.of(own), true);
     return function == null || knownChanges.computeIfAbsent(function, this::changes).callsOut
         ? 0
         : (uses.passes | uses.reads) & Registers.SCRATCH;

@@ -58,6 +58,7 @@ final class Symbols {
     }
     Map<Long, String> versions = versioned ? versions(image, dynamic) : Map.of();
     Set<Long> unused = new HashSet<>(versions.keySet());
+    long firstListed = hashes.firstListed();
     List<Symbol> symbols = new ArrayList<>();
     for (long i = 0; i < count; i++) {
       long at = table + 24 * i;
@@ -80,7 +81,7 @@ final class Symbols {
               section != 0,
               image.read(at + 8, 8),
               image.read(at + 16, 8),
-              i >= hashes.firstListed()));
+              i >= firstListed));
     }
     require(unused.isEmpty(), UNSUPPORTED, "unused symbol version");
     require(count > 0 && image.read(table, 8) == 0, MALFORMED, "first symbol");

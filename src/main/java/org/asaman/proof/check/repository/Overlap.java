@@ -114,7 +114,7 @@ final class Overlap {
     List<String> paths = new ArrayList<>();
     tree.walk("", entry -> paths.add(entry.path()));
     return !projects.in(tree).isEmpty()
-        || paths.stream().anyMatch(path -> ("/" + path).endsWith("/setup.py"))
+        || paths.stream().map(FilePaths::name).anyMatch("setup.py"::equals)
         || ids.keySet().stream()
             .anyMatch(path -> path.endsWith(".py") && tree.entry(folder + path).isPresent());
   }
