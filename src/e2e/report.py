@@ -47,6 +47,17 @@ def make_verdicts(folder):
     return page
 
 
+def make_verification(folder):
+    """The page of published wheels that match, and of a release without a pure wheel."""
+    page = folder / "verification.html"
+    subprocess.run(
+        [CHECKOUT / "asaman", "verify", "idna==3.10", "six==1.16.0", "markupsafe==2.0.0", "--wheels", "pure", "--html", page,
+         "--store", folder / "store", "--quiet"],
+        check=True,
+    )
+    return page
+
+
 def make_comparison(folder):
     """Two wheels compared whose records name different compilers; gives the page."""
     subprocess.run(
@@ -524,13 +535,14 @@ def main(file=None, pictures=None):
         pictures = pathlib.Path(pictures) if pictures else None
         if pictures:
             pictures.mkdir(parents=True, exist_ok=True)
-        address = pathlib.Path(file or made).resolve().as_uri()
-        page.open(address)
-        check_fit(page, pictures, "overview")
-        if page.ask("document.querySelector('.packages') !== null"):
-            check_table(page)
-            check_packages(page, address, pictures)
-        check_without_script(page, address)
+        for shown in [file] if file else [make_verification(scratch), made]:
+            address = pathlib.Path(shown).resolve().as_uri()
+            page.open(address)
+            check_fit(page, pictures, "overview")
+            if page.ask("document.querySelector('.packages') !== null"):
+                check_table(page)
+                check_packages(page, address, pictures)
+            check_without_script(page, address)
         if made:
             check_contents(page, made, scratch)
         report(page.complaints == [], f"the browser has nothing to complain about {page.complaints or ''}".strip())

@@ -26,7 +26,7 @@ END
   fi
 }
 
-"$checkout/asaman" verify --python "$python" --wheels pure --json result.json --html result.html --recipes recipes idna==3.10 click==8.2.1 attrs==25.3.0 \
+"$checkout/asaman" verify --python "$python" --wheels pure --json result.json --recipes recipes idna==3.10 click==8.2.1 attrs==25.3.0 \
   tomlkit==0.13.3 six==1.16.0 boto3==1.39.0 msal==1.32.3 markupsafe==2.0.0 frozenlist==1.7.0 > log 2>&1 || not_ok "wheels of real backends match"
 [ -f result.json ] || stop 'wheels of real backends' log
 is idna-3.10 match
@@ -104,5 +104,3 @@ else
   sed 's/^/  | /' log
   not_ok 'what was planted after installation is found'
 fi
-cd ..
-python3 "$checkout/src/e2e/report.py" result.html | sed 's/report:/verify: the page,/'
