@@ -109,6 +109,15 @@ step 'its evidence is written' asaman evidence published/*.whl --find-links publ
 python3 -m zipfile -e evidence.zip evidence
 check 'and names the bundled library' grep -r 'pkg:conda/yaml@0\.' evidence
 
+# What 58ef1363 locked and released. Its wheel with libyaml is stored as a hash and a record.
+cp -r "$checkout/src/test/released/58ef1363/hermetic" old
+cd old
+mv wheels records
+check 'a released lock is built' asaman build --locked
+check 'to the same bytes' sha256sum -c wheels.sha256
+check 'a released hermetic release still matches' asaman verify release/*.whl --find-links release --require match --strict
+cd ..
+
 # One word of the module changes, and the wheel loses its canonical form.
 mkdir changed && cp dist/*.tar.gz changed
 python3 - dist/*.whl << 'END'
