@@ -203,6 +203,7 @@ def groups_are_built_on_request(app):
     app.run("uv lock; asaman lock --all-groups --all-extras", "3 packages")
     app.run("asaman build", "1 package in groups (dev), and uv sync installs dev", "in extras (web 1)")
     app.run(install_commands(app.run("asaman bundle --group dev; asaman build --group dev --bundle bundle.tar")), "+ lint==1")
+    app.run("mkdir below; git init; cd below; asaman verify ../wheels", "inputs of 2 wheels: from your lock ../uv.lock.build.toml")
     app.run("asaman stress uv.lock --extra more --vary nothing", "web", "in groups (dev)")
 
 
@@ -224,6 +225,7 @@ def git_gives_its_locked_commit(app):
     assert "['backend.py', 'data/table', 'pyproject.toml']" in app.module("of-uv.lock/cloned*.whl")
     assert "cloned 3" in app.module("of-uv.lock/user*.whl")
     app.run("asaman lock; asaman bundle --cache-dir second")
+    app.run("asaman verify of-uv.lock --cache-dir second", "inputs of 2 wheels: from your lock")
     shutil.rmtree(repository)
     app.run(install_commands(app.run("asaman build --bundle bundle.tar --cache-dir third", "--no-sync")), "+ cloned==3")
 

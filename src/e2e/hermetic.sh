@@ -105,6 +105,8 @@ verified() {
 check 'it matches without its record' verified
 check 'and the report shows the pins' grep 'yaml 0\.' report
 check 'its recipe is followed' asaman verify recipes/*.json --find-links published --require match
+sed 's|/yaml-0|/yaml-1|' recipes/*.json > other.recipe.json
+check 'but not with other pins than the source' refused 'other hermetic pins' asaman verify other.recipe.json --find-links published
 step 'its evidence is written' asaman evidence published/*.whl --find-links published -o evidence.zip
 python3 -m zipfile -e evidence.zip evidence
 check 'and names the bundled library' grep -r 'pkg:conda/yaml@0\.' evidence
@@ -115,6 +117,18 @@ cd old
 mv wheels records
 check 'a released lock is built' asaman build --locked
 check 'to the same bytes' sha256sum -c wheels.sha256
+cp records/* wheels
+check 'its wheel matches that lock, with its settings and its released record' asaman verify wheels --strict
+cp requirements.build.toml honest.toml
+sed -i 's|/openssl-3|/openssl-4|' requirements.build.toml
+check 'a new OpenSSL outdates the wheel' refused 'conda package openssl' "$checkout/asaman-generate"
+perl=$(grep /perl- ../demo/pyproject.build.toml)
+for list in packages toolchain; do
+  sed "/^$list = /a $perl" honest.toml > requirements.build.toml
+  check "a package in '$list' that nothing needs is refused" refused "leads to conda-forge's perl" asaman build
+done
+sed '/^toolchain = /i switches = ["USE_EXTENSIONS"]' honest.toml > requirements.build.toml
+check 'a switch that the source lacks is refused' refused 'no switch USE_EXTENSIONS' asaman build
 check 'a released hermetic release still matches' asaman verify release/*.whl --find-links release --require match --strict
 cd ..
 

@@ -109,7 +109,7 @@ final class BuildCommand extends ProgramCommand {
         "--check and --sign cannot be combined",
         "run asaman stress --sign");
     if (check) {
-      Stress twice = new Stress(Variation.DECIDING, false, false, List.of());
+      Stress twice = new Stress(Variation.DECIDING, false, false);
       List<Verdict> verdicts =
           engine(common, (service, progress) -> twice.run(service, request, true, progress));
 

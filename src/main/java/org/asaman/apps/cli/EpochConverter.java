@@ -1,5 +1,6 @@
 package org.asaman.apps.cli;
 
+import org.asaman.engine.build.Settings;
 import org.asaman.engine.environment.AsOf;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.TypeConversionException;
@@ -20,9 +21,7 @@ final class EpochConverter implements ITypeConverter<Long> {
 
   private static long seconds(String text) {
     try {
-      return text.matches("-?[0-9]{1,15}")
-          ? Long.parseLong(text)
-          : AsOf.parse(text).instant().getEpochSecond();
+      return Settings.parseEpoch(text);
     } catch (IllegalArgumentException _) {
       throw new TypeConversionException(
           "'" + text + "' is neither seconds nor a date like 2024-01-31 or 2024-01-31T12:00:00Z");

@@ -27,6 +27,7 @@ import org.asaman.proof.evidence.EvidenceArchive;
 import org.asaman.proof.evidence.Part;
 import org.asaman.proof.model.VerificationResult;
 import org.asaman.proof.policy.Verification;
+import org.asaman.proof.recipe.InputsUsed;
 import org.asaman.proof.recipe.Rebuilt;
 import org.asaman.proof.recipe.Recipe;
 import org.asaman.proof.verify.SignedResults;
@@ -143,7 +144,7 @@ final class EvidenceCommand extends VerifyCommand {
     String name = wheel.artifact().name();
     String sha256 = wheel.artifact().sha256();
     String filename = wheel.artifact().filename();
-    Optional<BuildRecord> record = results.built(wheel).map(RecordedWheel::record);
+    Optional<BuildRecord> record = wheel.attempt().inputs().flatMap(InputsUsed::rebuilt);
     Part part =
         new Part(
             name,

@@ -13,39 +13,29 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.asaman.apps.generate.Generator;
 import org.asaman.apps.generate.OutputFormat;
+import org.asaman.apps.generate.RecordCheck;
 import org.asaman.apps.generate.VerifiedFile;
 import org.asaman.apps.generate.VerifiedFileCheck;
 import org.asaman.engine.event.Event;
 import org.asaman.engine.event.Listener;
 import org.asaman.engine.index.Once;
 import org.asaman.engine.index.PackageIndex;
-import org.asaman.engine.installer.InstallerConfig;
-import org.asaman.engine.installer.InstallerReader;
-import org.asaman.engine.lockfile.BuildLock;
 import org.asaman.engine.lockfile.LockFile;
-import org.asaman.engine.lockfile.LockedPackage;
 import org.asaman.engine.python.Interpreter;
 import org.asaman.engine.service.BuildRequest;
 import org.asaman.engine.service.WheelFolder;
 import org.asaman.engine.store.Owners;
-import org.asaman.formats.buildrecord.BuildRecord;
-import org.asaman.formats.config.Config;
-import org.asaman.formats.config.InstallerSettings;
-import org.asaman.formats.config.PackageConfig;
 import org.asaman.formats.config.TrustConfig;
 import org.asaman.formats.otherlocks.InputReader;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.problem.Wording;
-import org.asaman.formats.requirements.Hash;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
-import org.asaman.formats.requirements.RequirementLine;
 import org.asaman.formats.requirements.RequirementsFile;
 import org.asaman.formats.requirements.ShellWords;
 import org.asaman.proof.evidence.Witnesses;
 import org.asaman.proof.model.Result;
-import org.asaman.proof.model.Votes;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -151,7 +141,7 @@ final class GenerateCommand extends ProgramCommand {
     RequirementsFile file = read(requirement);
     Path target = target(file);
     VerifiedFile verified = generate(file, target, wheels(requirement));
-    quorum.ifPresent(count -> requireBuilders(verified, file, requirement, count));
+
     format.write(verified, target);
     report(target, verified, "");
     return ExitCode.OK;
@@ -164,7 +154,7 @@ final class GenerateCommand extends ProgramCommand {
         inputs.size() > 1 && output.isPresent(),
         "-o names one file, and several are checked",
         "leave it out");
-    Path usual = usualWheels(inputs.getFirst());
+    Path usual = Owners.settings(inputs.getFirst()).output();
     // A pylock.toml is of no use without the wheels that it names by their paths.
     boolean unseen =
         wheels.isEmpty() && format == OutputFormat.REQUIREMENTS && Files.notExists(usual);
@@ -198,7 +188,7 @@ final class GenerateCommand extends ProgramCommand {
     VerifiedFile expected =
         generate(file, target, unseen ? there.listedWheels() : wheels(requirement));
     there.check(expected);
-    quorum.ifPresent(count -> requireBuilders(expected, file, requirement, count));
+
     report(target, expected, unseen ? "up to date, hashes not checked: " : "up to date: ");
   }
 
@@ -230,24 +220,14 @@ final class GenerateCommand extends ProgramCommand {
         });
   }
 
-  /// Where `asaman build` writes them.
-  private static Path usualWheels(Path requirement) {
-    String option = "--output=";
-    return Path.of(
-        Owners.settings(requirement).options().stream()
-            .filter(word -> word.startsWith(option))
-            .map(word -> word.substring(option.length()))
-            .findFirst()
-            .orElse("./wheels"));
-  }
-
   private WheelFolder wheels(Path requirement) {
     wheels
         .filter(Files::notExists)
         .ifPresent(folder -> {
           throw AsamanException.badFile(folder, "not found", "name the folder of your wheels");
         });
-    return WheelFolder.in(wheels.orElseGet(() -> usualWheels(requirement)), requirement);
+    return WheelFolder.in(
+        wheels.orElseGet(() -> Owners.settings(requirement).output()), requirement);
   }
 
   private VerifiedFile generate(RequirementsFile file, Path target, WheelFolder known) {
@@ -258,16 +238,16 @@ final class GenerateCommand extends ProgramCommand {
                 .noneMatch(line -> line.target().name().filter(name::equals).isPresent()))
         .forEach(name ->
             listener.on(new Event.Warning("--skip " + name + ": no line has this project")));
-    return new Generator(known, skipped, () -> markers(file.path()), listener)
-        .generate(file, target);
+    VerifiedFile verified =
+        new Generator(known, skipped, () -> markers(file.path()), listener).generate(file, target);
+    new RecordCheck(file, console.environment(), () -> markers(file.path()), listener)
+        .require(verified, quorum.map(count -> builders(file.path(), count)));
+    return verified;
   }
 
-  /// @param asked what the file was made of
-  private void requireBuilders(
-      VerifiedFile file, RequirementsFile asked, Path requirement, int count) {
-    Config config = Owners.settings(requirement);
+  private Witnesses builders(Path requirement, int count) {
     TrustConfig trust =
-        config
+        Owners.settings(requirement)
             .trust()
             .orElseThrow(() ->
                 CommonOptions.usage(
@@ -279,69 +259,13 @@ final class GenerateCommand extends ProgramCommand {
             + " cannot be met: you trust "
             + Wording.count(trust.builders().size(), "builder"),
         "add others to [tool.asaman.trust]; a build here does not count");
-    Witnesses witnesses =
-        new Witnesses(
-            trust.withQuorum(count),
-            Result.MATCH,
-            PackageIndex.withoutIndex(
-                Path.of(python.orElse(BuildRequest.DEFAULT_PYTHON)), console.environment()),
-            _ -> {},
-            listener);
-    List<Problem> problems = new ArrayList<>();
-    Optional<BuildLock> lock = LockFile.read(requirement);
-    InstallerConfig installer =
-        new InstallerReader(requirement, asked.lines(), console.environment(), markers(requirement))
-            .read(config, asked.optionLines(), Set.of());
-    for (VerifiedFile.Line line : file.lines()) {
-      // Nobody else built a wheel that the project takes as it is published.
-      if (line.published()
-          && (config.onlyBinary().contains(line.release().name())
-              || lock.stream()
-                  .flatMap(all -> all.published().stream())
-                  .anyMatch(wheel -> wheel.version(line.release().name()).isPresent()))) {
-        continue;
-      }
-      InstallerSettings ofInstaller =
-          lock.map(all -> all.packages().get(line.release()))
-              .map(LockedPackage::installer)
-              .orElseGet(() -> installer.of(line.release().name()));
-      List<RequirementLine> own =
-          asked.lines().stream().filter(one -> isFor(one, line.release())).toList();
-      PackageConfig settings =
-          own.stream()
-              .reduce(
-                  config.of(line.release().name(), line.release().version()),
-                  PackageConfig::withLine,
-                  (_, last) -> last);
-      for (WheelFolder.Checked wheel : line.wheels()) {
-        BuildRecord record = BuildRecord.read(Path.of(wheel.file() + BuildRecord.SUFFIX));
-        Hash source = new Hash("sha256", record.inputs().sdist().sha256());
-        Votes votes = witnesses.ask(Witnesses.Question.of(record));
-        String name = record.wheel().filename();
-        String wrong =
-            own.stream().anyMatch(one -> !one.hashes().isEmpty() && !one.hashes().contains(source))
-                ? "was built from a source distribution that " + requirement + " does not list"
-                : !record.inputs().buildSystem().settings().equals(settings.factsWith(ofInstaller))
-                    ? "was built with other settings than yours"
-                    : votes.suffice() ? "" : votes.toString();
-        if (!wrong.isEmpty()) {
-          problems.add(new Problem.BadWheel(name, "", wrong));
-        } else {
-          votes
-              .objections()
-              .forEach((what, who) ->
-                  listener.on(new Event.Warning(name + ": outvoted: " + who + " (" + what + ")")));
-        }
-      }
-    }
-    witnesses.warnOfUseless();
-    AsamanException.throwIfAny(problems);
-  }
-
-  /// A project may have several lines, for different versions of Python.
-  private static boolean isFor(RequirementLine line, Release release) {
-    return line.target().name().filter(release.name()::equals).isPresent()
-        && line.target().allows(release.version());
+    return new Witnesses(
+        trust.withQuorum(count),
+        Result.MATCH,
+        PackageIndex.withoutIndex(
+            Path.of(python.orElse(BuildRequest.DEFAULT_PYTHON)), console.environment()),
+        _ -> {},
+        listener);
   }
 
   private void report(Path target, VerifiedFile file, String how) {

@@ -302,6 +302,7 @@ public final class Program {
           Problem.BadPlace _,
           Problem.BadFile _,
           Problem.StaleLock _,
+          Problem.BadPin _,
           Problem.BadInterpreter _ ->
           ExitCode.USAGE;
       case Problem.ForBuild needed -> exitCode(needed.problem());

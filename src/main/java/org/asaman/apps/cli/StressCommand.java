@@ -95,7 +95,7 @@ final class StressCommand extends ProgramCommand {
         "--vary and --without-asaman are for rebuilds here",
         "leave out these or --remote");
     BuildRequest request = request();
-    Stress stress = new Stress(variations(), naked, fresh, List.of());
+    Stress stress = new Stress(variations(), naked, fresh);
     Optional<SigningKey> key = evidence.key(console);
     List<Verdict> verdicts =
         engine(

@@ -69,6 +69,7 @@ record SummaryLines(Verification run, Counts counts, List<String> lines) {
   private void ofSources(List<WheelGroup> repositories) {
     List<VerificationResult> unproven = passing().filter(SummaryLines::lacksProof).toList();
     lines.add(counts.wheels() == 0 && strays().isEmpty() ? nothing() : total());
+    lines.addAll(InputsText.lines(run.results()));
     add(
         unproven.size(),
         "the machine code of %s is not proven; to fail then, add --require equivalent");

@@ -129,7 +129,8 @@ public final class VerifyJson {
       boolean counted,
       String decision,
       @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<ExceptionJson> exception,
-      @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Decisions> decisions) {
+      @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Decisions> decisions,
+      @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<String> inputs) {
     static DecidedJson of(DecidedWheel wheel) {
       VerificationResult result = wheel.result();
       Decision<?> overall = wheel.overall();
@@ -145,7 +146,8 @@ public final class VerifyJson {
           overall.ruling() == Ruling.ALLOWED
               ? Optional.of(ExceptionJson.of(overall.exceptions().getLast()))
               : Optional.empty(),
-          wheel.source().map(source -> new Decisions(word(wheel.wheel()), word(source))));
+          wheel.source().map(source -> new Decisions(word(wheel.wheel()), word(source))),
+          result.attempt().inputs().map(used -> used.kind().toString()));
     }
   }
 

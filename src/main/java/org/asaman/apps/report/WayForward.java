@@ -23,6 +23,9 @@ public final class WayForward {
     if (wheel.isAltered() || Counts.isStray(wheel)) {
       return "its files are not the published ones; download or install it again, and check the hashes in your lock";
     }
+    if (wheel.has(Cause.OTHER_INPUTS)) {
+      return "it was not built from your inputs; build it again with asaman build";
+    }
     if (wheel.has(Cause.QUARANTINED)) {
       return "the index has quarantined it; remove it from your dependencies";
     }
@@ -33,6 +36,9 @@ public final class WayForward {
     if (group.isUnconfirmed()
         || wheel.votes().filter(votes -> !votes.objections().isEmpty()).isPresent()) {
       return "the builders that you trust do not confirm it; ask them to sign it, or change [tool.asaman.trust]";
+    }
+    if (wheel.attempt().inputs().isPresent() && wheel.has(Cause.NOT_IN_INDEX)) {
+      return "no index has one of its inputs; name the folder that has it with --find-links";
     }
     if (wheel.artifact().release().isEmpty()) {
       return "it names no release; pin it as NAME==VERSION, or remove it";

@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.asaman.engine.crates.Vendored;
 import org.asaman.engine.environment.BuildPin;
@@ -86,6 +87,9 @@ record Attempts(RunParts parts) {
     if (order.from() instanceof RequirementSource.Resolved) {
       parts.listener.on(new Event.Phase(order.source().subject(), "resolve"));
     }
+    if (order.from() instanceof RequirementSource.Locked locked) {
+      check(order.source(), locked, order.wheels(), BuildVariant.NONE);
+    }
     List<String> expected = expected(order.source(), order.from());
     Attempt attempt = run(order, expected);
     boolean wrong =
@@ -96,21 +100,64 @@ record Attempts(RunParts parts) {
     return wrong ? run(order, List.of()) : attempt;
   }
 
+  /// Refuses pinned tools that the source and the settings do not lead to.
+  void check(
+      SourcePackage source, RequirementSource.Locked from, ToolWheels wheels, BuildVariant variant)
+      throws InterruptedException {
+    List<BuildPin> pins = from.requirements().pins();
+    List<String> allowed = new ArrayList<>(from.allowed());
+    if (usesSetuptools(source) && needsWheel(pins)) {
+      allowed.add("wheel");
+    }
+    parts.pinnedTools.check(
+        source,
+        from,
+        parts.sourceTools.or(wheels).of(source.subject(), pins),
+        parse(source, allowed),
+        variant,
+        (installed, asked) -> {
+          Set<ProjectName> names =
+              installed.stream().map(ToolWheel::name).collect(Collectors.toSet());
+          Attempt attempt =
+              attempt(
+                  new Order(source, from, wheels, true, asked),
+                  BuildRequirements.of(
+                      pins.stream().filter(pin -> names.contains(pin.name())).toList()),
+                  Optional.of(List.of()),
+                  List.of(),
+                  List.of());
+          if (attempt.result().exitCode() == 0) {
+            remember(attempt.withToolchain(), attempt);
+          } else if (asked.equals(variant)
+              && !source.isFolder()
+              && Backend.answer(attempt.result(), parts.store)
+                  instanceof Backend.Failed(String what)) {
+            throw parts.logs.failed(source, attempt.result(), what);
+          }
+          return parse(source, Backend.requires(attempt.result(), parts.store).orElse(List.of()));
+        });
+  }
+
   /// What a backend asks for as soon as it is asked, known from its version: an environment that
   /// has it from the start need not be made twice. Whether it did ask is looked at afterwards.
   private List<String> expected(SourcePackage source, RequirementSource from) {
-    if (!(from instanceof RequirementSource.Resolved)
-        || !source.heedsBackend()
-        || !source.buildSystem().backend().startsWith("setuptools.build_meta")) {
+    if (!(from instanceof RequirementSource.Resolved) || !usesSetuptools(source)) {
       return List.of();
     }
     List<BuildPin> pins = requirements(source, List.of(), from).pins();
-    boolean asks =
-        pins.stream().noneMatch(pin -> pin.name().equals(WHEEL))
-            && pins.stream()
-                .anyMatch(pin ->
-                    pin.name().equals(SETUPTOOLS) && pin.version().compareTo(OWN_WHEELS) < 0);
-    return asks ? List.of("wheel") : List.of();
+    return needsWheel(pins) && pins.stream().noneMatch(pin -> pin.name().equals(WHEEL))
+        ? List.of("wheel")
+        : List.of();
+  }
+
+  private static boolean usesSetuptools(SourcePackage source) {
+    return source.heedsBackend()
+        && source.buildSystem().backend().startsWith("setuptools.build_meta");
+  }
+
+  private static boolean needsWheel(List<BuildPin> pins) {
+    return pins.stream()
+        .anyMatch(pin -> pin.name().equals(SETUPTOOLS) && pin.version().compareTo(OWN_WHEELS) < 0);
   }
 
   /// Resolves and fetches the tools of a package's first attempt, and builds none.
@@ -307,7 +354,7 @@ record Attempts(RunParts parts) {
     environment.ifPresent(laid -> executor.offer(parts.environments.input(source.subject(), laid)));
   }
 
-  private static List<Requirement> parse(SourcePackage source, List<String> texts) {
+  static List<Requirement> parse(SourcePackage source, List<String> texts) {
     List<Requirement> requirements = new ArrayList<>();
     for (String text : texts) {
       try {

@@ -15,7 +15,6 @@ import java.util.concurrent.CancellationException;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import org.asaman.engine.environment.IndexWheels;
 import org.asaman.engine.environment.ToolWheel;
 import org.asaman.engine.environment.ToolWheels;
 import org.asaman.engine.event.Event;
@@ -150,7 +149,7 @@ final class BuildRun<T> {
       if (job.recorded().isEmpty()) {
         source = parts.fitting(source);
       }
-      source = parts.withPins(source, job.pins());
+      source = parts.withPins(source, job);
       parts.listener.on(new Event.Waiting(wanted.subject()));
       return Optional.of(source);
     } catch (SetupException e) {
@@ -217,7 +216,7 @@ final class BuildRun<T> {
   /// The wheels of a package's build requirements. In a chain from source they are those built
   /// before it, and from an index only what the lock names a seed or allows.
   private ToolWheels wheels(Job job, SourcePackage source) {
-    IndexWheels index = parts.wheels(job);
+    ToolWheels index = parts.wheels(job);
     return chain
         .graph(job)
         .<ToolWheels>map(graph ->

@@ -14,6 +14,7 @@ import org.asaman.engine.fetch.SourcePackage;
 import org.asaman.engine.process.OperatingSystem;
 import org.asaman.engine.process.SearchPath;
 import org.asaman.engine.toolchain.InstalledToolchain;
+import org.asaman.formats.requirements.Release;
 
 /// What is the same in every build: its path, and its environment variables.
 ///
@@ -48,23 +49,59 @@ record BuildVariables(
   }
 
   static String workingDirectory(SourcePackage source, BuildVariant variant) {
-    return variant.folder() + "/" + source.name() + "-" + source.version();
+    return workingDirectory(source.release(), variant);
+  }
+
+  private static String workingDirectory(Release release, BuildVariant variant) {
+    return variant.folder() + "/" + release.name() + "-" + release.version();
+  }
+
+  /// The same build, with only the programs of its build environment on PATH.
+  static BuildVariant withoutSystemPrograms(SourcePackage source, BuildVariant variant) {
+    return variant.withVariable("PATH", scripts(source.release(), variant));
+  }
+
+  private static String scripts(Release release, BuildVariant variant) {
+    return "/" + workingDirectory(release, variant) + "/env/" + OperatingSystem.current().scripts();
   }
 
   /// The flags that rustc gets beside those of the source.
-  static List<String> rustFlags(SourcePackage source) {
-    String work = "/" + workingDirectory(source);
-    return List.of("--remap-path-prefix=" + work + "=/" + source.name() + "-" + source.version());
+  static List<String> rustFlags(Release release) {
+    return List.of("--remap-path-prefix=" + prefixMap(release));
+  }
+
+  private static String prefixMap(Release release) {
+    return "/"
+        + workingDirectory(release, BuildVariant.NONE)
+        + "=/"
+        + release.name()
+        + "-"
+        + release.version();
   }
 
   /// All variables that the build sees, those of the package's settings among them. Where it has
   /// another path, what speaks of the fixed one stays as it is: only the path is tried.
   SortedMap<String, String> environment(SourcePackage source, BuildVariant variant) {
-    String work = "/" + workingDirectory(source);
-    SortedMap<String, String> variables = usual(source, variant);
+    return environment(
+        source.release(),
+        source.kind() == SourcePackage.Kind.COMMIT,
+        source.pins().switches(),
+        source.environment(),
+        variant);
+  }
+
+  /// The same without the source at hand.
+  ///
+  /// @param own the variables of the package's settings
+  SortedMap<String, String> environment(
+      Release release,
+      boolean commit,
+      List<String> switches,
+      Map<String, String> own,
+      BuildVariant variant) {
+    SortedMap<String, String> variables = usual(release, variant);
     // Unlike CFLAGS, these add to what a package chooses for itself.
-    variables.put(
-        "CPPFLAGS", "-ffile-prefix-map=" + work + "=/" + source.name() + "-" + source.version());
+    variables.put("CPPFLAGS", "-ffile-prefix-map=" + prefixMap(release));
     variables.put("CARGO_PROFILE_RELEASE_CODEGEN_UNITS", "1");
     variables.put("CARGO_INCREMENTAL", "0");
     variables.put("CARGO_NET_OFFLINE", "true");
@@ -73,14 +110,14 @@ record BuildVariables(
       variables.put("CC", "gcc");
       variables.put("CXX", "g++");
     }
-    source.pins().switches().forEach(name -> variables.put(name, "1"));
-    if (source.kind() == SourcePackage.Kind.COMMIT) {
+    switches.forEach(name -> variables.put(name, "1"));
+    if (commit) {
       ProjectSettings.VERSION_VARIABLES.forEach(
-          name -> variables.put(name, source.version().toString()));
+          name -> variables.put(name, release.version().toString()));
     }
-    Map<String, String> own = source.environment();
+
     if (own.containsKey("RUSTFLAGS")) {
-      variables.put("RUSTFLAGS", String.join(" ", rustFlags(source)));
+      variables.put("RUSTFLAGS", String.join(" ", rustFlags(release)));
     }
     own.forEach((name, value) ->
         variables.merge(
@@ -90,10 +127,12 @@ record BuildVariables(
   }
 
   /// What every program gets that works on a package, whatever the package's settings say.
-  SortedMap<String, String> usual(SourcePackage source, BuildVariant variant) {
-    String work = "/" + workingDirectory(source);
+  SortedMap<String, String> usual(Release release, BuildVariant variant) {
+    String work = "/" + workingDirectory(release, BuildVariant.NONE);
     String compilers =
-        pinnedToolchain ? InstalledToolchain.programs(workingDirectory(source, variant)) + ":" : "";
+        pinnedToolchain
+            ? InstalledToolchain.programs(workingDirectory(release, variant)) + ":"
+            : "";
     SortedMap<String, String> variables = new TreeMap<>(root);
     variables.putAll(
         Map.ofEntries(
@@ -105,15 +144,7 @@ record BuildVariables(
             Map.entry("LANG", "C.UTF-8"),
             Map.entry("LC_ALL", "C.UTF-8"),
             Map.entry("TZ", "UTC"),
-            Map.entry(
-                "PATH",
-                "/"
-                    + workingDirectory(source, variant)
-                    + "/env/"
-                    + OperatingSystem.current().scripts()
-                    + File.pathSeparator
-                    + compilers
-                    + path()),
+            Map.entry("PATH", scripts(release, variant) + File.pathSeparator + compilers + path()),
             Map.entry("PYTHONHASHSEED", "0"),
             Map.entry("PYTHONDONTWRITEBYTECODE", "1"),
             Map.entry("PYTHONNOUSERSITE", "1"),

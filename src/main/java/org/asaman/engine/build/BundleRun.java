@@ -10,8 +10,8 @@ import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.stream.Stream;
 import org.asaman.engine.crates.Crate;
 import org.asaman.engine.environment.BuildPin;
-import org.asaman.engine.environment.IndexWheels;
 import org.asaman.engine.environment.ToolWheel;
+import org.asaman.engine.environment.ToolWheels;
 import org.asaman.engine.event.Event;
 import org.asaman.engine.fetch.SourcePackage;
 import org.asaman.engine.fetch.Sources;
@@ -69,7 +69,7 @@ final class BundleRun {
     new PublishedWheels(parts)
         .fetchAll(published)
         .forEach(wheel -> add("wheels", wheel.filename(), wheel.content().orElseThrow()));
-    IndexWheels wheels = parts.wheels(jobs.getFirst());
+    ToolWheels wheels = parts.wheels(jobs.getFirst());
     for (BuildPin pin : pins) {
       fetches.add(() -> fetch(pin.release().subject(), () -> wheel(wheels, pin)));
     }
@@ -121,7 +121,7 @@ final class BundleRun {
         fetch(
             job.wanted().subject(),
             () -> {
-              SourcePackage.SdistFile sdist = parts.source(job).sdist();
+              SourcePackage.SdistFile sdist = parts.withPins(parts.source(job), job).sdist();
               return add("sdists", sdist.fileName(), sdist.digest());
             }));
     for (ExtraSource source :
@@ -133,7 +133,7 @@ final class BundleRun {
     }
   }
 
-  private String wheel(IndexWheels wheels, BuildPin pin) {
+  private String wheel(ToolWheels wheels, BuildPin pin) {
     ToolWheel wheel = wheels.of(pin.release().subject(), pin);
     return add("wheels", wheel.fileName(), wheel.digest());
   }

@@ -24,10 +24,6 @@ public record Job(
     this(wanted, locked, Optional.empty(), Optional.empty(), installer);
   }
 
-  Job(SdistRequest wanted, Recorded recorded) {
-    this(wanted, Optional.empty(), Optional.of(recorded), Optional.empty(), InstallerConfig.NONE);
-  }
-
   Job(SdistRequest wanted, ProjectSdist project) {
     this(
         wanted,
@@ -48,13 +44,18 @@ public record Job(
 
   /// A package that was built before.
   ///
-  /// @param requirements what was installed
+  /// @param requirements what was installed; empty where the user's files choose that
   public record Recorded(
-      RequirementSource.Locked requirements,
+      PinFile file,
+      Optional<RequirementSource.Locked> requirements,
       Repair repair,
       Optional<PinnedToolchain> toolchain,
-      PackagePins pins,
-      InstallerSettings installer) {}
+      PackagePins pins) {}
+
+  /// The lock of its requirements file, or else its record.
+  Optional<PinFile> pinFile() {
+    return locked.map(Locked::pinFile).or(() -> recorded.map(Recorded::file));
+  }
 
   /// The toolchain that its lock or record names.
   public Optional<PinnedToolchain> toolchain() {
@@ -72,11 +73,10 @@ public record Job(
         .or(() -> project.map(sdist -> sdist.built().source().pins()));
   }
 
-  /// The installer's settings for its package. A lock or a record decides, if there is one.
+  /// The installer's settings for its package. A lock decides, if there is one.
   InstallerSettings settings(ProjectName name) {
     return locked
         .map(place -> place.entry().installer())
-        .or(() -> recorded.map(Recorded::installer))
         .or(() -> project.map(sdist -> sdist.tools().settings()))
         .orElseGet(() -> installer.of(name));
   }

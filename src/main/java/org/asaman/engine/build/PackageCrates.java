@@ -134,7 +134,7 @@ final class PackageCrates {
         source.cargo(),
         locks,
         wanted,
-        BuildVariables.rustFlags(source));
+        BuildVariables.rustFlags(source.release()));
   }
 
   /// What is to be written down of a package's crates, if it has some.

@@ -15,6 +15,7 @@ import org.asaman.engine.installer.InstallerConfig;
 import org.asaman.engine.lockfile.BuildLock;
 import org.asaman.engine.lockfile.LockCheck;
 import org.asaman.engine.lockfile.LockFile;
+import org.asaman.engine.lockfile.LockedSettings;
 import org.asaman.engine.source.SdistListing;
 import org.asaman.engine.store.Owners;
 import org.asaman.formats.problem.AsamanException;
@@ -83,6 +84,13 @@ final class ProjectBuild {
     SourcePackage source =
         parts.withPins(
             folder.with(tools.settings()), tools.lock().map(lock -> lock.project().pins()));
+    tools
+        .lock()
+        .ifPresent(lock -> {
+          new LockedSettings(parts.store, tools.pinFile())
+              .require(lock.project(), tools.currentSettings());
+          parts.checkPins(tools.pinFile(), source);
+        });
     BuiltWheel built =
         maker.make(source, tools.of(source, parts), tools.wheels(parts), BuildVariant.NONE);
     parts.listener.on(new Event.Waiting(folder.subject()));

@@ -99,7 +99,7 @@ record ProjectLock(RunParts parts, Path project, InstallerConfig installer) {
       Needs _ = ask(build, build.tools(moment, Optional.of(lock)));
       return true;
     } catch (AsamanException e) {
-      if (e.problem() instanceof Problem.StaleLock) {
+      if (e.problem() instanceof Problem.StaleLock || e.problem() instanceof Problem.BadPin) {
         return false;
       }
       throw e;

@@ -4,15 +4,18 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeSet;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import org.asaman.engine.environment.AsOf;
 import org.asaman.engine.environment.BuildRequirements;
-import org.asaman.engine.environment.IndexWheels;
+import org.asaman.engine.environment.ToolWheels;
 import org.asaman.engine.fetch.SourcePackage;
 import org.asaman.engine.installer.InstallerConfig;
 import org.asaman.engine.lockfile.BuildLock;
 import org.asaman.engine.lockfile.LockFile;
 import org.asaman.engine.lockfile.LockedPackage;
+import org.asaman.engine.toolchain.PackagePins;
+import org.asaman.formats.config.Config;
 import org.asaman.formats.config.InstallerSettings;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.PinFile;
@@ -39,7 +42,7 @@ record ProjectTools(
       return new RequirementSource.Resolved(() -> List.of(moment), installer, true);
     }
     LockedPackage entry = lock.get().project();
-    PinFile file = new PinFile(LockFile.ofProject(project), PinFile.Kind.PROJECT_LOCK);
+    PinFile file = pinFile();
     // Settings can add tools for the wheel, so the folder may ask for fewer.
     if (!source.buildSystem().backend().equals(entry.backend())
         || !entry.requires().containsAll(source.requires())
@@ -58,7 +61,8 @@ record ProjectTools(
         new BuildRequirements(List.of(), lock.get().pins(entry), entry.asOf(), new TreeSet<>());
     return parts.sourceTools.locked(
         source,
-        new RequirementSource.Locked(tools, entry.dynamicRequires(), file, Optional.empty()),
+        new RequirementSource.Locked(
+            tools, entry.dynamicRequires(), ofOtherStep(source), file, Optional.empty()),
         lock.get(),
         installer);
   }
@@ -70,7 +74,27 @@ record ProjectTools(
         .toList();
   }
 
-  IndexWheels wheels(RunParts parts) {
-    return lock.map(pinned -> parts.offered.knowing(pinned::files)).orElse(parts.offered);
+  /// The sdist and the wheel share their tools, and settings or switches may change those of the
+  /// wheel.
+  private List<String> ofOtherStep(SourcePackage source) {
+    return Stream.of(
+            source.buildSystem().requires().stream(),
+            PackagePins.tools(source.pins().switches(), source.name()).stream(),
+            installer.config().entries().stream()
+                .map(Config.Entry::settings)
+                .flatMap(one ->
+                    Stream.concat(
+                        one.buildRequires().orElse(List.of()).stream(),
+                        one.extraBuildRequires().stream())))
+        .flatMap(Function.identity())
+        .toList();
+  }
+
+  PinFile pinFile() {
+    return new PinFile(LockFile.ofProject(project), PinFile.Kind.PROJECT_LOCK);
+  }
+
+  ToolWheels wheels(RunParts parts) {
+    return lock.map(pinned -> parts.wheels(pinFile(), pinned)).orElse(parts.offered);
   }
 }

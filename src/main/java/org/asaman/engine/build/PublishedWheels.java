@@ -9,9 +9,11 @@ import org.asaman.engine.fetch.SdistRequest;
 import org.asaman.engine.index.DistributionFile;
 import org.asaman.engine.index.Hashes;
 import org.asaman.engine.index.PackageIndex;
+import org.asaman.engine.index.PinnedFiles;
 import org.asaman.formats.config.Config;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.PinFile;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.requirements.Hash;
 import org.asaman.formats.requirements.LockedFile;
@@ -36,7 +38,8 @@ public final class PublishedWheels {
   /// A line whose published wheel is taken.
   ///
   /// @param locked the wheel, if asaman's lock names it
-  public record Request(RequirementLine line, Optional<DistributionFile> locked) {
+  public record Request(
+      RequirementLine line, Optional<DistributionFile> locked, Optional<PinFile> lock) {
     private SdistRequest asSource() {
       return new SdistRequest.Line(line, Config.NONE, Optional.empty());
     }
@@ -96,6 +99,17 @@ public final class PublishedWheels {
           file.filename(),
           parts.store.path(content),
           line.files().isEmpty() ? line.hashes() : lockedHashes(line, file));
+      if (wanted.locked().isPresent()
+          && line.hashes().isEmpty()
+          && line.target() instanceof Target.Named) {
+        parts.pinnedSources.require(
+            new PinnedFiles.Pin(
+                wanted.lock().orElseThrow(),
+                WheelName.parse(file.filename()).release(),
+                file.filename(),
+                content,
+                Optional.of(file.url())));
+      }
       return new DistributionFile(
           file.filename(),
           PackageIndex.place(file.url()),

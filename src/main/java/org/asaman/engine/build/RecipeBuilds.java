@@ -7,6 +7,7 @@ import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import org.asaman.engine.checkout.MadeFolders;
 import org.asaman.engine.environment.AsOf;
@@ -182,6 +183,24 @@ public final class RecipeBuilds {
     return parts.store;
   }
 
+  /// Refuses the tools of a stranger's recipe, unless the source asks for them and the index has
+  /// them.
+  ///
+  /// @param allowed what this way of building needs beside the source's requirements
+  public void check(
+      SourcePackage source, Tools.Exact tools, Set<String> allowed, BuildVariant variant)
+      throws InterruptedException {
+    RequirementSource.Locked from =
+        RequirementSource.Locked.to(
+            tools.pins(), List.of(), List.copyOf(allowed), tools.from(), Optional.empty());
+    parts.attempts.check(
+        source,
+        from,
+        parts.offered.checkedBy(parts.pinnedWheels, from.file()),
+        new BuildVariant(
+            variant.folder(), variant.variables(), new TreeMap<>(), variant.conditions()));
+  }
+
   /// Builds; what was built the same way before is not built again.
   public Made build(SourcePackage original, Tools tools, BuildVariant variant)
       throws InterruptedException {
@@ -233,7 +252,12 @@ public final class RecipeBuilds {
           new RequirementSource.Resolved(
               () -> List.of(new AsOf(resolved.asOf(), AsOf.Reason.ASKED)));
       case Tools.Exact(List<BuildPin> pins, Path from) ->
-          RequirementSource.Locked.to(pins, List.of(), from, Optional.empty());
+          RequirementSource.Locked.to(
+              pins,
+              List.of(),
+              pins.stream().map(pin -> pin.name().value()).toList(),
+              from,
+              Optional.empty());
     };
   }
 

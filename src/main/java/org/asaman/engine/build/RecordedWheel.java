@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.stream.Stream;
 import org.asaman.engine.crates.Crate;
 import org.asaman.engine.crates.LockedCrates;
 import org.asaman.engine.environment.BuildPin;
@@ -17,17 +18,13 @@ import org.asaman.engine.environment.ToolWheel;
 import org.asaman.engine.fetch.SdistRequest;
 import org.asaman.engine.index.DistributionFile;
 import org.asaman.engine.index.PackageIndex;
-import org.asaman.engine.installer.InstallerReader;
+import org.asaman.engine.installer.InstallerConfig;
 import org.asaman.engine.toolchain.PackagePins;
 import org.asaman.engine.toolchain.PinnedToolchain;
 import org.asaman.formats.buildrecord.BuildRecord;
-import org.asaman.formats.config.Config;
-import org.asaman.formats.config.InstallerSettings;
-import org.asaman.formats.config.PackageConfig;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
-import org.asaman.formats.requirements.GitSource;
 import org.asaman.formats.requirements.Hash;
 import org.asaman.formats.requirements.Origin;
 import org.asaman.formats.requirements.ProjectName;
@@ -38,13 +35,13 @@ import org.asaman.formats.requirements.Target;
 import org.asaman.formats.requirements.Version;
 import org.asaman.formats.wheel.WheelName;
 
-/// A wheel with the record beside it, from which it can be built again.
+/// A wheel with the record beside it. The record is only a claim.
 ///
-/// @param job builds it from the sdist and with the very build requirements that the record names
-public record RecordedWheel(Path wheel, Digest digest, BuildRecord record, Job job) {
+/// @param named whether the user named the wheel, and not its folder
+public record RecordedWheel(Path wheel, Digest digest, BuildRecord record, boolean named) {
 
   /// Reads the record of a wheel, and compares the wheel with it.
-  public static RecordedWheel read(Path wheel) {
+  public static RecordedWheel read(Path wheel, boolean named) {
     Path file = Path.of(wheel + BuildRecord.SUFFIX);
     if (!Files.isRegularFile(file)) {
       throw refused(
@@ -67,16 +64,23 @@ public record RecordedWheel(Path wheel, Digest digest, BuildRecord record, Job j
           "was renamed: its build record says " + record.wheel().filename(),
           "rename it back");
     }
-    if (!WheelName.parse(record.wheel().filename()).release().equals(release(record))) {
-      throw refused(wheel, "has the build record of another release", "build it again");
-    }
+
     if (!record.wheel().canonical()) {
       throw refused(
           wheel, "has the backend's own bytes (--raw)", "rebuild its source with asaman stress");
     }
 
     try {
-      return new RecordedWheel(wheel, digest, record, job(file, record));
+      RecordedWheel read = new RecordedWheel(wheel, digest, record, named);
+      if (!read.name().release().equals(read.release())) {
+        throw refused(wheel, "has the build record of another release", "build it again");
+      }
+      // This parses every field that a rebuild can use.
+      Job _ =
+          read.job(
+              new ExpectedInputs(
+                  read.name(), file, Optional.empty(), Optional.empty(), InstallerConfig.NONE));
+      return read;
     } catch (IllegalArgumentException | DateTimeException e) {
       throw new AsamanException(
           new Problem.BadFile(file.toString(), "is not a build record", "build the wheel again"),
@@ -84,72 +88,20 @@ public record RecordedWheel(Path wheel, Digest digest, BuildRecord record, Job j
     }
   }
 
-  /// Why its record is not enough to build it again. A record may be a stranger's, and a variable
-  /// can add code to a build. So those count only if the user's project sets them too.
-  public Optional<Problem> obstacle() {
-    BuildRecord.BuildSystem system = record.inputs().buildSystem();
-    InstallerSettings installer =
-        job.settings(release().name())
-            .only(
-                InstallerSettings.Kind.EXTRA_BUILD_VARIABLES,
-                InstallerSettings.Kind.CONFIG_SETTINGS_PACKAGE);
-    // The pinned packages stand for the setting `libraries`.
-    if (!system.settings().stream()
-            .allMatch(fact ->
-                fact.startsWith(PackageConfig.LIBRARIES)
-                    || InstallerSettings.Kind.of(fact).isPresent())
-        || !system.configSettings().equals(installer.configSettings())
-        || !(installer.all().isEmpty()
-            || installer.all().equals(InstallerReader.forBackend(release().name())))) {
-      return Optional.of(
-          new Problem.BadFile(
-              wheel.toString(),
-              "was built with extra settings, which its build record cannot repeat",
-              (installer.all().isEmpty()
-                      ? ""
-                      : "run this in the project that sets its "
-                          + installer.all().getFirst().kind()
-                          + ", or ")
-                  + "rebuild it with asaman stress FILE, where the settings are beside FILE"));
-    }
-    if (GitSource.isArchive(record.inputs().sdist().filename())) {
-      return Optional.of(
-          new Problem.BadFile(
-              wheel.toString(),
-              "was built from a git commit, which only your lock vouches for",
-              "rebuild it with asaman stress FILE"));
-    }
-    return record.inputs().buildRequirements().stream()
-        .filter(one -> one.from().equals(ToolWheel.Origin.SOURCE.toString()))
-        .findFirst()
-        .map(_ ->
-            new Problem.BadFile(
-                wheel + BuildRecord.SUFFIX,
-                "has build tools that were built from source",
-                "rebuild it with asaman stress FILE, and any --build-deps=source that it had"));
-  }
-
-  /// Whether the user's index or folders have the sdist that the record names.
-  public boolean isPublished(PackageIndex index) {
-    return sdist(index).isPresent();
-  }
-
-  /// Whether the user's index states the hash of that sdist.
+  /// Whether the user's index states the hash of the sdist that the record names, for this release.
   public boolean isListed(PackageIndex index) {
-    return sdist(index).filter(file -> !file.hashes().isEmpty()).isPresent();
+    return index
+        .listed(release().name(), sdist())
+        .filter(file -> !file.hashes().isEmpty() && !file.isWheel())
+        .flatMap(file -> file.version(release().name()))
+        .equals(Optional.of(release().version()));
   }
 
-  private Optional<DistributionFile> sdist(PackageIndex index) {
-    return job.wanted() instanceof SdistRequest.Line line
-        ? line.known().flatMap(file -> index.listed(release().name(), file))
-        : Optional.empty();
+  public WheelName name() {
+    return WheelName.parse(record.wheel().filename());
   }
 
   public Release release() {
-    return release(record);
-  }
-
-  private static Release release(BuildRecord record) {
     return new Release(
         ProjectName.of(record.inputs().name()), Version.parse(record.inputs().version()));
   }
@@ -162,48 +114,101 @@ public record RecordedWheel(Path wheel, Digest digest, BuildRecord record, Job j
     }
   }
 
-  private static Job job(Path file, BuildRecord record) {
+  /// Its rebuild. The record only fills in what the user's files leave open.
+  public Job job(ExpectedInputs expected) {
     BuildRecord.Inputs inputs = record.inputs();
     if (inputs.sourceDateEpoch() < 0 || inputs.sourceDateEpoch() > Settings.LAST_EPOCH) {
       throw new IllegalArgumentException("a time that no wheel has");
     }
-    DistributionFile sdist = sdist(inputs.sdist(), record.run());
+    Path file = Path.of(wheel + BuildRecord.SUFFIX);
+    InstallerConfig installer = expected.installer();
+    Optional<Job.Locked> locked = expected.locked().filter(_ -> expected.line().isPresent());
     RequirementLine line =
-        new RequirementLine(
-            new Origin(file.toString(), 0),
-            new Target.Named(Requirement.parse(release(record).toString())),
-            sdist.hashes(),
-            Map.of());
+        expected
+            .line()
+            .orElseGet(() ->
+                new RequirementLine(
+                    new Origin(file.toString(), 0),
+                    new Target.Named(Requirement.parse(release().toString())),
+                    List.of(),
+                    Map.of()));
+    Optional<DistributionFile> sdist =
+        locked
+            .map(one -> one.entry().sdist())
+            .or(() -> Optional.of(sdist()).filter(_ -> line.target() instanceof Target.Named));
+    RequirementSource.Locked tools =
+        RequirementSource.Locked.to(
+            inputs.buildRequirements().stream().map(RecordedWheel::pin).toList(),
+            inputs.buildSystem().dynamicRequires(),
+            List.of(),
+            file,
+            Optional.of(
+                new LockedCrates(
+                    inputs.crates().stream().map(Crate::parse).toList(), inputs.cargoLocks())));
+    // A record cannot pin a tool that is no wheel of the index. Then asaman chooses all tools, as a
+    // build does.
+    boolean ofIndex =
+        inputs.buildRequirements().stream()
+                .allMatch(tool -> tool.from().equals(ToolWheel.Origin.INDEX.toString()))
+            && tools.requirements().pins().stream()
+                .map(BuildPin::name)
+                .noneMatch(name ->
+                    installer.elsewhere().containsKey(name)
+                        || expected.settings().isNoBinary(name));
     return new Job(
-        new SdistRequest.Line(line, Config.NONE, Optional.of(sdist)),
-        new Job.Recorded(
-            RequirementSource.Locked.to(
-                inputs.buildRequirements().stream().map(RecordedWheel::pin).toList(),
-                inputs.buildSystem().dynamicRequires(),
-                file,
-                Optional.of(
-                    new LockedCrates(
-                        inputs.crates().stream().map(Crate::parse).toList(), inputs.cargoLocks()))),
-            inputs
-                .repair()
-                .map(repair -> new Repair(repair.asked(), repair.strip()))
-                .orElse(Repair.NONE),
-            inputs
-                .pinnedToolchain()
-                .map(pinned -> PinnedToolchain.parse(pinned.spec(), pinned.packages())),
-            new PackagePins(
-                List.of(),
-                inputs.environment().keySet().stream()
-                    .filter(name -> name.matches(PackagePins.SWITCH))
-                    .toList()),
-            new InstallerSettings(
-                inputs.buildSystem().settings().stream()
-                    .filter(fact -> InstallerSettings.Kind.of(fact).isPresent())
-                    .map(InstallerSettings.Setting::parse)
-                    .toList())));
+        new SdistRequest.Line(line, installer.config(), sdist),
+        locked,
+        Optional.of(
+            new Job.Recorded(
+                tools.file(),
+                Optional.of(tools).filter(_ -> locked.isEmpty() && ofIndex),
+                inputs
+                    .repair()
+                    .map(repair -> new Repair(repair.asked(), repair.strip()))
+                    .orElse(Repair.NONE),
+                inputs
+                    .pinnedToolchain()
+                    .map(pinned -> PinnedToolchain.parse(pinned.spec(), pinned.packages())),
+                new PackagePins(List.of(), expected.switches(inputs)))),
+        Optional.empty(),
+        installer);
   }
 
-  private static DistributionFile sdist(BuildRecord.Sdist sdist, BuildRecord.Run run) {
+  /// A lock for tools from source also serves a build with their wheels.
+  public BuildDeps buildDeps(ExpectedInputs expected) {
+    return expected
+                .locked()
+                .filter(one -> one.lock().fromSource() && expected.line().isPresent())
+                .isPresent()
+            && record.inputs().buildRequirements().stream()
+                .noneMatch(tool -> tool.from().equals(ToolWheel.Origin.INDEX.toString()))
+        ? BuildDeps.SOURCE
+        : BuildDeps.BINARY;
+  }
+
+  /// The options of `asaman build` that the record names, and that neither a lock nor a setting
+  /// pins.
+  public List<String> ownOptions(ExpectedInputs expected) {
+    BuildRecord.Inputs inputs = record.inputs();
+    Optional<String> platform = inputs.repair().flatMap(BuildRecord.Repair::asked);
+    return Stream.of(
+            Optional.of("--source-date-epoch=" + inputs.sourceDateEpoch())
+                .filter(_ -> inputs.sourceDateEpoch() != Settings.DEFAULT_EPOCH),
+            platform.filter(_ -> !RecordComparison.isHermetic(inputs)).map(_ -> "--repair"),
+            platform.filter(tag -> !tag.equals(Repair.AUTO)).map("--plat="::concat),
+            inputs.repair().filter(BuildRecord.Repair::strip).map(_ -> "--strip"),
+            inputs
+                .pinnedToolchain()
+                .filter(_ -> expected.locked().isEmpty())
+                .map(pinned -> "--toolchain=" + pinned.spec()))
+        .flatMap(Optional::stream)
+        .filter(word -> !expected.installer().config().options().contains(word))
+        .toList();
+  }
+
+  private DistributionFile sdist() {
+    BuildRecord.Sdist sdist = record.inputs().sdist();
+    BuildRecord.Run run = record.run();
     return new DistributionFile(
         sdist.filename(),
         PackageIndex.stated(run.sdistUrl().map(URI::create)),

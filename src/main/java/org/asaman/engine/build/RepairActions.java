@@ -87,7 +87,7 @@ record RepairActions(RunParts parts) {
     }
     root.file(work + "/request.json", parts.store.put(json), false);
     root.directory(work + "/env", environment.directory());
-    SortedMap<String, String> variables = parts.actions.fixed().usual(source, variant);
+    SortedMap<String, String> variables = parts.actions.fixed().usual(source.release(), variant);
     variables.put("PYTHONUTF8", "1"); // auditwheel reads RECORD as the locale says
     variant.applyTo(variables);
     Command command =

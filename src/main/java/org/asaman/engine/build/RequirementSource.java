@@ -4,7 +4,6 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeSet;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.asaman.engine.crates.LockedCrates;
@@ -42,19 +41,26 @@ sealed interface RequirementSource {
   /// @param dynamic what the backend asked for when the lock was made, as it worded it
   /// @param file the lock or the record, for messages
   /// @param crates that the lock names; empty where the source's own Cargo.lock is to do
+  /// @param allowed requirements that may lead to tools, beside those of the source and its backend
   record Locked(
       BuildRequirements requirements,
       List<String> dynamic,
+      List<String> allowed,
       PinFile file,
       Optional<LockedCrates> crates)
       implements RequirementSource {
 
     /// Exactly these wheels.
     static Locked to(
-        List<BuildPin> pins, List<String> dynamic, Path file, Optional<LockedCrates> crates) {
+        List<BuildPin> pins,
+        List<String> dynamic,
+        List<String> allowed,
+        Path file,
+        Optional<LockedCrates> crates) {
       return new Locked(
-          new BuildRequirements(List.of(), pins, Optional.empty(), new TreeSet<>()),
+          BuildRequirements.of(pins),
           dynamic,
+          allowed,
           new PinFile(file, PinFile.Kind.RECORD_OR_RECIPE),
           crates);
     }
@@ -92,7 +98,11 @@ sealed interface RequirementSource {
         }
       }
       return new Locked(
-          requirements, entry.dynamicRequires(), locked.pinFile(), Optional.of(entry.crates()));
+          requirements,
+          entry.dynamicRequires(),
+          List.of(),
+          locked.pinFile(),
+          Optional.of(entry.crates()));
     }
 
     private static AsamanException stale(Job.Locked locked, String what) {

@@ -34,7 +34,7 @@ public final class RunMemory implements Listener {
     this.unchanged = unchanged;
     this.store = store;
     this.output = output;
-    this.question = Digest.ofUtf8("run 4\n" + output.toAbsolutePath() + "\n" + question);
+    this.question = Digest.ofUtf8("run 5\n" + output.toAbsolutePath() + "\n" + question);
     this.listener = listener;
   }
 

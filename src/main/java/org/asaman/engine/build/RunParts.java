@@ -17,6 +17,7 @@ import org.asaman.engine.environment.Environments;
 import org.asaman.engine.environment.IndexWheels;
 import org.asaman.engine.environment.PublicIndex;
 import org.asaman.engine.environment.Resolver;
+import org.asaman.engine.environment.ToolWheels;
 import org.asaman.engine.environment.UvTool;
 import org.asaman.engine.event.Event;
 import org.asaman.engine.event.Listener;
@@ -27,15 +28,20 @@ import org.asaman.engine.exec.Toolchains;
 import org.asaman.engine.fetch.SdistRequest;
 import org.asaman.engine.fetch.SourcePackage;
 import org.asaman.engine.fetch.Sources;
+import org.asaman.engine.hermetic.PinCheck;
 import org.asaman.engine.hermetic.PinChooser;
+import org.asaman.engine.index.DistributionFile;
 import org.asaman.engine.index.IndexConfiguration;
 import org.asaman.engine.index.IndexOptions;
 import org.asaman.engine.index.Lazy;
 import org.asaman.engine.index.Once;
 import org.asaman.engine.index.PackageIndex;
+import org.asaman.engine.index.PinnedFiles;
 import org.asaman.engine.index.PipConfiguration;
 import org.asaman.engine.index.SdistFinder;
 import org.asaman.engine.installer.InstallerConfig;
+import org.asaman.engine.lockfile.BuildLock;
+import org.asaman.engine.lockfile.LockedSettings;
 import org.asaman.engine.python.Interpreter;
 import org.asaman.engine.remote.ActionCache;
 import org.asaman.engine.remote.Cluster;
@@ -46,6 +52,7 @@ import org.asaman.engine.toolchain.PackagePins;
 import org.asaman.engine.toolchain.Rattler;
 import org.asaman.formats.buildrecord.BuildRecord;
 import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.PinFile;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.problem.SetupException;
 import org.asaman.formats.requirements.Target;
@@ -64,6 +71,10 @@ final class RunParts {
   final PackageIndex buildIndex;
   final Sources sources;
   final IndexWheels offered;
+  final PinnedFiles pinnedSources;
+  final PinnedFiles pinnedWheels;
+  final PinnedTools pinnedTools;
+  final Lazy<PinCheck> condaPins;
   final UvTool uv;
   final Resolver resolver;
   final Environments environments;
@@ -106,6 +117,9 @@ final class RunParts {
     this.sources =
         new Sources(store, sdistIndex, setup.prereleases(), Version.parse(interpreter.version()));
     this.offered = new IndexWheels(store, buildIndex, interpreter);
+    this.pinnedSources = new PinnedFiles(store, sdistIndex, listener);
+    this.pinnedWheels = same ? pinnedSources : new PinnedFiles(store, buildIndex, listener);
+    this.pinnedTools = new PinnedTools(store, interpreter.markers());
     this.uv = UvTool.of(setup.host().uv(), store, configuration, environment);
     this.resolver = new Resolver(uv, buildIndex, interpreter, Clock.systemUTC(), anew);
     this.environments = new Environments(uv, interpreter);
@@ -137,6 +151,8 @@ final class RunParts {
                     setup.offline(),
                     toolchain::rust),
             listener);
+    this.condaPins =
+        new Lazy<>(() -> new PinCheck(store, toolchain.channel(), interpreter.markers(), listener));
     this.actions = new BuildActions(setup, toolchain);
     this.logs =
         new BuildLogs(
@@ -177,7 +193,46 @@ final class RunParts {
                 && line.line().target() instanceof Target.Git git
             ? new GitDependency(this, line, git, job.installer()).source()
             : sources.get(job.wanted());
+    job.pinFile().ifPresent(file -> requireListed(file, job.wanted(), source));
+    job.locked()
+        .ifPresent(lock ->
+            new LockedSettings(store, lock.pinFile())
+                .require(lock.entry(), job.installer().of(source.name())));
     return source.with(job.settings(source.name()));
+  }
+
+  /// Checks a pinned sdist with the index, unless the user's own line names its hash or its place.
+  void requireListed(PinFile from, SdistRequest wanted, SourcePackage source) {
+    Optional<DistributionFile> pinned =
+        switch (wanted) {
+          case SdistRequest.Line one ->
+              one.known()
+                  .filter(_ ->
+                      one.line().hashes().isEmpty() && one.line().target() instanceof Target.Named);
+          case SdistRequest.ForBuild tool -> tool.known();
+          case SdistRequest.File _ -> Optional.empty();
+        };
+    pinned.ifPresent(file ->
+        (wanted instanceof SdistRequest.ForBuild ? pinnedWheels : pinnedSources)
+            .require(
+                new PinnedFiles.Pin(
+                    from,
+                    source.release(),
+                    file.filename(),
+                    source.sdist().digest(),
+                    Optional.of(file.url())
+                        .filter(_ -> from.kind() != PinFile.Kind.RECORD_OR_RECIPE))));
+  }
+
+  /// The source with the pins of its job, once they are checked.
+  SourcePackage withPins(SourcePackage source, Job job) {
+    SourcePackage pinned = withPins(source, job.pins());
+    job.pinFile().ifPresent(file -> checkPins(file, pinned));
+    return pinned;
+  }
+
+  void checkPins(PinFile file, SourcePackage source) {
+    toolchain.pinned(source).ifPresent(packages -> condaPins.get().require(file, source, packages));
   }
 
   /// Where the build tools of a job come from.
@@ -186,7 +241,7 @@ final class RunParts {
       return new RequirementSource.Installed();
     }
     return job.recorded()
-        .<RequirementSource>map(Job.Recorded::requirements)
+        .<RequirementSource>flatMap(Job.Recorded::requirements)
         .or(() ->
             job.locked()
                 .map(lock ->
@@ -235,11 +290,18 @@ final class RunParts {
   }
 
   /// The wheels of build requirements: as a job's lock names them, or as the index offers them.
-  IndexWheels wheels(Job job) {
+  ToolWheels wheels(Job job) {
     return job.locked()
-        .map(lock -> locked.computeIfAbsent(lock.file(), _ -> offered.knowing(lock.lock()::files)))
+        .map(lock -> wheels(lock.pinFile(), lock.lock()))
         .or(() -> job.project().map(sdist -> sdist.tools().wheels(this)))
+        .or(() -> job.recorded().map(record -> offered.checkedBy(pinnedWheels, record.file())))
         .orElse(offered);
+  }
+
+  ToolWheels wheels(PinFile file, BuildLock lock) {
+    return locked
+        .computeIfAbsent(file.path(), _ -> offered.knowing(lock::files))
+        .checkedBy(pinnedWheels, file);
   }
 
   /// Build requirements as of the moment that was asked for, or else of the sdist's upload.

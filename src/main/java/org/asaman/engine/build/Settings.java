@@ -29,6 +29,18 @@ public record Settings(
   /// The end of 2107, as of the times in a zip.
   public static final long LAST_EPOCH = 4_354_819_199L;
 
+  /// Reads seconds, or an ISO date.
+  public static long parseEpoch(String text) {
+    return text.matches("-?[0-9]{1,15}")
+        ? Long.parseLong(text)
+        : AsOf.parse(text).instant().getEpochSecond();
+  }
+
+  public Settings with(BuildDeps other) {
+    return new Settings(
+        epoch, output, jobs, asOf, timeout, raw, isolation, other, layout, repair, toolchain);
+  }
+
   public boolean fromSource() {
     return buildDeps == BuildDeps.SOURCE;
   }

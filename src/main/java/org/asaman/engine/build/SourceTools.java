@@ -25,10 +25,12 @@ import org.asaman.engine.fetch.SdistRequest;
 import org.asaman.engine.fetch.SourcePackage;
 import org.asaman.engine.hermetic.SourceNeeds;
 import org.asaman.engine.index.DistributionFile;
+import org.asaman.engine.index.PinnedFiles;
 import org.asaman.engine.index.SdistFinder;
 import org.asaman.engine.installer.InstallerConfig;
 import org.asaman.engine.installer.InstallerReader;
 import org.asaman.engine.lockfile.BuildLock;
+import org.asaman.engine.lockfile.LockedPackage;
 import org.asaman.engine.lockfile.LockedRequirement;
 import org.asaman.formats.config.Config;
 import org.asaman.formats.config.Cooldown;
@@ -168,6 +170,7 @@ final class SourceTools {
     return new RequirementSource.Locked(
         new BuildRequirements(tools.asked(), pins, tools.asOf(), tools.undated()),
         from.dynamic(),
+        from.allowed(),
         from.file(),
         from.crates());
   }
@@ -176,7 +179,7 @@ final class SourceTools {
     ProjectName name = pin.name();
     LockedRequirement tool = pins.lock().requirement(pin.release());
     if (installer.elsewhere().containsKey(name)
-        && !isCopy(name, installer, _ -> pins.isListed(name))) {
+        && !isCopy(name, installer, _ -> isListed(name, pins))) {
       if (!tool.isSource()) {
         throw pins.stale();
       }
@@ -194,7 +197,27 @@ final class SourceTools {
     SdistRequest wanted =
         new SdistRequest.ForBuild(
             pin.release(), pin.hashes(), installer.config(), Optional.of(sdist));
+    parts.requireListed(pins.file(), wanted, parts.sources.get(wanted));
     return build(user, name, new Job(wanted, pins.entry(installer.config()), installer)).pin();
+  }
+
+  /// A lock gives an archive an upload time if the index listed its hash. The index must confirm
+  /// that.
+  private boolean isListed(ProjectName name, Pins pins) {
+    Optional<LockedPackage> dated =
+        pins.lock().requested().stream()
+            .filter(
+                one -> one.release().name().equals(name) && one.sdist().uploadTime().isPresent())
+            .findFirst();
+    dated.ifPresent(one ->
+        parts.pinnedSources.require(
+            new PinnedFiles.Pin(
+                pins.file(),
+                one.release(),
+                one.sdist().filename(),
+                one.sdist().content().orElseThrow(),
+                Optional.of(one.sdist().url()))));
+    return dated.isPresent();
   }
 
   /// What a lock says of one tool.
@@ -202,13 +225,6 @@ final class SourceTools {
     Optional<Job.Locked> entry(Config config) {
       return Optional.ofNullable(lock.packages().get(tool))
           .map(one -> new Job.Locked(file, lock, one, config));
-    }
-
-    /// An archive has an upload time only if the index listed its hash.
-    boolean isListed(ProjectName name) {
-      return lock.requested().stream()
-          .anyMatch(
-              one -> one.release().name().equals(name) && one.sdist().uploadTime().isPresent());
     }
 
     AsamanException stale() {
@@ -277,7 +293,8 @@ final class SourceTools {
                     "pin its commit or archive among the dependencies that you build, or name its folder in [tool.uv.sources]"));
     if (line.target().fileName().filter(ArchiveName::isWheel).isPresent()) {
       return take(
-          new PublishedWheels.Request(line, pins.flatMap(locked -> locked.lock().published(line))));
+          new PublishedWheels.Request(
+              line, pins.flatMap(locked -> locked.lock().published(line)), pins.map(Pins::file)));
     }
     Optional<Job.Locked> entry = pins.flatMap(locked -> locked.entry(installer.config()));
     return build(
@@ -348,7 +365,7 @@ final class SourceTools {
         name,
         List.of(job.wanted(), job.settings(name)),
         () -> {
-          SourcePackage source = parts.withPins(parts.fitting(parts.source(job)), job.pins());
+          SourcePackage source = parts.withPins(parts.fitting(parts.source(job)), job);
           return parts.maker.makeAtOnce(
               source,
               parts.requirements(job, source, Optional.empty()),

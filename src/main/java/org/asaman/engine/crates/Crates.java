@@ -94,8 +94,7 @@ public record Crates(
         throw missing(order, "its locks pin two different crates " + crate.folder());
       }
       Digest file =
-          store
-              .named(crate.sha256())
+          file(order, crate)
               .orElseThrow(() ->
                   missing(
                       order,
@@ -146,6 +145,21 @@ public record Crates(
     return new Folders(store).file(order.source(), path).orElseThrow();
   }
 
+  /// A `Cargo.lock` from asaman's lock or a record could name any file of the cache. So its crates
+  /// count only if Cargo fetched them under their names.
+  private Optional<Digest> file(Order order, Crate crate) {
+    return store
+        .named(crate.sha256())
+        .filter(_ ->
+            order.madeLocks().isEmpty()
+                || offline.isPresent()
+                || store.cached(fetchedKey(crate.fileName(), crate.sha256())).isPresent());
+  }
+
+  private static Digest fetchedKey(String fileName, String sha256) {
+    return Digest.ofUtf8(String.join("\n", "fetched crate 1", fileName, sha256));
+  }
+
   /// Locks for the manifests of a source that has none; they are remembered, so that every build
   /// with this store has the same ones.
   private SortedMap<String, Digest> makeLocks(Order order) throws InterruptedException {
@@ -183,7 +197,7 @@ public record Crates(
       Collection<String> locks,
       SortedMap<String, Digest> madeLocks)
       throws InterruptedException {
-    if (!crates.stream().allMatch(crate -> store.named(crate.sha256()).isPresent())) {
+    if (!crates.stream().allMatch(crate -> file(order, crate).isPresent())) {
       Digest source = order.source();
       for (var lock : madeLocks.entrySet()) {
         source = new Folders(store).with(source, lock.getKey(), lock.getValue());
@@ -206,7 +220,11 @@ public record Crates(
             .run(executor.get(), order.subject(), source, manifests, withoutLock, order.wanted());
     result.outputs().stream()
         .filter(file -> file.path().endsWith(".crate"))
-        .forEach(file -> store.makeFindable(file.digest()));
+        .forEach(file -> {
+          store.makeFindable(file.digest());
+          store.cache(
+              fetchedKey(file.path().replaceFirst(".*/", ""), file.digest().hash()), file.digest());
+        });
     return result;
   }
 

@@ -31,6 +31,11 @@ public record BuildRequirements(
     pins = pins.stream().sorted(Comparator.comparing(BuildPin::name)).toList();
   }
 
+  /// Exactly these tools.
+  public static BuildRequirements of(List<BuildPin> pins) {
+    return new BuildRequirements(List.of(), pins, Optional.empty(), new TreeSet<>());
+  }
+
   /// Whether an environment of these pins holds all of `more` that applies to the interpreter.
   ///
   /// An extra counts as held only where it was asked for itself: what it stands for is unknown

@@ -1,5 +1,6 @@
 package org.asaman.engine.environment;
 
+import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
@@ -8,11 +9,13 @@ import java.util.function.Function;
 import org.asaman.engine.index.DistributionFile;
 import org.asaman.engine.index.Once;
 import org.asaman.engine.index.PackageIndex;
+import org.asaman.engine.index.PinnedFiles;
 import org.asaman.engine.index.Project;
 import org.asaman.engine.python.Interpreter;
 import org.asaman.engine.store.Store;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.PinFile;
 import org.asaman.formats.problem.Problem;
 
 /// The wheels that an index offers for pins, each fetched once and checked against its hash.
@@ -46,6 +49,24 @@ public final class IndexWheels implements ToolWheels {
   /// The same index, with files of pins that are known without asking it, as from a lock.
   public IndexWheels knowing(Function<BuildPin, Optional<List<DistributionFile>>> files) {
     return new IndexWheels(store, index, interpreter, choice, files);
+  }
+
+  /// The same wheels, each only if the index has it under its name.
+  public ToolWheels checkedBy(PinnedFiles files, PinFile from) {
+    return (subject, pin) -> {
+      ToolWheel wheel = of(subject, pin);
+      Optional<URI> address =
+          known
+              .apply(pin)
+              .flatMap(locked ->
+                  locked.stream()
+                      .filter(file -> file.filename().equals(wheel.fileName()))
+                      .findFirst())
+              .map(DistributionFile::url);
+      files.require(
+          new PinnedFiles.Pin(from, pin.release(), wheel.fileName(), wheel.digest(), address));
+      return wheel;
+    };
   }
 
   @Override

@@ -115,18 +115,6 @@ public final class InstallerReader {
         .read(Owners.settings(file), List.of(), direct);
   }
 
-  /// The variables and config settings that the project in the current folder gives to a package.
-  public static List<Setting> forBackend(ProjectName name) {
-    InstallerReader reader =
-        new InstallerReader(Path.of("pyproject.toml"), List.of(), Map.of(), Map.of());
-    Table own = reader.trusted(reader.uv.inherited());
-    reader.readConfigSettings(own);
-    reader.readVariables(own);
-    return Stream.concat(
-            reader.byPackage.getOrDefault(name, List.of()).stream(), reader.shared.stream())
-        .toList();
-  }
-
   private void readConstraints(String file) {
     if (file.contains("://")) {
       unapplied.add(

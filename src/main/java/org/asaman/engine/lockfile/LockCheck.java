@@ -79,14 +79,14 @@ public record LockCheck(
         changes.stream().<Problem>map(what -> new Problem.StaleLock(shown, what, "")).toList());
   }
 
-  private static boolean isAbout(LockedPackage locked, RequirementLine line) {
+  public static boolean isAbout(LockedPackage locked, RequirementLine line) {
     Optional<ProjectName> name = line.target().name();
     return name.isPresent()
         ? name.get().equals(locked.release().name())
         : line.target().fileName().equals(Optional.of(locked.sdist().filename()));
   }
 
-  private static boolean isMeant(LockedPackage locked, RequirementLine line) {
+  public static boolean isMeant(LockedPackage locked, RequirementLine line) {
     return line.target().allows(locked.release().version())
         && (line.hashes().isEmpty()
             ? isSame(locked.sdist(), line.target())
@@ -140,7 +140,7 @@ public record LockCheck(
     }
   }
 
-  private static String difference(List<String> before, List<String> now) {
+  public static String difference(List<String> before, List<String> now) {
     List<String> words =
         Stream.concat(
                 now.stream().filter(fact -> !before.contains(fact)).map(fact -> "added " + fact),

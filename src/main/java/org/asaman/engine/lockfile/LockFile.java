@@ -5,12 +5,15 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.asaman.engine.store.Owners;
 import org.asaman.engine.store.WholeFile;
 import org.asaman.engine.toolchain.ToolchainSpec;
 import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.project.ProjectFiles;
 
 /// Where the lock of a requirements file lies: `requirements.build.toml` beside `requirements.txt`,
 /// `uv.lock.build.toml` beside `uv.lock`.
@@ -41,6 +44,16 @@ public final class LockFile {
   public static Path of(Path requirements) {
     String name = String.valueOf(requirements.getFileName());
     return requirements.resolveSibling(name.replaceFirst("(?<=.)\\.txt$", "") + SUFFIX);
+  }
+
+  /// The files of a project that have a lock beside them.
+  public static List<Path> lockedIn(Path folder) {
+    return Stream.of(folder, folder.resolve("requirements"))
+        .flatMap(one -> ProjectFiles.matching(one, "*" + SUFFIX).stream())
+        .map(lock -> lock.toString().replaceFirst(Pattern.quote(SUFFIX) + "$", ""))
+        .flatMap(stem ->
+            Stream.of(stem + ".txt", stem).map(Path::of).filter(Files::isRegularFile).limit(1))
+        .toList();
   }
 
   /// The lock of a requirements file, if there is one; that of a stranger is refused.

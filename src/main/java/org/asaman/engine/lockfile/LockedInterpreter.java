@@ -1,6 +1,8 @@
 package org.asaman.engine.lockfile;
 
+import java.util.regex.Pattern;
 import org.asaman.engine.python.Interpreter;
+import org.asaman.formats.wheel.WheelName;
 
 /// The interpreter that a lock was made for, in the words of environment markers.
 ///
@@ -21,7 +23,21 @@ public record LockedInterpreter(String implementation, String version, String pl
         && minor(version).equals(minor(other.version));
   }
 
-  private static String minor(String version) {
+  /// Whether this interpreter could install a wheel, as far as its version and its processor tell.
+  public boolean mayInstall(WheelName wheel) {
+    // uv ignores a sign and zeros before a number.
+    String abi = "cp3\\+?0*" + Pattern.quote(minor(version).replaceFirst("^3\\.", "")) + "\\D*";
+    String system = platform.replaceFirst("-.*", "");
+    return wheel.tags().stream()
+        .anyMatch(tag ->
+            (!tag.abi().startsWith("cp3") || tag.abi().matches(abi))
+                && (tag.isAnyPlatform()
+                    || (tag.platform().contains(system)
+                        && (!system.equals("linux")
+                            || tag.platform().endsWith(platform.replaceFirst(".*-", ""))))));
+  }
+
+  public static String minor(String version) {
     return version.replaceFirst("^([^.]*\\.[^.]*)\\..*", "$1");
   }
 

@@ -18,6 +18,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiFunction;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.asaman.engine.build.BuildHost;
@@ -29,7 +30,6 @@ import org.asaman.engine.build.Outcome;
 import org.asaman.engine.build.OutputLayout;
 import org.asaman.engine.build.Rebuilds;
 import org.asaman.engine.build.RecipeBuilds;
-import org.asaman.engine.build.RecordedWheel;
 import org.asaman.engine.build.RunMemory;
 import org.asaman.engine.build.Settings;
 import org.asaman.engine.build.WheelHandler;
@@ -43,6 +43,7 @@ import org.asaman.engine.exec.Toolchains;
 import org.asaman.engine.index.PackageIndex;
 import org.asaman.engine.lockfile.BuildLock;
 import org.asaman.engine.lockfile.LockFile;
+import org.asaman.engine.lockfile.LockedSettings;
 import org.asaman.engine.python.Interpreter;
 import org.asaman.engine.remote.Cluster;
 import org.asaman.engine.root.Roots;
@@ -52,6 +53,7 @@ import org.asaman.engine.toolchain.ToolchainChoice;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.otherlocks.Selection;
 import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.PinFile;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.requirements.PipedInput;
 import org.asaman.formats.requirements.Release;
@@ -166,13 +168,11 @@ public final class BuildService implements AutoCloseable {
 
   /// Builds, and gives each wheel to be built again.
   ///
-  /// @param recorded wheels that are built again too, from what their records name
   /// @param place whether the wheels are also brought into the output folder
   /// @param finish makes what takes the wheels; it gets the servers to build them on again
   /// @return what it made of each; nothing where no line applies
   public <T> List<T> rebuild(
       BuildRequest request,
-      List<RecordedWheel> recorded,
       boolean place,
       boolean anew,
       BiFunction<Rebuilds, List<Cluster>, WheelHandler<T>> finish,
@@ -183,7 +183,7 @@ public final class BuildService implements AutoCloseable {
       lockIfHermetic(request, listener);
     }
     Turn turn = onlyTurn(request, listener);
-    if (turn.isEmpty() && recorded.isEmpty()) {
+    if (turn.isEmpty()) {
       turn.nameWhatIsLeftOut(listener);
       listener.on(
           new Event.Note("nothing to verify: no line applies to " + turn.interpreter().binary()));
@@ -213,12 +213,34 @@ public final class BuildService implements AutoCloseable {
                       ? Stream.of(failed.problem())
                       : Stream.empty())
               .toList());
-      List<Job> jobs = new ArrayList<>(work.jobs());
-      recorded.forEach(wheel -> jobs.add(wheel.job()));
+
       Optional<Cluster> first = machines.size() > 1 ? servers.one() : Optional.empty();
       return turn.setup(first)
-          .rebuild(jobs, place, anew, rebuilds -> finish.apply(rebuilds, servers.all()), listener);
+          .rebuild(
+              work.jobs(),
+              place,
+              anew,
+              rebuilds -> finish.apply(rebuilds, servers.all()),
+              listener);
     }
+  }
+
+  /// The same for wheels of one [RecordedBuild.Batch]. Their results come first, in their order.
+  public <T> List<T> rebuild(
+      List<RecordedBuild> batch, Function<Rebuilds, WheelHandler<T>> finish, Listener listener)
+      throws InterruptedException {
+    BuildRequest request = batch.getFirst().request();
+    requireSandbox(request);
+    Optional<RootSystem> root = root(request);
+    return new Turn(
+            host,
+            request,
+            root,
+            interpreters(request, root).getFirst(),
+            batch.getFirst().inputs(),
+            Optional.empty())
+        .setup(Optional.empty())
+        .rebuild(batch.stream().map(RecordedBuild::job).toList(), false, false, finish, listener);
   }
 
   /// Finds out every input of the builds of a requirements file, and builds nothing.
@@ -249,12 +271,15 @@ public final class BuildService implements AutoCloseable {
     Settings settings = turn.request().settings();
     if (project.isPresent()) {
       requireSandbox(request);
-      return turn.setup(Optional.empty())
-          .lock(
-              project.get(),
-              turn.installer(project.get(), listener),
-              choice.kept(project.get()),
-              listener);
+      BuildLock lock =
+          turn.setup(Optional.empty())
+              .lock(
+                  project.get(),
+                  turn.installer(project.get(), listener),
+                  choice.kept(project.get()),
+                  listener);
+      new LockedSettings(store(), new PinFile(file, PinFile.Kind.PROJECT_LOCK)).remember(lock);
+      return lock;
     }
     turn.nameWhatIsLeftOut(listener);
     LockRun.Order order =
@@ -269,7 +294,9 @@ public final class BuildService implements AutoCloseable {
       requireSandbox(request);
     }
     try (Servers servers = Servers.open(server.stream().toList(), false, host, listener)) {
-      return turn.setup(servers.one()).lock(order, choice.isUpgrade(), listener);
+      BuildLock lock = turn.setup(servers.one()).lock(order, choice.isUpgrade(), listener);
+      new LockedSettings(store(), new PinFile(file, PinFile.Kind.REQUIREMENTS_LOCK)).remember(lock);
+      return lock;
     }
   }
 
@@ -544,15 +571,16 @@ public final class BuildService implements AutoCloseable {
             && several.problems().stream().allMatch(BuildService::isOfPackages));
   }
 
-  /// The request with the interpreter that a verification may run, which is never a program of an
-  /// activated environment.
-  public BuildRequest withTrustedPython(BuildRequest request, Listener listener) {
-    return request.root().isPresent() || request.pythons().size() > 1
-        ? request
-        : request.withPython(
-            new VerifyPythons(request, host.environment(), files(), Optional.empty())
-                .find(listener)
-                .getFirst()
-                .executable());
+  /// Reads the files that decide on the user's own wheels.
+  public UserLocks userLocks(BuildRequest request, Listener listener) {
+    return new UserLocks(
+        request,
+        new VerifyPythons(
+                request.with(List.of(), request.settings()),
+                host.environment(),
+                files(),
+                root(request))
+            .find(listener),
+        host.environment());
   }
 }

@@ -67,6 +67,7 @@ public record LockChoice(
       Optional<AsOf> asOf,
       Optional<PinnedToolchain> hermetic) {
     Path file = LockFile.of(input.path());
+    PinFile pinFile = new PinFile(file, PinFile.Kind.REQUIREMENTS_LOCK);
     Optional<BuildLock> there =
         anew ? readable(() -> LockFile.read(input.path())) : LockFile.read(input.path());
     boolean fromSource =
@@ -83,13 +84,7 @@ public record LockChoice(
           config.with(
               lock.binaries(ToolWheel.Origin.SEED), lock.binaries(ToolWheel.Origin.ALLOWED));
       LockCheck check =
-          LockCheck.of(
-              new PinFile(file, PinFile.Kind.REQUIREMENTS_LOCK),
-              lock,
-              input.lines(),
-              _ -> false,
-              input.config(),
-              interpreter);
+          LockCheck.of(pinFile, lock, input.lines(), _ -> false, input.config(), interpreter);
       if (lock.hermetic().equals(hermetic)) {
         kept.putAll(LockMaker.kept(lock, check, interpreter, upgrades));
       }
@@ -121,7 +116,8 @@ public record LockChoice(
                             && lock.hermetic().equals(hermetic)
                             && !upgrades.contains(line.project().orElseThrow()))
                     .flatMap(lock -> lock.published(line))
-                    .filter(wheel -> wheel.mayHave(line.wheelHashes()))));
+                    .filter(wheel -> wheel.mayHave(line.wheelHashes())),
+                Optional.of(pinFile)));
       } else if (before.isPresent()) {
         requested.add(before.get());
       } else {

@@ -55,7 +55,7 @@ record Locks(
     for (RequirementLine line : input.lines()) {
       Optional<DistributionFile> wheel = lock.flatMap(one -> one.published(line));
       if (wheel.isPresent() || request.packages().isBinary(line, input.config())) {
-        published.add(new PublishedWheels.Request(line, wheel));
+        published.add(new PublishedWheels.Request(line, wheel, Optional.of(pinFile())));
       } else {
         lines.add(line);
       }

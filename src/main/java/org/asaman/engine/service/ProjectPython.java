@@ -120,7 +120,7 @@ record ProjectPython(List<Path> inputs, Map<String, String> environment) {
   }
 
   /// From the file's folder up to the top of its repository, or else to the current folder.
-  private static List<Path> projectFolders(Path file) {
+  static List<Path> projectFolders(Path file) {
     List<Path> folders = new ArrayList<>();
     for (Path folder = file.toAbsolutePath().normalize().getParent();
         folder != null;

@@ -102,7 +102,7 @@ record VerifyPythons(
   }
 
   /// The first interpreter that all lock files are for.
-  private static Interpreter fitting(List<Path> files, List<Interpreter> all) {
+  static Interpreter fitting(List<Path> files, List<Interpreter> all) {
     List<Interpreter> left = all;
     for (Path file : files) {
       Optional<SpecifierSet> versions = InputReader.requiresPython(file);

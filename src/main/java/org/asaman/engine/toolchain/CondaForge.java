@@ -4,15 +4,20 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.LocalDate;
 import java.time.ZoneOffset;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Deque;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SequencedMap;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.asaman.engine.event.Event;
 import org.asaman.engine.event.Listener;
@@ -24,6 +29,7 @@ import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.problem.Wording;
+import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.Version;
 
@@ -128,6 +134,41 @@ public final class CondaForge {
         lines -> lines);
   }
 
+  /// The libraries that any of conda-forge's builds of a project needs. The cache keeps the answer
+  /// until a `refresh`.
+  public List<String> librariesOfAnyRelease(ProjectName project, boolean refresh) {
+    return ask(Rattler.Task.LIBRARIES, List.of(project.value()), "", refresh, lines -> lines);
+  }
+
+  /// The packages of a toolchain that neither its spec nor these requirements lead to. conda-forge
+  /// corrects the dependencies of published builds, so those of any build of a package count.
+  public List<CondaPackage> unneeded(
+      PinnedToolchain toolchain, List<String> requirements, boolean refresh) {
+    Map<String, List<String>> dependencies =
+        ask(
+            Rattler.Task.DEPENDENCIES,
+            toolchain.packages().stream().map(CondaPackage::name).toList(),
+            "",
+            refresh,
+            lines ->
+                lines.stream()
+                    .map(line -> line.split(" ", 2))
+                    .collect(
+                        Collectors.groupingBy(
+                            pair -> pair[0],
+                            Collectors.mapping(pair -> pair[1], Collectors.toList()))));
+    Set<String> needed = new HashSet<>();
+    Deque<String> open = new ArrayDeque<>(toolchain.spec().requirements());
+    open.addAll(requirements);
+    while (!open.isEmpty()) {
+      String name = CondaPackage.nameIn(open.remove());
+      if (needed.add(name)) {
+        open.addAll(dependencies.getOrDefault(name, List.of()));
+      }
+    }
+    return toolchain.packages().stream().filter(one -> !needed.contains(one.name())).toList();
+  }
+
   private static String today() {
     return LocalDate.now(ZoneOffset.UTC).toString();
   }
@@ -189,7 +230,7 @@ public final class CondaForge {
     PackageTrees trees = new PackageTrees(store, client, spec.isHermetic());
     Map<CondaPackage, Digest> ready = new HashMap<>();
     toolchain.packages().stream()
-        .filter(one -> isFromChannel(spec, one))
+        .filter(one -> isFromChannel(one))
         .forEach(one -> trees.cached(one).ifPresent(tree -> ready.put(one, tree)));
     List<CondaPackage> packed =
         toolchain.packages().stream().filter(one -> !ready.containsKey(one)).toList();
@@ -215,10 +256,10 @@ public final class CondaForge {
         : "the toolchain " + spec;
   }
 
-  /// Hermetic pins may come from a stranger's source, and name the hash of any file in the cache.
-  /// So a package counts only if the channel gave it under its name.
-  private boolean isFromChannel(ToolchainSpec spec, CondaPackage one) {
-    return !spec.isHermetic() || offline.isPresent() || store.cached(downloadKey(one)).isPresent();
+  /// Pins may come from a stranger, and name the hash of any file in the cache. So a package counts
+  /// only if the channel gave it under its name.
+  private boolean isFromChannel(CondaPackage one) {
+    return offline.isPresent() || store.cached(downloadKey(one)).isPresent();
   }
 
   private Digest downloadKey(CondaPackage one) {
@@ -231,9 +272,7 @@ public final class CondaForge {
 
   private void download(ToolchainSpec spec, List<CondaPackage> packages) {
     List<CondaPackage> missing =
-        packages.stream()
-            .filter(one -> !store.has(one.content()) || !isFromChannel(spec, one))
-            .toList();
+        packages.stream().filter(one -> !store.has(one.content()) || !isFromChannel(one)).toList();
     if (missing.isEmpty()) {
       return;
     }

@@ -57,6 +57,7 @@ public final class Rattler {
     VERSIONS,
     SOLVE,
     LIBRARIES,
+    DEPENDENCIES,
     DOWNLOAD,
     UNPACK
   }

@@ -1,6 +1,7 @@
 package org.asaman.formats.buildrecord;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
+import com.fasterxml.jackson.annotation.Nulls;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -33,7 +34,10 @@ public record BuildRecord(String schema, WheelFile wheel, Inputs inputs, Run run
   private static final String SCHEMA = "asaman/build-record/2";
   private static final long LIMIT = 16L << 20;
   private static final JsonMapper JSON =
-      json().enable(DeserializationFeature.FAIL_ON_NULL_CREATOR_PROPERTIES).build();
+      json()
+          .changeDefaultNullHandling(nulls -> nulls.withContentNulls(Nulls.FAIL))
+          .enable(DeserializationFeature.FAIL_ON_NULL_CREATOR_PROPERTIES)
+          .build();
 
   public BuildRecord(WheelFile wheel, Inputs inputs, Run run) {
     this(SCHEMA, wheel, inputs, run);
@@ -151,6 +155,15 @@ public record BuildRecord(String schema, WheelFile wheel, Inputs inputs, Run run
 
   public JsonNode inputsJson() {
     return JSON.valueToTree(inputs);
+  }
+
+  /// Reads what [#inputsJson] gives.
+  public static Optional<Inputs> inputsOf(JsonNode json) {
+    try {
+      return Optional.ofNullable(JSON.treeToValue(json, Inputs.class));
+    } catch (JacksonException _) {
+      return Optional.empty();
+    }
   }
 
   public static BuildRecord read(Path file) {

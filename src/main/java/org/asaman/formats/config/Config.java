@@ -1,5 +1,6 @@
 package org.asaman.formats.config;
 
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -47,6 +48,20 @@ public record Config(
         .filter(e -> e.name().equals(name) && e.versions().contains(version))
         .map(Entry::settings)
         .reduce(PackageConfig.NONE, PackageConfig::with);
+  }
+
+  /// The value that the settings give to an option such as `--output`. That of a switch is empty
+  /// text.
+  public Optional<String> option(String name) {
+    return options.stream()
+        .filter(word -> word.equals(name) || word.startsWith(name + "="))
+        .map(word -> word.replaceFirst("[^=]*=?", ""))
+        .findFirst();
+  }
+
+  /// Where `asaman build` writes its wheels.
+  public Path output() {
+    return Path.of(option("--output").orElse("./wheels"));
   }
 
   /// Whether both call the same wheels good.

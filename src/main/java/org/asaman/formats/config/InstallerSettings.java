@@ -35,6 +35,13 @@ public record InstallerSettings(List<Setting> all) {
       return name().toLowerCase(Locale.ROOT).replace('_', '-');
     }
 
+    /// Whether it adds something to a build. The others only limit the choice of its tools.
+    public boolean adds() {
+      return this == EXTRA_BUILD_DEPENDENCIES
+          || this == EXTRA_BUILD_VARIABLES
+          || this == CONFIG_SETTINGS_PACKAGE;
+    }
+
     /// The kind of a line, if it is one of these.
     public static Optional<Kind> of(String line) {
       return Stream.of(values()).filter(kind -> line.startsWith(kind + " ")).findFirst();
@@ -56,6 +63,17 @@ public record InstallerSettings(List<Setting> all) {
         }
         case NO_BINARY_PACKAGE -> ProjectName.of(value);
       }
+    }
+
+    /// Whether both set the same tool, variable or key, to whatever version or value.
+    public boolean hasNameOf(Setting other) {
+      return kind == other.kind && name().equals(other.name());
+    }
+
+    private String name() {
+      return kind == Kind.EXTRA_BUILD_DEPENDENCIES
+          ? Requirement.parse(value).name().value() + Requirement.parse(value).extras()
+          : left(value);
     }
 
     public static Setting parse(String line) {
@@ -138,6 +156,10 @@ public record InstallerSettings(List<Setting> all) {
   public InstallerSettings only(Kind... kinds) {
     return new InstallerSettings(
         all.stream().filter(one -> List.of(kinds).contains(one.kind())).toList());
+  }
+
+  public InstallerSettings additions() {
+    return new InstallerSettings(all.stream().filter(one -> one.kind().adds()).toList());
   }
 
   public InstallerSettings plus(Kind kind, List<String> values) {

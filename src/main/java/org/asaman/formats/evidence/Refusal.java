@@ -22,7 +22,9 @@ public enum Refusal {
   TIME("has no time"),
   NOT_VALID_THEN("was signed at a time for which you do not trust the builder"),
   SOURCE("names another source distribution"),
-  SETTINGS("is about a build with other settings, such as patches"),
+  SETTINGS("is about a build with other inputs, such as patches or build tools"),
+  RECORD_ALONE(
+      "is from rules that let a build record choose any tools, so it needs your lock or a new signature"),
   OTHER_FILE("is about another file"),
   OTHER_CONTENT("is about a file of this name with other bytes"),
   RESULT("does not say how the published wheel compares"),

@@ -86,6 +86,10 @@ public sealed interface Problem {
   /// `upgrade` is the one project to lock again, or empty.
   record StaleLock(PinFile lock, String what, String upgrade) implements Problem {}
 
+  /// A pin that the source, the settings or the index do not support. `remedy` helps if the file is
+  /// honest, and may be empty.
+  record BadPin(PinFile file, String what, String remedy) implements Problem {}
+
   /// A generated file that is not what would be generated now; `differences` are told below it.
   record Outdated(String file, String what, List<String> differences, String hint)
       implements Problem {}

@@ -83,6 +83,12 @@ public final class Wording {
                   + p.what()
                   + "; check what changed, then "
                   + renewal(p));
+      case Problem.BadPin p ->
+          Stream.of(
+              p.file().path()
+                  + ": "
+                  + p.what()
+                  + hint((p.remedy().isEmpty() ? "" : p.remedy() + ", or ") + renewal(p.file())));
       case Problem.Outdated p -> told(p.file() + ": " + p.what() + hint(p.hint()), p.differences());
       case Problem.Cycle p -> {
         boolean one = p.subjects().size() == 1;
@@ -150,6 +156,16 @@ public final class Wording {
       case REQUIREMENTS_LOCK -> lock;
       case BUNDLE -> lock + " and asaman bundle FILE";
       case RECORD_OR_RECIPE -> "make this file again";
+    };
+  }
+
+  private static String renewal(PinFile file) {
+    String lock = "see who changed it, then run asaman lock --upgrade";
+    return switch (file.kind()) {
+      case PROJECT_LOCK -> lock + " " + file.path().resolveSibling(".");
+      case REQUIREMENTS_LOCK -> lock;
+      case BUNDLE -> lock + " and asaman bundle";
+      case RECORD_OR_RECIPE -> "do not use its wheel";
     };
   }
 

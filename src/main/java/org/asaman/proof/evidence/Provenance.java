@@ -43,6 +43,7 @@ public record Provenance(
     Optional<String> source,
     Instant time,
     JsonNode parameters,
+    int rules,
     Optional<Published> published) {
   private static final String LENIENT = "without-inert-files";
   static final String TYPE = "https://slsa.dev/provenance/v1";
@@ -258,6 +259,7 @@ public record Provenance(
         Optional.of(source),
         time(text(predicate, "/runDetails/metadata/finishedOn")),
         predicate.at("/buildDefinition/internalParameters"),
+        predicate.at("/runDetails/builder/version/rules").asInt(0),
         kind == Kind.BUILD
             ? Optional.empty()
             : Optional.of(published(predicate.at("/runDetails/byproducts"))));
@@ -273,6 +275,7 @@ public record Provenance(
         Optional.empty(),
         time(said.time()),
         MissingNode.getInstance(),
+        0,
         Optional.of(
             new Published(
                 said.file(),

@@ -9,6 +9,7 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
+import org.asaman.engine.build.ExpectedInputs;
 import org.asaman.engine.event.Event;
 import org.asaman.engine.event.Listener;
 import org.asaman.engine.index.DistributionFile;
@@ -33,8 +34,6 @@ import org.asaman.proof.model.Result;
 import org.asaman.proof.model.ResultText;
 import org.asaman.proof.model.Votes;
 import org.asaman.proof.model.Votes.Vote;
-import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.node.MissingNode;
 
 /// Asks the builders that a project trusts what they say of a wheel.
 ///
@@ -92,31 +91,30 @@ public record Witnesses(
   /// Earlier rules called some machine code `equivalent` that is not.
   private static final int PROOF_RULES = 9;
 
+  /// Before this version, a builder could sign a rebuild with any tools that a record named.
+  private static final int RECORD_RULES = 10;
+
   /// How a sentence on evidence begins that does not count.
   public static final String REFUSED = "its evidence ";
 
   /// A wheel, and what it must have been built from.
   ///
   /// @param source the SHA-256 of its source distribution
-  /// @param parameters how it was built; a published wheel has none
+  /// @param expected what the user's files say of its build; a published wheel has none
   public record Question(
-      Provenance.Kind kind, WheelName wheel, String sha256, String source, JsonNode parameters) {
-    /// Those that a project chooses. Others, such as the compiler, may differ.
-    private static final List<String> CHOICES =
-        List.of("/build-system/settings", "/build-system/config-settings", "/network");
-
-    boolean hasSettingsOf(JsonNode other) {
-      return CHOICES.stream().allMatch(choice -> parameters.at(choice).equals(other.at(choice)));
-    }
-
+      Provenance.Kind kind,
+      WheelName wheel,
+      String sha256,
+      String source,
+      Optional<ExpectedInputs> expected) {
     /// A wheel that asaman built.
-    public static Question of(BuildRecord record) {
+    public static Question of(BuildRecord record, ExpectedInputs expected) {
       return new Question(
           Provenance.Kind.BUILD,
-          WheelName.parse(record.wheel().filename()),
+          expected.wheel(),
           record.wheel().sha256(),
           record.inputs().sdist().sha256(),
-          record.inputsJson());
+          Optional.of(expected));
     }
   }
 
@@ -131,7 +129,7 @@ public record Witnesses(
                     one.name(),
                     one.sha256(),
                     one.source().orElseThrow(),
-                    MissingNode.getInstance())))
+                    Optional.empty())))
         .orElse(new Votes(trust.quorum(), require, List.of()));
   }
 
@@ -253,8 +251,15 @@ public record Witnesses(
       what = "built other bytes from the same source";
       String path = statement.path().replace(Statement.SUFFIX, EvidenceFolder.WHEEL);
       other = Optional.of(new Votes.File(path, said.sha256()));
-    } else {
-      unless(asked.hasSettingsOf(said.parameters()), Refusal.SETTINGS);
+    } else if (asked.expected().isPresent()) {
+      ExpectedInputs expected = asked.expected().get();
+      unless(
+          BuildRecord.inputsOf(said.parameters())
+              .map(expected::differences)
+              .filter(List::isEmpty)
+              .isPresent(),
+          Refusal.SETTINGS);
+      unless(said.rules() >= RECORD_RULES || expected.locked().isPresent(), Refusal.RECORD_ALONE);
     }
     // A build from the repository, or one with notes, proves too little to be passed on.
     return new Vote(

@@ -26,6 +26,7 @@ import org.asaman.engine.installer.Installer;
 import org.asaman.engine.service.BuildService;
 import org.asaman.engine.service.NamedFiles;
 import org.asaman.engine.service.RequirementsInput;
+import org.asaman.engine.service.WheelFolder;
 import org.asaman.engine.store.Store;
 import org.asaman.formats.buildrecord.BuildRecord;
 import org.asaman.formats.otherlocks.InputReader;
@@ -191,7 +192,8 @@ public final class VerifyTargets {
     Path path = Path.of(word);
     if (word.endsWith(Recipe.SUFFIX)) {
       originals.add(new Original.ByRecipe(path, Recipe.read(path)));
-    } else if (InstalledFiles.isEnvironment(path)) {
+    } else if (InstalledFiles.isEnvironment(path)
+        && !(hasWheels(path) && WheelFolder.isOutput(path))) {
       environment(InstalledFiles.of(path));
     } else if (Files.isDirectory(path)) {
       folder(path);
@@ -232,8 +234,10 @@ public final class VerifyTargets {
     }
     boolean project =
         folder.toAbsolutePath().normalize().equals(Path.of("").toAbsolutePath())
-            || Files.exists(folder.resolve("pyproject.toml"))
-            || found.stream().anyMatch(InputReader::isLock);
+            // Whoever built the wheels must not bring the files that judge them.
+            || (!WheelFolder.isOutput(folder)
+                && (Files.exists(folder.resolve("pyproject.toml"))
+                    || found.stream().anyMatch(InputReader::isLock)));
     return project && found.stream().noneMatch(InputReader::isGenerated) ? found : List.of();
   }
 
@@ -304,17 +308,7 @@ public final class VerifyTargets {
       originals.add(Original.OnDisk.of(path));
       return;
     }
-    RecordedWheel wheel = RecordedWheel.read(path);
-    Optional<Problem> obstacle = wheel.obstacle();
-    if (obstacle.isPresent()) {
-      if (named) {
-        throw new AsamanException(obstacle.get());
-      }
-      unknown.add(
-          VerificationResult.unknown(
-              Artifact.of(wheel.release()), Wording.oneLine(obstacle.get())));
-      return;
-    }
+    RecordedWheel wheel = RecordedWheel.read(path, named);
     if (recorded.stream().anyMatch(other -> other.release().equals(wheel.release()))) {
       throw AsamanException.badFile(path, "is of the same version as another", "verify it alone");
     }

@@ -30,6 +30,8 @@ public enum Cause {
   DIRECT_REFERENCE("it comes from a repository, a URL or a path"),
   NO_SDIST("there is no source distribution"),
   NO_RECORD("it has no build record, so asaman did not build it"),
+  OTHER_INPUTS(
+      "its build record, recipe or lock names inputs that your files or its source do not give"),
   NO_WHEEL("no such wheel is published: pip builds it from the source distribution"),
   UNREADABLE("the wheel or the source distribution is damaged, or has another hash"),
   NO_ANSWER("an index or a tool did not answer: run it again"),

@@ -18,6 +18,7 @@ public record Failure(Cause cause, boolean contradicts) {
         switch (problem) {
           case Problem.NotFound missing ->
               missing.what().equals(Problem.NotFound.SDIST) ? Cause.NO_SDIST : Cause.NOT_IN_INDEX;
+          case Problem.BadPin _ -> Cause.OTHER_INPUTS;
           case Problem.Quarantined _ -> Cause.QUARANTINED;
           case Problem.StaleLock _, Problem.BuildFailed _ -> Cause.BUILD_FAILS;
           case Problem.Unresolved unresolved ->

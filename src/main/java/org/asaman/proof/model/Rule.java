@@ -62,7 +62,7 @@ public enum Rule {
 
   /// The version of the rules. Raise it when they get stricter: stored results are then checked
   /// again.
-  public static final int VERSION = 9;
+  public static final int VERSION = 10;
 
   private final Concern concern;
 

@@ -14,6 +14,7 @@ import org.asaman.proof.model.Cause;
 import org.asaman.proof.model.Coverage;
 import org.asaman.proof.model.Finding;
 import org.asaman.proof.model.NotRun;
+import org.asaman.proof.model.Publication;
 import org.asaman.proof.model.RebuildOutcome;
 import org.asaman.proof.model.RepositoryOutcome;
 import org.asaman.proof.model.Result;
@@ -73,7 +74,17 @@ public record Policy(Result require, VerifyConfig config) {
     List<VerifyConfig.Allowed> exceptions = List.of();
     List<Objection> objections = new ArrayList<>();
     if (ruling == Ruling.FAILS || ruling == Ruling.UNCONFIRMED) {
-      exceptions = exception(wheel).filter(_ -> mayBeAllowed(wheel)).stream().toList();
+      exceptions =
+          exception(wheel)
+              .filter(_ -> mayBeAllowed(wheel))
+              // An exception for a release is about its published wheels, and not about any that
+              // somebody builds.
+              .filter(one ->
+                  one.sha256().isPresent()
+                      || wheel.attempt().inputs().isEmpty()
+                      || wheel.publication().status() == Publication.Status.PUBLISHED)
+              .stream()
+              .toList();
       if (!exceptions.isEmpty()) {
         ruling = Ruling.ALLOWED;
       } else if (ruling == Ruling.FAILS && mayBeAccepted(wheel)) {
@@ -155,6 +166,7 @@ public record Policy(Result require, VerifyConfig config) {
     return wheel.has(Cause.DIRECT_REFERENCE)
         || (wheel.artifact().release().isPresent()
             && !wheel.has(Cause.QUARANTINED)
+            && !wheel.has(Cause.OTHER_INPUTS)
             && !wheel.isAltered()
             && !disputed);
   }

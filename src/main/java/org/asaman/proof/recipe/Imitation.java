@@ -160,6 +160,16 @@ public record Imitation(
     return canonicalTime.map(time -> builds.canonical(source, made, time)).orElse(made);
   }
 
+  /// Refuses tools that neither the source nor this way of building needs.
+  public void check(
+      RecipeBuilds builds,
+      SourcePackage source,
+      SdistListing listing,
+      RecipeBuilds.Tools.Exact tools)
+      throws InterruptedException {
+    builds.check(source, tools, neededTools(source), variant(source, listing));
+  }
+
   /// The tools that this way of building needs, even if the source does not name them.
   private Set<String> neededTools(SourcePackage source) {
     Set<String> tools = new HashSet<>(PackagePins.tools(switches, source.name()));

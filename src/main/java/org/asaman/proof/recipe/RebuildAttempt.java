@@ -14,12 +14,27 @@ public record RebuildAttempt(
     Optional<Rebuilt> rebuilt,
     Optional<String> image,
     int tries,
-    Duration time) {
+    Duration time,
+    Optional<InputsUsed> inputs) {
+  public RebuildAttempt(
+      String backend,
+      Optional<Recipe> recipe,
+      Optional<Rebuilt> rebuilt,
+      Optional<String> image,
+      int tries,
+      Duration time) {
+    this(backend, recipe, rebuilt, image, tries, time, Optional.empty());
+  }
+
   public static final RebuildAttempt NONE =
       new RebuildAttempt(
           "", Optional.empty(), Optional.empty(), Optional.empty(), 0, Duration.ZERO);
 
   public RebuildAttempt withoutRecipe() {
     return new RebuildAttempt(backend, Optional.empty(), Optional.empty(), image, tries, time);
+  }
+
+  public RebuildAttempt with(InputsUsed used) {
+    return new RebuildAttempt(backend, recipe, rebuilt, image, tries, time, Optional.of(used));
   }
 }

@@ -186,7 +186,7 @@ public record Recipe(
   }
 
   /// Its own tools; `from` names the recipe in messages.
-  public RecipeBuilds.Tools exactTools(Path from) {
+  public RecipeBuilds.Tools.Exact exactTools(Path from) {
     return new RecipeBuilds.Tools.Exact(tools.stream().map(Tool::pin).toList(), from);
   }
 }

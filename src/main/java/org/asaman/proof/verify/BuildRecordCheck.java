@@ -4,29 +4,33 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.SortedMap;
-import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.asaman.engine.build.ExpectedInputs;
 import org.asaman.engine.build.RecordedWheel;
 import org.asaman.engine.event.Listener;
+import org.asaman.engine.exec.SandboxChoice;
 import org.asaman.engine.index.PackageIndex;
-import org.asaman.engine.service.BuildRequest;
 import org.asaman.engine.service.BuildService;
+import org.asaman.engine.service.RecordedBuild;
 import org.asaman.engine.store.Store;
-import org.asaman.engine.toolchain.PinnedToolchain;
+import org.asaman.formats.buildrecord.BuildRecord;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.Problem;
 import org.asaman.formats.problem.Wording;
-import org.asaman.formats.wheel.WheelName;
+import org.asaman.formats.requirements.Hash;
+import org.asaman.formats.requirements.Release;
 import org.asaman.proof.compare.Comparer;
 import org.asaman.proof.evidence.Witnesses;
 import org.asaman.proof.model.Artifact;
+import org.asaman.proof.model.Cause;
 import org.asaman.proof.model.Difference;
 import org.asaman.proof.model.Fact;
 import org.asaman.proof.model.Finding;
@@ -36,16 +40,16 @@ import org.asaman.proof.model.Rule;
 import org.asaman.proof.model.VerificationResult;
 import org.asaman.proof.model.Votes;
 import org.asaman.proof.model.WheelOutcome;
+import org.asaman.proof.recipe.InputsUsed;
 import org.asaman.proof.recipe.RebuildAttempt;
 import org.asaman.proof.stress.FindingText;
-import org.asaman.proof.stress.Stress;
+import org.asaman.proof.stress.Rebuilder;
 import org.asaman.proof.stress.Verdict;
 
-/// Verifies wheels that asaman built, by the records beside them. A record may be a stranger's, so
-/// that its source counts only if an index or folder of the user's has it.
+/// Verifies wheels that asaman built. The user's files decide what each is rebuilt from, and its
+/// record must agree with them.
 record BuildRecordCheck(
     BuildService service,
-    BuildRequest request,
     PackageIndex index,
     Optional<Witnesses> witnesses,
     RebuildMode rebuild,
@@ -54,54 +58,106 @@ record BuildRecordCheck(
       "the index lacks the source distribution that its build record names; pass the folder that"
           + " has it with --find-links";
 
-  Map<RecordedWheel, VerificationResult> rebuild(List<RecordedWheel> wheels)
+  private static final int MOST_SHOWN = 20;
+
+  Map<RecordedWheel, VerificationResult> rebuild(List<RecordedBuild> builds)
       throws InterruptedException {
     Map<RecordedWheel, VerificationResult> results = new HashMap<>();
     Map<RecordedWheel, Votes> votes = new HashMap<>();
-    SortedMap<Long, Map<Optional<PinnedToolchain>, List<RecordedWheel>>> left = new TreeMap<>();
-    for (RecordedWheel wheel : wheels) {
-      witnesses.ifPresent(
-          trusted -> votes.put(wheel, trusted.ask(Witnesses.Question.of(wheel.record()))));
-      Votes said = votes.get(wheel);
-      boolean published = said != null && wheel.isListed(index);
-      if (said != null
-          && rebuild != RebuildMode.ALWAYS
-          && (rebuild == RebuildMode.NEVER || (published && said.suffice()))) {
-        VerificationResult result =
-            VerificationResult.of(
-                    Artifact.of(
-                        WheelName.parse(wheel.record().wheel().filename()), wheel.digest().hash()),
-                    published ? said.outcome() : new NotRun(NO_SOURCE))
-                .with(said);
-        results.put(wheel, compared(result, said, wheel.wheel()));
-      } else {
-        left.computeIfAbsent(wheel.record().inputs().sourceDateEpoch(), _ -> new LinkedHashMap<>())
-            .computeIfAbsent(wheel.job().toolchain(), _ -> new ArrayList<>())
-            .add(wheel);
+    Map<RecordedBuild.Batch, List<RecordedBuild>> batches = new LinkedHashMap<>();
+    for (RecordedBuild build : builds) {
+      RecordedWheel wheel = build.wheel();
+      Optional<VerificationResult> settled =
+          refusal(build)
+              .map(outcome -> result(build, outcome, RebuildAttempt.NONE, Optional.empty()));
+      if (settled.isEmpty() && witnesses.isPresent()) {
+        Votes said = witnesses.get().ask(Witnesses.Question.of(wheel.record(), build.expected()));
+        votes.put(wheel, said);
+        settled = signed(build, said);
       }
+      settled.ifPresentOrElse(
+          result -> results.put(wheel, result),
+          () -> batches.computeIfAbsent(build.batch(), _ -> new ArrayList<>()).add(build));
     }
-    for (var group : left.values().stream().flatMap(groups -> groups.values().stream()).toList()) {
-      long epoch = group.getFirst().record().inputs().sourceDateEpoch();
-      Stress again = new Stress(Set.of(), false, false, group);
-      for (Verdict verdict :
-          again.run(
-              service,
-              request.with(List.of(), request.settings().withEpoch(epoch)),
-              false,
-              progress)) {
-        RecordedWheel wheel =
-            group.stream()
-                .filter(one -> Stress.isOf(one.release(), verdict))
-                .findFirst()
-                .orElseThrow();
-        VerificationResult result = recorded(verdict, wheel.isPublished(index));
-        Votes said = votes.get(wheel);
+    for (List<RecordedBuild> batch : batches.values()) {
+      Iterator<List<Verdict>> verdicts = verdicts(batch).iterator();
+      for (RecordedBuild build : batch) {
+        VerificationResult result = rebuilt(build, verdicts.next().getFirst());
+        Votes said = votes.get(build.wheel());
         results.put(
-            wheel, said == null ? result : compared(result.countedWith(said), said, wheel.wheel()));
+            build.wheel(),
+            said == null
+                ? result
+                : compared(result.countedWith(said), said, build.wheel().wheel()));
       }
     }
-    witnesses.ifPresent(Witnesses::warnOfUseless);
+    witnesses.filter(_ -> !votes.isEmpty()).ifPresent(Witnesses::warnOfUseless);
     return results;
+  }
+
+  /// The outcome of a wheel whose record or lock contradicts the user's files.
+  private static Optional<WheelOutcome> refusal(RecordedBuild build) {
+    ExpectedInputs expected = build.expected();
+    RecordedWheel wheel = build.wheel();
+    boolean pinned = expected.isPinned();
+    return expected
+        .problem(wheel.wheel(), wheel.record().inputs())
+        .map(problem -> {
+          String what = problem.what() + ": " + Wording.some(problem.differences(), MOST_SHOWN);
+          if (!pinned && wheel.named()) {
+            throw AsamanException.badFile(wheel.wheel(), what, problem.hint());
+          }
+          return WheelOutcome.of(
+              pinned ? Result.DIFFERS : Result.UNKNOWN,
+              what + "; " + problem.hint(),
+              List.of(Cause.OTHER_INPUTS),
+              problem.differences(),
+              List.of());
+        })
+        .or(() ->
+            expected
+                .staleSettings()
+                .map(problem ->
+                    new NotRun(
+                        Wording.oneLine(problem),
+                        List.of(Cause.OTHER_INPUTS),
+                        List.of(),
+                        List.of())));
+  }
+
+  /// What trusted builders signed, if that takes the place of a rebuild.
+  private Optional<VerificationResult> signed(RecordedBuild build, Votes said) {
+    Hash sdist = new Hash("sha256", build.wheel().record().inputs().sdist().sha256());
+    boolean known =
+        build.expected().line().filter(line -> line.hashes().contains(sdist)).isPresent()
+            || build.wheel().isListed(index);
+    return rebuild == RebuildMode.NEVER
+            || (rebuild == RebuildMode.MISSING && known && said.suffice())
+        ? Optional.of(
+            compared(
+                result(
+                        build,
+                        known ? said.outcome() : new NotRun(NO_SOURCE),
+                        RebuildAttempt.NONE,
+                        Optional.empty())
+                    .with(said),
+                said,
+                build.wheel().wheel()))
+        : Optional.empty();
+  }
+
+  private List<List<Verdict>> verdicts(List<RecordedBuild> batch) throws InterruptedException {
+    Map<Release, RecordedWheel> given =
+        batch.stream()
+            .map(RecordedBuild::wheel)
+            .collect(Collectors.toMap(RecordedWheel::release, wheel -> wheel));
+    boolean sandbox = batch.getFirst().request().sandbox() != SandboxChoice.NONE;
+    return service.rebuild(
+        batch,
+        rebuilds ->
+            new Rebuilder(
+                service.store(), rebuilds, Set.of(), false, sandbox, given, List.of(), progress),
+        progress);
   }
 
   /// Shows how the wheels of builders differ that got another one.
@@ -144,20 +200,14 @@ record BuildRecordCheck(
     }
   }
 
-  /// A wheel that was rebuilt as its build record says.
-  ///
-  /// @param published whether others than the record know its source distribution
-  private static VerificationResult recorded(Verdict verdict, boolean published) {
-    Result result =
-        switch (verdict.result()) {
-          case REPRODUCIBLE -> published ? Result.MATCH : Result.UNKNOWN;
-          case DIFFERENT -> Result.DIFFERS;
-          case UNBUILDABLE -> Result.UNKNOWN;
-        };
+  private VerificationResult rebuilt(RecordedBuild build, Verdict verdict) {
+    boolean same =
+        verdict.isReproducible() && verdict.sha256().equals(build.wheel().digest().hash());
     List<String> detail =
         verdict
             .problem()
-            .map(Wording::lines)
+            .map(problem ->
+                Wording.lines(problem instanceof Problem.Located at ? at.problem() : problem))
             .orElseGet(() ->
                 verdict.causes().stream()
                     .map(cause ->
@@ -168,22 +218,56 @@ record BuildRecordCheck(
                                 ? ""
                                 : " (in " + String.join(", ", cause.members()) + ")"))
                     .toList());
-    String summary = !detail.isEmpty() ? detail.getFirst() : published ? "" : NO_SOURCE;
+    return result(
+        build,
+        WheelOutcome.of(
+            same ? Result.MATCH : verdict.problem().isPresent() ? Result.UNKNOWN : Result.DIFFERS,
+            !detail.isEmpty()
+                ? detail.getFirst()
+                : same ? "" : "your files give " + verdict.filename(),
+            verdict.problem().map(BuildRecordCheck::cause).stream().toList(),
+            Stream.concat(detail.stream(), verdict.notes().stream()).toList(),
+            List.of()),
+        new RebuildAttempt(
+            "",
+            Optional.empty(),
+            Optional.empty(),
+            Optional.empty(),
+            verdict.rebuilds().size(),
+            verdict.time()),
+        verdict.record().filter(_ -> same));
+  }
+
+  private static Cause cause(Problem problem) {
+    return switch (problem) {
+      case Problem.Located located -> cause(located.problem());
+      case Problem.ForBuild tool -> cause(tool.problem());
+      case Problem.BadPin _, Problem.StaleLock _, Problem.HashMismatch _ -> Cause.OTHER_INPUTS;
+      case Problem.NotFound _ -> Cause.NOT_IN_INDEX;
+      default -> problem.mayPass() ? Cause.NO_ANSWER : Cause.BUILD_FAILS;
+    };
+  }
+
+  private VerificationResult result(
+      RecordedBuild build,
+      WheelOutcome outcome,
+      RebuildAttempt attempt,
+      Optional<BuildRecord> rebuilt) {
+    ExpectedInputs expected = build.expected();
+    InputsUsed.Kind kind =
+        expected.locked().isPresent()
+            ? InputsUsed.Kind.LOCK
+            : expected.line().isPresent()
+                ? InputsUsed.Kind.SOURCE_ONLY
+                : build.inputs().isEmpty() ? InputsUsed.Kind.NO_LOCK : InputsUsed.Kind.NOT_IN_LOCK;
     return VerificationResult.of(
-            new Artifact(verdict.name(), verdict.version(), verdict.filename(), verdict.sha256()),
-            WheelOutcome.of(
-                result,
-                summary,
-                List.of(),
-                Stream.concat(detail.stream(), verdict.notes().stream()).toList(),
-                List.of()))
+            Artifact.of(expected.wheel(), build.wheel().digest().hash()), outcome)
         .with(
-            new RebuildAttempt(
-                "",
-                Optional.empty(),
-                Optional.empty(),
-                Optional.empty(),
-                verdict.rebuilds().size(),
-                verdict.time()));
+            attempt.with(
+                new InputsUsed(
+                    kind,
+                    expected.deciding().toString(),
+                    build.wheel().ownOptions(expected),
+                    rebuilt)));
   }
 }

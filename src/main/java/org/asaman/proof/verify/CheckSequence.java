@@ -7,7 +7,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
-import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.asaman.engine.build.Parallel;
@@ -15,6 +14,7 @@ import org.asaman.engine.build.RecordedWheel;
 import org.asaman.engine.event.Event;
 import org.asaman.engine.event.Listener;
 import org.asaman.engine.fetch.SourcePackage;
+import org.asaman.engine.service.RecordedBuild;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.requirements.Version;
 import org.asaman.proof.check.rebuild.Reproducer;
@@ -37,7 +37,7 @@ record CheckSequence(
     HostedWheels index,
     QuickCheck screens,
     RebuildCheck rebuilds,
-    Supplier<BuildRecordCheck> records,
+    BuildRecordCheck records,
     Optional<SourceCheck> sources,
     VerifyOptions options,
     Listener warnings) {
@@ -98,10 +98,10 @@ record CheckSequence(
     }
 
     // Wheels with a build record are rebuilt together, as `asaman build` built them.
-    List<RecordedWheel> recorded =
+    List<RecordedBuild> recorded =
         plans.stream().flatMap(plan -> plan.recorded().stream()).toList();
     if (!recorded.isEmpty()) {
-      rebuilt.putAll(records.get().rebuild(recorded));
+      rebuilt.putAll(records.rebuild(recorded));
     }
     return joined(
         LongestFirst.run(options.request().settings().jobs(), plans, index.store(), check));
@@ -120,9 +120,15 @@ record CheckSequence(
       throws InterruptedException {
     List<VerificationResult> results = new ArrayList<>();
     for (VerificationResult result :
-        plan.recorded().map(rebuilt::get).map(List::of).orElse(plan.settled())) {
+        plan.recorded()
+            .map(build -> rebuilt.get(build.wheel()))
+            .map(List::of)
+            .orElse(plan.settled())) {
       // Without a published wheel, the lock or the build record names the sdist.
-      boolean fromSdist = result.has(Cause.NO_WHEEL) || plan.recorded().isPresent();
+      boolean fromSdist =
+          result.has(Cause.NO_WHEEL)
+              || (plan.recorded().filter(RecordedBuild::isFromIndex).isPresent()
+                  && !result.has(Cause.OTHER_INPUTS));
       results.add(
           fromSdist && sources.isPresent()
               ? result.withSource(sources.get().ofSource(plan.dependency()))

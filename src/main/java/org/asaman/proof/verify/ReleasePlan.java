@@ -7,6 +7,7 @@ import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.asaman.engine.build.RecordedWheel;
+import org.asaman.engine.service.RecordedBuild;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Wording;
 import org.asaman.formats.requirements.Release;
@@ -25,7 +26,7 @@ import org.asaman.proof.model.VerificationResult;
 record ReleasePlan(
     Dependency dependency,
     List<Original> wheels,
-    Optional<RecordedWheel> recorded,
+    Optional<RecordedBuild> recorded,
     List<VerificationResult> settled,
     List<Coverage.LeftOut> leftOut,
     Map<String, String> yanked) {
@@ -34,9 +35,10 @@ record ReleasePlan(
     return new ReleasePlan(any, List.of(wheel), Optional.empty(), List.of(), List.of(), Map.of());
   }
 
-  static ReleasePlan of(RecordedWheel wheel) {
+  static ReleasePlan of(RecordedBuild build) {
+    RecordedWheel wheel = build.wheel();
     Dependency sdist = Dependency.of(wheel.release(), wheel.record().inputs().sdist().sha256());
-    return new ReleasePlan(sdist, List.of(), Optional.of(wheel), List.of(), List.of(), Map.of());
+    return new ReleasePlan(sdist, List.of(), Optional.of(build), List.of(), List.of(), Map.of());
   }
 
   static ReleasePlan of(

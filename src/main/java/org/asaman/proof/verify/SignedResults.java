@@ -9,12 +9,12 @@ import org.asaman.proof.evidence.EvidenceFolder;
 import org.asaman.proof.evidence.Provenance;
 import org.asaman.proof.model.Artifact;
 import org.asaman.proof.model.Publication;
-import org.asaman.proof.model.Result;
 import org.asaman.proof.model.ResultText;
 import org.asaman.proof.model.Rule;
 import org.asaman.proof.model.Screening;
 import org.asaman.proof.model.VerificationResult;
 import org.asaman.proof.model.Votes;
+import org.asaman.proof.recipe.InputsUsed;
 import org.asaman.proof.recipe.RebuildAttempt;
 
 /// Signs what came of verifying published wheels.
@@ -59,9 +59,10 @@ public record SignedResults(
               strict.repository()),
           votes);
     } else if (built.isPresent()) {
-      if (wheel.result() == Result.MATCH && attempt.tries() > 0) {
-        folder.add(built.get().record(), built.get().wheel());
-      }
+      attempt
+          .inputs()
+          .flatMap(InputsUsed::rebuilt)
+          .ifPresent(record -> folder.add(record, built.get().wheel()));
     } else if (!wheel.isAltered() && votes.filter(Votes::reproduced).isPresent()) {
       folder.add(
           artifact.wheel().orElseThrow(),

@@ -2,17 +2,22 @@ package org.asaman.proof.verify;
 
 import static org.asaman.formats.problem.AsamanException.refuseIf;
 
+import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Supplier;
 import org.asaman.engine.build.RecordedWheel;
 import org.asaman.engine.event.Listener;
+import org.asaman.engine.index.Lazy;
 import org.asaman.engine.index.PackageIndex;
 import org.asaman.engine.python.Interpreter;
 import org.asaman.engine.service.BuildRequest;
 import org.asaman.engine.service.BuildService;
+import org.asaman.engine.service.UserLocks;
 import org.asaman.engine.service.WheelFolder;
 import org.asaman.engine.store.Store;
 import org.asaman.formats.config.VerifyConfig;
@@ -60,6 +65,14 @@ public record Verifier(BuildService service, VerifyOptions options, Listener lis
         "leave out --all-platforms, or name a lock file");
     List<VerificationResult> results = new ArrayList<>();
     Coverage coverage = Coverage.NONE;
+    Lazy<UserLocks> locks = new Lazy<>(() -> service.userLocks(request, listener));
+    List<UnrecordedWheel> unrecorded = unrecorded(targets, locks);
+    unrecorded.forEach(one ->
+        one.refusal()
+            .ifPresent(result -> {
+              targets.originals.remove(one.wheel());
+              results.add(result);
+            }));
     if (targets.hasPublished()) {
       if (!options.quick()
           && (options.rebuild() == RebuildMode.ALWAYS || options.trust().isEmpty())) {
@@ -84,20 +97,38 @@ public record Verifier(BuildService service, VerifyOptions options, Listener lis
                 .with(targets.diff().map(LockDiff::since), options.quick());
       }
     }
+    unrecorded.forEach(one -> results.replaceAll(one::mark));
     results.addAll(0, targets.unknown);
     if (!targets.recorded.isEmpty()) {
       results.addAll(
           new Verifier(service, options, BuildService.once(listener))
-              .verifyRecorded(targets.recorded));
+              .verifyRecorded(targets.recorded, locks.get()));
     }
     return options.policy().decide(onceEach(results), coverage);
   }
 
-  private List<VerificationResult> verifyRecorded(List<RecordedWheel> wheels)
+  private static List<UnrecordedWheel> unrecorded(
+      VerifyTargets targets, Supplier<UserLocks> locks) {
+    Map<Path, Boolean> outputs = new HashMap<>();
+    List<UnrecordedWheel> found = new ArrayList<>();
+    for (Original original : targets.originals) {
+      if (original instanceof Original.OnDisk wheel
+          && outputs.computeIfAbsent(wheel.path().resolveSibling(""), WheelFolder::isOwn)
+          && !locks.get().isEmpty()) {
+        found.add(new UnrecordedWheel(wheel, locks.get().expected(wheel.name(), Optional.empty())));
+      }
+    }
+    return found;
+  }
+
+  private List<VerificationResult> verifyRecorded(List<RecordedWheel> wheels, UserLocks locks)
       throws InterruptedException {
     try (BuildService.HostedBuilds builds = builds(options.policy().requiresRepository())) {
       return checks(builds)
-          .run(wheels.stream().map(ReleasePlan::of).toList(), _ -> Depth.REBUILD, listener);
+          .run(
+              wheels.stream().map(wheel -> ReleasePlan.of(locks.build(wheel))).toList(),
+              _ -> Depth.REBUILD,
+              listener);
     }
   }
 
@@ -190,21 +221,13 @@ public record Verifier(BuildService service, VerifyOptions options, Listener lis
         hosted,
         new QuickCheck(hosted, options.program()),
         RebuildCheck.of(builds, hosted, options, witnesses(builds.index()), listener),
-        this::records,
+        new BuildRecordCheck(
+            service, builds.index(), witnesses(builds.index()), options.rebuild(), listener),
         options.policy().requiresRepository()
             ? Optional.of(new SourceCheck(service, builds, options, listener))
             : Optional.empty(),
         options,
         BuildService.once(listener));
-  }
-
-  private BuildRecordCheck records() {
-    BuildRequest request = options.request();
-    BuildRequest bare =
-        service.withTrustedPython(request.with(List.of(), request.settings()), listener);
-    PackageIndex index = service.index(bare, listener);
-    return new BuildRecordCheck(
-        service, bare, index, witnesses(index), options.rebuild(), listener);
   }
 
   private Optional<Witnesses> witnesses(PackageIndex index) {

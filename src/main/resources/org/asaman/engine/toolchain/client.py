@@ -30,8 +30,19 @@ async def versions(channel: Any, gateway: Any, names: list[str]) -> set[str]:
     return {f"{one.name.normalized} {one.version}" for part in found for one in part}
 
 
+async def dependencies(channel: Any, gateway: Any, names: list[str]) -> set[str]:
+    """Pairs of a package and one of the others that any build of it depends on."""
+    found = await gateway.query([channel], PLATFORMS, names, recursive=False)
+    needs = {(one.name.normalized, needed) for part in found for one in part for needed in one.depends}
+    pairs = {(name, re.split(r"[^\w.+-]", needed)[0]) for name, needed in needs}
+    return {f"{name} {needed}" for name, needed in pairs if needed in names}
+
+
 async def libraries(channel: Any, gateway: Any, release: list[str]) -> set[str]:
-    """What the channel's build of a project depends on, without Python packages. It adds packages that hold the headers."""
+    """What the channel's build of a project depends on, without Python packages. It adds packages that hold the headers.
+
+    Without a version, every build of the project counts.
+    """
 
     async def builds(*names: str) -> list[Any]:
         return [one for part in await gateway.query([channel], PLATFORMS, list(names), recursive=False) for one in part] if names else []
@@ -39,7 +50,7 @@ async def libraries(channel: Any, gateway: Any, release: list[str]) -> set[str]:
     def is_for_python(one: Any) -> bool:
         return any(needed.split()[0] == "python" for needed in one.depends)
 
-    name, version = release[0], rattler.Version(release[1])
+    name = release[0]
     plain = name.removesuffix("-binary")
     for spelling in (name, name.replace("-", "_"), name.replace("-", "."), plain, f"python-{plain}", f"{plain}-python"):
         found = sorted((one for one in await builds(spelling) if is_for_python(one)), key=lambda one: (one.version, one.build_number))
@@ -47,8 +58,10 @@ async def libraries(channel: Any, gateway: Any, release: list[str]) -> set[str]:
             break
     else:
         return set()
-    nearest = ([one for one in compiled if one.version <= version] or compiled[:1])[-1]
-    needs = [needed for needed in nearest.depends if not needed.startswith("_")]
+    if release[1:]:
+        version = rattler.Version(release[1])
+        compiled = ([one for one in compiled if one.version <= version] or compiled[:1])[-1:]
+    needs = {needed for one in compiled for needed in one.depends if not needed.startswith("_")}
     names = {needed.split()[0] for needed in needs}
     others = await builds(*names, *(f"{one}-devel" for one in names))
     known = {one.name.normalized for one in others} - {one.name.normalized for one in others if is_for_python(one)}
@@ -85,7 +98,8 @@ async def answer(task: str, items: list[str], source: str, cache: str) -> set[st
         await asyncio.gather(*(download(client, channel.base_url + path, str(n)) for n, path in enumerate(items)))
         return set()
     gateway = rattler.Gateway(cache_dir=cache, client=client)
-    return await {"solve": solve, "versions": versions, "libraries": libraries}[task](channel, gateway, items)
+    tasks = {"solve": solve, "versions": versions, "libraries": libraries, "dependencies": dependencies}
+    return await tasks[task](channel, gateway, items)
 
 
 def main() -> int:

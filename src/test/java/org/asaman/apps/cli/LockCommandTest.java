@@ -78,17 +78,20 @@ final class LockCommandTest {
   }
 
   @Test
-  void withALockAnIndexIsAskedOnlyForThePublishedWheel() {
+  void withALockAnIndexIsAskedOnceForEachToolAndThePublishedWheel() {
     world.requirements(demo());
     isFine(world.lock());
     long before = world.index.requests().size();
 
     isFine(world.buildWithStore("another"));
 
+    world.editLock("lock-version", "\nlock-version");
+    isFine(world.buildWithStore("another"));
+
     assertThat(world.index.requests().stream().skip(before))
         .map(FakeIndex.Request::path)
         .filteredOn(path -> path.endsWith("/"))
-        .containsExactly("/simple/demo/");
+        .containsExactlyInAnyOrder("/simple/demo/", "/simple/tool/", "/simple/lib/");
   }
 
   @Test

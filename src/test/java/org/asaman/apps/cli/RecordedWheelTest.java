@@ -206,7 +206,9 @@ final class RecordedWheelTest {
 
   private Path build(Suspect suspect) throws IOException {
     Path wheels = Files.createTempDirectory(folder, "wheels");
-    Commands.Result result = run("-s", suspect.write(folder).toString(), "-o", wheels.toString());
+    // Only the first sdist is published.
+    Path sdist = suspect.write(Files.exists(folder.resolve("clean-1.0.tar.gz")) ? wheels : folder);
+    Commands.Result result = run("-s", sdist.toString(), "-o", wheels.toString());
     assertThat(result.exitCode()).as(result.err()).isZero();
     return wheels.resolve(suspect.name() + "-1.0-py3-none-any.whl");
   }

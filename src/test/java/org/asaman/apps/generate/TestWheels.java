@@ -9,6 +9,7 @@ import java.security.MessageDigest;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
+import java.util.Map;
 import org.asaman.formats.archive.CanonicalZip;
 import org.asaman.formats.digest.Digest;
 
@@ -27,6 +28,13 @@ public final class TestWheels {
 
   /// A wheel whose METADATA says `name` and `version`, whatever its file name says.
   public Path add(String fileName, String name, String version) throws IOException {
+    return add(fileName, name, version, "", Map.of());
+  }
+
+  /// The same with more lines of METADATA, and more files.
+  public Path add(
+      String fileName, String name, String version, String metadata, Map<String, String> more)
+      throws IOException {
     String[] parts = fileName.split("-");
     String info = parts[0] + "-" + parts[1] + ".dist-info/";
     String tags = fileName.substring(0, fileName.length() - 4);
@@ -38,8 +46,10 @@ public final class TestWheels {
     files.add(new String[] {parts[0].replace('.', '_') + ".py", "# " + fileName + "\n"});
     files.add(
         new String[] {
-          info + "METADATA", "Metadata-Version: 2.1\nName: " + name + "\nVersion: " + version + "\n"
+          info + "METADATA",
+          "Metadata-Version: 2.1\nName: " + name + "\nVersion: " + version + "\n" + metadata
         });
+    more.forEach((path, text) -> files.add(new String[] {path, text}));
     files.add(
         new String[] {
           info + "WHEEL",

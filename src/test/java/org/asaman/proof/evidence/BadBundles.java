@@ -11,6 +11,7 @@ import java.util.Base64;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
+import org.asaman.formats.buildrecord.BuildRecord;
 import org.asaman.formats.evidence.SigningKey;
 import org.asaman.formats.evidence.Statement;
 import org.asaman.proof.evidence.Provenance.Kind;
@@ -73,6 +74,13 @@ final class BadBundles {
     if (kind == Kind.BUILD) {
       definition(statement).put("buildType", kind.type());
       run(statement).remove("byproducts");
+      String inputs =
+          BuildRecord.read(
+                  Path.of("src/test/released/58ef1363/wheels/tiny-1.0-py3-none-any.whl.build.json"))
+              .inputsJson()
+              .toString();
+      definition(statement)
+          .set("internalParameters", JSON.readTree(inputs.replace("tiny", "tool")));
     }
     return statement;
   }
@@ -348,6 +356,14 @@ final class BadBundles {
         Kind.BUILD,
         "builder/another",
         s -> at(s, "/predicate/runDetails/builder").put("id", Author.id(other.verifying())));
+    signed(
+        Kind.BUILD,
+        "record-alone/older-rules",
+        s -> run(s).withObject("/builder/version").put("rules", "9"));
+    signed(
+        Kind.BUILD,
+        "settings/variable",
+        s -> definition(s).withObject("/internalParameters/environment").put("CFLAGS", "-Dmarker"));
     signed(Kind.BUILD, "builder/missing", s -> run(s).remove("builder"));
     signed(Kind.BUILD, "action/no-inputs", s -> definition(s).remove("resolvedDependencies"));
     signed(

@@ -13,10 +13,12 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
+import org.asaman.engine.build.ExpectedInputs;
 import org.asaman.engine.event.Event;
 import org.asaman.engine.index.IndexConfiguration;
 import org.asaman.engine.index.IndexOptions;
 import org.asaman.engine.index.PackageIndex;
+import org.asaman.engine.installer.InstallerConfig;
 import org.asaman.formats.config.TrustConfig;
 import org.asaman.formats.evidence.SigningKey;
 import org.asaman.formats.evidence.Statement;
@@ -32,7 +34,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
-import tools.jackson.databind.node.MissingNode;
 
 /// What trusted builders say of a wheel, and all that does not count. `BadBundles` made the
 /// fixtures.
@@ -233,7 +234,13 @@ final class WitnessesTest {
         WheelName.parse(BadBundles.WHEEL),
         sha256,
         BadBundles.SOURCE,
-        MissingNode.getInstance());
+        Optional.of(
+            new ExpectedInputs(
+                WheelName.parse(BadBundles.WHEEL),
+                Path.of("pyproject.toml"),
+                Optional.empty(),
+                Optional.empty(),
+                InstallerConfig.NONE)));
   }
 
   private Witnesses witnesses(int quorum, TrustConfig.Builder... builders) {

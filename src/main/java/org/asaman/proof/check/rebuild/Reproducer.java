@@ -134,10 +134,12 @@ public record Reproducer(
           .build(builds, source, listing, guess.tools(), crates.upload(), compilation);
     }
 
-    /// @param from names the recipe in messages
-    RecipeBuilds.Made build(RecipeBuilds builds, Recipe recipe, Path from)
+    RecipeBuilds.Made build(RecipeBuilds builds, Original.ByRecipe stated)
         throws InterruptedException {
-      return recipe.build(builds, source, listing, recipe.exactTools(from));
+      new RecipeLimits(source, listing, judge.hosted()).require(stated, builds);
+      return stated
+          .recipe()
+          .build(builds, source, listing, stated.recipe().exactTools(stated.file()));
     }
   }
 
@@ -264,9 +266,7 @@ public record Reproducer(
       listener.on(new Event.Phase(original.release().subject(), "recipe"));
       if (recipe.hermetic().isPresent()) {
         return new Nearest(
-            recipe,
-            task.judge().judge(task.build(pythons.any(), recipe, byRecipe.file())),
-            List.of());
+            recipe, task.judge().judge(task.build(pythons.any(), byRecipe)), List.of());
       }
       RecipeBuilds builds =
           pythons
@@ -287,8 +287,7 @@ public record Reproducer(
         String hint = recipe.root().isPresent() ? "name it with --root" : "leave --root out";
         throw AsamanException.badFile(byRecipe.file(), "builds in " + wanted, hint);
       }
-      return new Nearest(
-          recipe, task.judge().judge(task.build(builds, recipe, byRecipe.file())), List.of());
+      return new Nearest(recipe, task.judge().judge(task.build(builds, byRecipe)), List.of());
     }
 
     private Nearest search(Task task) throws InterruptedException {

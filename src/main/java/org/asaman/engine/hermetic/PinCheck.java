@@ -1,0 +1,98 @@
+package org.asaman.engine.hermetic;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import org.asaman.engine.event.Event;
+import org.asaman.engine.event.Listener;
+import org.asaman.engine.fetch.SourcePackage;
+import org.asaman.engine.store.Store;
+import org.asaman.engine.toolchain.CondaForge;
+import org.asaman.engine.toolchain.CondaPackage;
+import org.asaman.engine.toolchain.PinnedToolchain;
+import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.PinFile;
+import org.asaman.formats.problem.Problem;
+import org.asaman.formats.problem.Wording;
+
+/// Refuses switches and packages of conda-forge that are pinned for a source, and that neither it
+/// nor the user's settings ask for.
+public final class PinCheck {
+  private final Store store;
+  private final CondaForge channel;
+  private final Map<String, String> markers;
+  private final Listener listener;
+
+  /// After one failure, no other package of a build waits for the channel.
+  private boolean unreached;
+
+  public PinCheck(Store store, CondaForge channel, Map<String, String> markers, Listener listener) {
+    this.store = store;
+    this.channel = channel;
+    this.markers = markers;
+    this.listener = listener;
+  }
+
+  /// One source at a time, as most have the same packages. `asaman bundle` has checked those of a
+  /// bundle.
+  ///
+  /// @param pinned all packages that its build gets
+  public synchronized void require(PinFile file, SourcePackage source, PinnedToolchain pinned) {
+    SourceNeeds needs = new SourceNeeds(source, store);
+    for (String name : source.pins().switches()) {
+      if (!needs.speedUps().contains(name)) {
+        throw file.refuse(source.subject() + ": its source has no switch " + name);
+      }
+    }
+    if (file.kind() == PinFile.Kind.BUNDLE || unreached) {
+      return;
+    }
+    CondaRequirements wanted = new CondaRequirements(source, needs, markers);
+    List<CondaPackage> extra;
+    try {
+      extra =
+          unneeded(file, wanted, pinned, false).isEmpty()
+              ? List.of()
+              : unneeded(file, wanted, pinned, true);
+    } catch (AsamanException e) {
+      if (file.strict() || !(e.problem() instanceof Problem.IndexFailed)) {
+        throw e;
+      }
+      unreached = true;
+      listener.on(new Event.Provisional());
+      listener.on(
+          new Event.Warning(
+              file.path()
+                  + ": conda-forge's index does not answer, so nothing confirms that the builds need all pinned packages; to check that, build once with that index"));
+      return;
+    }
+    if (!extra.isEmpty()) {
+      throw file.refuse(
+          source.subject()
+              + ": no requirement and no setting leads to conda-forge's "
+              + Wording.some(extra.stream().map(CondaPackage::subject).toList(), 10));
+    }
+  }
+
+  /// Reads the source, and asks for the project's libraries, only while packages are left to
+  /// explain.
+  private List<CondaPackage> unneeded(
+      PinFile file, CondaRequirements wanted, PinnedToolchain pinned, boolean refresh) {
+    // A record does not say whether its sdist came from a project folder.
+    List<String> all =
+        new ArrayList<>(
+            file.kind() == PinFile.Kind.RECORD_OR_RECIPE && pinned.spec().isHermetic()
+                ? List.of("git")
+                : wanted.git());
+    List<CondaPackage> left = channel.unneeded(pinned, all, refresh);
+    if (left.isEmpty() || !pinned.spec().isHermetic()) {
+      return left;
+    }
+    all.addAll(wanted.compilers(pinned.spec()));
+    all.addAll(wanted.added());
+    if (!channel.unneeded(pinned, all, false).isEmpty()) {
+      all.addAll(wanted.found(release -> channel.librariesOfAnyRelease(release.name(), refresh)));
+    }
+    return channel.unneeded(pinned, all, false);
+  }
+}

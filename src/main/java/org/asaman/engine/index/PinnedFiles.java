@@ -1,0 +1,183 @@
+package org.asaman.engine.index;
+
+import java.net.URI;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.asaman.engine.event.Event;
+import org.asaman.engine.event.Listener;
+import org.asaman.engine.store.Store;
+import org.asaman.formats.digest.Digest;
+import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.PinFile;
+import org.asaman.formats.problem.Problem;
+import org.asaman.formats.problem.SetupException;
+import org.asaman.formats.requirements.ArchiveName;
+import org.asaman.formats.requirements.ProjectName;
+import org.asaman.formats.requirements.Release;
+
+/// Checks that a pinned file is one of its release on the user's index. An address and a hash alone
+/// could name any file. The cache remembers each file that the index has confirmed.
+public final class PinnedFiles {
+  private static final String REMEDY =
+      "name the index or folder that has it with --index-url or --find-links";
+
+  private final Store store;
+  private final PackageIndex index;
+  private final Listener listener;
+  private final Once<Pin, Pin> checked = new Once<>();
+
+  /// After one failure, no other file of a build waits for the index.
+  private final AtomicBoolean unreached = new AtomicBoolean();
+
+  private final AtomicBoolean warned = new AtomicBoolean();
+
+  public PinnedFiles(Store store, PackageIndex index, Listener listener) {
+    this.store = store;
+    this.index = index;
+    this.listener = listener;
+  }
+
+  /// A file in the store, with what a lock, a record or a recipe says of it.
+  ///
+  /// @param address where a lock says that it is
+  public record Pin(
+      PinFile from, Release release, String filename, Digest content, Optional<URI> address) {
+    boolean isWheel() {
+      return ArchiveName.isWheel(filename);
+    }
+
+    AsamanException notListed() {
+      return from.refuse(
+          "the index lacks the %s %s with sha256 %s"
+              .formatted(isWheel() ? "wheel" : "source distribution", filename, content.hash()),
+          REMEDY);
+    }
+  }
+
+  /// Throws, or warns if the index cannot tell. `asaman bundle` has checked the files of a bundle.
+  public void require(Pin pin) {
+    if (pin.from().kind() != PinFile.Kind.BUNDLE) {
+      Pin _ =
+          checked.get(
+              pin,
+              () -> {
+                check(pin);
+                return pin;
+              });
+    }
+  }
+
+  private void check(Pin pin) {
+    Digest key =
+        Digest.ofUtf8(
+            String.join(
+                "\n", "listed file 1", index.places(), pin.release().toString(), pin.filename()));
+    Optional<Digest> confirmed = store.cachedDigest(key);
+    if (confirmed.equals(Optional.of(pin.content()))) {
+      return;
+    }
+    ProjectName name = pin.release().name();
+    List<DistributionFile> linked = List.of();
+    List<DistributionFile> project = List.of();
+    try {
+      if (pin.from().strict() || !unreached.get()) {
+        linked = index.linked(name);
+        boolean isLinked = isAmong(pin, linked);
+        project = isLinked ? List.of() : index.indexed(name).map(Project::files).orElse(List.of());
+        if (isLinked || isAmong(pin, project)) {
+          store.cache(key, pin.content());
+          return;
+        }
+      }
+    } catch (AsamanException | SetupException e) {
+      if (pin.from().strict()) {
+        throw e;
+      }
+      unreached.set(true);
+    }
+    boolean hasOther =
+        confirmed.isPresent()
+            || project.stream().anyMatch(file -> isOf(pin.release(), file))
+            || linked.stream().anyMatch(file -> file.filename().equals(pin.filename()));
+    if (hasOther
+        || pin.address()
+            .filter(address -> hasNameOf(pin, DistributionFile.of(address)))
+            .isEmpty()) {
+      throw pin.notListed();
+    }
+    requireHostOfIndex(pin, project);
+    warn(pin);
+  }
+
+  private static boolean isOf(Release release, DistributionFile file) {
+    return file.version(release.name()).filter(release.version()::equals).isPresent();
+  }
+
+  /// A lock may spell the name of an sdist differently than the index.
+  private static boolean hasNameOf(Pin pin, DistributionFile file) {
+    return isOf(pin.release(), file)
+        && (pin.isWheel() ? file.filename().equals(pin.filename()) : !file.isWheel());
+  }
+
+  private boolean isAmong(Pin pin, List<DistributionFile> files) {
+    return files.stream().anyMatch(file -> hasNameOf(pin, file) && hasContent(file, pin.content()));
+  }
+
+  /// Where the index states no hash, only a new download shows what it has.
+  private boolean hasContent(DistributionFile file, Digest content) {
+    return file.hashes().isEmpty()
+        ? index.download(file, List.of(), store).equals(content)
+        : file.sha256()
+            .map(content.hash()::equals)
+            .orElseGet(() -> file.has(Hashes.of(store.path(content), Hashes.ALGORITHMS)));
+  }
+
+  /// Anybody can invent a deleted release. So its file must lie where the project's other files do,
+  /// and a verification downloads it from there.
+  private void requireHostOfIndex(Pin pin, List<DistributionFile> project) {
+    URI address = PackageIndex.place(pin.address().orElseThrow());
+    boolean onHost = project.stream().anyMatch(file -> host(file.url()).equals(host(address)));
+    if (pin.from().strict()
+        ? !onHost || !isServed(address, pin.content())
+        : !onHost && !project.isEmpty()) {
+      throw pin.notListed();
+    }
+  }
+
+  private static String host(URI file) {
+    return Urls.isFile(file)
+        ? Urls.path(file).normalize().resolveSibling("").toString()
+        : Urls.origin(file);
+  }
+
+  private boolean isServed(URI address, Digest content) {
+    try {
+      return hasContent(DistributionFile.of(address), content);
+    } catch (AsamanException e) {
+      if (e.problem() instanceof Problem.NotFound) {
+        return false;
+      }
+      throw e;
+    }
+  }
+
+  private void warn(Pin pin) {
+    listener.on(new Event.Provisional());
+    if (!unreached.get() && !index.isOffline()) {
+      listener.on(
+          new Event.Warning(
+              "%s: the index does not list %s, so only the lock vouches for %s; if it was deleted, find out why, then run asaman lock --upgrade %s"
+                  .formatted(
+                      pin.from().path(),
+                      pin.release().subject(),
+                      pin.filename(),
+                      pin.release().name())));
+    } else if (!warned.getAndSet(true)) {
+      listener.on(
+          new Event.Warning(
+              "%s: no index confirms its files, such as %s; to check them, build once with your index"
+                  .formatted(pin.from().path(), pin.filename())));
+    }
+  }
+}

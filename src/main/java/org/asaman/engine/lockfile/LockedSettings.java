@@ -1,0 +1,53 @@
+package org.asaman.engine.lockfile;
+
+import java.util.ArrayList;
+import java.util.List;
+import org.asaman.engine.store.Store;
+import org.asaman.formats.config.InstallerSettings;
+import org.asaman.formats.digest.Digest;
+import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.PinFile;
+import org.asaman.formats.problem.Problem;
+import org.asaman.formats.problem.Wording;
+
+/// Refuses a tool, a variable or a config setting that a lock ascribes to the installer, and that
+/// the user's settings do not name.
+///
+/// A setting that the user removed looks like one that a stranger added. So the cache remembers
+/// what the settings gave to each lock.
+public record LockedSettings(Store store, PinFile file) {
+  /// Takes a lock that was just made from the settings.
+  public void remember(BuildLock lock) {
+    lock.packages().values().forEach(entry -> require(entry, entry.installer()));
+  }
+
+  /// A bundle travels without the settings, and `asaman bundle` has checked it.
+  public void require(LockedPackage entry, InstallerSettings now) {
+    List<String> extra = new ArrayList<>();
+    for (InstallerSettings.Setting locked : entry.installer().additions().all()) {
+      Digest key =
+          Digest.ofUtf8(
+              String.join(
+                  "\n",
+                  "given setting 1",
+                  file.path().toAbsolutePath().normalize().toString(),
+                  entry.release().toString(),
+                  locked.toString()));
+      if (now.all().contains(locked)) {
+        store.cache(key, key);
+      } else if (file.strict()
+          || (now.all().stream().noneMatch(locked::hasNameOf) && store.cached(key).isEmpty())) {
+        extra.add(locked.toString());
+      }
+    }
+    if (!extra.isEmpty() && file.kind() != PinFile.Kind.BUNDLE) {
+      throw new AsamanException(
+          new Problem.StaleLock(
+              file,
+              (entry.source().isPresent() ? entry.release().subject() : "the project")
+                  + " has extra settings that your own do not give: "
+                  + Wording.some(extra, 10),
+              ""));
+    }
+  }
+}

@@ -1,0 +1,131 @@
+package org.asaman.engine.service;
+
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.asaman.engine.build.ExpectedInputs;
+import org.asaman.engine.build.RecordedWheel;
+import org.asaman.engine.index.Lazy;
+import org.asaman.engine.installer.InstallerConfig;
+import org.asaman.engine.installer.InstallerReader;
+import org.asaman.engine.lockfile.BuildLock;
+import org.asaman.engine.lockfile.LockFile;
+import org.asaman.engine.lockfile.LockedInterpreter;
+import org.asaman.engine.python.Interpreter;
+import org.asaman.formats.buildrecord.BuildRecord;
+import org.asaman.formats.otherlocks.InputReader;
+import org.asaman.formats.otherlocks.Selection;
+import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.project.ProjectFiles;
+import org.asaman.formats.wheel.WheelName;
+
+/// The files that say what the user's own wheels are built from: those that the command names, or
+/// else those of the project that it runs in. Files that came with the wheels have no say.
+public final class UserLocks {
+  private final BuildRequest request;
+
+  private final List<Interpreter> pythons;
+  private final List<Source> sources = new ArrayList<>();
+  private final Lazy<InstallerConfig> settings;
+
+  /// A lock or requirements file, with asaman's lock beside it.
+  private record Source(RequirementsInput input, Optional<BuildLock> lock) {
+    ExpectedInputs of(WheelName wheel) {
+      return ExpectedInputs.of(wheel, input.path(), input.lines(), lock, input.installer());
+    }
+  }
+
+  /// @param pythons those that a verification may run, the default first
+  UserLocks(BuildRequest request, List<Interpreter> pythons, Map<String, String> environment) {
+    this.request = request;
+    this.pythons = pythons;
+    Path project =
+        ProjectPython.projectFolders(Path.of("pyproject.toml")).stream()
+            .map(Path.of("").toAbsolutePath()::relativize)
+            .filter(folder -> !filesIn(folder).isEmpty())
+            .findFirst()
+            .orElse(Path.of(""));
+    this.settings =
+        new Lazy<>(() ->
+            InstallerReader.ofProject(Path.of(""), environment, pythons.getFirst().markers()));
+    for (Path file : request.requirements().isEmpty() ? filesIn(project) : request.requirements()) {
+      Optional<BuildLock> lock = LockFile.read(file);
+      Interpreter python =
+          lock.map(one -> pythons.getFirst().standingFor(one.interpreter().version()))
+              .orElseGet(() -> VerifyPythons.fitting(List.of(file), pythons));
+      sources.add(new Source(read(file, python, environment), lock));
+    }
+  }
+
+  private static List<Path> filesIn(Path folder) {
+    return Stream.of(ProjectFiles.of(folder), LockFile.lockedIn(folder))
+        .flatMap(List::stream)
+        .distinct()
+        .filter(file -> !InputReader.isGenerated(file))
+        .toList();
+  }
+
+  /// Reads all groups and extras. If one of them cannot be built, the user's selection counts.
+  private RequirementsInput read(Path file, Interpreter python, Map<String, String> environment) {
+    try {
+      return RequirementsInput.read(
+              List.of(file), true, python, environment, Selection.TO_BUILD.withAll(true, true))
+          .getFirst();
+    } catch (AsamanException _) {
+      return RequirementsInput.read(
+              List.of(file), true, python, environment, request.packages().selection())
+          .getFirst();
+    }
+  }
+
+  public boolean isEmpty() {
+    return sources.isEmpty();
+  }
+
+  /// What the files say of a wheel. If several have it, asaman's locks come first, and then those
+  /// that its record fits.
+  public ExpectedInputs expected(WheelName wheel, Optional<BuildRecord> record) {
+    return sources.stream()
+        .map(source -> source.of(wheel))
+        .filter(one -> one.line().isPresent())
+        .min(
+            Comparator.comparing((ExpectedInputs one) -> one.locked().isEmpty())
+                .thenComparing(
+                    one -> record.map(claim -> one.differences(claim.inputs()).size()).orElse(0)))
+        .orElseGet(() -> ExpectedInputs.in(Path.of(""), wheel, settings.get()));
+  }
+
+  /// How a wheel is rebuilt.
+  public RecordedBuild build(RecordedWheel wheel) {
+    ExpectedInputs expected = expected(wheel.name(), Optional.of(wheel.record()));
+    BuildRecord.Inputs inputs = wheel.record().inputs();
+    String version =
+        expected
+            .locked()
+            .map(one -> one.lock().interpreter().version())
+            .orElse(inputs.python().version());
+    Interpreter python =
+        Collections.min(
+            pythons,
+            Comparator.comparing((Interpreter one) ->
+                    !one.minorVersion().equals(LockedInterpreter.minor(version)))
+                .thenComparing(one -> !one.version().equals(inputs.python().version())));
+    BuildRequest own =
+        request.with(
+            List.of(),
+            request.settings().withEpoch(inputs.sourceDateEpoch()).with(wheel.buildDeps(expected)));
+    return new RecordedBuild(
+        wheel,
+        expected,
+        own.withPython(python.executable()),
+        sources.stream()
+            .map(Source::input)
+            .filter(input -> expected.line().isEmpty() || input.path().equals(expected.file()))
+            .toList());
+  }
+}

@@ -1,0 +1,76 @@
+package org.asaman.proof.check.rebuild;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import org.asaman.engine.build.BuildVariant;
+import org.asaman.engine.build.RecipeBuilds;
+import org.asaman.engine.fetch.SourcePackage;
+import org.asaman.engine.hermetic.SourceNeeds;
+import org.asaman.engine.source.SdistListing;
+import org.asaman.engine.toolchain.CondaPackage;
+import org.asaman.engine.toolchain.PackagePins;
+import org.asaman.engine.toolchain.PinnedToolchain;
+import org.asaman.formats.problem.PinFile;
+import org.asaman.proof.input.Original;
+import org.asaman.proof.recipe.HermeticBuild;
+import org.asaman.proof.recipe.Imitation;
+import org.asaman.proof.recipe.Recipe;
+
+/// A recipe may be a stranger's. So it may only choose what the search for a recipe could have
+/// chosen for that source.
+record RecipeLimits(SourcePackage source, SdistListing listing, HostedWheel wheel) {
+  void require(Original.ByRecipe stated, RecipeBuilds builds) throws InterruptedException {
+    Recipe recipe = stated.recipe();
+    PinFile file = new PinFile(stated.file(), PinFile.Kind.RECORD_OR_RECIPE);
+    SourceNeeds needs = new SourceNeeds(source, builds.store());
+    Optional<HermeticBuild> own =
+        needs
+            .lock()
+            .flatMap(lock ->
+                HermeticRelease.candidates(
+                        lock, wheel.name(), wheel.facts().hasMachineCode(), Optional.empty())
+                    .stream()
+                    .findFirst());
+    if (!own.map(HermeticBuild::pinned).equals(recipe.hermetic().map(HermeticBuild::pinned))
+        || !own.map(HermeticBuild::switches)
+            .equals(recipe.hermetic().map(HermeticBuild::switches))) {
+      throw file.refuse("has other hermetic pins than the source");
+    }
+    if (own.isPresent()) {
+      builds
+          .hermetic(own.get().pinned(), own.get().epoch())
+          .check(
+              source.with(new PackagePins(List.of(), own.get().switches())),
+              recipe.exactTools(stated.file()),
+              Set.of(),
+              BuildVariant.NONE);
+      return;
+    }
+    Imitation imitation = recipe.imitation();
+    for (String name : imitation.switches()) {
+      if (!needs.switches().contains(name)) {
+        throw file.refuse("the source has no switch " + name);
+      }
+    }
+    if (imitation.frontEnd() == Imitation.FrontEnd.BDIST_WHEEL
+        && !source.buildSystem().backend().startsWith("setuptools")) {
+      throw file.refuse(
+          "runs setup.py, and the source's build backend is " + source.buildSystem().backend());
+    }
+    if (!imitation.mypyc().isEmpty() && !wheel.facts().hasMachineCode()) {
+      throw file.refuse("runs mypyc for a wheel without machine code");
+    }
+    for (PinnedToolchain compilers : recipe.toolchain().stream().toList()) {
+      List<CondaPackage> extra = builds.condaForge().unneeded(compilers, List.of(), false);
+      if (!extra.isEmpty()) {
+        throw file.refuse("its compilers do not need conda-forge's " + extra.getFirst().subject());
+      }
+    }
+    imitation.check(
+        recipe.toolchain().map(builds::with).orElse(builds),
+        source,
+        listing,
+        recipe.exactTools(stated.file()));
+  }
+}

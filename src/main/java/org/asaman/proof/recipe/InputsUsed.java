@@ -1,0 +1,34 @@
+package org.asaman.proof.recipe;
+
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import org.asaman.formats.buildrecord.BuildRecord;
+
+/// Whose inputs counted for a wheel among the user's own.
+///
+/// @param file the user's file that gave them
+/// @param options of `asaman build` that only its record names
+/// @param rebuilt the record of a rebuild that gave this wheel. Evidence uses it, and never the
+///   wheel's own
+public record InputsUsed(
+    Kind kind, String file, List<String> options, Optional<BuildRecord> rebuilt) {
+  /// How much the user's files say of the wheel.
+  public enum Kind {
+    /// asaman's lock has it.
+    LOCK,
+    /// The user's lock has its source, and the record chooses among the tools that the source
+    /// allows.
+    SOURCE_ONLY,
+    /// The user's lock has it, and it is the published wheel.
+    PUBLISHED,
+    /// The project has a lock, without this wheel.
+    NOT_IN_LOCK,
+    NO_LOCK;
+
+    @Override
+    public String toString() {
+      return name().toLowerCase(Locale.ROOT).replace('_', '-');
+    }
+  }
+}

@@ -1,0 +1,55 @@
+package org.asaman.proof.verify;
+
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+import org.asaman.engine.build.ExpectedInputs;
+import org.asaman.engine.index.Hashes;
+import org.asaman.formats.requirements.Hash;
+import org.asaman.formats.requirements.RequirementLine;
+import org.asaman.proof.input.Original;
+import org.asaman.proof.model.Artifact;
+import org.asaman.proof.model.Cause;
+import org.asaman.proof.model.NotRun;
+import org.asaman.proof.model.VerificationResult;
+import org.asaman.proof.recipe.InputsUsed;
+
+/// A wheel without a record among the user's own. It is verified as a published wheel, but only if
+/// the lock takes that one: deleting a record must not change how a wheel is checked.
+record UnrecordedWheel(Original.OnDisk wheel, ExpectedInputs expected) {
+  Optional<VerificationResult> refusal() {
+    List<Hash> allowed = expected.line().map(RequirementLine::wheelHashes).orElse(List.of());
+    if (expected.locked().isPresent()
+        && expected.line().isPresent()
+        && !expected.installer().config().onlyBinary().contains(wheel.name().name())) {
+      return refusal(
+          "has no build record, and %s builds it from source; delete it and run asaman build, or run asaman lock --only-binary %s"
+              .formatted(expected.deciding(), wheel.name().name()));
+    }
+    return allowed.isEmpty()
+            || !Collections.disjoint(
+                allowed, Hashes.of(wheel.path(), allowed.stream().map(Hash::algorithm).toList()))
+        ? Optional.empty()
+        : refusal(
+            "has neither a build record nor a hash of "
+                + expected.file()
+                + "; delete it, and run asaman build");
+  }
+
+  private Optional<VerificationResult> refusal(String why) {
+    return Optional.of(
+        VerificationResult.of(
+            Artifact.of(wheel.name(), wheel.digest().hash()),
+            new NotRun(why, List.of(Cause.OTHER_INPUTS), List.of(), List.of())));
+  }
+
+  /// Marks its result, so that the summary names it.
+  VerificationResult mark(VerificationResult result) {
+    InputsUsed.Kind kind =
+        expected.line().isEmpty() ? InputsUsed.Kind.NOT_IN_LOCK : InputsUsed.Kind.PUBLISHED;
+    return result.artifact().filename().equals(wheel.name().fileName())
+            && !result.has(Cause.OTHER_INPUTS)
+        ? result.with(result.attempt().with(new InputsUsed(kind, "", List.of(), Optional.empty())))
+        : result;
+  }
+}
