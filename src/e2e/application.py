@@ -241,6 +241,8 @@ def a_member_never_comes_from_the_index(app):
     app.run(f"{COMMIT}; asaman lock libs/direct; asaman build libs/direct --release -o dist; asaman build libs/indirect")
     assert "['member 1', 'tool 1']" in app.module("dist/direct*.whl")
     assert "member 1" in app.module("wheels/indirect*.whl")
+    app.run("cd libs/direct; asaman build . --keep-sources; asaman verify wheels", "from your lock pyproject.build.toml")
+    app.run("cd libs/direct; sed -i s/ours/marker/ backend.py; asaman verify wheels --find-links wheels", "differs", code=1)
     app.run("asaman build libs/unpinned", "[tool.uv.sources] says that lint is not from an index", code=1)
 
 

@@ -117,7 +117,7 @@ final class Legacy {
               .filter(name -> today.findOption(name) == null || taken.contains(name))
               .toList();
       console.note(
-          "warning: wheels are rebuilt here as their build records say, without "
+          "warning: wheels are rebuilt here from your lock or their build records, without "
               + String.join(", ", left));
       lines.add(
           Stream.of(List.of("verify", "--rebuild"), options(parsed, left), wheels)

@@ -36,8 +36,7 @@ public final class RecordCheck {
   private final Lazy<InstallerConfig> installer;
   private final Listener listener;
 
-  /// @param asked what the file is made of. Its lock and settings are read only if a wheel has a
-  ///   record
+  /// Reads the lock and the settings of a requirements file only if a wheel has a record
   public RecordCheck(
       RequirementsFile asked,
       Map<String, String> environment,
@@ -53,7 +52,7 @@ public final class RecordCheck {
     this.listener = listener;
   }
 
-  /// @param builders present with `--quorum`
+  /// Throws with every refused wheel. `--quorum` gives the `builders`.
   public void require(VerifiedFile file, Optional<Witnesses> builders) {
     List<Problem> problems = new ArrayList<>();
     for (VerifiedFile.Line line : file.lines()) {
@@ -96,7 +95,7 @@ public final class RecordCheck {
                   + "; delete it, and run asaman build"));
     }
     return expected
-        .problem(wheel, record.inputs())
+        .problem(wheel, expected.differences(record.inputs()))
         .map(Problem.class::cast)
         .or(() ->
             builders.flatMap(trusted ->

@@ -172,10 +172,7 @@ final class BuildRun<T> {
     }
     try {
       // What nobody asked for is only built to build others, and stays as it is.
-      Repair repair =
-          forBuild
-              ? Repair.NONE
-              : job.recorded().map(Job.Recorded::repair).orElse(parts.settings.repair());
+      Repair repair = forBuild ? Repair.NONE : parts.settings.repair();
       BuiltWheel wheel =
           parts.maker.make(
               source, parts.requirements(job, source, newest), wheels(job, source), repair);

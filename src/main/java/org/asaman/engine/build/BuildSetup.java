@@ -120,6 +120,7 @@ public record BuildSetup(
       Path project,
       InstallerConfig installer,
       Optional<String> lockedBy,
+      boolean strict,
       Optional<Job> earlier,
       Listener listener)
       throws InterruptedException {
@@ -130,7 +131,7 @@ public record BuildSetup(
             .filter(pinned -> settings.toolchain().allows(Optional.of(pinned)))
             .map(pinned -> with(pinned, listener))
             .orElse(this);
-    return new ProjectBuild(new RunParts(setup, listener, false), project, installer)
+    return new ProjectBuild(new RunParts(setup, listener, false), project, installer, strict)
         .job(lock, lockedBy, earlier);
   }
 

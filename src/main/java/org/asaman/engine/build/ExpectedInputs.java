@@ -9,6 +9,7 @@ import org.asaman.engine.lockfile.BuildLock;
 import org.asaman.engine.lockfile.LockCheck;
 import org.asaman.engine.lockfile.LockFile;
 import org.asaman.engine.lockfile.LockedPackage;
+import org.asaman.engine.lockfile.LockedSettings;
 import org.asaman.engine.toolchain.PackagePins;
 import org.asaman.formats.buildrecord.BuildRecord;
 import org.asaman.formats.config.InstallerSettings;
@@ -94,9 +95,15 @@ public record ExpectedInputs(
     return new RecordComparison(this, recorded).mismatches();
   }
 
-  /// The same as an error.
-  public Optional<Problem.Outdated> problem(Path wheelFile, BuildRecord.Inputs recorded) {
-    return Optional.of(differences(recorded))
+  /// The settings that an option of the builder overrode, such as `source-date-epoch`.
+  public List<RecordComparison.Mismatch> overriddenSettings(BuildRecord.Inputs recorded) {
+    return new RecordComparison(this, recorded).overriddenSettings();
+  }
+
+  /// The error for such differences, if there are any.
+  public Optional<Problem.Outdated> problem(
+      Path wheelFile, List<RecordComparison.Mismatch> differences) {
+    return Optional.of(differences)
         .filter(found -> !found.isEmpty())
         .map(found ->
             new Problem.Outdated(
@@ -108,6 +115,12 @@ public record ExpectedInputs(
                 isPinned()
                     ? "delete it, and run asaman build"
                     : "run this in the project that it was built for"));
+  }
+
+  /// Whether it is a wheel of the user's own project, which has a lock. Then the project's folder
+  /// is its source.
+  public boolean isOfProject() {
+    return line.isEmpty() && locked.isPresent();
   }
 
   /// The file that says the most about the wheel.
@@ -148,17 +161,8 @@ public record ExpectedInputs(
                 .toList());
   }
 
-  /// A build only warns if the lock adds other tools, variables or config settings than the
-  /// installer would. A verification fails.
   public Optional<Problem> staleSettings() {
-    List<String> before = settings().additions().facts();
-    List<String> now = installer.of(wheel.name()).additions().facts();
-    return locked
-        .filter(_ -> !before.equals(now))
-        .map(one ->
-            new Problem.StaleLock(
-                one.pinFile(),
-                "it has extra settings, or lacks yours (" + LockCheck.difference(before, now) + ")",
-                ""));
+    return locked.flatMap(
+        one -> LockedSettings.outdated(one.pinFile(), one.entry(), installer.of(wheel.name())));
   }
 }

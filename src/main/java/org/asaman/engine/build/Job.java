@@ -48,7 +48,6 @@ public record Job(
   public record Recorded(
       PinFile file,
       Optional<RequirementSource.Locked> requirements,
-      Repair repair,
       Optional<PinnedToolchain> toolchain,
       PackagePins pins) {}
 

@@ -34,8 +34,10 @@ final class ProjectBuild {
   private final Checkout checkout;
   private final SourcePackage folder;
   private final boolean release;
+  private final boolean strict;
 
-  ProjectBuild(RunParts parts, Path project, InstallerConfig installer) {
+  ProjectBuild(RunParts parts, Path project, InstallerConfig installer, boolean strict) {
+    this.strict = strict;
     this.installer = installer;
     this.parts = parts;
     this.project = project;
@@ -110,7 +112,7 @@ final class ProjectBuild {
   }
 
   ProjectTools tools(AsOf moment, Optional<BuildLock> lock) {
-    return new ProjectTools(project, moment, lock, installer);
+    return new ProjectTools(project, moment, lock, installer, strict);
   }
 
   private ProjectTools locked(BuildLock lock, boolean required) {

@@ -33,7 +33,7 @@ record ProjectLock(RunParts parts, Path project, InstallerConfig installer) {
   private record Needs(SourcePackage folder, SourcePackage sdist, List<String> dynamic) {}
 
   BuildLock make(Optional<BuildLock> old) throws InterruptedException {
-    ProjectBuild build = new ProjectBuild(parts, project, installer);
+    ProjectBuild build = new ProjectBuild(parts, project, installer, false);
     AsOf moment = parts.settings.asOf().orElse(AsOf.today(Instant.now()));
     if (old.isPresent() && holds(old.get(), build, moment)) {
       return old.get().with(parts.toolchain.pinned());

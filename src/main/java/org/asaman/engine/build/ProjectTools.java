@@ -24,7 +24,11 @@ import org.asaman.formats.project.LocalProjects;
 
 /// The build tools of a project's folder: those of its lock, or else of a moment.
 record ProjectTools(
-    Path project, AsOf moment, Optional<BuildLock> lock, InstallerConfig installer) {
+    Path project,
+    AsOf moment,
+    Optional<BuildLock> lock,
+    InstallerConfig installer,
+    boolean strict) {
   /// The installer's settings for the project. Its lock decides, if there is one.
   InstallerSettings settings() {
     return lock.map(pinned -> pinned.project().installer()).orElseGet(this::currentSettings);
@@ -91,7 +95,7 @@ record ProjectTools(
   }
 
   PinFile pinFile() {
-    return new PinFile(LockFile.ofProject(project), PinFile.Kind.PROJECT_LOCK);
+    return new PinFile(LockFile.ofProject(project), PinFile.Kind.PROJECT_LOCK, strict);
   }
 
   ToolWheels wheels(RunParts parts) {

@@ -1,5 +1,6 @@
 package org.asaman.engine.build;
 
+import java.nio.file.Files;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -99,6 +100,12 @@ public final class PublishedWheels {
           file.filename(),
           parts.store.path(content),
           line.files().isEmpty() ? line.hashes() : lockedHashes(line, file));
+      if (line.hashes().isEmpty()
+          && line.target() instanceof Target.ArchivePath own
+          && Files.exists(own.path())) {
+        Hashes.check(
+            own.path().toString(), own.path(), List.of(new Hash("sha256", content.hash())));
+      }
       if (wanted.locked().isPresent()
           && line.hashes().isEmpty()
           && line.target() instanceof Target.Named) {

@@ -79,7 +79,7 @@ public final class RecordComparison {
           locked.entry().source().ifPresent(_ -> dependency(locked.entry()));
         });
     settings();
-    options(expected.installer().config());
+
     variables();
     return List.copyOf(found);
   }
@@ -249,7 +249,8 @@ public final class RecordComparison {
   }
 
   /// No lock pins these, so only a setting takes the choice from the builder.
-  private void options(Config config) {
+  List<Mismatch> overriddenSettings() {
+    Config config = expected.installer().config();
     config
         .option("--source-date-epoch")
         .ifPresent(time -> {
@@ -286,6 +287,7 @@ public final class RecordComparison {
               compare(
                   "strip", recorded.repair().map(BuildRecord.Repair::strip).orElse(false), true));
     }
+    return List.copyOf(found);
   }
 
   private void variables() {

@@ -163,15 +163,25 @@ public record RecordedWheel(Path wheel, Digest digest, BuildRecord record, boole
                 tools.file(),
                 Optional.of(tools).filter(_ -> locked.isEmpty() && ofIndex),
                 inputs
-                    .repair()
-                    .map(repair -> new Repair(repair.asked(), repair.strip()))
-                    .orElse(Repair.NONE),
-                inputs
                     .pinnedToolchain()
                     .map(pinned -> PinnedToolchain.parse(pinned.spec(), pinned.packages())),
                 new PackagePins(List.of(), expected.switches(inputs)))),
         Optional.empty(),
         installer);
+  }
+
+  /// What the builder asked for. A hermetic build repairs unasked.
+  public Repair repair() {
+    return record
+        .inputs()
+        .repair()
+        .map(done ->
+            new Repair(
+                done.asked()
+                    .filter(tag ->
+                        !tag.equals(Repair.AUTO) || !RecordComparison.isHermetic(record.inputs())),
+                done.strip()))
+        .orElse(Repair.NONE);
   }
 
   /// A lock for tools from source also serves a build with their wheels.
@@ -190,11 +200,11 @@ public record RecordedWheel(Path wheel, Digest digest, BuildRecord record, boole
   /// pins.
   public List<String> ownOptions(ExpectedInputs expected) {
     BuildRecord.Inputs inputs = record.inputs();
-    Optional<String> platform = inputs.repair().flatMap(BuildRecord.Repair::asked);
+    Optional<String> platform = repair().platform();
     return Stream.of(
             Optional.of("--source-date-epoch=" + inputs.sourceDateEpoch())
                 .filter(_ -> inputs.sourceDateEpoch() != Settings.DEFAULT_EPOCH),
-            platform.filter(_ -> !RecordComparison.isHermetic(inputs)).map(_ -> "--repair"),
+            platform.map(_ -> "--repair"),
             platform.filter(tag -> !tag.equals(Repair.AUTO)).map("--plat="::concat),
             inputs.repair().filter(BuildRecord.Repair::strip).map(_ -> "--strip"),
             inputs

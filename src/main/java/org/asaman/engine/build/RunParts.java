@@ -205,10 +205,7 @@ final class RunParts {
   void requireListed(PinFile from, SdistRequest wanted, SourcePackage source) {
     Optional<DistributionFile> pinned =
         switch (wanted) {
-          case SdistRequest.Line one ->
-              one.known()
-                  .filter(_ ->
-                      one.line().hashes().isEmpty() && one.line().target() instanceof Target.Named);
+          case SdistRequest.Line one -> one.known().filter(_ -> !one.line().pinsSdist());
           case SdistRequest.ForBuild tool -> tool.known();
           case SdistRequest.File _ -> Optional.empty();
         };

@@ -36,9 +36,10 @@ public record Settings(
         : AsOf.parse(text).instant().getEpochSecond();
   }
 
-  public Settings with(BuildDeps other) {
+  /// The same for the rebuild of a wheel that lies in `folder`.
+  public Settings toRebuild(Path folder, long time, BuildDeps tools, Repair done) {
     return new Settings(
-        epoch, output, jobs, asOf, timeout, raw, isolation, other, layout, repair, toolchain);
+        time, folder, jobs, asOf, timeout, raw, isolation, tools, layout, done, toolchain);
   }
 
   public boolean fromSource() {

@@ -30,6 +30,7 @@ import org.asaman.engine.index.SdistFinder;
 import org.asaman.engine.installer.InstallerConfig;
 import org.asaman.engine.installer.InstallerReader;
 import org.asaman.engine.lockfile.BuildLock;
+import org.asaman.engine.lockfile.LockCheck;
 import org.asaman.engine.lockfile.LockedPackage;
 import org.asaman.engine.lockfile.LockedRequirement;
 import org.asaman.formats.config.Config;
@@ -179,7 +180,7 @@ final class SourceTools {
     ProjectName name = pin.name();
     LockedRequirement tool = pins.lock().requirement(pin.release());
     if (installer.elsewhere().containsKey(name)
-        && !isCopy(name, installer, _ -> isListed(name, pins))) {
+        && !isCopy(name, installer, line -> isListed(line, pins))) {
       if (!tool.isSource()) {
         throw pins.stale();
       }
@@ -202,21 +203,24 @@ final class SourceTools {
   }
 
   /// A lock gives an archive an upload time if the index listed its hash. The index must confirm
-  /// that.
-  private boolean isListed(ProjectName name, Pins pins) {
-    Optional<LockedPackage> dated =
+  /// that for the user's own file.
+  private boolean isListed(RequirementLine line, Pins pins) {
+    Optional<DistributionFile> dated =
         pins.lock().requested().stream()
-            .filter(
-                one -> one.release().name().equals(name) && one.sdist().uploadTime().isPresent())
+            .filter(one -> LockCheck.isAbout(one, line) && LockCheck.isMeant(one, line))
+            .map(LockedPackage::sdist)
+            .filter(file -> file.uploadTime().isPresent())
             .findFirst();
-    dated.ifPresent(one ->
-        parts.pinnedSources.require(
-            new PinnedFiles.Pin(
-                pins.file(),
-                one.release(),
-                one.sdist().filename(),
-                one.sdist().content().orElseThrow(),
-                Optional.of(one.sdist().url()))));
+    dated.ifPresent(file -> {
+      SourcePackage own = parts.sources.get(new SdistRequest.Line(line, Config.NONE, dated));
+      parts.pinnedSources.require(
+          new PinnedFiles.Pin(
+              pins.file(),
+              own.release(),
+              file.filename(),
+              own.sdist().digest(),
+              Optional.of(file.url())));
+    });
     return dated.isPresent();
   }
 
@@ -277,7 +281,7 @@ final class SourceTools {
           installer.withSourcesOf(
               InstallerReader.ofProject(
                   folder, parts.setup.host().environment(), parts.interpreter.markers()));
-      return build(user, name, folder, () -> new ProjectBuild(parts, folder, both).asTool());
+      return build(user, name, folder, () -> new ProjectBuild(parts, folder, both, false).asTool());
     }
     RequirementLine line =
         installer

@@ -22,6 +22,9 @@ public final class PinnedFiles {
   private static final String REMEDY =
       "name the index or folder that has it with --index-url or --find-links";
 
+  /// A run without an index relies on the last one that answered.
+  private static final String ANY_INDEX = "";
+
   private final Store store;
   private final PackageIndex index;
   private final Listener listener;
@@ -69,11 +72,11 @@ public final class PinnedFiles {
   }
 
   private void check(Pin pin) {
-    Digest key =
-        Digest.ofUtf8(
-            String.join(
-                "\n", "listed file 1", index.places(), pin.release().toString(), pin.filename()));
-    Optional<Digest> confirmed = store.cachedDigest(key);
+    Optional<Digest> confirmed =
+        store
+            .cachedDigest(key(pin, index.places()))
+            .or(() ->
+                index.isOffline() ? store.cachedDigest(key(pin, ANY_INDEX)) : Optional.empty());
     if (confirmed.equals(Optional.of(pin.content()))) {
       return;
     }
@@ -86,7 +89,10 @@ public final class PinnedFiles {
         boolean isLinked = isAmong(pin, linked);
         project = isLinked ? List.of() : index.indexed(name).map(Project::files).orElse(List.of());
         if (isLinked || isAmong(pin, project)) {
-          store.cache(key, pin.content());
+          store.cache(key(pin, index.places()), pin.content());
+          if (!isLinked) {
+            store.cache(key(pin, ANY_INDEX), pin.content());
+          }
           return;
         }
       }
@@ -106,8 +112,16 @@ public final class PinnedFiles {
             .isEmpty()) {
       throw pin.notListed();
     }
+    if (pin.from().strict() && project.isEmpty()) {
+      throw new AsamanException(new Problem.NotFound(pin.filename(), index.places(), REMEDY));
+    }
     requireHostOfIndex(pin, project);
     warn(pin);
+  }
+
+  private static Digest key(Pin pin, String places) {
+    return Digest.ofUtf8(
+        String.join("\n", "listed file 1", places, pin.release().toString(), pin.filename()));
   }
 
   private static boolean isOf(Release release, DistributionFile file) {

@@ -74,6 +74,7 @@ public record BuildLock(
     return published.stream()
         .filter(wheel ->
             !(line.target() instanceof Target.Git)
+                && line.target().fileName().map(wheel.filename()::equals).orElse(true)
                 && line.project().flatMap(wheel::version).filter(line.target()::allows).isPresent())
         .findFirst();
   }

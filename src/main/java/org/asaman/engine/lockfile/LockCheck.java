@@ -140,7 +140,7 @@ public record LockCheck(
     }
   }
 
-  public static String difference(List<String> before, List<String> now) {
+  static String difference(List<String> before, List<String> now) {
     List<String> words =
         Stream.concat(
                 now.stream().filter(fact -> !before.contains(fact)).map(fact -> "added " + fact),

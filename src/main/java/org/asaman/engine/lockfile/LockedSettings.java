@@ -2,6 +2,7 @@ package org.asaman.engine.lockfile;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import org.asaman.engine.store.Store;
 import org.asaman.formats.config.InstallerSettings;
 import org.asaman.formats.digest.Digest;
@@ -23,6 +24,8 @@ public record LockedSettings(Store store, PinFile file) {
 
   /// A bundle travels without the settings, and `asaman bundle` has checked it.
   public void require(LockedPackage entry, InstallerSettings now) {
+    AsamanException.throwIfAny(
+        outdated(file, entry, now).filter(_ -> file.strict()).stream().toList());
     List<String> extra = new ArrayList<>();
     for (InstallerSettings.Setting locked : entry.installer().additions().all()) {
       Digest key =
@@ -35,8 +38,7 @@ public record LockedSettings(Store store, PinFile file) {
                   locked.toString()));
       if (now.all().contains(locked)) {
         store.cache(key, key);
-      } else if (file.strict()
-          || (now.all().stream().noneMatch(locked::hasNameOf) && store.cached(key).isEmpty())) {
+      } else if (now.all().stream().noneMatch(locked::hasNameOf) && store.cached(key).isEmpty()) {
         extra.add(locked.toString());
       }
     }
@@ -49,5 +51,25 @@ public record LockedSettings(Store store, PinFile file) {
                   + Wording.some(extra, 10),
               ""));
     }
+  }
+
+  /// What fails a verification, and only warns in a build: the lock adds something else than the
+  /// settings do, or lacks one of their limits on tools.
+  public static Optional<Problem> outdated(
+      PinFile file, LockedPackage entry, InstallerSettings now) {
+    InstallerSettings locked = entry.installer();
+    InstallerSettings limits =
+        now.only(
+            InstallerSettings.Kind.BUILD_CONSTRAINT_DEPENDENCIES,
+            InstallerSettings.Kind.NO_BINARY_PACKAGE);
+    return locked.additions().equals(now.additions()) && locked.all().containsAll(limits.all())
+        ? Optional.empty()
+        : Optional.of(
+            new Problem.StaleLock(
+                file,
+                "it has extra settings, or lacks yours ("
+                    + LockCheck.difference(locked.facts(), now.facts())
+                    + ")",
+                ""));
   }
 }

@@ -232,15 +232,29 @@ public final class BuildService implements AutoCloseable {
     BuildRequest request = batch.getFirst().request();
     requireSandbox(request);
     Optional<RootSystem> root = root(request);
-    return new Turn(
-            host,
-            request,
-            root,
-            interpreters(request, root).getFirst(),
-            batch.getFirst().inputs(),
-            Optional.empty())
-        .setup(Optional.empty())
-        .rebuild(batch.stream().map(RecordedBuild::job).toList(), false, false, finish, listener);
+    BuildSetup setup =
+        new Turn(
+                host,
+                request,
+                root,
+                interpreters(request, root).getFirst(),
+                batch.getFirst().inputs(),
+                Optional.empty())
+            .setup(Optional.empty());
+    List<Job> jobs = new ArrayList<>();
+    for (RecordedBuild build : batch) {
+      jobs.add(
+          build.expected().isOfProject()
+              ? setup.job(
+                  Path.of("."),
+                  build.expected().installer(),
+                  Optional.of("asaman verify"),
+                  true,
+                  Optional.empty(),
+                  listener)
+              : build.job());
+    }
+    return setup.rebuild(jobs, false, false, finish, listener);
   }
 
   /// Finds out every input of the builds of a requirements file, and builds nothing.

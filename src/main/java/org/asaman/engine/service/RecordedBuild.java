@@ -18,15 +18,18 @@ public record RecordedBuild(
     BuildRequest request,
     List<RequirementsInput> inputs) {
   /// What the wheels of one run must have in common.
-  public record Batch(BuildRequest request, Path file, Optional<PinnedToolchain> toolchain) {}
+  public record Batch(BuildRequest request, Path decidedBy, Optional<PinnedToolchain> toolchain) {}
 
   public Batch batch() {
-    return new Batch(request, expected.file(), job().toolchain());
+    return new Batch(request, expected.deciding(), job().toolchain());
   }
 
   /// A dependency from git, a URL or a path has no release to compare with a repository.
   public boolean isFromIndex() {
-    return expected.line().map(line -> line.target() instanceof Target.Named).orElse(true);
+    return expected
+        .line()
+        .map(line -> line.target() instanceof Target.Named)
+        .orElse(!expected.isOfProject());
   }
 
   Job job() {

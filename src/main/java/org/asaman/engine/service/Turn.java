@@ -98,7 +98,13 @@ record Turn(
       Optional<Job> made = earlier.stream().filter(job -> job.builds(project)).findFirst();
       jobs.add(
           setup(Optional.empty())
-              .job(project, installer(project, listener), request.lockedBy(), made, listener));
+              .job(
+                  project,
+                  installer(project, listener),
+                  request.lockedBy(),
+                  false,
+                  made,
+                  listener));
     }
     return new Work(jobs, published);
   }

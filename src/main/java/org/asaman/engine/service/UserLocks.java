@@ -17,11 +17,14 @@ import org.asaman.engine.lockfile.BuildLock;
 import org.asaman.engine.lockfile.LockFile;
 import org.asaman.engine.lockfile.LockedInterpreter;
 import org.asaman.engine.python.Interpreter;
+import org.asaman.engine.store.Owners;
 import org.asaman.formats.buildrecord.BuildRecord;
+import org.asaman.formats.config.Config;
 import org.asaman.formats.otherlocks.InputReader;
 import org.asaman.formats.otherlocks.Selection;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.project.ProjectFiles;
+import org.asaman.formats.project.RealPath;
 import org.asaman.formats.wheel.WheelName;
 
 /// The files that say what the user's own wheels are built from: those that the command names, or
@@ -44,22 +47,45 @@ public final class UserLocks {
   UserLocks(BuildRequest request, List<Interpreter> pythons, Map<String, String> environment) {
     this.request = request;
     this.pythons = pythons;
-    Path project =
-        ProjectPython.projectFolders(Path.of("pyproject.toml")).stream()
-            .map(Path.of("").toAbsolutePath()::relativize)
-            .filter(folder -> !filesIn(folder).isEmpty())
-            .findFirst()
-            .orElse(Path.of(""));
+
     this.settings =
         new Lazy<>(() ->
             InstallerReader.ofProject(Path.of(""), environment, pythons.getFirst().markers()));
-    for (Path file : request.requirements().isEmpty() ? filesIn(project) : request.requirements()) {
+    for (Path file :
+        request.requirements().isEmpty() ? filesIn(project()) : request.requirements()) {
       Optional<BuildLock> lock = LockFile.read(file);
       Interpreter python =
           lock.map(one -> pythons.getFirst().standingFor(one.interpreter().version()))
               .orElseGet(() -> VerifyPythons.fitting(List.of(file), pythons));
       sources.add(new Source(read(file, python, environment), lock));
     }
+  }
+
+  /// The current folder, or the nearest one above it in its repository that has a lock.
+  private static Path project() {
+    return ProjectPython.projectFolders(Path.of("pyproject.toml")).stream()
+        .map(Path.of("").toAbsolutePath()::relativize)
+        .filter(folder -> !filesIn(folder).isEmpty())
+        .findFirst()
+        .orElse(Path.of(""));
+  }
+
+  /// Whether `asaman build` wrote into a folder, or would if it ran in this project.
+  public static boolean isOutput(Path folder) {
+    Path project = project();
+    Optional<String> named = Owners.settings(project.resolve("pyproject.toml")).option("--output");
+    return hasRecords(folder)
+        || RealPath.of(folder)
+            .equals(RealPath.of(named.map(Path::of).orElse(project.resolve(Config.NONE.output()))));
+  }
+
+  /// The same, unless it may hold downloads: nothing shows that the project builds its wheels.
+  public static boolean holdsOwnWheels(Path folder) {
+    return hasRecords(folder) || (!LockFile.lockedIn(project()).isEmpty() && isOutput(folder));
+  }
+
+  private static boolean hasRecords(Path folder) {
+    return !ProjectFiles.matching(folder, "*.whl" + BuildRecord.SUFFIX).isEmpty();
   }
 
   private static List<Path> filesIn(Path folder) {
@@ -118,7 +144,13 @@ public final class UserLocks {
     BuildRequest own =
         request.with(
             List.of(),
-            request.settings().withEpoch(inputs.sourceDateEpoch()).with(wheel.buildDeps(expected)));
+            request
+                .settings()
+                .toRebuild(
+                    wheel.wheel().resolveSibling(""),
+                    inputs.sourceDateEpoch(),
+                    wheel.buildDeps(expected),
+                    wheel.repair()));
     return new RecordedBuild(
         wheel,
         expected,

@@ -13,14 +13,11 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
-import org.asaman.engine.lockfile.LockFile;
 import org.asaman.engine.store.Owners;
 import org.asaman.formats.archive.Limits;
 import org.asaman.formats.buildrecord.BuildRecord;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
-import org.asaman.formats.project.ProjectFiles;
-import org.asaman.formats.project.RealPath;
 import org.asaman.formats.requirements.Hash;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
@@ -95,21 +92,6 @@ public record WheelFolder(
 
   public static boolean hasRecord(Path wheel) {
     return Files.isRegularFile(record(wheel));
-  }
-
-  /// Whether `asaman build` wrote into a folder, or would if it ran here.
-  public static boolean isOutput(Path folder) {
-    return hasRecords(folder)
-        || RealPath.of(folder).equals(RealPath.of(RunInputs.sourceSettings().output()));
-  }
-
-  /// The same, unless it may hold downloads: nothing shows that the project builds its wheels.
-  public static boolean isOwn(Path folder) {
-    return hasRecords(folder) || (!LockFile.lockedIn(Path.of("")).isEmpty() && isOutput(folder));
-  }
-
-  private static boolean hasRecords(Path folder) {
-    return !ProjectFiles.matching(folder, "*.whl" + BuildRecord.SUFFIX).isEmpty();
   }
 
   /// The start of a wheel's name: project and version.

@@ -63,6 +63,15 @@ public record RequirementLine(
                 .flatMap(DirectReference::validName));
   }
 
+  /// Whether a line to build says which file is its sdist. Among several hashes without names, most
+  /// are those of wheels.
+  public boolean pinsSdist() {
+    return !(target instanceof Target.Named)
+        || (files.isEmpty()
+            ? hashes.size() == 1
+            : files.stream().anyMatch(file -> ArchiveName.isSdist(file.name())));
+  }
+
   /// The hashes that a wheel of it may have.
   public List<Hash> wheelHashes() {
     return files.isEmpty()

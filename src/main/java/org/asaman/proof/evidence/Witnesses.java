@@ -255,8 +255,9 @@ public record Witnesses(
       ExpectedInputs expected = asked.expected().get();
       unless(
           BuildRecord.inputsOf(said.parameters())
-              .map(expected::differences)
-              .filter(List::isEmpty)
+              .filter(inputs ->
+                  expected.differences(inputs).isEmpty()
+                      && expected.overriddenSettings(inputs).isEmpty())
               .isPresent(),
           Refusal.SETTINGS);
       unless(said.rules() >= RECORD_RULES || expected.locked().isPresent(), Refusal.RECORD_ALONE);

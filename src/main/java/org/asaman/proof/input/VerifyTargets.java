@@ -26,7 +26,7 @@ import org.asaman.engine.installer.Installer;
 import org.asaman.engine.service.BuildService;
 import org.asaman.engine.service.NamedFiles;
 import org.asaman.engine.service.RequirementsInput;
-import org.asaman.engine.service.WheelFolder;
+import org.asaman.engine.service.UserLocks;
 import org.asaman.engine.store.Store;
 import org.asaman.formats.buildrecord.BuildRecord;
 import org.asaman.formats.otherlocks.InputReader;
@@ -192,8 +192,11 @@ public final class VerifyTargets {
     Path path = Path.of(word);
     if (word.endsWith(Recipe.SUFFIX)) {
       originals.add(new Original.ByRecipe(path, Recipe.read(path)));
-    } else if (InstalledFiles.isEnvironment(path)
-        && !(hasWheels(path) && WheelFolder.isOutput(path))) {
+    } else if (InstalledFiles.isEnvironment(path)) {
+      refuseIf(
+          UserLocks.isOutput(path),
+          path + " is both a folder of your wheels and a virtual environment",
+          "see who put pyvenv.cfg or the wheels there, and remove them");
       environment(InstalledFiles.of(path));
     } else if (Files.isDirectory(path)) {
       folder(path);
@@ -225,7 +228,9 @@ public final class VerifyTargets {
   /// The lock or requirements files that a folder stands for. A folder of downloaded wheels often
   /// has a requirements file too, which does not make it a project.
   public static List<Path> filesOf(Path folder) {
-    if (InstalledFiles.isEnvironment(folder)) {
+    boolean here = folder.toAbsolutePath().normalize().equals(Path.of("").toAbsolutePath());
+    // Whoever built the wheels must not bring the files that judge them.
+    if (InstalledFiles.isEnvironment(folder) || (!here && UserLocks.isOutput(folder))) {
       return List.of();
     }
     List<Path> found = ProjectFiles.of(folder);
@@ -233,11 +238,9 @@ public final class VerifyTargets {
       return found;
     }
     boolean project =
-        folder.toAbsolutePath().normalize().equals(Path.of("").toAbsolutePath())
-            // Whoever built the wheels must not bring the files that judge them.
-            || (!WheelFolder.isOutput(folder)
-                && (Files.exists(folder.resolve("pyproject.toml"))
-                    || found.stream().anyMatch(InputReader::isLock)));
+        here
+            || Files.exists(folder.resolve("pyproject.toml"))
+            || found.stream().anyMatch(InputReader::isLock);
     return project && found.stream().noneMatch(InputReader::isGenerated) ? found : List.of();
   }
 

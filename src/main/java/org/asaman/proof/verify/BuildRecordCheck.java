@@ -100,8 +100,14 @@ record BuildRecordCheck(
     ExpectedInputs expected = build.expected();
     RecordedWheel wheel = build.wheel();
     boolean pinned = expected.isPinned();
+    BuildRecord.Inputs inputs = wheel.record().inputs();
     return expected
-        .problem(wheel.wheel(), wheel.record().inputs())
+        .problem(
+            wheel.wheel(),
+            Stream.concat(
+                    expected.differences(inputs).stream(),
+                    expected.overriddenSettings(inputs).stream())
+                .toList())
         .map(problem -> {
           String what = problem.what() + ": " + Wording.some(problem.differences(), MOST_SHOWN);
           if (!pinned && wheel.named()) {
@@ -129,8 +135,12 @@ record BuildRecordCheck(
   private Optional<VerificationResult> signed(RecordedBuild build, Votes said) {
     Hash sdist = new Hash("sha256", build.wheel().record().inputs().sdist().sha256());
     boolean known =
-        build.expected().line().filter(line -> line.hashes().contains(sdist)).isPresent()
-            || build.wheel().isListed(index);
+        build
+                .expected()
+                .line()
+                .filter(line -> line.pinsSdist() && line.hashes().contains(sdist))
+                .isPresent()
+            || (build.isFromIndex() && build.wheel().isListed(index));
     return rebuild == RebuildMode.NEVER
             || (rebuild == RebuildMode.MISSING && known && said.suffice())
         ? Optional.of(

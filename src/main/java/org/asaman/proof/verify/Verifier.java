@@ -113,7 +113,7 @@ public record Verifier(BuildService service, VerifyOptions options, Listener lis
     List<UnrecordedWheel> found = new ArrayList<>();
     for (Original original : targets.originals) {
       if (original instanceof Original.OnDisk wheel
-          && outputs.computeIfAbsent(wheel.path().resolveSibling(""), WheelFolder::isOwn)
+          && outputs.computeIfAbsent(wheel.path().resolveSibling(""), UserLocks::holdsOwnWheels)
           && !locks.get().isEmpty()) {
         found.add(new UnrecordedWheel(wheel, locks.get().expected(wheel.name(), Optional.empty())));
       }

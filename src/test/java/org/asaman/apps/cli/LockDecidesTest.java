@@ -126,10 +126,13 @@ final class LockDecidesTest {
     for (String name : List.of("pyproject.toml", "fix.patch", "requirements.txt", LOCK)) {
       Files.copy(patched.wheel().resolveSibling("../" + name), world.path("wheels/" + name));
     }
-    world.files.file("wheels/pyvenv.cfg", "home = /usr/bin\n");
+
     fails(world.verify(), "patch fix.patch");
     Files.delete(world.path(RECORD));
     fails(world.verify(), "has no build record, and");
+    world.files.file("wheels/pyvenv.cfg", "home = /usr/bin\n");
+    assertThat(world.verify().err())
+        .contains("is both a folder of your wheels and a virtual environment");
   }
 
   @Test
@@ -185,5 +188,24 @@ final class LockDecidesTest {
           world.files.run("verify", Files.writeString(file, changed.toString()).toString()),
           change.getKey());
     }
+  }
+
+  @Test
+  void aLockCannotDropTheUsersConstraint() throws IOException {
+    Delivery free = world.builtWith("");
+    world.deliver(free);
+    world.files.file(LOCK, free.lock());
+    world.files.file("pyproject.toml", "[tool.uv]\nbuild-constraint-dependencies = ['tool<2']\n");
+    fails(world.verify(), "build-constraint-dependencies tool<2");
+  }
+
+  @Test
+  void aRecordChoosesTheTimeUnlessASettingDoes() {
+    passes(world.files.build("--source-date-epoch", "1500000000"));
+    passes(
+        world.verify(), "only the build record asks for --source-date-epoch=1500000000: demo 1.0");
+    world.files.file("asaman.toml", "source-date-epoch = '1600000000'");
+    fails(world.verify(), "source-date-epoch is 1500000000 in the record, not 1600000000");
+    passes(world.generate());
   }
 }

@@ -156,4 +156,36 @@ final class LockedPinsTest {
     world.close();
     passes(world.files.build(), "no index confirms its files");
   }
+
+  @Test
+  void aConfirmedFileStaysConfirmedWithoutAnIndex() throws IOException {
+    passes(world.files.lock());
+    passes(world.files.build());
+    assertThat(world.files.build("--no-index").err()).doesNotContain("warning");
+    swap("2.0");
+    fails(world.files.build("--no-index"), "the index lacks the wheel " + LIB);
+  }
+
+  @Test
+  void theHashOfAWheelDoesNotPassForThatOfTheSdist() throws IOException {
+    Path other =
+        TrustWorld.source().file("marker", "").write(Files.createDirectory(world.path("other")));
+    world.files.index.add("demo", "demo-1.0-cp27-none-win32.whl", LockWorld.bytes(other));
+    world.files.requirements(other);
+    passes(world.files.lock("--find-links", world.path("other").toString()));
+    world.files.file(
+        "requirements.txt",
+        "demo==1.0 --hash=sha256:%s --hash=sha256:%s"
+            .formatted(LockWorld.sha256(world.sdist), LockWorld.sha256(other)));
+    fails(world.files.build(), "the index lacks the source distribution");
+  }
+
+  @Test
+  void aLocalSdistDoesNotBecomeAPublishedWheel() {
+    world.files.wheel("demo", "1.0");
+    world.files.file("requirements.txt", "demo==1.0");
+    passes(world.files.lock("--no-hash", "--only-binary", "demo"));
+    world.files.file("requirements.txt", world.sdist.toString());
+    assertThat(world.files.build("--no-hash").err()).contains("is not locked");
+  }
 }

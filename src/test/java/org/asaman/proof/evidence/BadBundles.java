@@ -379,7 +379,7 @@ final class BadBundles {
         "settings/patched",
         s ->
             at(s, "/predicate/buildDefinition/internalParameters")
-                .putObject("build-system")
+                .withObject("/build-system")
                 .putArray("settings")
                 .add("patch more.patch"));
     signed(
