@@ -65,15 +65,15 @@ class Reader:
             if kind in "aAzZ" and not text.isascii():
                 raise ValueError("calls text what is none")
             return "text", text
-        if kind in "()[":
+        if kind in "()":
             return "tuple", [self.value() for _ in range(self.take(1)[0] if kind == ")" else self.number())]
         if kind == ":":
             return "slice", [self.value() for _ in range(3)]
-        if kind in "<>":
-            return "set", sorted((self.value() for _ in range(self.number())), key=repr)
+        if kind == ">":
+            return "frozenset", sorted((self.value() for _ in range(self.number())), key=repr)
         if kind == "c":
             return self.code()
-        raise ValueError("is of no known kind")
+        raise ValueError("is of no kind that the compiler writes")  # such as a list or a set
 
     def code(self):
         numbers = [self.number() for _ in range(5 if NEW else 6)]
