@@ -35,7 +35,6 @@ class SystemPathsTest {
               Map.entry("build.BuildVariables", "where a build sees its files: in the box"),
               Map.entry("build.RootFacts", "files of a root"),
               Map.entry("build.SystemPackages", "tells distributions apart, if it is there"),
-              Map.entry("check.installed.InstalledFiles", "what installers write into scripts"),
               Map.entry("crates.CrateFetch", "where Cargo sees its files: in the box"),
               Map.entry(
                   "index.CaCertificates", "the files of several systems, the first that is there"),

@@ -51,6 +51,7 @@ public record Counts(
 
   /// Whether it stands for the files of a virtual environment that belong to no package.
   static boolean isStray(VerificationResult entry) {
-    return entry.result() == Result.DIFFERS && entry.artifact().version().isEmpty();
+    return (entry.result() == Result.DIFFERS || entry.isAltered())
+        && entry.artifact().version().isEmpty();
   }
 }

@@ -23,6 +23,7 @@ final class CoverageText {
     List<String> names = coverage.names(reason);
     String wheels = Wording.count(names.size(), "wheel");
     String packages = Wording.count(names.size(), "package");
+    String files = Wording.count(names.size(), "file");
     return switch (reason) {
       case PLATFORM -> wheels + " for other platforms";
       case KIND -> wheels + " excluded by --wheels";
@@ -38,6 +39,14 @@ final class CoverageText {
       case VARIANT -> "the wheel variant " + Wording.some(names, 1);
       case SDIST -> "the source distribution " + Wording.some(names, 1);
       case HASH -> names.size() + (names.size() == 1 ? " hash" : " hashes") + " not in the index";
+      case NO_LOCK -> "the comparison with a lock (none found)";
+      case ACTIVATION_SCRIPT -> Wording.count(names.size(), "activation script");
+      case WINDOWS_LAUNCHER -> Wording.count(names.size(), "launcher") + " in Scripts";
+      case OWN_MACHINE_CODE -> "your own machine code (" + Wording.some(names, 2) + ")";
+      case PYTEST_BYTECODE -> files + " of pytest's bytecode";
+      case FILE_MANAGER -> files + " of a file manager";
+      case OUTSIDE_PATH -> "what wheels add to the path (" + Wording.some(names, 3) + ")";
+      case NOT_IMPORTED -> files + " outside the path (" + Wording.some(names, 2) + ")";
     };
   }
 }

@@ -110,7 +110,7 @@ record SummaryLines(Verification run, Counts counts, List<String> lines) {
     waysToAProof();
     all().forEach(this::publisher);
     all()
-        .filter(VerificationResult::isAltered)
+        .filter(wheel -> wheel.isAltered() && !Counts.isStray(wheel))
         .forEach(wheel -> lines.add("not the published file: " + wheel.subject()));
     for (DecidedWheel entry : run.entries()) {
       ResultWord word = entry.result().outcome().word();
@@ -228,7 +228,14 @@ record SummaryLines(Verification run, Counts counts, List<String> lines) {
   }
 
   private String strays() {
-    return all().anyMatch(Counts::isStray) ? "; some files belong to no package" : "";
+    return all()
+        .filter(Counts::isStray)
+        .map(one ->
+            one.result() == Result.DIFFERS
+                ? "; some files belong to no package"
+                : "; pyvenv.cfg leads to code that was not checked")
+        .distinct()
+        .collect(Collectors.joining());
   }
 
   /// Whether `--machine-code` left a part of it unproven.

@@ -391,6 +391,20 @@ public final class BuildService implements AutoCloseable {
         servers);
   }
 
+  /// Every Python of this machine that lies outside virtual environments and the checkout.
+  public List<Interpreter> installedPythons() {
+    Map<String, String> trusted =
+        new ProjectPython(List.of(), host.environment()).trustedEnvironment();
+    OtherPythons pythons = new OtherPythons(trusted, files(), Optional.empty());
+    List<Interpreter> all = new ArrayList<>(pythons.all());
+    try {
+      all.add(pythons.named(BuildRequest.DEFAULT_PYTHON));
+    } catch (AsamanException _) {
+      // PATH has no python3.
+    }
+    return all;
+  }
+
   /// Shows each note and warning once.
   public static Listener once(Listener listener) {
     Set<Event> seen = ConcurrentHashMap.newKeySet();

@@ -6,15 +6,18 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.project.LocalProjects;
+import org.asaman.formats.project.ProjectFiles;
 import org.asaman.formats.requirements.PipedInput;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.RequirementLine;
@@ -108,6 +111,27 @@ public record InputReader(
   /// @return empty if the file is no lock
   public static Optional<List<RequirementLine>> allPackages(Path file) {
     return ParsedLock.Format.of(file).map(format -> ParsedLock.packages(format.read(file).all()));
+  }
+
+  /// Like [#allPackages], with the user's own projects, and for a requirements file too. There, a
+  /// constraint on a listed package counts as another line.
+  public static List<RequirementLine> allEntries(Path file) {
+    Optional<ParsedLock.Format> format = ParsedLock.Format.of(file);
+    if (format.isPresent()) {
+      return format.get().read(file).all();
+    }
+    List<Problem> problems = new ArrayList<>();
+    Path project = ProjectFiles.folderOf(file);
+    RequirementsFile read =
+        new RequirementsReader(Map.of(), project, true, new LocalProjects(project, file)::identify)
+            .read(file, problems);
+    AsamanException.throwIfAny(problems);
+    Set<Optional<ProjectName>> listed =
+        read.lines().stream().map(RequirementLine::project).collect(Collectors.toSet());
+    return Stream.concat(
+            read.lines().stream(),
+            read.constraints().stream().filter(line -> listed.contains(line.project())))
+        .toList();
   }
 
   /// Whether it is what `asaman-generate` writes.

@@ -1,8 +1,5 @@
 package org.asaman.formats.project;
 
-import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.Optional;
 import org.asaman.formats.requirements.DirectReference;
 import org.asaman.formats.requirements.ProjectName;
@@ -12,18 +9,12 @@ import tools.jackson.databind.json.JsonMapper;
 
 /// Reads `direct_url.json` (PEP 610), where installers note the origin of a package.
 public final class DirectUrl {
-  private static final long LIMIT = 1L << 20;
-
   private DirectUrl() {}
 
   /// The folder that a package was installed from; empty for any other origin or an invalid note.
-  public static Optional<DirectReference> folder(Path distInfo, ProjectName name) {
-    Path file = distInfo.resolve("direct_url.json");
+  public static Optional<DirectReference> folder(byte[] content, ProjectName name) {
     try {
-      if (!Files.isRegularFile(file) || Files.size(file) > LIMIT) {
-        return Optional.empty();
-      }
-      JsonNode note = JsonMapper.shared().readTree(Files.readAllBytes(file));
+      JsonNode note = JsonMapper.shared().readTree(content);
       return Optional.of(note.path("url").asString(""))
           .filter(url -> url.startsWith("file:") && note.has("dir_info"))
           .map(url ->
@@ -32,7 +23,7 @@ public final class DirectUrl {
                   url,
                   note.at("/dir_info/editable").asBoolean(false),
                   Optional.empty()));
-    } catch (IOException | JacksonException _) {
+    } catch (JacksonException _) {
       return Optional.empty();
     }
   }

@@ -42,7 +42,7 @@ public final class LocalProjects {
     Optional<ProjectName> declared = name(folder.get());
     Optional<ProjectName> name = reference.name().or(() -> declared);
     if ((declared.isEmpty() || declared.equals(name))
-        && roots.stream().anyMatch(root -> owns(root, folder.get(), reference.editable()))) {
+        && (isInWorkspace(folder.get()) || (reference.editable() && isInside(folder.get())))) {
       return Optional.of(new Target.OwnProject(name, reference.marker()));
     }
     return name.map(known ->
@@ -63,8 +63,31 @@ public final class LocalProjects {
             .anyMatch(commit -> reference.place().endsWith("@" + commit));
   }
 
-  private static boolean owns(Path root, Path folder, boolean editable) {
-    return folder.equals(root) || isMember(root, folder) || (editable && isPartOf(root, folder));
+  /// Whether a real path is the user's project, or a member of its workspace.
+  public boolean isInWorkspace(Path folder) {
+    return roots.stream().anyMatch(root -> folder.equals(root) || isMember(root, folder));
+  }
+
+  /// Whether a real path lies in the user's project, and in no other repository or environment.
+  public boolean isInside(Path folder) {
+    return roots.stream().anyMatch(root -> isPartOf(root, folder));
+  }
+
+  /// Whether `[tool.uv.sources]` of the user's project names a real path, wherever that lies.
+  public boolean isUvSource(Path folder) {
+    return roots.stream()
+        .anyMatch(root ->
+            fromPyproject(
+                    root,
+                    file -> {
+                      Table sources = file.at("tool.uv.sources");
+                      return sources.keys().stream()
+                          .filter(sources::isTable)
+                          .flatMap(name -> sources.table(name).textIfAny("path").stream())
+                          .filter(path -> RealPath.of(root.resolve(path)).equals(folder))
+                          .findFirst();
+                    })
+                .isPresent());
   }
 
   /// pip clones editable dependencies into `src` of the environment or of the working folder.

@@ -30,6 +30,26 @@ public final class ProjectFiles {
         .orElseGet(() -> inRequirementsFolder(project));
   }
 
+  /// Like [#of], with the files for other groups. pylock and requirements files have one for each.
+  public static List<Path> ofAllGroups(Path project) {
+    List<Path> found = of(project);
+    String name = found.isEmpty() ? "" : String.valueOf(found.getFirst().getFileName());
+    if (name.endsWith(".toml")) {
+      return matching(project, "pylock{,.*}.toml").stream()
+          .filter(file -> !file.toString().endsWith(".toml.build.toml"))
+          .toList();
+    }
+    return name.endsWith(".txt")
+        ? Stream.of(
+                matching(project, "{requirements*,*requirements}.txt"),
+                inRequirementsFolder(project),
+                otherLock(project).stream().toList())
+            .flatMap(List::stream)
+            .distinct()
+            .toList()
+        : found;
+  }
+
   /// The file that lists the packages of a named one: the lock of a script, or else itself.
   ///
   /// @throws AsamanException if a script has no lock, or the file is one of conda's or pixi's
@@ -78,7 +98,7 @@ public final class ProjectFiles {
   }
 
   /// The folder of the project that a file belongs to.
-  static Path folderOf(Path file) {
+  public static Path folderOf(Path file) {
     Path folder = file.resolveSibling("");
     return folder.endsWith(FOLDER) ? folder.resolveSibling("") : folder;
   }

@@ -1,23 +1,17 @@
 package org.asaman.formats.wheel;
 
-import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Base64;
 import java.util.Comparator;
-import java.util.HashSet;
 import java.util.HexFormat;
 import java.util.List;
-import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.regex.Pattern;
-import org.asaman.formats.archive.Limits;
 import org.asaman.formats.digest.Digest;
 
 /// The RECORD of a wheel: every file with its hash and size.
@@ -33,10 +27,14 @@ public final class RecordFile {
   private static final Pattern SIZE = Pattern.compile("[0-9]{0,18}");
 
   /// A file as listed: the hash is `algorithm=value`, the size a number; both may be empty.
-  record Entry(int line, String path, String hash, String size) {}
+  public record Entry(int line, String path, String hash, String size) {
+    public boolean hasSha256(String hex) {
+      return hash.equals("sha256=" + base64(HexFormat.of().parseHex(hex)));
+    }
+  }
 
   /// Reads the content of a RECORD file, strictly.
-  static List<Entry> parse(byte[] content, int most) {
+  public static List<Entry> parse(byte[] content, int most) {
     List<Entry> entries = new ArrayList<>();
     for (List<String> fields : Csv.rows(utf8(content), most)) {
       int line = entries.size() + 1;
@@ -50,33 +48,6 @@ public final class RecordFile {
       entries.add(new Entry(line, fields.get(0), fields.get(1), fields.get(2)));
     }
     return entries;
-  }
-
-  /// The paths that an installed `.dist-info` lists beside itself; empty if a file lacks its hash.
-  public static Optional<Set<String>> ofUnchanged(Path distInfo) {
-    Path list = distInfo.resolve("RECORD");
-    try {
-      if (!Files.isRegularFile(list) || Files.size(list) > 64 << 20) {
-        return Optional.empty();
-      }
-      Set<String> paths = new HashSet<>();
-      for (Entry entry : parse(Files.readAllBytes(list), Limits.DEFAULT.members())) {
-        Path file = distInfo.resolveSibling(entry.path()).normalize();
-        if (!entry.hash().isEmpty() && file.startsWith(distInfo.resolveSibling("").normalize())) {
-          if (!Files.isRegularFile(file)
-              || !entry
-                  .hash()
-                  .equals(
-                      "sha256=" + base64(HexFormat.of().parseHex(Digest.ofFile(file).hash())))) {
-            return Optional.empty();
-          }
-          paths.add(entry.path());
-        }
-      }
-      return Optional.of(paths);
-    } catch (IOException | IllegalArgumentException _) {
-      return Optional.empty();
-    }
   }
 
   static String path(String distInfo) {

@@ -45,7 +45,7 @@ import org.asaman.formats.requirements.SpecifierSet;
 import org.asaman.formats.requirements.Target;
 import org.asaman.formats.requirements.Whence;
 import org.asaman.formats.wheel.WheelName;
-import org.asaman.proof.check.installed.InstalledFiles;
+import org.asaman.proof.check.installed.VirtualEnvironment;
 import org.asaman.proof.model.Artifact;
 import org.asaman.proof.model.Coverage;
 import org.asaman.proof.model.Dependency;
@@ -79,7 +79,7 @@ public final class VerifyTargets {
   /// Wheels with their build records.
   public final List<RecordedWheel> recorded = new ArrayList<>();
 
-  public final List<InstalledFiles> environments = new ArrayList<>();
+  public final List<VirtualEnvironment> environments = new ArrayList<>();
 
   /// Results for what no index publishes.
   public final List<VerificationResult> unknown = new ArrayList<>();
@@ -192,12 +192,12 @@ public final class VerifyTargets {
     Path path = Path.of(word);
     if (word.endsWith(Recipe.SUFFIX)) {
       originals.add(new Original.ByRecipe(path, Recipe.read(path)));
-    } else if (InstalledFiles.isEnvironment(path)) {
+    } else if (VirtualEnvironment.isEnvironment(path)) {
       refuseIf(
           UserLocks.isOutput(path),
           path + " is both a folder of your wheels and a virtual environment",
           "see who put pyvenv.cfg or the wheels there, and remove them");
-      environment(InstalledFiles.of(path));
+      environment(VirtualEnvironment.of(path));
     } else if (Files.isDirectory(path)) {
       folder(path);
     } else if (word.endsWith(".whl")) {
@@ -212,10 +212,11 @@ public final class VerifyTargets {
     }
   }
 
-  private void environment(InstalledFiles environment) {
+  private void environment(VirtualEnvironment environment) {
     environments.add(environment);
-    List<Release> others = new ArrayList<>(environment.releases(true));
-    for (Release own : environment.ownProjects()) {
+    List<Release> others = new ArrayList<>(environment.releases());
+    others.removeAll(environment.fromIndex());
+    for (Release own : environment.ownReleases()) {
       others.remove(own);
       leftOut.add(new Coverage.LeftOut(Coverage.Reason.OWN_PROJECT, own.subject()));
     }
@@ -230,7 +231,7 @@ public final class VerifyTargets {
   public static List<Path> filesOf(Path folder) {
     boolean here = folder.toAbsolutePath().normalize().equals(Path.of("").toAbsolutePath());
     // Whoever built the wheels must not bring the files that judge them.
-    if (InstalledFiles.isEnvironment(folder) || (!here && UserLocks.isOutput(folder))) {
+    if (VirtualEnvironment.isEnvironment(folder) || (!here && UserLocks.isOutput(folder))) {
       return List.of();
     }
     List<Path> found = ProjectFiles.of(folder);

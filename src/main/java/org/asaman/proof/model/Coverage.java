@@ -79,7 +79,23 @@ public record Coverage(
     /// A further source distribution that the input permits. The wheels were compared with another.
     SDIST,
     /// A hash without a file name that no configured index has a file for.
-    HASH;
+    HASH,
+    /// An environment whose project has no lock to compare its versions with.
+    NO_LOCK,
+    /// A script that a shell runs to activate an environment.
+    ACTIVATION_SCRIPT,
+    /// A program in `Scripts` that starts Python or an entry point.
+    WINDOWS_LAUNCHER,
+    /// Installed machine code that the user's own project declares.
+    OWN_MACHINE_CODE,
+    /// Bytecode that only pytest loads.
+    PYTEST_BYTECODE,
+    /// A file such as `.DS_Store`.
+    FILE_MANAGER,
+    /// A folder outside the environment that a wheel's `.pth` file adds to the path.
+    OUTSIDE_PATH,
+    /// A file of an environment that is in no folder of modules or commands, such as a C header.
+    NOT_IMPORTED;
 
     @Override
     public String toString() {

@@ -86,12 +86,15 @@ public final class Preview {
             .fact()
             .filter(one -> one instanceof Fact.AddedLine && finding.rule() != Rule.NOT_IN_COMMIT)
             .map(Fact::text);
-    if (finding.rule() == Rule.INSTALLED_CHANGED) {
+    boolean unknownForm =
+        finding.rule() == Rule.INSTALLED_LAUNCHER || finding.rule() == Rule.INSTALLED_OWN_FILE;
+    if (finding.rule() == Rule.INSTALLED_CHANGED || (unknownForm && fact.isPresent())) {
       return fact.stream().toList();
     }
     if (finding.concern() != Concern.NOT_IN_SDIST
         && !(finding.rule() == Rule.NOT_BUILT_FROM_COMMIT && !finding.expected())
-        && finding.rule() != Rule.INSTALLED_STRAY) {
+        && finding.rule() != Rule.INSTALLED_STRAY
+        && !unknownForm) {
       return side(finding, "-");
     }
     List<String> text =

@@ -176,6 +176,11 @@ public final class ResultText {
       case INSTALLED_REMOVED -> "was removed after installation";
       case INSTALLED_STRAY -> "belongs to no package";
       case INSTALLED_LINK -> "is a link, which no wheel has";
+      case INSTALLED_LAUNCHER ->
+          "is not a launcher that a known installer writes for this environment";
+      case INSTALLED_OWN_FILE ->
+          "is neither a copy from your project nor a known way into it; if the project has changed, install it again";
+      case INSTALLED_PYTHON -> "is not the Python that pyvenv.cfg names";
       case INSTALLED_BYTECODE ->
           "is not the bytecode of " + member.fact().map(Fact::text).orElse("its module");
       case OTHER_BUILDER ->

@@ -34,13 +34,14 @@ public final class Excerpts {
   }
 
   /// Follows no link: its target could be a secret, and reports get published.
-  public static List<Finding> attachInstalled(List<Finding> findings, Path packages) {
+  public static List<Finding> attachInstalled(
+      List<Finding> findings, Path packages, Path environment) {
     return read(
         findings,
         (path, count) -> {
           Path file = packages.resolve(path);
           if (!Files.isRegularFile(file, LinkOption.NOFOLLOW_LINKS)
-              || !file.toRealPath().startsWith(packages.toRealPath())) {
+              || !file.toRealPath().startsWith(environment.toRealPath())) {
             return Optional.empty();
           }
           try (InputStream in = Files.newInputStream(file, LinkOption.NOFOLLOW_LINKS)) {

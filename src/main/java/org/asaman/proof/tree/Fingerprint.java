@@ -12,6 +12,7 @@ import java.security.MessageDigest;
 import java.util.Arrays;
 import java.util.HexFormat;
 import org.asaman.formats.digest.Digest;
+import org.asaman.formats.problem.AsamanException;
 
 /// Identifies the content of a file without holding it.
 ///
@@ -43,6 +44,14 @@ public record Fingerprint(String sha256, String lines, long size, boolean text) 
     private final MessageDigest exact = Digest.sha256();
     private final byte[] buffer = new byte[32 << 10];
     private final long[] words = new long[buffer.length / Long.BYTES];
+
+    Fingerprint read(FileTree files, String path) {
+      try (InputStream in = files.open(path)) {
+        return read(in);
+      } catch (IOException e) {
+        throw AsamanException.unreadable(path, e);
+      }
+    }
 
     Fingerprint read(InputStream in) throws IOException {
       exact.reset();

@@ -1,6 +1,5 @@
 package org.asaman.proof.tree;
 
-import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Path;
 import java.util.HashMap;
@@ -19,7 +18,6 @@ import java.util.stream.Collectors;
 import org.asaman.formats.archive.Limits;
 import org.asaman.formats.archive.ZipArchive;
 import org.asaman.formats.archive.ZipMember;
-import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.Version;
 
@@ -147,15 +145,7 @@ public final class WheelTree implements FileTree, AutoCloseable {
 
   @Override
   public Fingerprint fingerprint(String path) {
-    return fingerprints.computeIfAbsent(
-        path,
-        _ -> {
-          try (InputStream in = open(path)) {
-            return reader.read(in);
-          } catch (IOException e) {
-            throw AsamanException.unreadable(path, e);
-          }
-        });
+    return fingerprints.computeIfAbsent(path, _ -> reader.read(this, path));
   }
 
   @Override

@@ -8,9 +8,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
-import java.util.stream.Collectors;
 import org.asaman.engine.event.Event;
 import org.asaman.engine.event.Listener;
 import org.asaman.engine.python.Interpreter;
@@ -18,7 +19,10 @@ import org.asaman.formats.problem.Wording;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.wheel.BundledLibrary;
 import org.asaman.formats.wheel.WheelContents;
-import org.asaman.proof.check.installed.InstalledFiles;
+import org.asaman.proof.check.installed.BasePython;
+import org.asaman.proof.check.installed.EnvironmentComparison;
+import org.asaman.proof.check.installed.InstalledWheel;
+import org.asaman.proof.check.installed.VirtualEnvironment;
 import org.asaman.proof.input.HostedWheels;
 import org.asaman.proof.input.Original;
 import org.asaman.proof.input.WheelSelector;
@@ -36,14 +40,37 @@ import org.asaman.proof.model.WheelOutcome;
 import org.asaman.proof.rules.Excerpts;
 
 /// Compares a virtual environment with the published wheels of its packages.
+///
+/// @param compared remembers the comparison with each wheel file
 record InstalledCheck(
-    InstalledFiles environment, HostedWheels hosted, Interpreter python, Listener listener) {
+    VirtualEnvironment environment,
+    BasePython base,
+    HostedWheels hosted,
+    Interpreter python,
+    Listener listener,
+    Map<Path, InstalledWheel> compared) {
+  /// @param sameVersion stands in where the environment's own Python is not known
+  InstalledCheck(
+      VirtualEnvironment environment,
+      BasePython base,
+      HostedWheels hosted,
+      Interpreter sameVersion,
+      Listener listener) {
+    this(
+        environment,
+        base,
+        hosted,
+        base.interpreter().orElse(sameVersion),
+        listener,
+        new ConcurrentHashMap<>());
+  }
+
   /// Keeps the one wheel that was installed: the nearest to the files that are there.
   WheelSelector.Selected installed(Release release, WheelSelector.Selected selected) {
     return new WheelSelector.Selected(
         selected.wheels().stream()
             .filter(wheel -> wheel.release().equals(release))
-            .min(Comparator.comparingLong(wheel -> environment.distance(file(wheel))))
+            .min(Comparator.comparingLong(wheel -> compare(release, file(wheel)).distance()))
             .stream()
             .toList(),
         List.of(),
@@ -55,15 +82,19 @@ record InstalledCheck(
     return hosted.store().path(hosted.fetch(wheel));
   }
 
-  boolean isInstalled(Path wheel) {
-    return environment.distance(wheel) == 0 && environment.changesOutside(wheel).isEmpty();
+  InstalledWheel compare(Release release, Path wheel) {
+    return compared.computeIfAbsent(wheel, _ -> new InstalledWheel(environment, release, wheel));
+  }
+
+  boolean isInstalled(Release release, Path wheel) {
+    return compare(release, wheel).distance() == 0;
   }
 
   /// Adds what was changed after installation to the results of the environment's wheels.
   ///
   /// @param seeds the wheels that came with its Python, which get a result only if something was
   ///   changed
-  /// @param leftOut takes the other seeds
+  /// @param leftOut takes the other seeds, and the files that were not checked
   List<VerificationResult> check(
       List<VerificationResult> wheels,
       Map<Release, Path> seeds,
@@ -81,36 +112,45 @@ record InstalledCheck(
                       new Original.Published(
                           name.fileName(), artifact.sha256(), Optional.empty()))));
     }
-    Map<Optional<Release>, List<Finding>> changes = changes(files);
-    List<Finding> stray =
-        new ArrayList<>(changes.getOrDefault(Optional.<Release>empty(), List.of()));
+    EnvironmentComparison comparison = compareAll(files, Optional.empty());
+    comparison.unchecked().forEach(leftOut);
+    List<Finding> stray = new ArrayList<>(comparison.findings(Optional.empty()));
     List<VerificationResult> results = new ArrayList<>();
     for (VerificationResult wheel : wheels) {
       Optional<Release> release = wheel.artifact().release();
       results.add(
           release.filter(files::containsKey).isPresent() || wheel.isAltered()
-              ? ofAnyWheel(wheel, changes.getOrDefault(release, List.of()), stray)
+              ? ofAnyWheel(wheel, comparison.findings(release), stray)
               : wheel.with(
                   new NotRun("has no published wheel to compare its installed files with")));
     }
     for (Release seed : seeds.keySet()) {
-      List<Finding> findings = changes.getOrDefault(Optional.of(seed), List.of());
+      List<Finding> findings = comparison.findings(Optional.of(seed));
       if (findings.isEmpty()) {
         leftOut.accept(new Coverage.LeftOut(Coverage.Reason.SEED, seed.subject()));
       } else {
         results.add(changed(VerificationResult.unknown(Artifact.of(seed), ""), findings));
       }
     }
-    return withStrays(results, stray);
+    results.addAll(ofTheRest(comparison, stray));
+    return results;
   }
 
-  /// The findings of each release, and of the files that belong to none.
-  Map<Optional<Release>, List<Finding>> changes(Map<Release, Path> wheels) {
-    return environment.changes(wheels, python).stream()
-        .collect(
-            Collectors.groupingBy(
-                InstalledFiles.Change::release,
-                Collectors.mapping(InstalledFiles.Change::finding, Collectors.toList())));
+  EnvironmentComparison compareAll(Map<Release, Path> files, Optional<Path> wheelFolder) {
+    Map<Release, InstalledWheel> wheels = new TreeMap<>();
+    files.forEach((release, file) -> wheels.put(release, compare(release, file)));
+    EnvironmentComparison comparison =
+        new EnvironmentComparison(
+            environment, new EnvironmentComparison.Expected(wheels, wheelFolder), base, python);
+    warnUnchecked(
+        comparison,
+        Coverage.Reason.PYTEST_BYTECODE,
+        "it is bytecode from pytest; delete it to be safe");
+    warnUnchecked(
+        comparison,
+        Coverage.Reason.FILE_MANAGER,
+        "a file manager left it, and Python does not load it");
+    return comparison;
   }
 
   /// The user's own build has other metadata and machine code, and may lack files. That fails too,
@@ -138,7 +178,9 @@ record InstalledCheck(
     if (changes.stream().noneMatch(ofBuild)) {
       return changed(wheel, changes);
     }
-    stray.removeIf(ofBuild);
+    stray.removeIf(
+        ofBuild.or(
+            one -> one.member().startsWith("../") && installed.get().contains(one.member())));
     String files =
         Wording.some(changes.stream().sorted(Finding.WORST_FIRST).map(Finding::member).toList(), 5);
     return VerificationResult.unknown(
@@ -149,21 +191,36 @@ record InstalledCheck(
         .with(Publication.Status.ALTERED);
   }
 
-  /// Adds a result for the files that belong to no package.
-  List<VerificationResult> withStrays(List<VerificationResult> packages, List<Finding> stray) {
-    List<VerificationResult> results = new ArrayList<>(packages);
+  /// The failures of the user's own projects, of `pyvenv.cfg`, and of files that belong to no
+  /// package.
+  List<VerificationResult> ofTheRest(EnvironmentComparison comparison, List<Finding> stray) {
+    List<VerificationResult> results = new ArrayList<>();
+    for (Release own : environment.ownReleases()) {
+      List<Finding> findings = comparison.findings(Optional.of(own));
+      if (!findings.isEmpty()) {
+        results.add(changed(VerificationResult.unknown(Artifact.of(own), ""), findings));
+      }
+    }
+    Artifact config =
+        Artifact.named(environment.root().resolve(VirtualEnvironment.CONFIG).toString());
+    base.obstacle()
+        .ifPresent(why ->
+            results.add(VerificationResult.unknown(config, why).with(Publication.Status.ALTERED)));
     if (!stray.isEmpty()) {
       results.add(
           changed(
               VerificationResult.unknown(Artifact.named(environment.root().toString()), ""),
               stray));
     }
-    warnUnchecked(environment.ofPytest(), "it is bytecode from pytest; delete it to be safe");
-    warnUnchecked(environment.litter(), "a file manager left it, and Python does not load it");
     return results;
   }
 
-  private void warnUnchecked(List<String> files, String why) {
+  private void warnUnchecked(EnvironmentComparison comparison, Coverage.Reason reason, String why) {
+    List<String> files =
+        comparison.unchecked().stream()
+            .filter(one -> one.reason() == reason)
+            .map(Coverage.LeftOut::name)
+            .toList();
     if (!files.isEmpty()) {
       listener.on(
           new Event.Warning(
@@ -180,7 +237,9 @@ record InstalledCheck(
       return wheel;
     }
     WheelOutcome old = wheel.outcome();
-    List<Finding> all = new ArrayList<>(Excerpts.attachInstalled(changes, environment.packages()));
+    List<Finding> all =
+        new ArrayList<>(
+            Excerpts.attachInstalled(changes, environment.sitePackages(), environment.root()));
     String summary = ResultText.worst(all);
     all.addAll(old instanceof Screening ? List.of() : old.findings());
     return wheel

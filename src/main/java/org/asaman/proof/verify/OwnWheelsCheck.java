@@ -10,18 +10,18 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.asaman.engine.event.Event;
 import org.asaman.engine.service.WheelFolder;
 import org.asaman.formats.archive.ZipArchive;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Wording;
-import org.asaman.formats.project.ProjectFiles;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.wheel.WheelContents;
 import org.asaman.formats.wheel.WheelName;
-import org.asaman.proof.check.installed.InstalledFiles;
+import org.asaman.proof.check.installed.EnvironmentComparison;
+import org.asaman.proof.check.installed.LockedPackages;
+import org.asaman.proof.check.installed.VirtualEnvironment;
 import org.asaman.proof.input.HostedWheels;
 import org.asaman.proof.input.WheelSelector;
 import org.asaman.proof.model.Artifact;
@@ -36,11 +36,12 @@ import org.asaman.proof.model.WheelOutcome;
 import org.asaman.proof.policy.Policy;
 import org.asaman.proof.policy.Verification;
 
-/// Compares a virtual environment with a folder of the user's wheels, and with no source.
+/// Compares a virtual environment with the user's lock and a folder of wheels, and with no source.
 final class OwnWheelsCheck {
   private final InstalledCheck check;
-  private final InstalledFiles environment;
+  private final VirtualEnvironment environment;
   private final WheelFolder folder;
+  private final Optional<LockedPackages> lock;
 
   /// The wheel that each package is compared with, and its result unless a file differs.
   private final Map<Release, Path> wheels = new TreeMap<>();
@@ -52,12 +53,11 @@ final class OwnWheelsCheck {
     this.check = check;
     this.environment = check.environment();
     this.folder = folder;
+    this.lock = LockedPackages.of(environment);
   }
 
   Verification run(Policy policy) {
-    List<Release> own = environment.ownProjects();
-    Stream.concat(environment.releases(false).stream(), environment.releases(true).stream())
-        .forEach(release -> identify(release, own.contains(release)));
+    environment.releases().forEach(this::identify);
     if (results.isEmpty()) {
       throw AsamanException.badFile(
           environment.root(),
@@ -65,25 +65,30 @@ final class OwnWheelsCheck {
           "install the wheels first");
     }
     warn();
-    Map<Optional<Release>, List<Finding>> changes = check.changes(wheels);
-    wheels.forEach((release, wheel) -> {
-      List<Finding> findings =
-          new ArrayList<>(changes.getOrDefault(Optional.of(release), List.of()));
-      findings.addAll(environment.changesOutside(wheel));
-      if (!findings.isEmpty()) {
-        results.put(
-            release,
-            check.changed(
-                results.getOrDefault(release, VerificationResult.unknown(Artifact.of(release), "")),
-                findings));
-      } else if (!results.containsKey(release)) {
-        leftOut.add(new Coverage.LeftOut(Coverage.Reason.SEED, release.subject()));
-      }
-    });
+    EnvironmentComparison comparison = check.compareAll(wheels, Optional.of(folder.place()));
+    wheels
+        .keySet()
+        .forEach(release -> {
+          List<Finding> findings = comparison.findings(Optional.of(release));
+          if (!findings.isEmpty()) {
+            results.put(
+                release,
+                check.changed(
+                    results.getOrDefault(
+                        release, VerificationResult.unknown(Artifact.of(release), "")),
+                    findings));
+          } else if (!results.containsKey(release)) {
+            leftOut.add(new Coverage.LeftOut(Coverage.Reason.SEED, release.subject()));
+          }
+        });
+    leftOut.addAll(comparison.unchecked());
+    if (lock.isEmpty()) {
+      leftOut.add(new Coverage.LeftOut(Coverage.Reason.NO_LOCK, environment.root().toString()));
+    }
+    List<VerificationResult> all = new ArrayList<>(results.values());
+    all.addAll(check.ofTheRest(comparison, comparison.findings(Optional.empty())));
     return policy.decide(
-        check.withStrays(
-            List.copyOf(results.values()),
-            changes.getOrDefault(Optional.<Release>empty(), List.of())),
+        all,
         new Coverage(
             Optional.of(environment.python()),
             leftOut,
@@ -95,32 +100,61 @@ final class OwnWheelsCheck {
   }
 
   /// Finds the wheel that a package was installed from.
-  private void identify(Release release, boolean ownProject) {
-    boolean listed = !folder.versions(release.name()).isEmpty();
-    if (!listed && ownProject) {
+  private void identify(Release release) {
+    boolean built = !folder.versions(release.name()).isEmpty();
+    if (environment.ownReleases().contains(release)) {
       leftOut.add(new Coverage.LeftOut(Coverage.Reason.OWN_PROJECT, release.subject()));
-    } else if (!listed && SeedWheels.isSeed(release)) {
-      new SeedWheels(check)
-          .bundled(release)
-          .or(() -> published(release))
-          .ifPresentOrElse(
-              wheel -> wheels.put(release, wheel),
-              () ->
-                  fail(
-                      release,
-                      Result.UNKNOWN,
-                      "equals no wheel of your Python, and none that your index gave; check the index, or add it to your lock"));
+    } else if (new SeedWheels(check).isSeed(release)
+        && !(built && lock.map(one -> one.names(release.name())).orElse(true))) {
+      identifySeed(release);
+    } else if (lock.isPresent() && !lock.get().has(release)) {
+      failAsUnlocked(release, lock.get());
     } else {
       identifyAmongOurs(release);
     }
   }
 
+  /// The lock need not have a seed package. If it does, only Python's own may have another version.
+  private void identifySeed(Release release) {
+    Optional<Path> bundled = new SeedWheels(check).bundled(release);
+    if (bundled.isEmpty()
+        && lock.isPresent()
+        && lock.get().names(release.name())
+        && !lock.get().has(release)) {
+      failAsUnlocked(release, lock.get());
+      return;
+    }
+    bundled
+        .or(() -> published(release))
+        .ifPresentOrElse(
+            wheel -> wheels.put(release, wheel),
+            () ->
+                fail(
+                    release,
+                    Result.UNKNOWN,
+                    "equals no wheel of your Python, and none that your index gave; check the index, or add it to your lock"));
+  }
+
+  private void failAsUnlocked(Release release, LockedPackages locked) {
+    String files = Wording.some(locked.files().stream().map(Path::toString).toList(), 3);
+    List<String> pins = locked.pins(release.name()).stream().map(String::valueOf).toList();
+    fail(
+        release,
+        Result.DIFFERS,
+        pins.isEmpty()
+            ? "is installed, but is not in " + files + "; uninstall it, or add it there"
+            : "is installed, but is locked at %s in %s; install again with the command that asaman build prints"
+                .formatted(Wording.some(pins, 3), files));
+  }
+
   private void identifyAmongOurs(Release release) {
     Optional<WheelFolder.Checked> ours =
         folder.of(release).stream()
-            .min(Comparator.comparingLong(wheel -> environment.distance(wheel.file())));
+            .min(
+                Comparator.comparingLong(wheel -> check.compare(release, wheel.file()).distance()));
     boolean same =
-        ours.filter(wheel -> check.isInstalled(wheel.file()) && !hasMore(release, wheel.file()))
+        ours.filter(wheel ->
+                check.isInstalled(release, wheel.file()) && !hasMore(release, wheel.file()))
             .isPresent();
     Optional<Path> published = same ? Optional.empty() : published(release);
     published
@@ -147,15 +181,6 @@ final class OwnWheelsCheck {
 
   private void warn() {
     folder.passedOver().forEach(text -> check.listener().on(new Event.Warning(text)));
-    if (ProjectFiles.start(environment.root().resolve("pyvenv.cfg"), 1 << 16)
-        .matches("(?is).*include-system-site-packages\\s*=\\s*true.*")) {
-      check
-          .listener()
-          .on(
-              new Event.Warning(
-                  environment.root()
-                      + " also imports the packages of its Python, which are not compared"));
-    }
     Set<ProjectName> installed =
         results.keySet().stream().map(Release::name).collect(Collectors.toSet());
     List<String> unused =
@@ -175,7 +200,10 @@ final class OwnWheelsCheck {
   /// Whether the installer wrote modules for a release that the wheel lacks.
   private boolean hasMore(Release release, Path wheel) {
     WheelContents installed =
-        WheelContents.of(List.copyOf(environment.asInstalled(release).orElse(Set.of())));
+        WheelContents.of(
+            environment.asInstalled(release).orElse(Set.of()).stream()
+                .filter(path -> !path.startsWith("../"))
+                .toList());
     return !WheelContents.of(ZipArchive.names(wheel).orElse(List.of())).lacks(installed).isEmpty();
   }
 
@@ -209,7 +237,7 @@ final class OwnWheelsCheck {
               hosted.store(), hosted.index(), check.python(), HostedWheels.Kind.BEST)
           .select(Dependency.of(release)).wheels().stream()
               .map(check::file)
-              .filter(check::isInstalled)
+              .filter(wheel -> check.isInstalled(release, wheel))
               .findFirst();
     } catch (AsamanException _) {
       return Optional.empty(); // the package fails all the same

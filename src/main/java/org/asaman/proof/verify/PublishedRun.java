@@ -8,6 +8,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import org.asaman.engine.build.Parallel;
 import org.asaman.engine.build.RecipeBuilds;
@@ -19,7 +20,8 @@ import org.asaman.engine.service.RequirementsInput;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.requirements.Release;
-import org.asaman.proof.check.installed.InstalledFiles;
+import org.asaman.proof.check.installed.BasePython;
+import org.asaman.proof.check.installed.VirtualEnvironment;
 import org.asaman.proof.check.update.UpdateCheck;
 import org.asaman.proof.compare.Heap;
 import org.asaman.proof.evidence.Witnesses;
@@ -77,11 +79,13 @@ final class PublishedRun {
                 .toString());
   }
 
-  List<VerificationResult> run() throws InterruptedException {
+  /// @param basePython finds the Python that an environment runs on
+  List<VerificationResult> run(Function<VirtualEnvironment, BasePython> basePython)
+      throws InterruptedException {
     int releases =
         targets.dependencies.size()
             + targets.originals.size()
-            + targets.environments.stream().mapToInt(one -> one.releases(false).size()).sum();
+            + targets.environments.stream().mapToInt(one -> one.fromIndex().size()).sum();
     listener.on(new Event.Planned(releases));
     // The comparison with the repository also reads earlier releases.
     if (options.quick() && checks.sources().isEmpty()) {
@@ -94,7 +98,7 @@ final class PublishedRun {
                           .flatMap(one -> before(one.release()).stream())
                           .map(Dependency::release),
                       targets.originals.stream().map(Original::release),
-                      targets.environments.stream().flatMap(one -> one.releases(false).stream()))
+                      targets.environments.stream().flatMap(one -> one.fromIndex().stream()))
                   .flatMap(some -> some)
                   .toList());
     }
@@ -114,8 +118,9 @@ final class PublishedRun {
     plans.removeIf(ReleasePlan::isEmpty);
     List<VerificationResult> results =
         new ArrayList<>(withNews(plans, checks.run(plans, this::depth, listener)));
-    for (InstalledFiles environment : targets.environments) {
-      InstalledCheck installed = new InstalledCheck(environment, hosted, python, listener);
+    for (VirtualEnvironment environment : targets.environments) {
+      InstalledCheck installed =
+          new InstalledCheck(environment, basePython.apply(environment), hosted, python, listener);
       Map<Release, Path> seeds = new SeedWheels(installed).installed();
       seeds
           .keySet()
@@ -125,7 +130,7 @@ final class PublishedRun {
                       seed.subject(), Event.Outcome.CACHED, "came with your Python")));
       List<ReleasePlan> own =
           Parallel.fetch(
-              environment.releases(false).stream().filter(one -> !seeds.containsKey(one)).toList(),
+              environment.fromIndex().stream().filter(one -> !seeds.containsKey(one)).toList(),
               release ->
                   ReleasePlan.of(
                       Dependency.of(release),
@@ -208,12 +213,12 @@ final class PublishedRun {
 
   /// The one that wheels are installed for: that of the virtual environment, if one is named.
   static Interpreter interpreter(
-      BuildService.HostedBuilds builds, List<InstalledFiles> environments) {
+      BuildService.HostedBuilds builds, List<VirtualEnvironment> environments) {
     List<Interpreter> all = builds.builds().stream().map(RecipeBuilds::interpreter).toList();
     if (environments.isEmpty()) {
       return all.getFirst();
     }
-    InstalledFiles first = environments.getFirst();
+    VirtualEnvironment first = environments.getFirst();
     refuseIf(
         environments.stream().anyMatch(other -> !other.python().equals(first.python())),
         "the virtual environments are of different Pythons",

@@ -20,14 +20,21 @@ record SeedWheels(InstalledCheck check) {
   /// What `python -m venv` and virtualenv put into a new environment.
   private static final Set<String> SEEDS = Set.of("pip", "setuptools", "wheel");
 
-  static boolean isSeed(Release release) {
-    return SEEDS.contains(release.name().value());
+  /// From this release on, wheel needs packaging, and `uv venv --seed` installs that too.
+  private static final Release WHEEL_WITH_PACKAGING = Release.parse("wheel==0.46");
+
+  boolean isSeed(Release release) {
+    return SEEDS.contains(release.name().value())
+        || (release.hasName("packaging")
+            && check.environment().fromIndex().stream()
+                .anyMatch(
+                    other -> other.hasName("wheel") && other.compareTo(WHEEL_WITH_PACKAGING) >= 0));
   }
 
   /// Those that are still installed as their Python has them, each with its wheel.
   Map<Release, Path> installed() {
     Map<Release, Path> wheels = new TreeMap<>();
-    for (Release release : check.environment().releases(false)) {
+    for (Release release : check.environment().fromIndex()) {
       if (isSeed(release)) {
         bundled(release).ifPresent(wheel -> wheels.put(release, wheel));
       }
@@ -46,7 +53,7 @@ record SeedWheels(InstalledCheck check) {
             ProjectFiles.matching(place, release.name() + "-" + release.version() + "-*.whl")
                 .stream())
         .map(this::repacked)
-        .filter(check::isInstalled)
+        .filter(wheel -> check.isInstalled(release, wheel))
         .findFirst();
   }
 

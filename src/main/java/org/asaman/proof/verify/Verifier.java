@@ -10,6 +10,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.asaman.engine.build.RecipeBuilds;
 import org.asaman.engine.build.RecordedWheel;
 import org.asaman.engine.event.Listener;
 import org.asaman.engine.index.Lazy;
@@ -27,7 +29,8 @@ import org.asaman.formats.otherlocks.Selection;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.wheel.Tag;
 import org.asaman.formats.wheel.WheelName;
-import org.asaman.proof.check.installed.InstalledFiles;
+import org.asaman.proof.check.installed.BasePython;
+import org.asaman.proof.check.installed.VirtualEnvironment;
 import org.asaman.proof.evidence.Witnesses;
 import org.asaman.proof.input.HostedWheels;
 import org.asaman.proof.input.LockDiff;
@@ -87,7 +90,7 @@ public record Verifier(BuildService service, VerifyOptions options, Listener lis
         // In a full run, a package that now applies here too still needs its rebuild.
         targets.leaveOutUnchanged(builds, options.selection(), service.store(), listener);
         PublishedRun run = new PublishedRun(targets, builds, checks(builds), options, listener);
-        results.addAll(run.run());
+        results.addAll(run.run(environment -> basePython(environment, builds)));
         results.replaceAll(wheel ->
             !wheel.isAltered() && targets.isUnpublished(wheel.artifact())
                 ? wheel.with(Publication.Status.NOT_YET)
@@ -133,14 +136,27 @@ public record Verifier(BuildService service, VerifyOptions options, Listener lis
   }
 
   /// Compares an environment with the user's own wheels.
-  public Verification compare(InstalledFiles environment, WheelFolder wheels)
+  public Verification compare(VirtualEnvironment environment, WheelFolder wheels)
       throws InterruptedException {
     try (BuildService.HostedBuilds builds = builds()) {
       HostedWheels hosted = new HostedWheels(service.store(), builds.index());
       Interpreter python = PublishedRun.interpreter(builds, List.of(environment));
-      return new OwnWheelsCheck(new InstalledCheck(environment, hosted, python, listener), wheels)
+      return new OwnWheelsCheck(
+              new InstalledCheck(
+                  environment, basePython(environment, builds), hosted, python, listener),
+              wheels)
           .run(options.policy());
     }
+  }
+
+  /// The default interpreter does not count as named: an activated environment chooses it.
+  private BasePython basePython(VirtualEnvironment environment, BuildService.HostedBuilds builds) {
+    Stream<Interpreter> named =
+        builds.builds().stream()
+            .map(RecipeBuilds::interpreter)
+            .filter(python -> python.site().isHost() && !options.request().pythons().isEmpty());
+    return new BasePython(
+        environment, Stream.concat(named, service.installedPythons().stream()).toList());
   }
 
   /// A wheel that several targets lead to counts once, unless they give different results.

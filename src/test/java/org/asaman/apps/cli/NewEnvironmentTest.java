@@ -7,7 +7,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.Optional;
-import org.asaman.proof.check.installed.InstalledFiles;
+import org.asaman.proof.check.installed.VirtualEnvironment;
 import org.asaman.testing.Commands;
 import org.asaman.testing.Needed;
 import org.junit.jupiter.api.Test;
@@ -26,7 +26,7 @@ final class NewEnvironmentTest {
     assertThat(fresh.exitCode()).as(fresh.err() + fresh.out()).isZero();
     assertThat(fresh.out()).contains("pip ", "of the new environment, unchanged");
 
-    Path module = InstalledFiles.of(root).packages().resolve("pip/__init__.py");
+    Path module = VirtualEnvironment.of(root).sitePackages().resolve("pip/__init__.py");
     String honest = Files.readString(module);
     Files.writeString(module, "MARKER = 1\n", StandardOpenOption.APPEND);
     python("-m", "py_compile", module.toString());

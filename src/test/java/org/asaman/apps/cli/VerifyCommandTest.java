@@ -374,7 +374,8 @@ final class VerifyCommandTest {
   void whatWasAddedToAVirtualEnvironmentIsFound() throws IOException {
     world.hosting(world.honest());
     Path root = Files.createDirectories(folder.resolve("env"));
-    Files.writeString(root.resolve("pyvenv.cfg"), "home = /usr/bin\n");
+    Files.writeString(
+        root.resolve("pyvenv.cfg"), "home = /usr/bin\ninclude-system-site-packages = false\n");
     Path packages = Files.createDirectories(root.resolve("lib/python3.11/site-packages"));
     world.install(packages);
     Files.writeString(packages.resolve("tool/.DS_Store"), "\0\0\0\1Bud1");

@@ -18,7 +18,9 @@ class ExcerptsTest {
 
   private List<Finding> read(String... names) {
     return Excerpts.attachInstalled(
-        Stream.of(names).map(name -> Finding.of(Rule.INSTALLED_STRAY, name)).toList(), folder);
+        Stream.of(names).map(name -> Finding.of(Rule.INSTALLED_STRAY, name)).toList(),
+        folder,
+        folder);
   }
 
   @Test

@@ -1,0 +1,132 @@
+package org.asaman.proof.check.installed;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.asaman.engine.python.Interpreter;
+import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.project.RealPath;
+import org.asaman.proof.rules.Ledger;
+import org.asaman.proof.tree.FilePaths;
+import org.asaman.proof.tree.FolderTree;
+
+/// The installation of Python that an environment runs on. It must be one that asaman found by
+/// itself, or that the user named.
+public final class BasePython {
+  /// Python 3.14 also makes a link whose name starts with a pi.
+  private static final Pattern PROGRAM =
+      Pattern.compile("(pythonw?|\\x{1D70B}thon)(3(\\.\\d+)?t?)?(\\.exe)?");
+
+  private final VirtualEnvironment environment;
+  private final Optional<PyvenvConfig> config;
+  private final Optional<Interpreter> interpreter;
+
+  public BasePython(VirtualEnvironment environment, List<Interpreter> trusted) {
+    this.environment = environment;
+    this.config = PyvenvConfig.of(environment);
+    this.interpreter =
+        config.flatMap(read ->
+            trusted.stream()
+                .filter(python -> python.minorVersion().equals(environment.python()))
+                .filter(python -> isHome(read.home(), python))
+                .findFirst());
+  }
+
+  public Optional<Interpreter> interpreter() {
+    return interpreter;
+  }
+
+  /// Why `pyvenv.cfg` leads to code that cannot be checked, and what to do.
+  public Optional<String> obstacle() {
+    if (config.isEmpty()) {
+      return Optional.of(
+          "has no absolute home, a key twice or a malformed line; create the environment again");
+    }
+    if (interpreter.isEmpty()) {
+      return Optional.of(
+          "has the home %s, which belongs to no Python that asaman found; name it with --python if you installed it, or create the environment again"
+              .formatted(Ledger.shown(config.get().home().toString())));
+    }
+    return config
+        .filter(PyvenvConfig::systemSitePackages)
+        .map(_ ->
+            "lets Python import packages from outside the environment; set include-system-site-packages = false");
+  }
+
+  private boolean isHome(Path home, Interpreter python) {
+    List<Path> upwards =
+        Stream.iterate(home, folder -> folder != null && folder.getNameCount() > 0, Path::getParent)
+            .toList();
+    String version = python.minorVersion();
+    return upwards.stream()
+            .map(RealPath::of)
+            .noneMatch(folder -> folder.startsWith(environment.realRoot()))
+        && Stream.of("python" + version, "python3", "python", "python.exe")
+            .map(name -> RealPath.of(home.resolve(name)))
+            .anyMatch(RealPath.of(python.binary())::equals)
+        && (home.equals(python.binary().getParent()) || findsOwnLibrary(home, upwards, python));
+  }
+
+  /// A folder with a link to the program may still lead to another standard library: Python takes
+  /// the nearest folder above `home` that has one of these files.
+  private static boolean findsOwnLibrary(Path home, List<Path> upwards, Interpreter python) {
+    String library = "python" + python.minorVersion();
+    return Stream.of("pybuilddir.txt", "Modules/Setup.local")
+            .map(home::resolve)
+            .noneMatch(Files::exists)
+        && Stream.of(
+                library + "/os.py",
+                library + "/os.pyc",
+                library + "/lib-dynload",
+                library.replace(".", "") + ".zip",
+                "os.py")
+            .flatMap(landmark ->
+                upwards.stream()
+                    .filter(prefix ->
+                        Stream.of("lib", "lib64")
+                            .anyMatch(lib -> Files.exists(prefix.resolve(lib, landmark))))
+                    .limit(1))
+            .map(RealPath::of)
+            .allMatch(RealPath.of(python.basePrefix())::equals);
+  }
+
+  /// Whether a path is one of the environment's names for Python, such as `bin/python3`.
+  static boolean isProgram(String path) {
+    return FilePaths.folder(path).equals(VirtualEnvironment.bin())
+        && PROGRAM.matcher(FilePaths.name(path)).matches();
+  }
+
+  /// Whether a file is a link to this Python's program or shared library, or a copy of it.
+  boolean provides(String path) {
+    return interpreter
+        .flatMap(python -> original(path, python))
+        .filter(original -> isSame(path, original))
+        .isPresent();
+  }
+
+  private static Optional<Path> original(String path, Interpreter python) {
+    if (isProgram(path)) {
+      return Optional.of(python.binary());
+    }
+    return Optional.of(path)
+        .filter(_ -> path.matches("lib(64)?/libpython[\\w.]+|Scripts/[\\w.-]+\\.(dll|pyd|zip)"))
+        .map(_ -> python.basePrefix().resolve(path.replace("Scripts/", "")));
+  }
+
+  private boolean isSame(String path, Path original) {
+    FolderTree files = environment.files();
+    try {
+      return files.isLink(path)
+          ? RealPath.of(files.file(path)).equals(RealPath.of(original))
+          : files.isRegular(path)
+              && Files.isRegularFile(original)
+              && Files.mismatch(files.file(path), original) < 0;
+    } catch (IOException e) {
+      throw AsamanException.unreadable(files.file(path), e);
+    }
+  }
+}

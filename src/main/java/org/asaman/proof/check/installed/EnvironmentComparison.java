@@ -1,0 +1,221 @@
+package org.asaman.proof.check.installed;
+
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import org.asaman.engine.process.OperatingSystem;
+import org.asaman.engine.python.Interpreter;
+import org.asaman.formats.requirements.Release;
+import org.asaman.proof.model.Coverage;
+import org.asaman.proof.model.Fact;
+import org.asaman.proof.model.FileRole;
+import org.asaman.proof.model.Finding;
+import org.asaman.proof.model.Rule;
+import org.asaman.proof.tree.FilePaths;
+import org.asaman.proof.tree.FolderTree;
+
+/// Gives every file of a virtual environment an origin: a wheel, an installer, the user's own
+/// project or Python. Any other file is a finding, or is named as unchecked.
+public final class EnvironmentComparison {
+  private final VirtualEnvironment environment;
+  private final FolderTree files;
+  private final BasePython base;
+  private final Bytecode bytecode;
+  private final ToolFiles tools;
+  private final ImportPath importPath;
+
+  private record Change(Optional<Release> owner, String path, Finding finding) {}
+
+  private final List<Change> changes = new ArrayList<>();
+  private final Map<String, Release> owners = new HashMap<>();
+  private final Set<String> uncompared = new HashSet<>();
+  private final Set<Coverage.LeftOut> unchecked = new LinkedHashSet<>();
+
+  /// The commands that are as one package has them. Of several packages with one command, the last
+  /// to be installed wins.
+  private final Set<String> intactCommands = new HashSet<>();
+
+  /// What an environment is compared with.
+  ///
+  /// @param wheels the wheel of each release that has one
+  /// @param wheelFolder where they are, if they are the user's own
+  public record Expected(Map<Release, InstalledWheel> wheels, Optional<Path> wheelFolder) {}
+
+  /// Compares all files.
+  ///
+  /// @param python compiles modules, to compare their bytecode
+  public EnvironmentComparison(
+      VirtualEnvironment environment, Expected expected, BasePython base, Interpreter python) {
+    this.environment = environment;
+    this.files = environment.files();
+    this.base = base;
+    this.bytecode = new Bytecode(environment);
+    this.tools = new ToolFiles(environment);
+    expected.wheels().forEach(this::addWheel);
+    this.importPath = new ImportPath(environment, owners.keySet());
+    importPath.outside().forEach(entry -> leaveOut(Coverage.Reason.OUTSIDE_PATH, entry.toString()));
+    for (InstalledPackage installed : environment.packages()) {
+      installed.installerNotes().forEach(path -> owners.put(path, installed.release()));
+    }
+    for (OwnProject project : environment.ownProjects()) {
+      addOwn(project.installed(), new OwnFiles(environment, project, expected.wheelFolder()));
+    }
+    environment.packages().stream()
+        .filter(installed -> !expected.wheels().containsKey(installed.release()))
+        .forEach(this::addUncompared);
+    changes.removeIf(change -> intactCommands.contains(change.path()));
+    files.paths().forEach(this::checkPlace);
+    checkBytecode(python);
+  }
+
+  /// The findings of a package, or those of the files that belong to none.
+  public List<Finding> findings(Optional<Release> owner) {
+    return changes.stream()
+        .filter(change -> change.owner().equals(owner))
+        .map(Change::finding)
+        .distinct()
+        .toList();
+  }
+
+  public List<Coverage.LeftOut> unchecked() {
+    return List.copyOf(unchecked);
+  }
+
+  private void addWheel(Release release, InstalledWheel wheel) {
+    wheel
+        .paths()
+        .forEach(path -> add(release, path, Optional.ofNullable(wheel.changes().get(path))));
+    addLaunchers(release, wheel.launchers());
+  }
+
+  private void addLaunchers(Release release, List<Launcher> launchers) {
+    for (Launcher launcher : launchers) {
+      add(release, launcher.path(), launcher.check(environment));
+      for (String path : launcher.windowsPrograms().filter(files::isRegular).toList()) {
+        owners.put(path, release);
+        leaveOut(Coverage.Reason.WINDOWS_LAUNCHER, path);
+      }
+    }
+  }
+
+  private void addOwn(InstalledPackage installed, OwnFiles own) {
+    addLaunchers(installed.release(), own.launchers());
+    for (String path : claims(installed)) {
+      add(installed.release(), path, own.check(path));
+      if (own.isCompiled(path)) {
+        leaveOut(Coverage.Reason.OWN_MACHINE_CODE, path);
+      }
+    }
+  }
+
+  /// A package without a wheel fails, unless the user accepts it. Its files are then not reported
+  /// one by one. Only one from outside an index may run code at Python's start.
+  private void addUncompared(InstalledPackage installed) {
+    for (String path : claims(installed)) {
+      boolean isItsOwn =
+          path.startsWith(installed.site())
+              ? installed.hasDirectUrl()
+                  || !FileRole.runsAtStart(path.substring(installed.site().length()))
+              : FilePaths.folder(path).equals(VirtualEnvironment.bin())
+                  && !path.matches("(?is).*(\\._pth|/pyvenv\\.cfg)");
+      if (isItsOwn) {
+        uncompared.add(path);
+      }
+    }
+  }
+
+  /// The files that a package's `RECORD` lists, without those that it has no say in.
+  private List<String> claims(InstalledPackage installed) {
+    return installed.recorded().stream()
+        .filter(path ->
+            !owners.containsKey(path)
+                && importPath.includes(path)
+                && bytecode.source(path).isEmpty())
+        .filter(path -> !importPath.hidesModule(path) && !BasePython.isProgram(path))
+        .filter(
+            path -> path.startsWith(installed.info()) || !Finding.isInfo(environment.member(path)))
+        .toList();
+  }
+
+  private void add(Release owner, String path, Optional<Finding> finding) {
+    owners.put(path, owner);
+    if (finding.isPresent()) {
+      changes.add(new Change(Optional.of(owner), path, finding.get()));
+    } else if (path.startsWith(VirtualEnvironment.bin()) && files.has(path)) {
+      intactCommands.add(path);
+    }
+  }
+
+  private void checkPlace(String path) {
+    if (BasePython.isProgram(path)) {
+      checkPython(path);
+    } else if (!owners.containsKey(path)
+        && !uncompared.contains(path)
+        && bytecode.source(path).isEmpty()
+        && !tools.isLayout(path)
+        && !base.provides(path)) {
+      whyUnchecked(path)
+          .ifPresentOrElse(
+              reason -> leaveOut(reason, path),
+              () ->
+                  addStray(files.isLink(path) ? Rule.INSTALLED_LINK : Rule.INSTALLED_STRAY, path));
+    }
+  }
+
+  /// Without a known Python there is nothing to compare with, and `pyvenv.cfg` fails instead.
+  private void checkPython(String path) {
+    if (OperatingSystem.isWindows()) {
+      leaveOut(Coverage.Reason.WINDOWS_LAUNCHER, path);
+    } else if (base.interpreter().isPresent() && !base.provides(path)) {
+      addStray(Rule.INSTALLED_PYTHON, path);
+    }
+  }
+
+  private Optional<Coverage.Reason> whyUnchecked(String path) {
+    if (tools.isActivationScript(path)) {
+      return Optional.of(Coverage.Reason.ACTIVATION_SCRIPT);
+    }
+    if (bytecode.isOfPytest(path)) {
+      return Optional.of(Coverage.Reason.PYTEST_BYTECODE);
+    }
+    if (tools.isLitter(path)) {
+      return Optional.of(Coverage.Reason.FILE_MANAGER);
+    }
+    return Optional.of(Coverage.Reason.NOT_IMPORTED).filter(_ -> !importPath.includes(path));
+  }
+
+  private void checkBytecode(Interpreter python) {
+    List<String> compiled =
+        files.paths().stream()
+            .filter(path ->
+                bytecode
+                    .source(path)
+                    .filter(source -> owners.containsKey(source) || importPath.includes(source))
+                    .isPresent())
+            .toList();
+    for (String path : bytecode.differing(compiled, python)) {
+      Optional<String> source = bytecode.source(path);
+      changes.add(
+          new Change(
+              source.map(owners::get),
+              path,
+              environment
+                  .finding(Rule.INSTALLED_BYTECODE, path)
+                  .naming(source.map(environment::member).map(Fact.SourceFile::new))));
+    }
+  }
+
+  private void addStray(Rule rule, String path) {
+    changes.add(new Change(Optional.empty(), path, environment.finding(rule, path)));
+  }
+
+  private void leaveOut(Coverage.Reason reason, String path) {
+    unchecked.add(new Coverage.LeftOut(reason, path));
+  }
+}

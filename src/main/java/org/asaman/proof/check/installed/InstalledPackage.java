@@ -1,0 +1,111 @@
+package org.asaman.proof.check.installed;
+
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.asaman.formats.archive.Limits;
+import org.asaman.formats.project.DirectUrl;
+import org.asaman.formats.project.RealPath;
+import org.asaman.formats.requirements.DirectReference;
+import org.asaman.formats.requirements.PortablePath;
+import org.asaman.formats.requirements.Release;
+import org.asaman.formats.wheel.RecordFile;
+import org.asaman.proof.tree.Content;
+import org.asaman.proof.tree.FilePaths;
+import org.asaman.proof.tree.FolderTree;
+import org.asaman.proof.tree.WheelTree;
+
+/// A `.dist-info` folder of an environment. All that it says is only a claim.
+///
+/// @param site the `site-packages` that holds it
+/// @param info its own path
+record InstalledPackage(Release release, FolderTree files, String site, String info) {
+  private static final int MOST_RECORD = 64 << 20;
+
+  private static final Pattern INSTALLER_NOTE =
+      Pattern.compile("INSTALLER|REQUESTED|RECORD|direct_url\\.json|uv_(cache|build)\\.json");
+
+  /// Empty for a folder such as `~ip-24.0.dist-info`: its files then belong to no package.
+  static Optional<InstalledPackage> at(FolderTree files, String site, String folder) {
+    try {
+      return Optional.of(folder)
+          .filter(name -> name.endsWith(WheelTree.INFO) && name.contains("-"))
+          .map(name -> Release.parse(name.replace(WheelTree.INFO, "").replaceFirst("-", "==")))
+          .map(release -> new InstalledPackage(release, files, site, site + folder));
+    } catch (IllegalArgumentException _) {
+      return Optional.empty();
+    }
+  }
+
+  boolean hasDirectUrl() {
+    return files.has(info + "direct_url.json");
+  }
+
+  /// The folder that it claims to be installed from.
+  Optional<DirectReference> origin() {
+    return files
+        .content(info + "direct_url.json")
+        .flatMap(note -> DirectUrl.folder(note, release.name()));
+  }
+
+  /// Whether an installer writes this file itself, whatever the wheel has there.
+  boolean isInstallerNote(String path) {
+    return path.startsWith(info) && INSTALLER_NOTE.matcher(path.substring(info.length())).matches();
+  }
+
+  /// Those notes that hold nothing but text.
+  Stream<String> installerNotes() {
+    return files.below(info).stream()
+        .filter(this::isInstallerNote)
+        .filter(path ->
+            files
+                .content(path, MOST_RECORD)
+                .filter(path.endsWith(".json") ? Content::isJson : Content::isPlainText)
+                .isPresent());
+  }
+
+  /// The regular files that its `RECORD` lists.
+  List<String> recorded() {
+    return entries().stream().map(this::path).filter(files::isRegular).distinct().toList();
+  }
+
+  /// The files that its `RECORD` lists with a hash, if all still have that hash.
+  Optional<List<String>> unchanged() {
+    List<RecordFile.Entry> hashed =
+        entries().stream().filter(entry -> !entry.hash().isEmpty()).toList();
+    return !hashed.isEmpty()
+            && hashed.stream()
+                .allMatch(entry ->
+                    files.isRegular(path(entry))
+                        && entry.hasSha256(files.fingerprint(path(entry)).sha256()))
+        ? Optional.of(hashed.stream().map(this::path).toList())
+        : Optional.empty();
+  }
+
+  private List<RecordFile.Entry> entries() {
+    try {
+      return files
+          .content(info + "RECORD", MOST_RECORD)
+          .map(list -> RecordFile.parse(list, Limits.DEFAULT.members()))
+          .orElse(List.of());
+    } catch (IllegalArgumentException _) {
+      return List.of();
+    }
+  }
+
+  /// A `RECORD` may give absolute paths, as Poetry's does for the project itself.
+  private String path(RecordFile.Entry entry) {
+    try {
+      Path folder = files.file(info + "RECORD").resolveSibling("..").normalize();
+      Path file = Path.of(entry.path());
+      return FilePaths.join(
+          site,
+          PortablePath.between(
+              folder, file.isAbsolute() ? RealPath.of(file) : folder.resolve(file)));
+    } catch (IllegalArgumentException _) {
+      return "";
+    }
+  }
+}

@@ -1,0 +1,103 @@
+package org.asaman.proof.check.installed;
+
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.asaman.formats.otherlocks.InputReader;
+import org.asaman.formats.project.LocalProjects;
+import org.asaman.formats.project.ProjectFiles;
+import org.asaman.formats.requirements.DirectReference;
+import org.asaman.formats.requirements.ProjectName;
+import org.asaman.formats.requirements.Release;
+import org.asaman.formats.requirements.RequirementLine;
+import org.asaman.formats.requirements.RequirementsReader;
+import org.asaman.formats.requirements.Target;
+import org.asaman.formats.requirements.Version;
+import org.asaman.proof.model.Dependency;
+
+/// The packages that the project around an environment locks, in any group or extra and for any
+/// platform.
+///
+/// @param files one lock, or all the requirements files that stand for one
+/// @param project the name of the project itself, which most locks leave out
+public record LockedPackages(
+    List<Path> files, List<RequirementLine> lines, Optional<ProjectName> project) {
+  /// The lock of the folder that holds the environment, or else that of the current folder.
+  public static Optional<LockedPackages> of(VirtualEnvironment environment) {
+    return in(ProjectFiles.folderOf(environment.root().normalize())).or(() -> in(Path.of("")));
+  }
+
+  /// Requirements files that pin nothing are no lock.
+  private static Optional<LockedPackages> in(Path project) {
+    List<Path> files =
+        ProjectFiles.ofAllGroups(project).stream()
+            .filter(file -> !InputReader.isGenerated(file))
+            .toList();
+    List<RequirementLine> lines =
+        files.stream().flatMap(file -> InputReader.allEntries(file).stream()).toList();
+    boolean locks =
+        files.stream()
+                .anyMatch(file -> InputReader.isLock(file) || RequirementsReader.isExport(file))
+            || lines.stream()
+                .anyMatch(line -> Dependency.of(line).isPresent() || !line.hashes().isEmpty());
+    return locks
+        ? Optional.of(new LockedPackages(files, lines, LocalProjects.name(project)))
+        : Optional.empty();
+  }
+
+  public boolean names(ProjectName name) {
+    return linesOf(name).findAny().isPresent();
+  }
+
+  /// If one line pins the package, a looser line elsewhere permits no other version.
+  public boolean has(Release release) {
+    boolean pinned = !pins(release.name()).isEmpty();
+    return (!pinned && project.equals(Optional.of(release.name())))
+        || linesOf(release.name())
+            .anyMatch(line ->
+                switch (line.target()) {
+                  case Target.Elsewhere other ->
+                      other.version().map(release.version()::equals).orElse(true);
+                  case Target.Odd odd -> odd.version().equals(Optional.of(release.version()));
+                  // Without hashes, `==1.0` also permits `1.0+cpu`.
+                  case Target.Named named ->
+                      named.allows(release.version())
+                          && Dependency.of(line)
+                              .map(pin -> line.hashes().isEmpty() || pin.release().equals(release))
+                              .orElse(!pinned);
+                  case Target.Url _, Target.ArchivePath _ ->
+                      new DirectReference(
+                              line.project(),
+                              line.target().fileName().orElseThrow(),
+                              false,
+                              Optional.empty())
+                          .dependency()
+                          .version()
+                          .map(release.version()::equals)
+                          .orElse(true);
+                  case Target.Git _, Target.OwnProject _ -> line.target().allows(release.version());
+                });
+  }
+
+  public List<Version> pins(ProjectName name) {
+    return linesOf(name)
+        .flatMap(line -> Dependency.of(line).stream())
+        .map(pin -> pin.release().version())
+        .distinct()
+        .toList();
+  }
+
+  /// Whether it lists a folder of the user's under this name. A line such as `-e libs/tool` has no
+  /// name if only `setup.py` states one.
+  boolean hasOwn(ProjectName name) {
+    return lines.stream()
+        .map(RequirementLine::target)
+        .filter(Target.OwnProject.class::isInstance)
+        .anyMatch(own -> own.name().map(name::equals).orElseGet(() -> !names(name)));
+  }
+
+  private Stream<RequirementLine> linesOf(ProjectName name) {
+    return lines.stream().filter(line -> line.project().equals(Optional.of(name)));
+  }
+}

@@ -1,0 +1,115 @@
+package org.asaman.proof.check.installed;
+
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.asaman.engine.checkout.MadeFolders;
+import org.asaman.engine.index.Lazy;
+import org.asaman.formats.project.LocalProjects;
+import org.asaman.formats.project.RealPath;
+import org.asaman.formats.requirements.DirectReference;
+import org.asaman.formats.requirements.ProjectName;
+import org.asaman.formats.requirements.Release;
+import org.asaman.proof.model.FileRole;
+import org.asaman.proof.project.Declared;
+import org.asaman.proof.project.Project;
+import org.asaman.proof.tree.FilePaths;
+import org.asaman.proof.tree.FolderTree;
+
+/// A project of the user's that is installed from its folder.
+record OwnProject(InstalledPackage installed, Path folder, Project settings) {
+  /// The installer's note only says where to look. The user's files must confirm both the folder
+  /// and the name.
+  static List<OwnProject> in(VirtualEnvironment environment) {
+    LocalProjects local = new LocalProjects(Path.of(""), environment.root().normalize());
+    Supplier<Optional<LockedPackages>> lock = new Lazy<>(() -> LockedPackages.of(environment));
+    return environment.packages().stream()
+        .flatMap(installed -> of(installed, local, lock).stream())
+        .toList();
+  }
+
+  private static Optional<OwnProject> of(
+      InstalledPackage installed, LocalProjects local, Supplier<Optional<LockedPackages>> lock) {
+    ProjectName name = installed.release().name();
+    Optional<DirectReference> origin = installed.origin();
+    boolean editable = origin.filter(DirectReference::editable).isPresent();
+    return origin
+        .flatMap(note -> note.folder(Path.of("")))
+        .map(RealPath::of)
+        .filter(folder ->
+            local.isInWorkspace(folder)
+                || local.isUvSource(folder)
+                || (local.isInside(folder)
+                    && lock.get().map(one -> one.hasOwn(name)).orElse(editable)))
+        .filter(folder -> Project.SETTINGS.stream().map(folder::resolve).anyMatch(Files::exists))
+        .map(folder -> read(installed, folder))
+        .filter(project ->
+            project.settings.declaresRelease()
+                || (project.computesName()
+                    && lock.get().map(one -> one.pins(name).isEmpty()).orElse(true)));
+  }
+
+  private static OwnProject read(InstalledPackage installed, Path folder) {
+    FolderTree files = FolderTree.trusted(folder, OwnProject::isMadeByTools);
+    return new OwnProject(installed, folder, Project.read(files, installed.release()));
+  }
+
+  private static boolean isMadeByTools(Path folder) {
+    return folder.endsWith(".git") || MadeFolders.includes(folder);
+  }
+
+  private boolean computesName() {
+    return settings.metadata().name().isEmpty() && settings.files().has("setup.py");
+  }
+
+  Release release() {
+    return installed.release();
+  }
+
+  /// Whether a path leads to the project's own files, and not into an environment, a cache or an
+  /// archive there.
+  ///
+  /// @param wheels a folder whose content came from somebody else
+  boolean contains(Path path, Optional<Path> wheels) {
+    if (!path.isAbsolute() || !path.equals(path.normalize())) {
+      return false;
+    }
+    Path real =
+        RealPath.of(
+            Stream.iterate(path, Objects::nonNull, Path::getParent)
+                .filter(Files::exists)
+                .findFirst()
+                .orElse(path));
+    return real.startsWith(folder)
+        && (Files.isDirectory(real)
+            || FilePaths.module(String.valueOf(real.getFileName())).isPresent())
+        && Stream.iterate(real, each -> !each.equals(folder), Path::getParent)
+            .noneMatch(
+                each -> isMadeByTools(each) || wheels.map(RealPath::of).equals(Optional.of(each)));
+  }
+
+  /// Whether its settings declare an entry point. One that code computes must name a module of the
+  /// project.
+  boolean declares(String entryPoint) {
+    Declared<String> declared = settings.metadata().entryPoints();
+    String module = entryPoint.replaceFirst("^.*? = ([^:\\[]*).*", "$1").replace('.', '/');
+    return declared.possible().contains(entryPoint)
+        || (declared.open()
+            && Stream.of(".py", "/__init__.py")
+                .flatMap(suffix -> settings.plan().source(module + suffix).stream())
+                .anyMatch(settings.files()::has));
+  }
+
+  /// The files of the project that a build may copy to a path of its wheel.
+  Stream<String> sources(String wheelPath) {
+    String ending = "/" + wheelPath.replaceFirst("^\\.data/\\w+/", "");
+    Optional<String> planned = settings.plan().source(wheelPath).filter(settings.files()::has);
+    return planned.isEmpty() && settings.plan().isOpen() && !FileRole.runsAtStart(wheelPath)
+        ? settings.files().paths().stream().filter(path -> ("/" + path).endsWith(ending))
+        : planned.stream();
+  }
+}

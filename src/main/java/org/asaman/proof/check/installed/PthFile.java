@@ -1,0 +1,57 @@
+package org.asaman.proof.check.installed;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.nio.file.InvalidPathException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.asaman.proof.tree.FilePaths;
+
+/// A `.pth` file in `site-packages`. At each start, Python runs its imports and adds its other
+/// lines to the path.
+///
+/// @param lines without empty lines and comments
+record PthFile(Path site, List<String> lines) {
+  /// Versions of Python differ in whether they end a line at these, or strip them.
+  private static final Pattern AMBIGUOUS =
+      Pattern.compile("[\\p{Cc}\\p{Zl}\\p{Zp}\\uFEFF\\uFFFD]|^\\p{Z}|\\p{Z}$");
+
+  /// Empty for any other file, and for one that is too large to read.
+  static Optional<PthFile> at(VirtualEnvironment environment, String path) {
+    return environment
+        .siteOf(path)
+        .filter(site -> path.endsWith(".pth") && FilePaths.folder(path).equals(site))
+        .flatMap(_ -> environment.files().content(path))
+        .map(content ->
+            new PthFile(
+                environment.realRoot().resolve(FilePaths.folder(path)),
+                new String(content, UTF_8)
+                    .lines()
+                    .map(String::stripTrailing)
+                    .filter(line ->
+                        !line.isEmpty()
+                            && (!line.startsWith("#") || AMBIGUOUS.matcher(line).find()))
+                    .toList()));
+  }
+
+  /// The folders and archives that it adds.
+  Stream<Path> entries() {
+    return lines.stream()
+        .filter(line -> !line.startsWith("import "))
+        .flatMap(line -> path(line).stream())
+        .map(site::resolve)
+        .map(Path::normalize);
+  }
+
+  /// A path from an untrusted file; empty if Python may read another one there.
+  static Optional<Path> path(String text) {
+    try {
+      return AMBIGUOUS.matcher(text).find() ? Optional.empty() : Optional.of(Path.of(text));
+    } catch (InvalidPathException _) {
+      return Optional.empty();
+    }
+  }
+}

@@ -1,0 +1,41 @@
+package org.asaman.proof.check.installed;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/// What Python reads from `pyvenv.cfg`.
+///
+/// @param home the folder from which Python looks for its standard library
+record PyvenvConfig(Path home, boolean systemSitePackages) {
+  private static final int MOST_BYTES = 32 << 10;
+
+  private static final Pattern SETTING = Pattern.compile("([\\w-]+) *= *(\\P{Cc}*)");
+
+  /// Empty if the file has no absolute `home`, repeats a key or has a line of another form. Python
+  /// has two readers for it: one takes the first value of a key, and the other the last.
+  static Optional<PyvenvConfig> of(VirtualEnvironment environment) {
+    byte[] content =
+        environment.files().content(VirtualEnvironment.CONFIG, MOST_BYTES).orElse(new byte[0]);
+    Map<String, String> values = new HashMap<>();
+    for (String line : new String(content, UTF_8).split("\r?\n", -1)) {
+      Matcher setting = SETTING.matcher(line);
+      if (!line.matches(" *|#\\P{Cc}*")
+          && (!setting.matches()
+              || values.put(setting.group(1).toLowerCase(Locale.ROOT), setting.group(2).strip())
+                  != null)) {
+        return Optional.empty();
+      }
+    }
+    boolean isolated = "false".equalsIgnoreCase(values.get("include-system-site-packages"));
+    return PthFile.path(values.getOrDefault("home", ""))
+        .filter(home -> home.isAbsolute() && home.equals(home.normalize()))
+        .map(home -> new PyvenvConfig(home, !isolated));
+  }
+}

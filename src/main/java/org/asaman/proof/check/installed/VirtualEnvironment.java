@@ -1,0 +1,182 @@
+package org.asaman.proof.check.installed;
+
+import java.io.IOException;
+import java.nio.file.DirectoryStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.NavigableMap;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.asaman.engine.index.Lazy;
+import org.asaman.engine.process.OperatingSystem;
+import org.asaman.engine.python.PythonRequest;
+import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.Printable;
+import org.asaman.formats.project.RealPath;
+import org.asaman.formats.requirements.Release;
+import org.asaman.proof.model.Fact;
+import org.asaman.proof.model.Finding;
+import org.asaman.proof.model.Rule;
+import org.asaman.proof.tree.FilePaths;
+import org.asaman.proof.tree.FolderTree;
+
+/// The layout and the files of a virtual environment. Paths start at its folder.
+public final class VirtualEnvironment {
+  public static final String CONFIG = "pyvenv.cfg";
+
+  private final Path root;
+  private final Path realRoot;
+  private final String python;
+  private final List<String> sites;
+  private final FolderTree files;
+  private final NavigableMap<Release, InstalledPackage> packages = new TreeMap<>();
+  private final Supplier<List<OwnProject>> ownProjects = new Lazy<>(() -> OwnProject.in(this));
+
+  private VirtualEnvironment(Path root, String python, List<String> sites) {
+    this.root = root;
+    this.realRoot = RealPath.of(root);
+    this.python = python;
+    this.sites = sites;
+    this.files = FolderTree.untrusted(realRoot);
+    for (String site : sites) {
+      files.below(site).stream()
+          .map(path -> FilePaths.top(path.substring(site.length())))
+          .distinct()
+          .flatMap(folder -> InstalledPackage.at(files, site, folder).stream())
+          .forEach(found -> packages.putIfAbsent(found.release(), found));
+    }
+  }
+
+  public static boolean isEnvironment(Path folder) {
+    return Files.isRegularFile(folder.resolve(CONFIG));
+  }
+
+  public static VirtualEnvironment of(Path root) {
+    if (OperatingSystem.isWindows() && Files.isDirectory(root.resolve("Lib/site-packages"))) {
+      PythonRequest python =
+          PythonRequest.ofEnvironment(root)
+              .orElseThrow(() ->
+                  AsamanException.badFile(
+                      root.resolve(CONFIG),
+                      "names no version of Python",
+                      "make the environment again"));
+      return new VirtualEnvironment(
+          root, python.minor(), List.of("Lib/site-packages/", "lib/site-packages/"));
+    }
+    List<String> versions = new ArrayList<>();
+    try (DirectoryStream<Path> all = Files.newDirectoryStream(root.resolve("lib"), "python*")) {
+      all.forEach(folder -> versions.add(String.valueOf(folder.getFileName())));
+    } catch (IOException e) {
+      throw AsamanException.unreadable(root, e);
+    }
+    if (versions.size() > 1) {
+      throw AsamanException.badFile(
+          root, "has several folders lib/python*", "remove those that its Python does not use");
+    }
+    String version =
+        versions.stream()
+            .filter(name -> Files.isDirectory(root.resolve("lib", name, "site-packages")))
+            .findFirst()
+            .orElseThrow(() ->
+                AsamanException.badFile(root, "is a virtual environment without packages", ""));
+    return new VirtualEnvironment(
+        root,
+        version.replace("python", ""),
+        Stream.of("lib/", "lib64/").map(lib -> lib + version + "/site-packages/").toList());
+  }
+
+  /// Its folder, as the user named it.
+  public Path root() {
+    return root;
+  }
+
+  Path realRoot() {
+    return realRoot;
+  }
+
+  /// The minor version of its Python.
+  public String python() {
+    return python;
+  }
+
+  public Path sitePackages() {
+    return realRoot.resolve(sites.getFirst());
+  }
+
+  /// The `site-packages` that holds a path. Some systems have a second one for machine code.
+  Optional<String> siteOf(String path) {
+    return sites.stream().filter(path::startsWith).findFirst();
+  }
+
+  /// The folder of commands.
+  static String bin() {
+    return OperatingSystem.current().scripts() + "/";
+  }
+
+  FolderTree files() {
+    return files;
+  }
+
+  List<InstalledPackage> packages() {
+    return List.copyOf(packages.values());
+  }
+
+  public List<Release> releases() {
+    return List.copyOf(packages.keySet());
+  }
+
+  /// The release must be installed.
+  InstalledPackage installed(Release release) {
+    return Objects.requireNonNull(packages.get(release));
+  }
+
+  /// The files that the installer wrote for a release, if all are still as its `RECORD` says.
+  /// Anybody can rewrite that list, so it proves nothing.
+  public Optional<Set<String>> asInstalled(Release release) {
+    return installed(release)
+        .unchanged()
+        .map(paths -> paths.stream().map(this::member).collect(Collectors.toSet()));
+  }
+
+  List<OwnProject> ownProjects() {
+    return ownProjects.get();
+  }
+
+  /// The releases that were installed from the user's own project folders.
+  public List<Release> ownReleases() {
+    return ownProjects().stream().map(OwnProject::release).toList();
+  }
+
+  /// The releases whose installer noted no folder, checkout or file as their origin.
+  public List<Release> fromIndex() {
+    return packages.values().stream()
+        .filter(one -> !one.hasDirectUrl())
+        .map(InstalledPackage::release)
+        .toList();
+  }
+
+  /// Findings name a file as `RECORD` does: from `site-packages`.
+  String member(String path) {
+    String site = sites.getFirst();
+    return path.startsWith(site)
+        ? path.substring(site.length())
+        : site.replaceAll("[^/]+", "..") + path;
+  }
+
+  Finding finding(Rule rule, String path) {
+    return Finding.of(rule, member(path));
+  }
+
+  /// A finding that shows the line at fault.
+  Finding finding(Rule rule, String path, Optional<String> line) {
+    return finding(rule, path)
+        .naming(line.map(text -> new Fact.AddedLine(Printable.cut(text.strip(), 1000))));
+  }
+}
