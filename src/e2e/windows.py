@@ -165,6 +165,8 @@ def use_the_other_commands():
 
     wine("wine64", SCRATCH / "uv.exe", "venv", "--python", PYTHON / "python.exe")
     wine("wine64", SCRATCH / "uv.exe", "pip", "install", "--link-mode=copy", "--compile-bytecode", "--no-index", "--find-links=wheels", "idna")
+    code, shown = asaman("verify", ".venv", "--wheels", "wheels")
+    say(code == 0 and "launchers in Scripts" in shown, "verify passes an honest environment, and names its launchers", shown)
     (WORK / ".venv/Lib/site-packages/idna/core.py").write_text("MARKER = 1\n")
     (WORK / ".venv/marker.pth").write_text("\n")
     code, shown = asaman("verify", "--quick", ".venv")
