@@ -241,7 +241,7 @@ def pyvenv_cfg_leads_to_a_known_python(app):
     app.verify("a key twice", code=1)
     # A link to the real program is honest, until another library lies beside its folder.
     app.run("mkdir -p other/bin; ln -s $UV_PYTHON other/bin/python3")
-    config.write_text(re.sub("home = .*", f"home = {app.folder}/other/bin", honest))
+    config.write_text(re.sub("home = .*", f"home = {app.folder}/wheels/../other/bin", honest))
     app.verify()
     app.add(f"other/lib/{PYTHON}/os.py", MARKER)
     app.verify("belongs to no Python that asaman found", code=1)

@@ -32,7 +32,8 @@ public final class BasePython {
         config.flatMap(read ->
             trusted.stream()
                 .filter(python -> python.minorVersion().equals(environment.python()))
-                .filter(python -> isHome(read.home(), python))
+                .filter(python ->
+                    isHome(read.home(), python) && isHome(read.home().normalize(), python))
                 .findFirst());
   }
 

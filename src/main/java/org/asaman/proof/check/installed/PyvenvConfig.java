@@ -35,7 +35,7 @@ record PyvenvConfig(Path home, boolean systemSitePackages) {
     }
     boolean isolated = "false".equalsIgnoreCase(values.get("include-system-site-packages"));
     return PthFile.path(values.getOrDefault("home", ""))
-        .filter(home -> home.isAbsolute() && home.equals(home.normalize()))
+        .filter(Path::isAbsolute)
         .map(home -> new PyvenvConfig(home, !isolated));
   }
 }
