@@ -147,10 +147,15 @@ def only_project_files_make_a_project(app):
     app.run("uv pip install -p .venv -e examples/sample")
     app.claim("forged", "forged-1.dist-info/direct_url.json", (app.site / "app-1.dist-info/direct_url.json").read_text())
     places = {"inside.pth": app.venv / "share", "wheels.pth": app.folder / "wheels", "zip.pth": next(app.folder.glob("wheels/six*"))}
+    places["process.pth"] = f"/proc/self/cwd{app.venv}/share"
     for name, place in places.items():
         app.claim("app", name, str(place))
     found = app.verify("forged 1 is installed, but is not in uv.lock", "sample 1 is installed, but", code=1)
     assert found == dict.fromkeys(places, "installed-own-file"), found
+    app.add("pyproject.toml", '\n[tool.uv.workspace]\nmembers = [".venv"]\n')
+    app.add(app.venv / "pyproject.toml", '[project]\nname = "forged"\nversion = "1"\n')
+    replace(app.site / "forged-1.dist-info/direct_url.json", "make_a_project", "make_a_project/.venv")
+    app.verify("forged 1 is installed, but is not in uv.lock", code=1)
 
 
 def venv_and_its_pip(app):
@@ -245,6 +250,11 @@ def pyvenv_cfg_leads_to_a_known_python(app):
     app.verify()
     app.add(f"other/lib/{PYTHON}/os.py", MARKER)
     app.verify("belongs to no Python that asaman found", code=1)
+    # Python reads the text of its link, and would take share/bin for its own folder.
+    config.write_text(honest)
+    real = (app.venv / "bin/python").resolve()
+    app.run(f"mkdir .venv/share; ln -s {real.parent} .venv/share/way; ln -sf ../share/way/../bin/{real.name} .venv/bin/python")
+    assert app.verify(code=1)[TOP + "bin/python"] == "installed-python"
 
 
 TESTS = [

@@ -46,6 +46,7 @@ class SystemPathsTest {
                   "where Debian has the pip for new environments, if it is there"),
               Map.entry("index.UvFiles", "where uv has its system settings, if they are there"),
               Map.entry("process.HardLimit", "tells the limits on Linux, if it is there"),
+              Map.entry("project.RealPath", "where links differ for each process, if it is there"),
               Map.entry("remote.Workers", "files of a worker"),
               Map.entry("service.OtherPythons", "where a root has more of them"),
               Map.entry("source.TreeEdit", "what stands in patches for no file"),

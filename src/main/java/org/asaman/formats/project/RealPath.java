@@ -2,6 +2,8 @@ package org.asaman.formats.project;
 
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.Objects;
+import java.util.stream.Stream;
 
 /// The one spelling of a path, by which two paths can be compared.
 public final class RealPath {
@@ -14,5 +16,11 @@ public final class RealPath {
     } catch (IOException _) {
       return path.toAbsolutePath().normalize();
     }
+  }
+
+  /// Whether a path passes through a folder whose links lead elsewhere for each process.
+  public static boolean dependsOnProcess(Path path) {
+    return Stream.iterate(path, Objects::nonNull, Path::getParent)
+        .anyMatch(each -> of(each).startsWith("/proc"));
   }
 }

@@ -49,7 +49,7 @@ public final class BasePython {
     }
     if (interpreter.isEmpty()) {
       return Optional.of(
-          "has the home %s, which belongs to no Python that asaman found; name it with --python if you installed it, or create the environment again"
+          "has the home %s, which belongs to no Python that asaman found; if you installed it, name the program in that folder with --python, or create the environment again"
               .formatted(Ledger.shown(config.get().home().toString())));
     }
     return config
@@ -63,7 +63,8 @@ public final class BasePython {
         Stream.iterate(home, folder -> folder != null && folder.getNameCount() > 0, Path::getParent)
             .toList();
     String version = python.minorVersion();
-    return upwards.stream()
+    return !RealPath.dependsOnProcess(home)
+        && upwards.stream()
             .map(RealPath::of)
             .noneMatch(folder -> folder.startsWith(environment.realRoot()))
         && Stream.of("python" + version, "python3", "python", "python.exe")
@@ -104,9 +105,26 @@ public final class BasePython {
   /// Whether a file is a link to this Python's program or shared library, or a copy of it.
   boolean provides(String path) {
     return interpreter
+        .filter(python ->
+            !isProgram(path) || !environment.files().isLink(path) || linksPlainly(path, python))
         .flatMap(python -> original(path, python))
         .filter(original -> isSame(path, original))
         .isPresent();
+  }
+
+  /// Python follows the text of its link, and looks for its library there. So the link may take no
+  /// detour.
+  private boolean linksPlainly(String path, Interpreter python) {
+    Path link = environment.files().file(path);
+    try {
+      Path target = Files.readSymbolicLink(link);
+      Path folder = target.getParent();
+      return folder == null
+          ? isProgram(VirtualEnvironment.bin() + target)
+          : target.isAbsolute() && isHome(folder, python) && isHome(folder.normalize(), python);
+    } catch (IOException e) {
+      throw AsamanException.unreadable(link, e);
+    }
   }
 
   private static Optional<Path> original(String path, Interpreter python) {

@@ -47,6 +47,10 @@ final class EditableFinder {
 
   /// The paths that a module imports from; empty if it has any other code.
   static Optional<List<String>> targets(String source) {
+    // Python imports these at every start.
+    if (source.contains("sitecustomize") || source.contains("usercustomize")) {
+      return Optional.empty();
+    }
     if (REDIRECTOR.matcher(source).matches()) {
       return Optional.of(paths(source));
     }

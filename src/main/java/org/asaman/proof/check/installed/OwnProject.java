@@ -29,6 +29,7 @@ record OwnProject(InstalledPackage installed, Path folder, Project settings) {
     Supplier<Optional<LockedPackages>> lock = new Lazy<>(() -> LockedPackages.of(environment));
     return environment.packages().stream()
         .flatMap(installed -> of(installed, local, lock).stream())
+        .filter(project -> !project.folder().startsWith(environment.realRoot()))
         .toList();
   }
 
@@ -75,7 +76,12 @@ record OwnProject(InstalledPackage installed, Path folder, Project settings) {
   ///
   /// @param wheels a folder whose content came from somebody else
   boolean contains(Path path, Optional<Path> wheels) {
-    if (!path.isAbsolute() || !path.equals(path.normalize())) {
+    if (!path.isAbsolute()
+        || !path.equals(path.normalize())
+        || RealPath.dependsOnProcess(path)
+        || Stream.iterate(path, Objects::nonNull, Path::getParent)
+            .map(RealPath::of)
+            .anyMatch(each -> !folder.startsWith(each) && VirtualEnvironment.isEnvironment(each))) {
       return false;
     }
     Path real =
