@@ -111,6 +111,8 @@ step 'its evidence is written' asaman evidence published/*.whl --find-links publ
 python3 -m zipfile -e evidence.zip evidence
 check 'and names the bundled library' grep -r 'pkg:conda/yaml@0\.' evidence
 
+check 'its locks, records and actions are unchanged' "$checkout/src/e2e/frozen.py" hermetic --hermetic --python 3.11 --cache-dir "$scratch/store"
+
 # What 58ef1363 locked and released. Its wheel with libyaml is stored as a hash and a record.
 cp -r "$checkout/src/test/released/58ef1363/hermetic" old
 cd old

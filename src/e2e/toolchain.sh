@@ -63,6 +63,12 @@ check 'the record alone is enough to rebuild the wheel' asaman verify here/*.whl
 check 'Landlock gives the same bytes' asaman verify here/*.whl --require match --sandbox landlock
 
 step 'a root is made' root_with gcc libc6-dev libffi-dev pkg-config python3-dev python3-pip
+frozen() {
+  check "the locks, records and actions of the kind '$1' are unchanged" "$checkout/src/e2e/frozen.py" "$@" --python /usr/bin/python3 --cache-dir "$scratch/store"
+}
+frozen host
+frozen image --root "$root"
+frozen compilers --toolchain gcc=14.2,sysroot=2.17
 step 'a root with another compiler is made' other_root
 step 'it builds without a toolchain' asaman build plain.txt --root other -o system
 check 'and then uses its own compiler' compiled_by system 'Debian 11\.'
