@@ -13,19 +13,26 @@ import com.tngtech.archunit.core.domain.JavaAccess;
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.jar.JarOutputStream;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import java.util.zip.Deflater;
 import java.util.zip.DeflaterInputStream;
 import java.util.zip.DeflaterOutputStream;
 import java.util.zip.GZIPOutputStream;
 import java.util.zip.ZipOutputStream;
 import org.asaman.apps.cli.Main;
+import org.asaman.engine.lockfile.LockFile;
+import org.asaman.engine.plan.InputFiles;
+import org.asaman.engine.plan.Planner;
+import org.asaman.engine.system.TargetSystem;
 import org.asaman.formats.config.ResultWord;
 import org.asaman.formats.config.VerifyConfig;
+import org.asaman.formats.otherlocks.InputReader;
 import org.asaman.formats.requirements.Release;
 import org.asaman.proof.model.Result;
 import org.asaman.proof.model.VerificationResult;
@@ -38,6 +45,12 @@ import tools.jackson.databind.JsonNode;
 /// can be seen in class files.
 class ArchitectureTest {
   private static final String ROOT = "org.asaman";
+
+  /// The packages that carry out a plan.
+  private static final String[] EXECUTION =
+      Stream.of("frontend", "repair", "builder", "project", "run", "output", "lock", "rebuild")
+          .map(name -> "..engine." + name)
+          .toArray(String[]::new);
 
   /// The program's own classes; the messages of protocols are generated.
   private static final JavaClasses CLASSES =
@@ -85,6 +98,59 @@ class ArchitectureTest {
         .dependOnClassesThat()
         .belongToAnyOf(ProcessBuilder.class, Process.class, java.net.Socket.class)
         .check(CLASSES);
+  }
+
+  /// The kinds are private to their package, and only planning asks a toolchain whether it is
+  /// hermetic.
+  @Test
+  void onlyTheSystemAndThePlannerKnowTheKindOfSystem() {
+    assertThat(TargetSystem.class.getPermittedSubclasses())
+        .hasSize(4)
+        .noneMatch(kind -> java.lang.reflect.Modifier.isPublic(kind.getModifiers()));
+    noClasses()
+        .that()
+        .resideInAnyPackage(EXECUTION)
+        .or()
+        .resideInAPackage("..engine.service")
+        .should()
+        .accessTargetWhere(
+            describe(
+                "the kind of system",
+                access -> access.getName().matches("(is|says)?[hH]ermetic|isHost")))
+        .check(CLASSES);
+  }
+
+  @Test
+  void planningBuildsNothing() {
+    noClasses()
+        .that()
+        .resideInAnyPackage(
+            "..engine.platform", "..engine.system", "..engine.request", "..engine.plan")
+        .should()
+        .dependOnClassesThat()
+        .resideInAnyPackage(EXECUTION)
+        .check(CLASSES);
+  }
+
+  @Test
+  void executionTakesItsInputFilesFromThePlan() {
+    noClasses()
+        .that()
+        .resideInAnyPackage(EXECUTION)
+        .should()
+        .dependOnClassesThat()
+        .belongToAnyOf(Planner.class, InputFiles.class, InputReader.class)
+        .orShould()
+        .callMethod(LockFile.class, "read", Path.class)
+        .orShould()
+        .callMethod(LockFile.class, "readProject", Path.class)
+        .check(CLASSES);
+  }
+
+  @Test
+  void noClassGetsTheWiring() {
+    assertThat(CLASSES.get(ROOT + ".engine.service.Wiring").getDirectDependenciesToSelf())
+        .allMatch(use -> use.getOriginClass().getName().matches(".*\\.(BuildService|Wiring.*)"));
   }
 
   @Test

@@ -31,10 +31,10 @@ class SystemPathsTest {
   private static final Map<String, String> REASONS =
       new TreeMap<>(
           Map.ofEntries(
-              Map.entry("build.BuildActions", "what stands for /proc where there is none"),
-              Map.entry("build.BuildVariables", "where a build sees its files: in the box"),
-              Map.entry("build.RootFacts", "files of a root"),
-              Map.entry("build.SystemPackages", "tells distributions apart, if it is there"),
+              Map.entry("frontend.BuildActions", "what stands for /proc where there is none"),
+              Map.entry("frontend.BuildVariables", "where a build sees its files: in the box"),
+              Map.entry("system.RootFacts", "files of a root"),
+              Map.entry("system.SystemPackages", "tells distributions apart, if it is there"),
               Map.entry("crates.CrateFetch", "where Cargo sees its files: in the box"),
               Map.entry(
                   "index.CaCertificates", "the files of several systems, the first that is there"),
@@ -47,8 +47,9 @@ class SystemPathsTest {
               Map.entry("index.UvFiles", "where uv has its system settings, if they are there"),
               Map.entry("process.HardLimit", "tells the limits on Linux, if it is there"),
               Map.entry("project.RealPath", "where links differ for each process, if it is there"),
+              Map.entry("platform.Platform", "files of a root"),
               Map.entry("remote.Workers", "files of a worker"),
-              Map.entry("service.OtherPythons", "where a root has more of them"),
+              Map.entry("plan.OtherPythons", "where a root has more of them"),
               Map.entry("source.TreeEdit", "what stands in patches for no file"),
               Map.entry("source.UnifiedDiff", "what stands in patches for no file"),
               Map.entry("store.Workspace", "tells machines apart that share a folder"),

@@ -12,7 +12,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import org.asaman.engine.build.Settings;
+import org.asaman.engine.request.Settings;
 import org.asaman.engine.source.CanonicalSdist;
 import org.asaman.engine.store.Deletion;
 import org.asaman.engine.store.WholeFile;

@@ -11,16 +11,16 @@ import java.util.OptionalInt;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
-import org.asaman.engine.build.OutputLayout;
-import org.asaman.engine.build.Repair;
-import org.asaman.engine.build.Settings;
 import org.asaman.engine.environment.AsOf;
 import org.asaman.engine.exec.SandboxChoice;
 import org.asaman.engine.process.OperatingSystem;
-import org.asaman.engine.service.BuildRequest;
-import org.asaman.engine.service.IndexChoice;
-import org.asaman.engine.service.ServerChoice;
-import org.asaman.engine.toolchain.ToolchainChoice;
+import org.asaman.engine.request.BuildRequest;
+import org.asaman.engine.request.IndexChoice;
+import org.asaman.engine.request.OutputLayout;
+import org.asaman.engine.request.ServerChoice;
+import org.asaman.engine.request.Settings;
+import org.asaman.engine.request.ToolchainOptions;
+import org.asaman.engine.system.Repair;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.requirements.ProjectName;
@@ -260,8 +260,7 @@ final class CommonOptions {
             what.buildDeps,
             layout,
             repair,
-            new ToolchainChoice(
-                what.toolchain.spec, Optional.empty(), toolchainMirror, what.toolchain.hermetic)),
+            new ToolchainOptions(what.toolchain.spec, toolchainMirror, what.toolchain.hermetic)),
         pythons,
         sandbox,
         root,

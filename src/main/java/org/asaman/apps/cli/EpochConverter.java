@@ -1,7 +1,7 @@
 package org.asaman.apps.cli;
 
-import org.asaman.engine.build.Settings;
 import org.asaman.engine.environment.AsOf;
+import org.asaman.engine.request.Settings;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.TypeConversionException;
 

@@ -21,9 +21,9 @@ import org.asaman.engine.event.Listener;
 import org.asaman.engine.index.Once;
 import org.asaman.engine.index.PackageIndex;
 import org.asaman.engine.lockfile.LockFile;
+import org.asaman.engine.output.WheelFolder;
 import org.asaman.engine.python.Interpreter;
-import org.asaman.engine.service.BuildRequest;
-import org.asaman.engine.service.WheelFolder;
+import org.asaman.engine.request.BuildRequest;
 import org.asaman.engine.store.Owners;
 import org.asaman.formats.config.TrustConfig;
 import org.asaman.formats.otherlocks.InputReader;
@@ -214,9 +214,8 @@ final class GenerateCommand extends ProgramCommand {
           return LockFile.saysHermetic(LockFile.of(requirement))
               .filter(_ -> python.isEmpty())
               .flatMap(_ -> LockFile.read(requirement))
-              .map(lock -> here.standingFor(lock.interpreter().version()))
-              .orElse(here)
-              .markers();
+              .map(lock -> lock.interpreter().markers(here))
+              .orElse(here.markers());
         });
   }
 

@@ -2,7 +2,7 @@ package org.asaman.apps.cli;
 
 import java.nio.file.Path;
 import java.util.List;
-import org.asaman.engine.service.PackageChoice;
+import org.asaman.engine.request.PackageChoice;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 

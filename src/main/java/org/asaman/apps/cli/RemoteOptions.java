@@ -9,7 +9,7 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Function;
-import org.asaman.engine.service.ServerChoice;
+import org.asaman.engine.request.ServerChoice;
 import org.asaman.formats.config.RemoteConfig;
 import picocli.CommandLine.Option;
 

@@ -3,8 +3,8 @@ package org.asaman.apps.cli;
 import static org.asaman.formats.problem.AsamanException.refuseIf;
 
 import java.util.Optional;
-import org.asaman.engine.build.Repair;
 import org.asaman.engine.process.OperatingSystem;
+import org.asaman.engine.system.Repair;
 import picocli.CommandLine.Option;
 
 /// What is done to platform wheels after their build: the options of `asaman build` and `asaman

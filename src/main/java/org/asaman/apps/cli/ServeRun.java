@@ -18,18 +18,19 @@ import org.asaman.apps.serve.Jobs;
 import org.asaman.apps.serve.ServePolicy;
 import org.asaman.apps.serve.Wheel;
 import org.asaman.apps.serve.Wheels;
-import org.asaman.engine.build.Outcome;
-import org.asaman.engine.build.OutputLayout;
-import org.asaman.engine.build.Repair;
 import org.asaman.engine.environment.AsOf;
 import org.asaman.engine.event.Event;
 import org.asaman.engine.event.Listener;
 import org.asaman.engine.index.DistributionFile;
-import org.asaman.engine.service.BuildRequest;
+import org.asaman.engine.plan.BuildPlan;
+import org.asaman.engine.request.BuildRequest;
+import org.asaman.engine.request.OutputLayout;
+import org.asaman.engine.request.ServerChoice;
+import org.asaman.engine.run.Outcome;
 import org.asaman.engine.service.BuildService;
-import org.asaman.engine.service.ServerChoice;
 import org.asaman.engine.store.Owners;
 import org.asaman.engine.store.Store;
+import org.asaman.engine.system.Repair;
 import org.asaman.formats.config.VerifySwitch;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.evidence.SigningKey;
@@ -113,8 +114,12 @@ final class ServeRun implements Jobs {
             listed.builds().getFirst().interpreter(),
             HostedWheels.Kind.BEST);
     BuildRequest request = options.common.request(new SourceOptions(), Repair.NONE, servers);
+    BuildPlan plan = listed.builds().getFirst().plan();
     if (servers.equals(ServerChoice.NONE)
-        || servers.one(request, listed.inputs()).filter(ServerChoice.Server::executes).isEmpty()) {
+        || servers
+            .one(request, plan.system(), plan.configs())
+            .filter(ServerChoice.Server::executes)
+            .isEmpty()) {
       service.requireSandbox(request);
     }
   }

@@ -16,7 +16,7 @@ import java.util.function.Supplier;
 import org.asaman.engine.event.Event;
 import org.asaman.engine.event.Listener;
 import org.asaman.engine.index.Hashes;
-import org.asaman.engine.service.WheelFolder;
+import org.asaman.engine.output.WheelFolder;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.requirements.Hash;

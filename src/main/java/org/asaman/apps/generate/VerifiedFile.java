@@ -8,7 +8,7 @@ import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
-import org.asaman.engine.service.WheelFolder;
+import org.asaman.engine.output.WheelFolder;
 import org.asaman.formats.otherlocks.InputReader;
 import org.asaman.formats.requirements.Hash;
 import org.asaman.formats.requirements.Marker;

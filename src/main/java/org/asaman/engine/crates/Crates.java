@@ -160,8 +160,8 @@ public record Crates(
     return Digest.ofUtf8(String.join("\n", "fetched crate 1", fileName, sha256));
   }
 
-  /// Locks for the manifests of a source that has none; they are remembered, so that every build
-  /// with this store has the same ones.
+  /// PackagePlanner for the manifests of a source that has none; they are remembered, so that every
+  /// build with this store has the same ones.
   private SortedMap<String, Digest> makeLocks(Order order) throws InterruptedException {
     SortedMap<String, Digest> locks = new TreeMap<>();
     Optional<ActionResult> made = Optional.empty();

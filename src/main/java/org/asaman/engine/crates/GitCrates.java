@@ -1,9 +1,6 @@
 package org.asaman.engine.crates;
 
-import java.io.IOException;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -122,23 +119,23 @@ record GitCrates(Store store, Map<String, String> environment, Optional<String> 
       throw AsamanException.badFile(
           crate.remote(), "is not " + offline.get(), "a crate from git needs the network");
     }
-    Path work = store.temporaryFolder("crates");
+
     try (Clone repository =
         new GitCache(store, environment, new CodeHosts(List.of())).open(crate.remote())) {
-      Path tree = Files.createDirectory(work.resolve("tree"));
-      CommitCheckout.of(repository, crate.commit(), tree).write(List.of());
-      Path archive =
-          new CommitArchive(0, tree.resolve(".git")::equals).pack(tree, work, "commit.tar.gz");
+      Digest archive =
+          CommitArchive.ofCommit(
+                  store,
+                  0,
+                  false,
+                  tree -> {
+                    CommitCheckout.of(repository, crate.commit(), tree).write(List.of());
+                    return tree;
+                  })
+              .archive();
       Digest files =
-          Sources.store(
-              SdistReader.readCrate(crate.remote().toString(), store.putFile(archive), store),
-              store);
+          Sources.store(SdistReader.readCrate(crate.remote().toString(), archive, store), store);
       store.cache(key, files);
       return files;
-    } catch (IOException e) {
-      throw store.failed(e);
-    } finally {
-      store.discard(work);
     }
   }
 }

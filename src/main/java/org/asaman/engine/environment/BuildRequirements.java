@@ -8,6 +8,7 @@ import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.asaman.engine.index.PackageIndex;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
@@ -58,6 +59,11 @@ public record BuildRequirements(
         && pins.stream()
             .filter(pin -> pin.name().equals(requirement.name()))
             .anyMatch(pin -> requirement.specifier().contains(pin.version()));
+  }
+
+  /// Names the build tools that the date may not hold for.
+  public List<String> dateWarnings(PackageIndex index) {
+    return Stream.concat(dateWarning().stream(), linkWarning(index).stream()).toList();
   }
 
   /// A warning if the date may not hold for some tools.

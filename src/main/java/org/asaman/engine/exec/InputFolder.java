@@ -16,7 +16,7 @@ public interface InputFolder {
   Optional<Form> here();
 
   /// How a build on this machine gets the folder.
-  sealed interface Form {}
+  public sealed interface Form {}
 
   /// Read-only folders. They may hold more that makes no difference, such as bytecode.
   ///

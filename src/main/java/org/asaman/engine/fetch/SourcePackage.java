@@ -8,12 +8,14 @@ import java.util.SortedMap;
 import java.util.stream.Stream;
 import org.asaman.engine.index.DistributionFile;
 import org.asaman.engine.index.PackageIndex;
+import org.asaman.engine.index.PinnedFiles;
 import org.asaman.engine.source.BuildSystem;
 import org.asaman.engine.source.CargoFiles;
 import org.asaman.engine.toolchain.PackagePins;
 import org.asaman.formats.config.InstallerSettings;
 import org.asaman.formats.config.PackageConfig;
 import org.asaman.formats.digest.Digest;
+import org.asaman.formats.problem.PinFile;
 import org.asaman.formats.requirements.Hash;
 import org.asaman.formats.requirements.LockedFile;
 import org.asaman.formats.requirements.ProjectName;
@@ -62,87 +64,60 @@ public record SourcePackage(
   /// Takes the time from the entry with this sdist's hash.
   SourcePackage datedBy(List<LockedFile> files) {
     Hash hash = new Hash("sha256", sdist.digest().hash());
-    return new SourcePackage(
-        name,
-        version,
-        sdist,
-        tree,
-        requiresPython,
-        buildSystem,
-        cargo,
-        config,
+    Optional<Instant> time =
         files.stream()
             .filter(file -> file.hash().equals(hash))
             .flatMap(file -> file.uploaded().stream())
-            .findFirst(),
-        kind,
-        pins,
-        installer);
+            .findFirst();
+    return with(release(), config, time, pins, installer);
   }
 
   public SourcePackage with(PackageConfig other) {
-    return new SourcePackage(
-        name,
-        version,
-        sdist,
-        tree,
-        requiresPython,
-        buildSystem,
-        cargo,
-        other,
-        lockedTime,
-        kind,
-        pins,
-        installer);
+    return with(release(), other, lockedTime, pins, installer);
   }
 
   public SourcePackage with(PackagePins other) {
-    return new SourcePackage(
-        name,
-        version,
-        sdist,
-        tree,
-        requiresPython,
-        buildSystem,
-        cargo,
-        config,
-        lockedTime,
-        kind,
-        other,
-        installer);
+    return with(release(), config, lockedTime, other, installer);
   }
 
   /// A folder under the name that its backend gave it.
   public SourcePackage with(Release named) {
-    return new SourcePackage(
-        named.name(),
-        named.version(),
-        sdist,
-        tree,
-        requiresPython,
-        buildSystem,
-        cargo,
-        config,
-        lockedTime,
-        kind,
-        pins,
-        installer);
+    return with(named, config, lockedTime, pins, installer);
   }
 
   public SourcePackage with(InstallerSettings other) {
+    return with(release(), config, lockedTime, pins, other);
+  }
+
+  private SourcePackage with(
+      Release as,
+      PackageConfig own,
+      Optional<Instant> time,
+      PackagePins conda,
+      InstallerSettings settings) {
     return new SourcePackage(
-        name,
-        version,
+        as.name(),
+        as.version(),
         sdist,
         tree,
         requiresPython,
         buildSystem,
         cargo,
-        config,
-        lockedTime,
+        own,
+        time,
         kind,
-        pins,
-        other);
+        conda,
+        settings);
+  }
+
+  /// Its sdist, as a lock or a record describes it. Only a lock's address counts.
+  public PinnedFiles.Pin pinnedAs(PinFile from, DistributionFile file) {
+    return new PinnedFiles.Pin(
+        from,
+        release(),
+        file.filename(),
+        sdist.digest(),
+        Optional.of(file.url()).filter(_ -> from.kind() != PinFile.Kind.RECORD_OR_RECIPE));
   }
 
   /// The variables that settings give to its build. Those for asaman win over the installer's.

@@ -9,6 +9,7 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.asaman.engine.fetch.SourcePackage;
+import org.asaman.engine.platform.Platform;
 import org.asaman.engine.toolchain.CondaPackage;
 import org.asaman.engine.toolchain.ToolchainSpec;
 import org.asaman.engine.toolchain.ToolchainSpec.Component;
@@ -40,7 +41,7 @@ record CondaRequirements(SourcePackage source, SourceNeeds needs, Map<String, St
       all.add(spec.requirement(Component.RUST));
     }
     if (needs.hasFortran()) {
-      all.add("gfortran_impl_linux-64");
+      all.add(Platform.PINNED.condaPackage("gfortran_impl"));
     }
     return all;
   }

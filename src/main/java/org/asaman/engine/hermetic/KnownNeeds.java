@@ -4,6 +4,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
+import org.asaman.engine.platform.Platform;
 import org.asaman.engine.store.Resource;
 
 /// The table `needs.tsv`, which says what its kinds mean.
@@ -15,6 +16,7 @@ enum KnownNeeds {
 
   private static final List<List<String>> ROWS =
       Resource.text(KnownNeeds.class, "needs.tsv")
+          .replace("PLATFORM", Platform.PINNED.condaFolder())
           .lines()
           .filter(line -> !line.startsWith("#"))
           .map(line -> List.of(line.split("\t", -1)))

@@ -21,23 +21,22 @@ public final class PinCheck {
   private final Store store;
   private final CondaForge channel;
   private final Map<String, String> markers;
-  private final Listener listener;
 
   /// After one failure, no other package of a build waits for the channel.
   private boolean unreached;
 
-  public PinCheck(Store store, CondaForge channel, Map<String, String> markers, Listener listener) {
+  public PinCheck(Store store, CondaForge channel, Map<String, String> markers) {
     this.store = store;
     this.channel = channel;
     this.markers = markers;
-    this.listener = listener;
   }
 
   /// One source at a time, as most have the same packages. `asaman bundle` has checked those of a
   /// bundle.
   ///
   /// @param pinned all packages that its build gets
-  public synchronized void require(PinFile file, SourcePackage source, PinnedToolchain pinned) {
+  public synchronized void require(
+      PinFile file, SourcePackage source, PinnedToolchain pinned, Listener listener) {
     SourceNeeds needs = new SourceNeeds(source, store);
     for (String name : source.pins().switches()) {
       if (!needs.speedUps().contains(name)) {

@@ -134,6 +134,12 @@ public record BuildLock(
         .filter(_ -> hermetic().isEmpty() && !interpreter.version().equals(used.version()));
   }
 
+  /// Whether its entries hold with another toolchain. Hermetic pins fit only the shared packages
+  /// that they were chosen for.
+  public boolean holdsWith(Optional<PinnedToolchain> other) {
+    return hermetic().equals(with(other).hermetic());
+  }
+
   public boolean isFor(Interpreter other) {
     return interpreter.fits(LockedInterpreter.of(other));
   }

@@ -1,7 +1,9 @@
 package org.asaman.engine.lockfile;
 
+import java.util.Map;
 import java.util.regex.Pattern;
 import org.asaman.engine.python.Interpreter;
+import org.asaman.formats.config.PackageConfig;
 import org.asaman.formats.wheel.WheelName;
 
 /// The interpreter that a lock was made for, in the words of environment markers.
@@ -21,6 +23,12 @@ public record LockedInterpreter(String implementation, String version, String pl
     return implementation.equals(other.implementation)
         && platform.equals(other.platform)
         && minor(version).equals(minor(other.version));
+  }
+
+  /// The environment markers of this machine, with this interpreter's version.
+  public Map<String, String> markers(Interpreter here) {
+    return PackageConfig.merged(
+        here.markers(), Map.of("python_version", minor(version), "python_full_version", version));
   }
 
   /// Whether this interpreter could install a wheel, as far as its version and its processor tell.

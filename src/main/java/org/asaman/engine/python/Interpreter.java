@@ -5,7 +5,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
-import java.util.TreeMap;
 import org.asaman.engine.process.Site;
 import org.asaman.engine.store.HostFiles;
 import org.asaman.formats.wheel.Tag;
@@ -58,30 +57,6 @@ public record Interpreter(
   /// The Python that started asaman, if one did.
   public static Optional<Path> launcher() {
     return Optional.ofNullable(System.getProperty("asaman.python")).map(Path::of);
-  }
-
-  /// The same program with the markers of another version, to read files that are for that. A minor
-  /// version stands for its last release.
-  public Interpreter standingFor(String version) {
-    String minor = version.replaceFirst("^(\\d+\\.\\d+).*", "$1");
-    SortedMap<String, String> others = new TreeMap<>(markers);
-    others.put("python_version", minor);
-    others.put("python_full_version", minor.equals(version) ? minor + ".99" : version);
-    return new Interpreter(
-        executable,
-        binary,
-        prefix,
-        basePrefix,
-        installation,
-        sitePackages,
-        cacheTag,
-        platform,
-        libc,
-        libraries,
-        variables,
-        others,
-        fingerprint,
-        site);
   }
 
   /// What every process needs that is this interpreter or starts it.

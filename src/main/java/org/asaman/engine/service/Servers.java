@@ -5,12 +5,14 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
-import org.asaman.engine.build.BuildHost;
 import org.asaman.engine.event.Event;
 import org.asaman.engine.event.Listener;
 import org.asaman.engine.index.PipConfiguration;
 import org.asaman.engine.remote.Access;
 import org.asaman.engine.remote.Cluster;
+import org.asaman.engine.request.BuildRequest;
+import org.asaman.engine.request.ServerChoice;
+import org.asaman.engine.system.BuildHost;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Wording;
 

@@ -12,8 +12,10 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 import org.asaman.engine.store.Permissions;
+import org.asaman.engine.store.Store;
 import org.asaman.formats.archive.CanonicalTarGz;
 import org.asaman.formats.archive.CanonicalTarGz.Item;
+import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.requirements.PortablePath;
 
@@ -21,6 +23,31 @@ import org.asaman.formats.requirements.PortablePath;
 ///
 /// @param leftOut the folders that are not packed
 public record CommitArchive(long epoch, Predicate<Path> leftOut) {
+
+  /// Writes a commit into an empty folder.
+  public interface Writer<T> {
+    T checkOut(Path folder) throws IOException;
+  }
+
+  /// An archive in the store, and what its [Writer] returned.
+  public record Packed<T>(Digest archive, T result) {}
+
+  /// Checks out a commit, and packs it into the store.
+  public static <T> Packed<T> ofCommit(
+      Store store, long epoch, boolean withGitFolder, Writer<T> writer) {
+    Path work = store.temporaryFolder("commit");
+    try {
+      Path tree = Files.createDirectory(work.resolve("tree"));
+      T result = writer.checkOut(tree);
+      CommitArchive packer =
+          new CommitArchive(epoch, folder -> !withGitFolder && folder.equals(tree.resolve(".git")));
+      return new Packed<>(store.putFile(packer.pack(tree, work, "commit.tar.gz")), result);
+    } catch (IOException e) {
+      throw store.failed(e);
+    } finally {
+      store.discard(work);
+    }
+  }
 
   public Path pack(Path project, Path folder, String name) {
     Path archive = folder.resolve(name);

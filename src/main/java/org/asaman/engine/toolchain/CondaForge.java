@@ -23,7 +23,7 @@ import org.asaman.engine.event.Event;
 import org.asaman.engine.event.Listener;
 import org.asaman.engine.exec.RootFolder;
 import org.asaman.engine.index.Once;
-import org.asaman.engine.process.OperatingSystem;
+import org.asaman.engine.platform.Platform;
 import org.asaman.engine.store.Store;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
@@ -45,7 +45,7 @@ public final class CondaForge {
 
   /// @param offline where everything comes from, if no network is used
   public CondaForge(Store store, Rattler client, Optional<String> offline, Listener listener) {
-    if (!isSupported()) {
+    if (!Platform.PINNED.isThisMachine()) {
       throw new AsamanException(
           new Problem.Usage(
               "pinned toolchains and hermetic builds work on x86-64 Linux only",
@@ -55,11 +55,6 @@ public final class CondaForge {
     this.client = client;
     this.offline = offline;
     this.listener = listener;
-  }
-
-  public static boolean isSupported() {
-    return OperatingSystem.current() == OperatingSystem.LINUX
-        && "amd64".equals(System.getProperty("os.arch"));
   }
 
   /// The versions on offer, oldest first. The list is cached for a day.

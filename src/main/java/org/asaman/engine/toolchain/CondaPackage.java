@@ -4,6 +4,7 @@ import java.util.Collection;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.asaman.engine.platform.Platform;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.requirements.ProjectName;
 
@@ -13,7 +14,9 @@ import org.asaman.formats.requirements.ProjectName;
 public record CondaPackage(String path, Digest content) {
   private static final Pattern LINE =
       Pattern.compile(
-          "((?:linux-64|noarch)/\\w[\\w.+!-]{0,200}\\.(?:conda|tar\\.bz2)) ([0-9]{1,9}) sha256:([0-9a-f]{64})");
+          "((?:"
+              + Platform.PINNED.condaFolder()
+              + "|noarch)/\\w[\\w.+!-]{0,200}\\.(?:conda|tar\\.bz2)) ([0-9]{1,9}) sha256:([0-9a-f]{64})");
 
   /// `NAME-VERSION-BUILD.conda`
   private static final Pattern FILE = Pattern.compile("^(.+)-([^-]+)-[^-]+$");

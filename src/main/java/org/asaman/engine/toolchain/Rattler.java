@@ -18,6 +18,7 @@ import org.asaman.engine.exec.Toolchains;
 import org.asaman.engine.index.DistributionFile;
 import org.asaman.engine.index.Lazy;
 import org.asaman.engine.index.PackageIndex;
+import org.asaman.engine.platform.Platform;
 import org.asaman.engine.process.ChildProcess;
 import org.asaman.engine.process.SearchPath;
 import org.asaman.engine.python.Interpreter;
@@ -197,7 +198,8 @@ public final class Rattler {
         "-S",
         "-c",
         Resource.text(Rattler.class, "client.py"),
-        library.path().toString());
+        library.path().toString(),
+        Platform.PINNED.condaFolder());
   }
 
   /// The Python of a root never runs the client: other builds use what it unpacks.

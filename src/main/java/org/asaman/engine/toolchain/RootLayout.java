@@ -14,6 +14,7 @@ import org.asaman.engine.exec.Directory.Node;
 import org.asaman.engine.exec.Folders;
 import org.asaman.engine.exec.RootFolder;
 import org.asaman.engine.exec.Tree;
+import org.asaman.engine.platform.Platform;
 import org.asaman.engine.store.Store;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
@@ -29,7 +30,7 @@ record RootLayout(Store store) {
       Map.ofEntries(
           Map.entry("bin", "usr/bin"),
           Map.entry("lib", "usr/lib"),
-          Map.entry("lib64", "usr/" + SYSROOT + "/lib64"),
+          Map.entry(Platform.PINNED.loaderFolder(), "usr/" + SYSROOT + "/lib64"),
           Map.entry("etc/pki/tls/cert.pem", "../../../usr/ssl/cacert.pem"),
           Map.entry("etc/ssl/certs/ca-certificates.crt", "../../../usr/ssl/cacert.pem"),
           Map.entry("usr/bin/sh", "bash"),

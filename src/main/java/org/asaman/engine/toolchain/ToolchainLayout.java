@@ -5,6 +5,7 @@ import java.util.List;
 import org.asaman.engine.exec.Directory.Node;
 import org.asaman.engine.exec.Folders;
 import org.asaman.engine.exec.Tree;
+import org.asaman.engine.platform.Platform;
 import org.asaman.engine.store.Resource;
 import org.asaman.engine.store.Store;
 import org.asaman.formats.digest.Digest;
@@ -14,9 +15,9 @@ record ToolchainLayout(Store store) {
   /// The folder that builds have on their PATH.
   static final String PROGRAMS = "path";
 
-  static final String TARGET = "x86_64-conda-linux-gnu";
+  static final String TARGET = Platform.PINNED.triple("conda");
   private static final List<String> PREFIXES =
-      List.of("", "x86_64-linux-gnu-", "x86_64-pc-linux-gnu-");
+      List.of("", Platform.PINNED.multiarch() + "-", Platform.PINNED.triple("pc") + "-");
   private static final List<String> COMPILERS = List.of("cc", "gcc", "c++", "g++");
   private static final List<String> RUST = List.of("cargo", "rustc", "rustdoc");
 
@@ -35,13 +36,18 @@ record ToolchainLayout(Store store) {
         }
       }
     }
-    Digest script = put(Resource.text(ToolchainLayout.class, "compiler.sh"));
+    Digest script =
+        put(
+            Resource.text(ToolchainLayout.class, "compiler.sh")
+                .replace("@TRIPLE@", Platform.PINNED.triple("conda"))
+                .replace("@MULTIARCH@", Platform.PINNED.multiarch()));
     PREFIXES.forEach(prefix ->
         COMPILERS.forEach(name -> added.file(PROGRAMS + "/" + prefix + name, script, true)));
     // Debian keeps one of Python's headers among those of the system, where this compiler does not
     // look.
     for (int minor = 8; minor < 30; minor++) {
-      String header = "/usr/include/x86_64-linux-gnu/python3." + minor + "/pyconfig.h";
+      String header =
+          "/usr/include/" + Platform.PINNED.multiarch() + "/python3." + minor + "/pyconfig.h";
       added.file(TARGET + "/sysroot" + header, put("#include \"" + header + "\"\n"), false);
     }
     return folders.merge(merged, added.store(store));

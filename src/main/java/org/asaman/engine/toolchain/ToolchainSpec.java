@@ -12,6 +12,7 @@ import java.util.TreeMap;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.asaman.engine.platform.Platform;
 
 /// The compilers that a user asks for, such as `gcc=14.2,rust=1.89`.
 ///
@@ -29,10 +30,10 @@ public record ToolchainSpec(SortedMap<Component, String> versions) {
 
   /// A part of a toolchain whose version can be chosen.
   public enum Component {
-    GCC("gxx_impl_linux-64"),
-    BINUTILS("binutils_impl_linux-64"),
+    GCC(Platform.PINNED.condaPackage("gxx_impl")),
+    BINUTILS(Platform.PINNED.condaPackage("binutils_impl")),
     /// The headers and libraries of glibc.
-    SYSROOT("sysroot_linux-64"),
+    SYSROOT(Platform.PINNED.condaPackage("sysroot")),
     RUST("rust"),
     /// It takes GCC's place as the compiler, and uses its libraries and start-up files.
     CLANG("clang"),
@@ -115,7 +116,7 @@ public record ToolchainSpec(SortedMap<Component, String> versions) {
   }
 
   /// The same compilers, on the system's Python.
-  ToolchainSpec withoutPython() {
+  public ToolchainSpec withoutPython() {
     SortedMap<Component, String> all = new TreeMap<>(versions);
     all.remove(Component.PYTHON);
     return new ToolchainSpec(all);

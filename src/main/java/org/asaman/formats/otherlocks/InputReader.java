@@ -39,19 +39,50 @@ public record InputReader(
   /// @param elsewhere the projects in it that come from no index, whether or not they are selected
   public record Input(RequirementsFile file, Omissions omissions, Set<ProjectName> elsewhere) {}
 
+  /// A file as it is written, before anything is selected of it. It has either `lock` or
+  /// `requirements`.
+  public record Parsed(
+      Path file,
+      Optional<LockContents> lock,
+      Optional<RequirementsFile> requirements,
+      List<Problem> problems) {}
+
+  /// Reads a file once, for any interpreter.
+  public Parsed parse(Path file) {
+    List<Problem> problems = new ArrayList<>();
+    Optional<LockContents> lock = ParsedLock.Format.of(file).map(format -> format.read(file));
+    return new Parsed(
+        file,
+        lock,
+        lock.isPresent() ? Optional.empty() : Optional.of(requirements(file, problems)),
+        problems);
+  }
+
   /// Reads a file; what is wrong in single lines is added to `problems`.
   public RequirementsFile read(Path file, List<Problem> problems) {
-    return ParsedLock.of(file, markers)
-        .map(lock -> lock.select(selection, problems))
-        .orElseGet(() -> requirements(file, problems));
+    return selected(parse(file), problems);
+  }
+
+  private RequirementsFile selected(Parsed parsed, List<Problem> problems) {
+    problems.addAll(parsed.problems());
+    return parsed
+        .requirements()
+        .map(read -> selection.installed() ? read.withOddEntries(markers.get()) : read)
+        .orElseGet(() ->
+            new ParsedLock(parsed.file(), parsed.lock().orElseThrow(), markers)
+                .select(selection, problems));
   }
 
   /// Like [#read], and finds out what an installer could take besides.
   public Input readWithOmissions(Path file, List<Problem> problems) {
-    Optional<ParsedLock> lock = ParsedLock.of(file, markers);
-    RequirementsFile selected =
-        lock.map(one -> one.select(selection, problems))
-            .orElseGet(() -> requirements(file, problems));
+    return select(parse(file), problems);
+  }
+
+  /// The same for a file that is already read.
+  public Input select(Parsed parsed, List<Problem> problems) {
+    Optional<ParsedLock> lock =
+        parsed.lock().map(contents -> new ParsedLock(parsed.file(), contents, markers));
+    RequirementsFile selected = selected(parsed, problems);
     Set<ProjectName> elsewhere =
         lock.map(one -> one.contents().all()).orElse(selected.lines()).stream()
             .filter(line ->
@@ -158,10 +189,8 @@ public record InputReader(
           "name the file that it was made from");
     }
     Path here = Path.of("");
-    RequirementsFile read =
-        new RequirementsReader(
-                environment, here, selection.installed(), new LocalProjects(here, file)::identify)
-            .read(file, problems);
-    return selection.installed() ? read.withOddEntries(markers.get()) : read;
+    return new RequirementsReader(
+            environment, here, selection.installed(), new LocalProjects(here, file)::identify)
+        .read(file, problems);
   }
 }

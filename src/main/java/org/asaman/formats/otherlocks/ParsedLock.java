@@ -76,11 +76,6 @@ record ParsedLock(Path file, LockContents contents, Supplier<Map<String, String>
     }
   }
 
-  /// Empty if the file is not a lock.
-  static Optional<ParsedLock> of(Path file, Supplier<Map<String, String>> markers) {
-    return Format.of(file).map(format -> new ParsedLock(file, format.read(file), markers));
-  }
-
   /// An odd entry stays a line of a verification. For a build, it is added to `problems`.
   RequirementsFile select(Selection selection, List<Problem> problems) {
     List<RequirementLine> lines = new ArrayList<>();

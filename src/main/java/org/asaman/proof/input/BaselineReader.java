@@ -22,8 +22,9 @@ import org.asaman.engine.event.Listener;
 import org.asaman.engine.index.Index;
 import org.asaman.engine.index.ToolSettings;
 import org.asaman.engine.installer.Installer;
+import org.asaman.engine.plan.InputFiles;
+import org.asaman.engine.plan.RequirementsInput;
 import org.asaman.engine.python.Interpreter;
-import org.asaman.engine.service.RequirementsInput;
 import org.asaman.engine.store.Owners;
 import org.asaman.engine.store.Store;
 import org.asaman.formats.config.AcceptedFile;
@@ -217,7 +218,8 @@ public final class BaselineReader {
         selection.withAll(
             settings.isOn(VerifySwitch.ALL_GROUPS), settings.isOn(VerifySwitch.ALL_EXTRAS));
     RequirementsInput input =
-        RequirementsInput.read(List.of(file), true, python, baseline.environment(), chosen)
+        new InputFiles(baseline.environment(), chosen)
+            .select(List.of(file), true, python.markers())
             .getFirst();
     lines.addAll(input.lines());
     return !behindMarkers.isEmpty()

@@ -11,10 +11,11 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.asaman.engine.build.BuildVariant;
-import org.asaman.engine.build.RecipeBuilds;
 import org.asaman.engine.crates.Crate;
 import org.asaman.engine.crates.WantedCrates;
+import org.asaman.engine.frontend.BuildVariant;
+import org.asaman.engine.platform.Platform;
+import org.asaman.engine.rebuild.RecipeBuilds;
 import org.asaman.engine.source.CargoFiles;
 import org.asaman.engine.toolchain.PinnedToolchain;
 
@@ -165,7 +166,7 @@ public record Compilation(
           linked.stream().map(files -> String.join(" ", files)).collect(Collectors.joining("\n")));
     }
     return (adjustments.contains(Adjustment.CARGO_TARGET)
-            ? variant.withVariable("CARGO_BUILD_TARGET", "x86_64-unknown-linux-gnu")
+            ? variant.withVariable("CARGO_BUILD_TARGET", Platform.PINNED.triple("unknown"))
             : variant)
         .withoutVariable("CARGO_PROFILE_RELEASE_CODEGEN_UNITS")
         .telling(

@@ -11,10 +11,10 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import org.asaman.engine.build.BuildVariant;
-import org.asaman.engine.build.RecipeBuilds;
-import org.asaman.engine.build.Settings;
 import org.asaman.engine.fetch.SourcePackage;
+import org.asaman.engine.frontend.BuildVariant;
+import org.asaman.engine.rebuild.RecipeBuilds;
+import org.asaman.engine.request.Settings;
 import org.asaman.engine.source.SdistListing;
 import org.asaman.engine.toolchain.PackagePins;
 

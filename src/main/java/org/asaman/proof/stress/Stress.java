@@ -5,7 +5,7 @@ import java.util.Map;
 import java.util.Set;
 import org.asaman.engine.event.Listener;
 import org.asaman.engine.exec.SandboxChoice;
-import org.asaman.engine.service.BuildRequest;
+import org.asaman.engine.request.BuildRequest;
 import org.asaman.engine.service.BuildService;
 
 /// Builds, and builds again.

@@ -1,11 +1,11 @@
 package org.asaman.proof.stress;
 
 import java.util.Collection;
-import org.asaman.engine.build.BuildVariant;
-import org.asaman.engine.build.BuiltWheel;
-import org.asaman.engine.build.Rebuilds;
-import org.asaman.engine.build.Rebuilds.Rebuilt;
+import org.asaman.engine.builder.BuiltWheel;
 import org.asaman.engine.exec.Conditions;
+import org.asaman.engine.frontend.BuildVariant;
+import org.asaman.engine.rebuild.Rebuilds;
+import org.asaman.engine.rebuild.Rebuilds.Rebuilt;
 
 /// Rebuilds one wheel with variations.
 ///

@@ -2,7 +2,7 @@ package org.asaman.proof.verify;
 
 import java.util.List;
 import java.util.Optional;
-import org.asaman.engine.build.RecordedWheel;
+import org.asaman.engine.records.RecordedWheel;
 import org.asaman.engine.store.Store;
 import org.asaman.formats.problem.Printable;
 import org.asaman.proof.evidence.EvidenceFolder;

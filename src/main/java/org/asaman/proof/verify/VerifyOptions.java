@@ -1,7 +1,7 @@
 package org.asaman.proof.verify;
 
 import java.util.Optional;
-import org.asaman.engine.service.BuildRequest;
+import org.asaman.engine.request.BuildRequest;
 import org.asaman.formats.config.TrustConfig;
 import org.asaman.formats.otherlocks.Selection;
 import org.asaman.proof.input.HostedWheels;

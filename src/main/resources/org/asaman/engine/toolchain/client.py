@@ -14,7 +14,7 @@ import sys
 from typing import Any
 from urllib.parse import unquote, urlsplit
 
-PLATFORMS = ["linux-64", "noarch"]
+PLATFORMS = [sys.argv[2], "noarch"]
 # The oldest system that asaman builds on. The answer must not depend on this machine.
 SYSTEM = {"__glibc": "2.17", "__linux": "4.18", "__unix": "0"}
 LARGEST_FILE = 1 << 30

@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Random;
 import java.util.stream.Stream;
 import org.asaman.apps.generate.TestWheels;
-import org.asaman.engine.build.Settings;
+import org.asaman.engine.request.Settings;
 import org.asaman.formats.archive.CanonicalZip;
 import org.asaman.testing.Commands;
 import org.asaman.testing.SdistBuilder;

@@ -8,11 +8,15 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import org.asaman.engine.exec.SandboxChoice;
 import org.asaman.engine.python.Interpreter;
-import org.asaman.engine.service.BuildRequest;
-import org.asaman.engine.service.RequirementsInput;
-import org.asaman.engine.service.ServerChoice.Server;
-import org.asaman.formats.otherlocks.Selection;
+import org.asaman.engine.request.BuildRequest;
+import org.asaman.engine.request.ServerChoice.Server;
+import org.asaman.engine.store.Owners;
+import org.asaman.engine.store.Store;
+import org.asaman.engine.system.BuildHost;
+import org.asaman.engine.system.TargetSystem;
+import org.asaman.formats.config.Config;
 import org.asaman.formats.problem.AsamanException;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -32,21 +36,15 @@ final class RemoteOptionsTest {
     return options;
   }
 
-  private List<RequirementsInput> settings(String toml) throws Exception {
+  private List<Config> settings(String toml) throws Exception {
     Path requirements = Files.writeString(folder.resolve("requirements.txt"), "");
     Path _ = Files.writeString(folder.resolve("asaman.toml"), toml);
-    Map<String, String> environment = System.getenv();
-    return RequirementsInput.read(
-        List.of(requirements),
-        false,
-        Interpreter.probe("python3", environment),
-        environment,
-        Selection.TO_BUILD);
+    return List.of(Owners.settings(requirements));
   }
 
   private Optional<Server> one(String toml, Map<String, String> environment, String... args)
       throws Exception {
-    return options(args).choice(environment).one(REQUEST, settings(toml));
+    return options(args).choice(environment).one(REQUEST, system(), settings(toml));
   }
 
   private static final String FILE =
@@ -155,10 +153,11 @@ final class RemoteOptionsTest {
   @Test
   void workersCannotDoWhatNeedsALookIntoTheirSystem() throws Exception {
     RemoteOptions options = options("--remote=grpc://a:1");
-    List<RequirementsInput> none = settings("");
-    assertThatThrownBy(() -> options.choice(Map.of()).one(request("--no-isolation"), none))
+    List<Config> none = settings("");
+    assertThatThrownBy(
+            () -> options.choice(Map.of()).one(request("--no-isolation"), system(), none))
         .hasMessageContaining("--no-isolation on a server needs --root");
-    assertThatThrownBy(() -> options.choice(Map.of()).one(request("--repair"), none))
+    assertThatThrownBy(() -> options.choice(Map.of()).one(request("--repair"), system(), none))
         .hasMessageContaining("--repair on a server needs --root");
   }
 
@@ -171,17 +170,26 @@ final class RemoteOptionsTest {
   @Test
   void severalMachinesAreForVerifying() {
     RemoteOptions options = options("--remote=grpc://a:1", "--remote=grpc://b:1");
-    assertThat(options.choice(Map.of()).machines(REQUEST))
+    assertThat(options.choice(Map.of()).machines(REQUEST, system()))
         .extracting(server -> server.access().toString())
         .containsExactly("grpc://a:1", "grpc://b:1");
     assertThatThrownBy(() ->
             options("--remote=grpc://a:1", "--remote=grpc://b:1", "--remote-header=a=s3cret")
                 .choice(Map.of())
-                .machines(REQUEST))
+                .machines(REQUEST, system()))
         .hasMessageContaining("credentials are given for several servers")
         .hasMessageNotContaining("s3cret");
     assertThatThrownBy(
-            () -> options("--remote-cache=grpc://a:1").choice(Map.of()).machines(REQUEST))
+            () -> options("--remote-cache=grpc://a:1").choice(Map.of()).machines(REQUEST, system()))
         .hasMessageContaining("--remote-cache cannot be used to compare builds");
+  }
+
+  private TargetSystem system() {
+    try (Store store = Store.open(folder.resolve("store"))) {
+      return TargetSystem.of(
+          Interpreter.probe("python3", System.getenv()),
+          new BuildHost("asaman", Path.of("uv"), store, Map.of()),
+          SandboxChoice.AUTO);
+    }
   }
 }

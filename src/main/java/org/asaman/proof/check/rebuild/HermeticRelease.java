@@ -3,10 +3,10 @@ package org.asaman.proof.check.rebuild;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
-import org.asaman.engine.build.Repair;
-import org.asaman.engine.build.Settings;
 import org.asaman.engine.lockfile.BuildLock;
-import org.asaman.engine.toolchain.CondaForge;
+import org.asaman.engine.platform.Platform;
+import org.asaman.engine.request.Settings;
+import org.asaman.engine.system.Repair;
 import org.asaman.engine.toolchain.PackagePins;
 import org.asaman.engine.toolchain.PinnedToolchain;
 import org.asaman.formats.wheel.WheelName;
@@ -24,12 +24,12 @@ final class HermeticRelease {
       BuildLock lock, WheelName wheel, boolean hasMachineCode, Optional<Long> time) {
     PackagePins own = lock.project().pins();
     PinnedToolchain pinned = lock.hermetic().map(shared -> shared.with(own)).orElse(null);
-    if (pinned == null || !CondaForge.isSupported()) {
+    if (pinned == null || !Platform.PINNED.isThisMachine()) {
       return List.of();
     }
     // uv ignores a sign and zeros before a number.
     String abis = "none|abi3|cp3\\+?0*" + pinned.spec().python().substring("3.".length());
-    String platforms = "(many)?linux.*_x86_64" + (hasMachineCode ? "|any" : "");
+    String platforms = Platform.PINNED.tags() + (hasMachineCode ? "|any" : "");
     if (wheel.tags().stream()
         .noneMatch(tag -> tag.abi().matches(abis) && tag.platform().matches(platforms))) {
       return List.of();

@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
-import org.asaman.engine.build.RecipeBuilds;
+import org.asaman.engine.rebuild.RecipeBuilds;
 import org.asaman.engine.store.Store;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.proof.compare.Comparer;

@@ -10,10 +10,10 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.asaman.engine.build.RecipeBuilds;
 import org.asaman.engine.event.Event;
 import org.asaman.engine.event.Listener;
-import org.asaman.engine.toolchain.CondaForge;
+import org.asaman.engine.platform.Platform;
+import org.asaman.engine.rebuild.RecipeBuilds;
 import org.asaman.engine.toolchain.PinnedToolchain;
 import org.asaman.engine.toolchain.ToolchainSpec;
 import org.asaman.formats.problem.AsamanException;
@@ -46,7 +46,7 @@ record ProofSearch(
   /// else `ordinary` with what that try found.
   Outcome search(Recipe recipe, Judged ordinary) throws InterruptedException {
     PublisherCompiler publisher = PublisherCompiler.of(judge.hosted());
-    if (!CondaForge.isSupported() || publisher.modules().isEmpty()) {
+    if (!Platform.PINNED.isThisMachine() || publisher.modules().isEmpty()) {
       return unproven(recipe, ordinary, CodeReport.ONLY_X86_64, false);
     }
     // An image that could not build the wheel has been replaced by a toolchain already.

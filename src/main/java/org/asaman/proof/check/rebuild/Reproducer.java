@@ -15,8 +15,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import org.asaman.engine.build.RecipeBuilds;
-import org.asaman.engine.build.RecipeBuilds.Tools;
 import org.asaman.engine.environment.AsOf;
 import org.asaman.engine.event.Event;
 import org.asaman.engine.event.Listener;
@@ -27,6 +25,9 @@ import org.asaman.engine.index.DistributionFile;
 import org.asaman.engine.index.Lazy;
 import org.asaman.engine.index.PackageIndex;
 import org.asaman.engine.lockfile.BuildLock;
+import org.asaman.engine.platform.Platform;
+import org.asaman.engine.rebuild.RecipeBuilds;
+import org.asaman.engine.rebuild.RecipeBuilds.Tools;
 import org.asaman.engine.source.SdistListing;
 import org.asaman.engine.store.Store;
 import org.asaman.engine.toolchain.CondaForge;
@@ -371,7 +372,7 @@ public record Reproducer(
         // This machine may have no compiler, or one that is too old.
         if (!machineCode
             || !(e.problem() instanceof Problem.BuildFailed)
-            || !CondaForge.isSupported()) {
+            || !Platform.PINNED.isThisMachine()) {
           throw e;
         }
         PublisherCompiler publisher = PublisherCompiler.of(wheel);

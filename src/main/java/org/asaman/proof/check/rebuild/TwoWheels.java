@@ -4,7 +4,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Supplier;
-import org.asaman.engine.build.RecipeBuilds;
+import org.asaman.engine.rebuild.RecipeBuilds;
 import org.asaman.engine.source.BuildSystem;
 import org.asaman.engine.store.Store;
 import org.asaman.formats.digest.Digest;

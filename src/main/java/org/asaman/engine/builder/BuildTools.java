@@ -1,0 +1,173 @@
+package org.asaman.engine.builder;
+
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.asaman.engine.environment.AsOf;
+import org.asaman.engine.environment.BuildPin;
+import org.asaman.engine.environment.BuildRequirements;
+import org.asaman.engine.environment.IndexWheels;
+import org.asaman.engine.environment.ToolWheels;
+import org.asaman.engine.fetch.SourcePackage;
+import org.asaman.engine.fetch.Sources;
+import org.asaman.engine.frontend.RequirementSource;
+import org.asaman.engine.index.Lazy;
+import org.asaman.engine.index.Once;
+import org.asaman.engine.index.PinnedFiles;
+import org.asaman.engine.installer.InstallerConfig;
+import org.asaman.engine.lockfile.BuildLock;
+import org.asaman.engine.plan.PackagePlan;
+import org.asaman.engine.plan.Pins;
+import org.asaman.engine.request.Settings;
+import org.asaman.engine.system.TargetSystem;
+import org.asaman.formats.problem.PinFile;
+
+/// Chooses the build tools of a package: those that its plan pins, or else the newest as of a date.
+public final class BuildTools {
+  private final Once<SourcePackage.SdistFile, Optional<Instant>> uploads = new Once<>();
+  private final Once<Path, IndexWheels> locked = new Once<>();
+  private final TargetSystem system;
+  private final Settings settings;
+  private final Sources sources;
+  private final IndexWheels offered;
+  private final PinnedFiles listed;
+  private final SourceTools sourceTools;
+
+  public BuildTools(
+      TargetSystem system,
+      Settings settings,
+      Sources sources,
+      IndexWheels offered,
+      PinnedFiles listed,
+      SourceTools sourceTools) {
+    this.system = system;
+    this.settings = settings;
+    this.sources = sources;
+    this.offered = offered;
+    this.listed = listed;
+    this.sourceTools = sourceTools;
+  }
+
+  public RequirementSource of(PackagePlan plan, SourcePackage source) {
+    return of(plan, source, Optional.empty(), wheels(plan), true);
+  }
+
+  /// The same within a run of many packages.
+  ///
+  /// @param newest the newest upload time of the run's sdists
+  /// @param mayBuild whether resolving may build a tool that has no wheel
+  public RequirementSource of(
+      PackagePlan plan,
+      SourcePackage source,
+      Optional<Instant> newest,
+      ToolWheels given,
+      boolean mayBuild) {
+    ToolWheels wheels = sourceTools.or(given);
+    InstallerConfig installer = plan.installer();
+    if (!settings.isolation()) {
+      return new RequirementSource.Installed(wheels);
+    }
+    return switch (plan.pins()) {
+      case Pins.Locked pins ->
+          new RequirementSource.Locked(
+              sourceTools.locked(
+                  source,
+                  LockedTools.of(source, pins, system.python()),
+                  pins.pinFile(),
+                  pins.lock(),
+                  installer),
+              pins.entry().dynamicRequires(),
+              List.of(),
+              pins.pinFile(),
+              Optional.of(pins.entry().crates()),
+              wheels);
+      case Pins.Project pins when pins.plan().lock().isPresent() -> {
+        BuildLock lock = pins.plan().lock().get();
+        PinFile file = pins.plan().pinFile();
+        yield new RequirementSource.Locked(
+            sourceTools.locked(
+                source, LockedTools.ofProject(source, lock, file, system), file, lock, installer),
+            lock.project().dynamicRequires(),
+            LockedTools.ofOtherStep(source, installer),
+            file,
+            Optional.empty(),
+            wheels);
+      }
+      case Pins.Project pins ->
+          resolved(
+              source,
+              new SourceTools.Choice(() -> List.of(pins.date()), installer, mayBuild),
+              wheels);
+      case Pins.Recorded pins when pins.tools().isPresent() ->
+          new RequirementSource.Locked(
+              BuildRequirements.of(pins.tools().get()),
+              pins.dynamic(),
+              List.of(),
+              pins.file(),
+              Optional.of(pins.crates()),
+              wheels);
+      case Pins.Recorded _, Pins.None _ ->
+          resolved(
+              source,
+              new SourceTools.Choice(
+                  new Lazy<>(
+                      () -> settings.asOf().map(List::of).orElseGet(() -> dates(source, newest))),
+                  installer,
+                  mayBuild),
+              wheels);
+    };
+  }
+
+  /// Wheels of the index, as of the first of these dates at which they fit together.
+  public RequirementSource asOf(SourcePackage source, Instant... dates) {
+    List<AsOf> asked = Stream.of(dates).map(date -> new AsOf(date, AsOf.Reason.ASKED)).toList();
+    return resolved(
+        source, new SourceTools.Choice(() -> asked, InstallerConfig.NONE, false), offered);
+  }
+
+  /// Exactly the tools of a recipe. If it is a stranger's, the index must confirm each file.
+  public RequirementSource.Locked ofRecipe(
+      Path recipe, List<BuildPin> pins, List<String> allowed, boolean foreign) {
+    PinFile file = new PinFile(recipe, PinFile.Kind.RECORD_OR_RECIPE);
+    return new RequirementSource.Locked(
+        BuildRequirements.of(pins),
+        List.of(),
+        allowed,
+        file,
+        Optional.empty(),
+        foreign ? offered.checkedBy(listed, file) : offered);
+  }
+
+  private RequirementSource resolved(
+      SourcePackage source, SourceTools.Choice choice, ToolWheels wheels) {
+    return new RequirementSource.Resolved(
+        asked -> sourceTools.resolve(source, asked, choice), wheels);
+  }
+
+  /// The wheels of the index that stand for a plan's tools.
+  public ToolWheels wheels(PackagePlan plan) {
+    return switch (plan.pins()) {
+      case Pins.Locked pins -> wheels(pins.pinFile(), pins.lock());
+      case Pins.Project pins ->
+          pins.plan().lock().map(lock -> wheels(pins.plan().pinFile(), lock)).orElse(offered);
+      case Pins.Recorded pins -> offered.checkedBy(listed, pins.file());
+      case Pins.None _ -> offered;
+    };
+  }
+
+  private ToolWheels wheels(PinFile file, BuildLock lock) {
+    return locked.get(file.path(), () -> offered.knowing(lock::files)).checkedBy(listed, file);
+  }
+
+  /// The lock's date stands in for the index's. A mirror may lack the tools of that day, so today
+  /// remains the last choice.
+  private List<AsOf> dates(SourcePackage source, Optional<Instant> newest) {
+    Optional<Instant> uploaded = uploads.get(source.sdist(), () -> sources.uploadTime(source));
+    return Stream.of(uploaded.or(source::lockedTime), uploaded)
+        .distinct()
+        .flatMap(time -> AsOf.choices(time, newest, system.python(), Instant.now()).stream())
+        .toList();
+  }
+}

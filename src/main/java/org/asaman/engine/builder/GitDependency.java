@@ -1,0 +1,176 @@
+package org.asaman.engine.builder;
+
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.asaman.engine.fetch.SdistRequest;
+import org.asaman.engine.fetch.SourcePackage;
+import org.asaman.engine.fetch.SourcePackage.Kind;
+import org.asaman.engine.fetch.SourcePackage.SdistFile;
+import org.asaman.engine.fetch.Sources;
+import org.asaman.engine.frontend.BuildLogs;
+import org.asaman.engine.frontend.BuildVariant;
+import org.asaman.engine.frontend.Frontend;
+import org.asaman.engine.frontend.RequirementSource;
+import org.asaman.engine.git.Clone;
+import org.asaman.engine.git.CodeHosts;
+import org.asaman.engine.git.CommitCheckout;
+import org.asaman.engine.git.GitCache;
+import org.asaman.engine.git.Remote;
+import org.asaman.engine.hermetic.SourceNeeds;
+import org.asaman.engine.index.DistributionFile;
+import org.asaman.engine.index.Hashes;
+import org.asaman.engine.installer.InstallerConfig;
+import org.asaman.engine.plan.PackagePlan;
+import org.asaman.engine.plan.Pins;
+import org.asaman.engine.process.Parallel;
+import org.asaman.engine.request.Settings;
+import org.asaman.engine.source.CommitArchive;
+import org.asaman.engine.store.Store;
+import org.asaman.engine.system.TargetSystem;
+import org.asaman.formats.digest.Digest;
+import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.Problem;
+import org.asaman.formats.requirements.Release;
+import org.asaman.formats.requirements.Target;
+import org.asaman.formats.requirements.Version;
+import tools.jackson.databind.json.JsonMapper;
+
+/// Turns the locked commit of a dependency into an archive, which then stands for its sdist in
+/// locks, bundles and records.
+public record GitDependency(
+    Store store,
+    Sources sources,
+    Map<String, String> environment,
+    Optional<String> offline,
+    TargetSystem system,
+    BuildTools tools,
+    Frontend frontend,
+    BuildLogs logs) {
+  /// What the cache keeps of a commit.
+  private record Packed(String version, Digest archive, Instant time) {}
+
+  SourcePackage source(SdistRequest.Line wanted, Target.Git target, InstallerConfig installer)
+      throws InterruptedException {
+    Optional<Version> version =
+        target
+            .version()
+            .or(() ->
+                wanted
+                    .known()
+                    .flatMap(file ->
+                        Version.tryParse(
+                            file.filename()
+                                .replace(target.source().archiveSuffix(), "")
+                                .replaceFirst(".*-", ""))));
+    if (offline.isPresent()) {
+      return source(wanted, target, Kind.COMMIT, bundled(wanted, target, version, offline.get()));
+    }
+    Digest key =
+        Digest.ofUtf8(
+            String.join(
+                "\n",
+                "commit 1",
+                target.source().commit(),
+                target.source().directory(),
+                version.toString()));
+    Optional<Packed> cached =
+        store
+            .cached(key)
+            .map(bytes -> JsonMapper.shared().readValue(bytes, Packed.class))
+            .filter(one -> store.has(one.archive()));
+    Packed packed =
+        cached.isPresent()
+            ? cached.get()
+            : pack(
+                target,
+                Optional.of(
+                    version.isPresent() ? version.get() : askVersion(wanted, target, installer)));
+    if (cached.isEmpty()) {
+      store.cache(key, JsonMapper.shared().writeValueAsBytes(packed));
+    }
+    wanted
+        .known()
+        .ifPresent(
+            file -> Hashes.check(file.filename(), store.path(packed.archive()), file.hashes()));
+    return source(wanted, target, Kind.COMMIT, packed);
+  }
+
+  /// Only a bundle vouches for its archive. A lock alone could name any file of the cache.
+  private Packed bundled(
+      SdistRequest.Line wanted, Target.Git target, Optional<Version> version, String where) {
+    DistributionFile file = wanted.known().orElseThrow();
+    Optional<Digest> archive = file.content().filter(store::has);
+    if (archive.isEmpty() || version.isEmpty()) {
+      throw new AsamanException(
+          new Problem.NotFound(target.toString(), where, "run asaman bundle again"));
+    }
+    return new Packed(
+        version.get().toString(), archive.get(), file.uploadTime().orElse(Instant.EPOCH));
+  }
+
+  /// A requirements file names no version. If `pyproject.toml` has none either, only a build tells
+  /// it.
+  private Version askVersion(SdistRequest.Line wanted, Target.Git target, InstallerConfig installer)
+      throws InterruptedException {
+    SourcePackage unnamed =
+        source(wanted, target, Kind.UNVERSIONED_COMMIT, pack(target, Optional.empty()));
+    Optional<Version> stated =
+        new SourceNeeds(unnamed, store)
+            .pyproject()
+            .at("project")
+            .parsedIfAny("version", Version::parse);
+    if (stated.isPresent()) {
+      return stated.get();
+    }
+    SourcePackage source =
+        system.withPins(
+            unnamed.with(installer.of(target.project())), Optional.empty(), sources.index(), false);
+    RequirementSource requirements =
+        tools.of(new PackagePlan(wanted, new Pins.None(), installer), source);
+    // The caller's thread may be virtual, and a sandbox ends with the thread that started it.
+    Frontend.Attempt attempt =
+        Parallel.build(
+                1, List.of(source), one -> frontend.build(one, requirements, BuildVariant.NONE))
+            .getFirst();
+    return logs.built(source, attempt.result()).release().version();
+  }
+
+  private Packed pack(Target.Git target, Optional<Version> version) {
+    try (Clone repository =
+        new GitCache(store, environment, new CodeHosts(List.of(), true))
+            .open(new Remote(target.source().address(), true))) {
+      CommitArchive.Packed<Instant> packed =
+          CommitArchive.ofCommit(
+              store,
+              Settings.DEFAULT_EPOCH,
+              true,
+              tree -> {
+                CommitCheckout checkout =
+                    CommitCheckout.of(repository, target.source().commit(), tree);
+                if (version.isPresent()) {
+                  checkout.write(List.of(version.get().toString(), "v" + version.get()));
+                } else {
+                  checkout.writeWithHistory();
+                }
+                return checkout.time();
+              });
+      return new Packed(
+          version.orElse(SourcePackage.FOLDER.version()).toString(),
+          packed.archive(),
+          packed.result());
+    }
+  }
+
+  private SourcePackage source(
+      SdistRequest.Line wanted, Target.Git target, Kind kind, Packed packed) {
+    Release release = new Release(target.project(), Version.parse(packed.version()));
+    String name = release.name() + "-" + release.version() + target.source().archiveSuffix();
+    return sources.get(
+        kind,
+        new SdistFile(name, packed.archive(), Optional.empty(), Optional.of(packed.time())),
+        release,
+        wanted.config().of(release.name(), release.version()).withLine(wanted.line()));
+  }
+}

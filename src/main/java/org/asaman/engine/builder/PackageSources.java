@@ -1,0 +1,119 @@
+package org.asaman.engine.builder;
+
+import java.util.Optional;
+import org.asaman.engine.event.Listener;
+import org.asaman.engine.fetch.SdistRequest;
+import org.asaman.engine.fetch.SourcePackage;
+import org.asaman.engine.fetch.Sources;
+import org.asaman.engine.index.PinnedFiles;
+import org.asaman.engine.index.SdistFinder;
+import org.asaman.engine.lockfile.LockedPackage;
+import org.asaman.engine.lockfile.LockedSettings;
+import org.asaman.engine.plan.PackagePlan;
+import org.asaman.engine.plan.Pins;
+import org.asaman.engine.plan.ProjectPlan;
+import org.asaman.engine.system.TargetSystem;
+import org.asaman.engine.toolchain.PackagePins;
+import org.asaman.formats.config.InstallerSettings;
+import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.PinFile;
+import org.asaman.formats.problem.Problem;
+import org.asaman.formats.requirements.Target;
+import org.asaman.formats.requirements.Version;
+
+/// Fetches the source of a package, and gives it its settings and its own compilers and libraries.
+///
+/// @param listedSdists confirms the sdists of packages, and `listedTools` those of build tools
+/// @param refresh whether earlier answers of conda-forge are ignored
+public record PackageSources(
+    Sources sources,
+    GitDependency commits,
+    TargetSystem system,
+    PinnedFiles listedSdists,
+    PinnedFiles listedTools,
+    boolean refresh,
+    Listener listener) {
+  public SourcePackage fetch(PackagePlan plan) throws InterruptedException {
+    return withPins(plan, read(plan));
+  }
+
+  /// The source without its compilers and libraries.
+  public SourcePackage read(PackagePlan plan) throws InterruptedException {
+    SourcePackage source =
+        plan.wanted() instanceof SdistRequest.Line line
+                && line.line().target() instanceof Target.Git git
+            ? commits.source(line, git, plan.installer())
+            : sources.get(plan.wanted());
+    return source.with(plan.settings(source.name()));
+  }
+
+  public SourcePackage withPins(PackagePlan plan, SourcePackage source) {
+    return switch (plan.pins()) {
+      case Pins.None _ -> pinned(fitting(source), Optional.empty());
+      case Pins.Project project -> pinned(fitting(source), Optional.of(project.own()));
+      case Pins.Recorded record ->
+          checked(record.file(), listed(record.file(), plan.wanted(), source), record.own());
+      // A verifier may have another Python than the builder.
+      case Pins.Locked(PinFile file, _, LockedPackage entry) ->
+          locked(
+              file,
+              entry,
+              plan.installer().of(source.name()),
+              listed(file, plan.wanted(), file.strict() ? source : fitting(source)));
+    };
+  }
+
+  /// The same for the files of a project folder.
+  public SourcePackage withPins(ProjectPlan plan, SourcePackage folder) {
+    SourcePackage source = folder.with(plan.settings());
+    return plan.lock()
+        .map(lock -> locked(plan.pinFile(), lock.project(), plan.currentSettings(), source))
+        .orElseGet(() -> pinned(source, Optional.empty()));
+  }
+
+  private SourcePackage locked(
+      PinFile file, LockedPackage entry, InstallerSettings now, SourcePackage source) {
+    new LockedSettings(sources.store(), file).require(entry, now);
+    return checked(file, source, entry.pins());
+  }
+
+  private SourcePackage checked(PinFile file, SourcePackage source, PackagePins pins) {
+    SourcePackage pinned = pinned(source, Optional.of(pins));
+    system.checkPins(file, pinned, listener);
+    return pinned;
+  }
+
+  private SourcePackage pinned(SourcePackage source, Optional<PackagePins> locked) {
+    return system.withPins(source, locked, sources.index(), refresh);
+  }
+
+  /// Checks a pinned sdist with the index, unless the user's own line identifies it.
+  private SourcePackage listed(PinFile from, SdistRequest wanted, SourcePackage source) {
+    switch (wanted) {
+      case SdistRequest.Line one ->
+          one.known()
+              .filter(_ -> !one.line().pinsSdist())
+              .ifPresent(file -> listedSdists.require(source.pinnedAs(from, file)));
+      case SdistRequest.ForBuild tool ->
+          tool.known().ifPresent(file -> listedTools.require(source.pinnedAs(from, file)));
+      case SdistRequest.File _ -> {}
+    }
+    return source;
+  }
+
+  /// Refuses a source that says it is for other interpreters, as pip does.
+  private SourcePackage fitting(SourcePackage source) {
+    String python = system.python().version();
+    source
+        .requiresPython()
+        .filter(text -> !SdistFinder.allows(text, Version.parse(python)))
+        .ifPresent(text -> {
+          throw new AsamanException(
+              new Problem.BadInterpreter(
+                  system.python().executable().toString(),
+                  "is Python " + python + ", but " + source.subject() + " requires " + text,
+                  "pass another one with --python"));
+        });
+    return source;
+  }
+}

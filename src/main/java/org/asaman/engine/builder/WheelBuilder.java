@@ -1,0 +1,108 @@
+package org.asaman.engine.builder;
+
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.stream.Stream;
+import org.asaman.engine.event.Event;
+import org.asaman.engine.event.Listener;
+import org.asaman.engine.exec.Action;
+import org.asaman.engine.fetch.SourcePackage;
+import org.asaman.engine.frontend.Backend;
+import org.asaman.engine.frontend.BuildLogs;
+import org.asaman.engine.frontend.BuildVariant;
+import org.asaman.engine.frontend.Frontend;
+import org.asaman.engine.frontend.NativeSwitch;
+import org.asaman.engine.frontend.RequirementSource;
+import org.asaman.engine.plan.PackagePlan;
+import org.asaman.engine.process.OperatingSystem;
+import org.asaman.engine.repair.Repaired;
+import org.asaman.engine.repair.Repairs;
+import org.asaman.engine.system.Repair;
+import org.asaman.engine.system.TargetSystem;
+import org.asaman.formats.buildrecord.BuildRecord;
+
+/// The steps that make one wheel, from top to bottom.
+public record WheelBuilder(
+    PackageSources sources,
+    BuildTools tools,
+    Frontend frontend,
+    BuildLogs logs,
+    CanonicalForms forms,
+    Repairs repairs,
+    RecordMaker records,
+    TargetSystem system,
+    boolean raw,
+    Listener listener) {
+  /// A run of many packages takes the first two steps itself, so that it fetches all sources before
+  /// it builds.
+  public BuiltWheel build(PackagePlan plan, Repair repair) throws InterruptedException {
+    // 1. Fetch the source, check its hash, and apply its settings and pins.
+    SourcePackage source = sources.fetch(plan);
+
+    // 2. Choose its build tools: those of its pins, or else of a date.
+    return build(source, tools.of(plan, source), repair);
+  }
+
+  public BuiltWheel build(SourcePackage fetched, RequirementSource requirements, Repair repair)
+      throws InterruptedException {
+    long began = System.nanoTime();
+
+    // 3. Install the tools and run the backend in the sandbox, unless the cache has the result.
+    Frontend.Attempt attempt = frontend.build(fetched, requirements, BuildVariant.NONE);
+    Backend.Built built = logs.built(fetched, attempt.result());
+    SourcePackage source = fetched.isFolder() ? fetched.with(built.release()) : fetched;
+    Path _ = logs.keep(source, attempt.result());
+
+    // 4. Check the wheel, and write its canonical form. Only a sound wheel enters the cache.
+    listener.on(new Event.Phase(source.subject(), "check"));
+    CanonicalForms.Form form = forms.of(source, built);
+    if (OperatingSystem.isWindows() && !form.pure()) {
+      throw BuildLogs.nativeCode(source);
+    }
+    Action action = frontend.remember(attempt, form.pure());
+    Backend.Built plain = new Backend.Built(built.fileName(), raw ? built.wheel() : form.digest());
+
+    // 5. Repair it: bundle the libraries that it needs, and set its platform tag.
+    Optional<Repaired> repaired = repairs.ifNeeded(source, plain, repair);
+    Backend.Built finished = repaired.map(done -> forms.written(source, done)).orElse(plain);
+
+    return new BuiltWheel(
+        source,
+        finished.fileName(),
+        finished.wheel(),
+        built.wheel(),
+        system.bundlesLibraries() ? finished : plain,
+        form.pure(),
+        raw ? List.of() : form.changes(),
+        remarks(source, attempt, form),
+        action,
+        attempt.cached() && repaired.map(Repaired::cached).orElse(true),
+        attempt,
+        repaired,
+        began);
+  }
+
+  public BuildRecord record(BuiltWheel wheel) {
+    // 6. List its inputs, if it is handed out. A build tool needs no record.
+    return records.of(wheel);
+  }
+
+  /// What is odd about the wheel and its build; a pure wheel depends on no processor.
+  private List<String> remarks(
+      SourcePackage source, Frontend.Attempt attempt, CanonicalForms.Form form) {
+    if (form.pure()) {
+      return form.remarks();
+    }
+    String log = logs.text(attempt.result());
+    return Stream.of(
+            form.remarks().stream(),
+            Stream.of("has machine code, which asaman makes reproducible only on Linux")
+                .filter(_ -> OperatingSystem.current() == OperatingSystem.MACOS),
+            NativeSwitch.remark(log, source.environment()).stream(),
+            attempt.crates().flatMap(NativeSwitch::remark).stream())
+        .flatMap(Function.identity())
+        .toList();
+  }
+}

@@ -1,0 +1,137 @@
+package org.asaman.engine.frontend;
+
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.asaman.engine.environment.Environments;
+import org.asaman.engine.environment.Environments.PreparedEnvironment;
+import org.asaman.engine.event.Event;
+import org.asaman.engine.event.Listener;
+import org.asaman.engine.exec.Action;
+import org.asaman.engine.exec.ActionResult;
+import org.asaman.engine.exec.Executor;
+import org.asaman.engine.exec.LocalExecutor;
+import org.asaman.engine.exec.Toolchains;
+import org.asaman.engine.fetch.SourcePackage;
+import org.asaman.engine.fetch.Sources;
+import org.asaman.engine.index.Lazy;
+import org.asaman.engine.index.Once;
+import org.asaman.engine.remote.ActionCache;
+import org.asaman.engine.remote.Cluster;
+import org.asaman.engine.store.Store;
+import org.asaman.engine.system.TargetSystem;
+import org.asaman.engine.toolchain.PackagePins;
+import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.Problem;
+import org.asaman.formats.problem.SetupException;
+
+/// Runs actions on the target system, here or on a server, and caches their results.
+public final class ActionRunner {
+  private final Once<PackagePins, LocalExecutor> executors = new Once<>();
+  private final Store store;
+  private final TargetSystem system;
+  private final Optional<Cluster> workers;
+  private final Sources sources;
+  private final Environments environments;
+  private final Listener listener;
+  private final ActionCache cache;
+  private final Supplier<Toolchains> toolchains;
+
+  public ActionRunner(
+      TargetSystem system,
+      Optional<Cluster> server,
+      Sources sources,
+      Environments environments,
+      Listener listener) {
+    this.store = sources.store();
+    this.system = system;
+    this.workers = server.filter(Cluster::executes);
+    this.sources = sources;
+    this.environments = environments;
+    this.listener = listener;
+    this.cache = new ActionCache(store, server.map(Cluster::results));
+    this.toolchains = new Lazy<>(() -> system.unpinnedTools(workers));
+  }
+
+  public ActionCache cache() {
+    return cache;
+  }
+
+  /// The compilers and libraries of the machines that run the actions.
+  public Toolchains toolchains() {
+    return toolchains.get();
+  }
+
+  public boolean executesElsewhere() {
+    return workers.isPresent();
+  }
+
+  /// Runs an action on a source, and shows `phase` meanwhile.
+  public ActionResult execute(
+      SourcePackage source, String phase, Action action, Optional<PreparedEnvironment> environment)
+      throws InterruptedException {
+    listener.on(new Event.Phase(source.subject(), phase));
+    return evaluate(
+        source,
+        action,
+        environment,
+        word -> {
+          String shown = phase.equals(Executor.RUNS) ? word : phase + ": " + word;
+          listener.on(
+              new Event.Phase(source.subject(), word.equals(Executor.RUNS) ? phase : shown));
+        });
+  }
+
+  /// The same, where `phases` gets the progress.
+  public ActionResult evaluate(
+      SourcePackage source,
+      Action action,
+      Optional<PreparedEnvironment> environment,
+      Consumer<String> phases)
+      throws InterruptedException {
+    Executor executor = executor(source);
+    offer(executor, source, environment);
+    return executor.execute(action, phases);
+  }
+
+  /// Lets an executor prepare the large inputs in the form that it needs.
+  public void offer(
+      Executor executor, SourcePackage source, Optional<PreparedEnvironment> environment) {
+    executor.offer(sources.input(source));
+    system.compilers().map(Supplier::get).ifPresent(executor::offer);
+    environment.ifPresent(laid -> executor.offer(environments.input(source.subject(), laid)));
+  }
+
+  /// Workers have no network. So an action that needs it runs here, if a root makes that the same
+  /// system.
+  public Executor executor(SourcePackage source) {
+    if (!executesElsewhere()) {
+      return here(source);
+    }
+    Executor there = workers.orElseThrow().executor(system.expected(source.pins()));
+    return (action, phases) -> {
+      if (!action.conditions().network()) {
+        return there.execute(action, phases);
+      }
+      if (system.root().isEmpty()) {
+        throw new AsamanException(
+            new Problem.NoSandbox(
+                "its settings allow the network (allow-network), and builds on a server have none",
+                "add --root to build it here, or leave out --remote"));
+      }
+      return here(source).execute(action, phases);
+    };
+  }
+
+  public LocalExecutor here(SourcePackage source) {
+    return executors.get(
+        source.pins(),
+        () -> {
+          try {
+            return system.start(store, source.pins());
+          } catch (AsamanException e) {
+            throw new SetupException(e);
+          }
+        });
+  }
+}

@@ -1,0 +1,213 @@
+package org.asaman.engine.frontend;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import org.asaman.engine.crates.Vendored;
+import org.asaman.engine.exec.Action;
+import org.asaman.engine.exec.Command;
+import org.asaman.engine.exec.Conditions;
+import org.asaman.engine.exec.Folders;
+import org.asaman.engine.exec.SandboxChoice;
+import org.asaman.engine.exec.Toolchains;
+import org.asaman.engine.exec.Tree;
+import org.asaman.engine.fetch.SourcePackage;
+import org.asaman.engine.process.OperatingSystem;
+import org.asaman.engine.python.Interpreter;
+import org.asaman.engine.request.Settings;
+import org.asaman.engine.store.Resource;
+import org.asaman.engine.store.Store;
+import org.asaman.engine.system.BuildHost;
+import org.asaman.engine.system.TargetSystem;
+import org.asaman.formats.digest.Digest;
+import tools.jackson.databind.json.JsonMapper;
+
+/// Makes the action of a build, which names every input that can change the wheel: the files below
+/// the build path (source, build environment, crates, runner and its request), the command with its
+/// variables, the conditions, and the `salt` for what lies outside: interpreter and toolchain.
+public final class BuildActions {
+  public static final String OUTPUT = "out";
+  private static final String ENVIRONMENT = "env";
+  private static final SortedMap<String, Digest> NO_LOCKS = new TreeMap<>();
+  private static final JsonMapper JSON = JsonMapper.shared();
+
+  private final Store store;
+  private final Interpreter interpreter;
+  private final BuildVariables fixed;
+  private final Duration timeout;
+  private final String runner;
+  private final Path basePrefix;
+
+  /// A result that came about without a sandbox has a key of its own: no run with one takes it.
+  private final String salt;
+
+  private final TargetSystem system;
+
+  public BuildActions(
+      BuildHost host, TargetSystem system, Settings settings, SandboxChoice sandbox) {
+    this.system = system;
+    this.store = host.store();
+    this.interpreter = system.python();
+    Path python = settings.isolation() ? interpreter.binary() : interpreter.executable();
+    this.basePrefix =
+        settings.isolation() ? interpreter.installation().prefix() : interpreter.basePrefix();
+    this.fixed =
+        new BuildVariables(
+            settings.epoch(),
+            String.valueOf(python.getParent()),
+            system.variables(),
+            system.compilers().isPresent());
+    this.timeout = settings.timeout();
+    this.runner = runner(interpreter.platform());
+    this.salt =
+        interpreter.fingerprint()
+            + (settings.isolation()
+                ? ""
+                : "\nwith its own packages\n" + interpreter.installed(host.environment()))
+            + (sandbox == SandboxChoice.NONE ? "\nwithout a sandbox\n" : "");
+  }
+
+  /// The action of one attempt, as it is for pure wheels: the system's compilers are left out.
+  ///
+  /// @param environment the build environment's directory; empty when the interpreter's own
+  ///   packages are used
+  /// @param known the requirements, as the backend words them, that the environment is known to
+  ///   meet; empty for any
+  /// @param onlyAsk ends after the backend was asked for its requirements
+  public Action action(
+      SourcePackage source,
+      Optional<Digest> environment,
+      Optional<Vendored> crates,
+      Optional<List<String>> known,
+      boolean onlyAsk,
+      BuildVariant variant) {
+    String work = BuildVariables.workingDirectory(source, variant);
+    Tree root = new Tree();
+    system.compilers().ifPresent(tools -> tools.get().addTo(root, work));
+    root.directory(work + "/input", input(source, crates));
+    crates.ifPresent(vendored -> {
+      root.directory(work + "/crates", vendored.tree());
+      root.file(work + "/.cargo/config.toml", vendored.configuration(), false);
+    });
+    root.file(work + "/runner.py", store.put(runner.getBytes(UTF_8)), false);
+    if (!variant.runner().isEmpty()) {
+      addScript(root, work, "variant.py");
+    }
+    for (String part : List.of("compiler", "with_mypyc")) {
+      if (variant.runner().containsKey(part)) {
+        addScript(root, work, part + ".py");
+      }
+    }
+    root.file(work + "/request.json", store.put(request(source, known, onlyAsk, variant)), false);
+    environment.ifPresent(tree -> root.directory(work + "/" + ENVIRONMENT, tree));
+    String script = OperatingSystem.isWindows() ? "windows.py" : "runner.py";
+    if (OperatingSystem.isWindows()) {
+      addScript(root, work, script);
+    }
+    String python =
+        environment.isPresent()
+            ? "/" + work + "/" + ENVIRONMENT + "/" + OperatingSystem.current().script("python")
+            : interpreter.executable().toString();
+    Command command =
+        new Command(
+            List.of(python, script),
+            interpreter.libraryPath().addTo(fixed.environment(source, variant)),
+            work,
+            List.of(OUTPUT));
+    return new Action(
+        store.put(command.toBytes()),
+        root.store(store),
+        salt,
+        source.config().network()
+            ? conditions(source, variant).with(Conditions.NETWORK, "host")
+            : conditions(source, variant),
+        source.config().timeout().orElse(timeout));
+  }
+
+  /// The same action where a compiler may have a say.
+  public Action with(Toolchains tools, Action action) {
+    return action.withSalt(salt(tools));
+  }
+
+  /// What identifies the interpreter and the toolchain.
+  public String salt(Toolchains tools) {
+    return salt + "\ntoolchain\n" + tools.fingerprint();
+  }
+
+  /// The source, with the locks of Cargo that it lacks.
+  private Digest input(SourcePackage source, Optional<Vendored> crates) {
+    Digest input = source.tree();
+    for (var lock : crates.map(Vendored::madeLocks).orElse(NO_LOCKS).entrySet()) {
+      input = new Folders(store).with(input, lock.getKey(), lock.getValue());
+    }
+    return input;
+  }
+
+  /// The conditions that a variant names, in the root that builds see.
+  public Conditions conditions(SourcePackage source, BuildVariant variant) {
+    return system
+        .rootDigest(source.pins())
+        .map(digest -> variant.conditions().with(Conditions.ROOT, digest.toString()))
+        .orElse(variant.conditions());
+  }
+
+  /// What is the same in every build.
+  public BuildVariables fixed() {
+    return fixed;
+  }
+
+  private byte[] request(
+      SourcePackage source, Optional<List<String>> known, boolean onlyAsk, BuildVariant variant) {
+    Map<String, Object> settings = new LinkedHashMap<>();
+    source
+        .configSettings()
+        .forEach(
+            (key, values) -> settings.put(key, values.size() == 1 ? values.getFirst() : values));
+    Map<String, Object> request = new LinkedHashMap<>();
+    request.put("backend", source.buildSystem().backend());
+    request.put("backend_path", source.buildSystem().backendPath());
+    request.put("config_settings", settings);
+    request.put("directory", source.config().directory());
+    request.put("only_ask", onlyAsk);
+    request.put("epoch", fixed.epoch());
+    request.put("known", known.map(list -> list.stream().sorted().toList()).orElse(null));
+    request.put(
+        "interpreter",
+        Map.of(
+            "version", interpreter.version(),
+            "base_prefix", basePrefix.toString(),
+            "libraries", interpreter.libraries().stream().map(Object::toString).toList()));
+    if (!variant.runner().isEmpty()) {
+      request.put("variant", variant.runner());
+    }
+    return JSON.writer()
+        .with(tools.jackson.databind.SerializationFeature.ORDER_MAP_ENTRIES_BY_KEYS)
+        .writeValueAsString(request)
+        .getBytes(UTF_8);
+  }
+
+  /// The program that builds. It checks that the sandbox has the right interpreter. Other systems
+  /// have neither a sandbox nor /proc, and Homebrew's Python changes its prefix as it starts.
+  static String runner(String platform) {
+    String runner = Resource.text(BuildActions.class, "runner.py");
+    return platform.startsWith("linux")
+        ? runner
+        : runner
+            .replace("/proc/self/maps", platform.startsWith("win") ? "nul" : "/dev/null")
+            .replace(", \"base_prefix\": sys.base_prefix", "");
+  }
+
+  private void addScript(Tree root, String work, String name) {
+    root.file(
+        work + "/" + name,
+        store.put(Resource.text(BuildActions.class, name).getBytes(UTF_8)),
+        false);
+  }
+}

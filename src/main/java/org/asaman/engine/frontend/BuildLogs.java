@@ -1,0 +1,91 @@
+package org.asaman.engine.frontend;
+
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.FileAlreadyExistsException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.function.Supplier;
+import org.asaman.engine.exec.ActionResult;
+import org.asaman.engine.fetch.SourcePackage;
+import org.asaman.engine.process.OperatingSystem;
+import org.asaman.engine.store.Store;
+import org.asaman.engine.system.SystemPackages;
+import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.Problem;
+
+/// What builds said: kept where it can be read, and what of it explains a failure.
+///
+/// @param isolation whether build tools are installed for each build
+public record BuildLogs(Store store, Supplier<SystemPackages> system, boolean isolation) {
+
+  /// What a build says, as text.
+  public String text(ActionResult result) {
+    return new String(store.read(result.log()), StandardCharsets.UTF_8);
+  }
+
+  /// Why a build failed, as far as its log tells.
+  public LogExplanation explain(SourcePackage source, ActionResult result) {
+    return LogExplanation.of(
+        text(result),
+        system.get(),
+        !isolation
+            ? LogCause.Tools.INTERPRETER
+            : source.isFolder() ? LogCause.Tools.PROJECT : LogCause.Tools.PACKAGE);
+  }
+
+  /// The wheel that a build gave, or its failure.
+  public Backend.Built built(SourcePackage source, ActionResult result) {
+    return switch (Backend.answer(result, store)) {
+      case Backend.Built built -> built;
+      case Backend.Failed(String what) -> throw failed(source, result, what);
+      case Backend.Requires _ -> throw new IllegalStateException("attempts ended too early");
+    };
+  }
+
+  /// A failed build, with the lines of its log that say why.
+  public AsamanException failed(SourcePackage source, ActionResult result, String what) {
+    if (OperatingSystem.isWindows() && result.exitCode() == Backend.NATIVE_CODE) {
+      return nativeCode(source);
+    }
+    LogExplanation explanation = explain(source, result);
+    return new AsamanException(
+        new Problem.BuildFailed(
+            source.subject(),
+            what,
+            explanation.lines(),
+            keep(source, result).toString(),
+            explanation
+                .hint()
+                .replace("PACKAGE", source.isFolder() ? "YOUR-PROJECT" : source.name().value())
+                .replace("X.Y", "" + source.version())));
+  }
+
+  public static AsamanException nativeCode(SourcePackage source) {
+    return new AsamanException(
+        new Problem.BuildFailed(
+            source.subject(),
+            "has machine code, and on Windows asaman builds only pure wheels",
+            List.of(),
+            "",
+            "build it on Linux, such as in the Windows Subsystem for Linux"));
+  }
+
+  /// Where the whole log of a build can be read; builds with other logs have other files.
+  public Path keep(SourcePackage source, ActionResult result) {
+    String name = source.isFolder() ? "sdist-" : source.name() + "-" + source.version() + "-";
+    Path log =
+        store.root().resolve("logs").resolve(name + result.log().hash().substring(0, 8) + ".log");
+    try {
+      if (!Files.exists(log)) {
+        store.place(result.log(), log, false);
+      }
+    } catch (FileAlreadyExistsException _) {
+      // Another run was faster.
+    } catch (IOException e) {
+      throw AsamanException.badFile(log, "cannot be written", e, "");
+    }
+    return log;
+  }
+}

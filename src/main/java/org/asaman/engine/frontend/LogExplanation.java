@@ -1,0 +1,46 @@
+package org.asaman.engine.frontend;
+
+import java.util.List;
+import java.util.regex.Matcher;
+import org.asaman.engine.system.SystemPackages;
+
+/// The lines of a build's log that explain its failure, and what to do where the cause is a known
+/// one.
+public record LogExplanation(List<String> lines, String hint) {
+  private static final int LINES = 12;
+
+  /// As much as is looked at: what a build prints must not make the patterns run for hours.
+  private static final int TAIL = 1 << 20;
+
+  private static final int WIDTH = 1000;
+
+  /// Reads the explanation off the end of a log; terminal control sequences are dropped.
+  ///
+  /// @param system names what is to be installed where the build ran
+  static LogExplanation of(String log, SystemPackages system, LogCause.Tools tools) {
+    List<String> all =
+        log.substring(Math.max(0, log.length() - TAIL))
+            .lines()
+            .map(line -> line.substring(0, Math.min(line.length(), WIDTH)))
+            .map(line -> line.replaceAll("\u001b\\[[0-9;?]*[ -/]*[@-~]", "").stripTrailing())
+            .filter(line -> !line.isEmpty())
+            .toList();
+    for (LogCause cause : LogCause.ALL) {
+      // From the end: the last line that matches is nearest to the failure.
+      for (int at = all.size() - 1; at >= 0; at--) {
+        String next = at + 1 < all.size() ? " " + all.get(at + 1).strip() : "";
+        Matcher match = cause.line().matcher(all.get(at) + next);
+        if (match.find()) {
+          return new LogExplanation(shown(all, at), cause.hint(match, all, at, system, tools));
+        }
+      }
+    }
+    return new LogExplanation(shown(all, all.size()), "");
+  }
+
+  /// The end of the log; from further above where the cause is there.
+  private static List<String> shown(List<String> log, int cause) {
+    int from = Math.max(0, Math.min(cause, log.size() - LINES));
+    return log.subList(from, Math.min(log.size(), from + LINES));
+  }
+}

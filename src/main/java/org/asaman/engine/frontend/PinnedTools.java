@@ -1,0 +1,103 @@
+package org.asaman.engine.frontend;
+
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import org.asaman.engine.environment.ToolGraph;
+import org.asaman.engine.environment.ToolWheel;
+import org.asaman.engine.fetch.SourcePackage;
+import org.asaman.engine.index.Hashes;
+import org.asaman.engine.index.Once;
+import org.asaman.engine.store.Store;
+import org.asaman.formats.config.InstallerSettings;
+import org.asaman.formats.digest.Digest;
+import org.asaman.formats.requirements.Hash;
+import org.asaman.formats.requirements.Requirement;
+
+/// Checks the build tools that a lock, a record or a recipe pins for a package. Each must be one
+/// that the source, its backend or the user's settings ask for, and none may be missing.
+public final class PinnedTools {
+  private final Store store;
+  private final Map<String, String> markers;
+  private final Once<Digest, List<Requirement>> dependencies = new Once<>();
+
+  public PinnedTools(Store store, Map<String, String> markers) {
+    this.store = store;
+    this.markers = markers;
+  }
+
+  /// Asks a package's backend what it requires, with only these tools installed.
+  interface Question {
+    List<Requirement> ask(List<ToolWheel> installed, BuildVariant variant)
+        throws InterruptedException;
+  }
+
+  /// @param allowed may be there, though the source does not name them
+  /// @param variant has the variables that the build gets
+  void check(
+      SourcePackage source,
+      RequirementSource.Locked from,
+      List<ToolWheel> pinned,
+      List<Requirement> allowed,
+      BuildVariant variant,
+      Question backend)
+      throws InterruptedException {
+    ToolGraph graph = new ToolGraph(pinned, this::dependencies, markers);
+    graph.require(Frontend.parse(source, source.requires()));
+    boolean _ = graph.allow(allowed);
+    if ((source.heedsBackend() || source.kind() == SourcePackage.Kind.PROJECT_SDIST)
+        && graph.unmet().isEmpty()) {
+      // Many backends ask for CMake or Ninja only where the system lacks them. A project's lock
+      // also has the tools for its sdist.
+      for (BuildVariant asked :
+          List.of(
+              variant, BuildVariables.withoutSystemPrograms(source, variant), variant.forSdist())) {
+        // A tool could forge the answer that explains it, so it is installed only after that
+        // answer.
+        boolean more = true;
+        while (more && !graph.unreached().isEmpty()) {
+          more = graph.allow(backend.ask(graph.reached(), asked));
+        }
+      }
+    }
+    if (graph.unmet().isEmpty() && !graph.unreached().isEmpty()) {
+      throw from.file()
+          .refuse(
+              source.subject()
+                  + ": no requirement and no setting leads to the build tool "
+                  + Backend.shown(
+                      graph.unreached().stream()
+                          .map(tool -> tool.pin().release().subject())
+                          .toList()));
+    }
+    graph.require(Frontend.parse(source, from.dynamic()));
+    List<Requirement> unmet = new ArrayList<>(graph.unmet());
+    source.installer().constraints(markers).stream()
+        .filter(limit -> pinned.stream().anyMatch(tool -> forbids(limit, tool)))
+        .forEach(limit -> unmet.add(limit.requirement()));
+    if (!unmet.isEmpty()) {
+      throw from.file()
+          .refuse(
+              source.subject()
+                  + ": its build tools do not meet "
+                  + Backend.shown(unmet.stream().map(Requirement::toString).toList()));
+    }
+  }
+
+  private boolean forbids(InstallerSettings.Constraint limit, ToolWheel tool) {
+    return tool.name().equals(limit.requirement().name())
+        && (!limit.requirement().specifier().contains(tool.version())
+            || (tool.origin() == ToolWheel.Origin.INDEX
+                && !limit.hashes().isEmpty()
+                && Collections.disjoint(
+                    limit.hashes(),
+                    Hashes.of(
+                        store.path(tool.digest()),
+                        limit.hashes().stream().map(Hash::algorithm).toList()))));
+  }
+
+  private List<Requirement> dependencies(ToolWheel tool) {
+    return dependencies.get(tool.digest(), () -> ToolGraph.dependencies(store.path(tool.digest())));
+  }
+}

@@ -1,0 +1,201 @@
+package org.asaman.engine.lock;
+
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.stream.Stream;
+import org.asaman.engine.builder.BuildTools;
+import org.asaman.engine.builder.PackageSources;
+import org.asaman.engine.builder.PublishedWheels;
+import org.asaman.engine.crates.Crate;
+import org.asaman.engine.environment.BuildPin;
+import org.asaman.engine.environment.ToolWheel;
+import org.asaman.engine.environment.ToolWheels;
+import org.asaman.engine.event.Event;
+import org.asaman.engine.event.Listener;
+import org.asaman.engine.fetch.SourcePackage;
+import org.asaman.engine.fetch.Sources;
+import org.asaman.engine.frontend.PackageCrates;
+import org.asaman.engine.lockfile.BuildLock;
+import org.asaman.engine.lockfile.LockedPackage;
+import org.asaman.engine.plan.BuildPlan;
+import org.asaman.engine.plan.PackagePlan;
+import org.asaman.engine.plan.Pins;
+import org.asaman.engine.plan.PublishedPlan;
+import org.asaman.engine.process.Parallel;
+import org.asaman.engine.process.ValueOrProblem;
+import org.asaman.engine.repair.RepairTools;
+import org.asaman.engine.request.Settings;
+import org.asaman.engine.toolchain.PackagePins;
+import org.asaman.formats.config.Config;
+import org.asaman.formats.config.PackageConfig.ExtraSource;
+import org.asaman.formats.digest.Digest;
+import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.PinFile;
+import org.asaman.formats.problem.Problem;
+
+/// Fetches all that the builds of a lock need: every sdist, the extra sources, and the wheels of
+/// the build requirements; of these only the seeds and those allowed when the rest is to be built.
+public final class BundleRun {
+
+  private final SortedMap<String, Digest> files = new ConcurrentSkipListMap<>();
+
+  private final BuildPlan plan;
+  private final Sources archives;
+  private final PackageSources sources;
+  private final BuildTools tools;
+  private final PublishedWheels publishedWheels;
+  private final RepairTools repairTools;
+  private final PackageCrates packageCrates;
+  private final Listener listener;
+
+  public BundleRun(
+      BuildPlan plan,
+      Sources archives,
+      PackageSources sources,
+      BuildTools tools,
+      PublishedWheels publishedWheels,
+      RepairTools repairTools,
+      PackageCrates packageCrates,
+      Listener listener) {
+    this.plan = plan;
+    this.archives = archives;
+    this.sources = sources;
+    this.tools = tools;
+    this.publishedWheels = publishedWheels;
+    this.repairTools = repairTools;
+    this.packageCrates = packageCrates;
+    this.listener = listener;
+  }
+
+  /// The files by their names in the bundle.
+  public SortedMap<String, Digest> run(BuildLock lock) throws InterruptedException {
+    List<PackagePlan> requested = plan.packages();
+    List<PublishedPlan> published = plan.published();
+    Settings settings = plan.request().settings();
+    Pins.Locked first = requested.getFirst().locked().orElseThrow();
+
+    List<PackagePlan> packages = new ArrayList<>(requested);
+    Set<BuildPin> pins = new LinkedHashSet<>();
+    for (LockedPackage locked : lock.packages().values()) {
+      pins.addAll(lock.pins(locked));
+      if (requested.stream()
+          .noneMatch(planned -> entry(planned).release().equals(locked.release()))) {
+        packages.add(requested.getFirst().ofTool(locked.release()));
+      }
+    }
+    pins.removeIf(pin -> lock.requirement(pin.release()).isSource());
+    if (settings.fromSource()) {
+      pins.removeIf(pin -> lock.requirement(pin.release()).binary().isEmpty());
+    }
+    List<ValueOrProblem.Step<ValueOrProblem<String>>> fetches = new ArrayList<>();
+    packages.forEach(planned -> sources(planned, planned.installer().config(), fetches));
+    for (PublishedPlan wheel : published) {
+      if (wheel.locked().isEmpty()) {
+        throw new AsamanException(
+            new Problem.StaleLock(
+                first.pinFile(),
+                "the published wheel of " + wheel.subject() + " is not locked",
+                ""));
+      }
+    }
+    publishedWheels
+        .fetchAll(published)
+        .forEach(wheel -> add("wheels", wheel.filename(), wheel.content().orElseThrow()));
+    ToolWheels wheels = tools.wheels(requested.getFirst());
+    for (BuildPin pin : pins) {
+      fetches.add(() -> fetch(pin.release().subject(), () -> wheel(wheels, pin)));
+    }
+    listener.on(new Event.Planned(fetches.size()));
+    ValueOrProblem.requireAll(Parallel.fetch(fetches, ValueOrProblem.Step::run).stream());
+    toolchain(lock);
+    packages.removeIf(planned -> entry(planned).crates().crates().isEmpty());
+    ValueOrProblem.requireAll(
+        Parallel.build(settings.jobs(), packages, planned -> crates(planned, first.pinFile()))
+            .stream());
+    return files;
+  }
+
+  /// The packages of conda-forge, and the repair tools if every build needs them.
+  private void toolchain(BuildLock lock) {
+    Stream.concat(
+            Stream.of(PackagePins.NONE), lock.packages().values().stream().map(LockedPackage::pins))
+        .distinct()
+        .forEach(pins ->
+            plan.system()
+                .downloads(pins)
+                .forEach((name, digest) -> add("toolchain", name, digest)));
+    if (plan.system().bundlesLibraries()) {
+      repairTools.wheels().forEach(wheel -> add("wheels", wheel.fileName(), wheel.digest()));
+    }
+  }
+
+  private ValueOrProblem<String> fetch(String subject, ValueOrProblem.Step<String> step)
+      throws InterruptedException {
+    listener.on(new Event.Phase(subject, "fetch"));
+    return ValueOrProblem.of(
+        subject,
+        listener,
+        () -> {
+          String name = step.run();
+          listener.on(new Event.Finished(subject, Event.Outcome.FETCHED, name));
+          return name;
+        });
+  }
+
+  /// The sdist of a package, and the extra sources that its settings name.
+  private void sources(
+      PackagePlan planned,
+      Config config,
+      List<ValueOrProblem.Step<ValueOrProblem<String>>> fetches) {
+    LockedPackage entry = entry(planned);
+    fetches.add(() ->
+        fetch(
+            planned.wanted().subject(),
+            () -> {
+              SourcePackage.SdistFile sdist = sources.fetch(planned).sdist();
+              return add("sdists", sdist.fileName(), sdist.digest());
+            }));
+    for (ExtraSource source :
+        config.of(entry.release().name(), entry.release().version()).sources()) {
+      fetches.add(() ->
+          fetch(
+              planned.wanted().subject(),
+              () -> add("sources", Sources.fileName(source.url()), archives.get(source))));
+    }
+  }
+
+  private String wheel(ToolWheels wheels, BuildPin pin) {
+    ToolWheel wheel = wheels.of(pin.release().subject(), pin);
+    return add("wheels", wheel.fileName(), wheel.digest());
+  }
+
+  private ValueOrProblem<Integer> crates(PackagePlan planned, PinFile lock)
+      throws InterruptedException {
+    LockedPackage entry = entry(planned);
+    return ValueOrProblem.of(
+        planned.wanted().subject(),
+        listener,
+        () -> {
+          Map<Crate, Digest> crates =
+              packageCrates.files(sources.read(planned).with(entry.pins()), entry.crates(), lock);
+          crates.forEach((crate, file) -> add("crates", crate.fileName(), file));
+          return crates.size();
+        });
+  }
+
+  /// Its hash keeps files of one name apart.
+  private String add(String folder, String name, Digest digest) {
+    String path = folder + "/" + digest.hash() + "/" + name;
+    files.put(path, digest);
+    return path;
+  }
+
+  private static LockedPackage entry(PackagePlan planned) {
+    return planned.locked().orElseThrow().entry();
+  }
+}

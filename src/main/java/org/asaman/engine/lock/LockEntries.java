@@ -1,0 +1,107 @@
+package org.asaman.engine.lock;
+
+import java.net.URI;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import java.util.stream.Stream;
+import org.asaman.engine.builder.SourceTools;
+import org.asaman.engine.environment.BuildPin;
+import org.asaman.engine.environment.ToolWheel;
+import org.asaman.engine.environment.ToolWheels;
+import org.asaman.engine.fetch.SourcePackage;
+import org.asaman.engine.fetch.Sources;
+import org.asaman.engine.index.DistributionFile;
+import org.asaman.engine.index.Hashes;
+import org.asaman.engine.index.PackageIndex;
+import org.asaman.engine.lockfile.LockedRequirement;
+import org.asaman.engine.python.Interpreter;
+import org.asaman.engine.store.Store;
+import org.asaman.formats.requirements.Hash;
+import org.asaman.formats.requirements.RequirementLine;
+import org.asaman.formats.requirements.Target;
+
+/// Describes sdists and build tools as a lock lists them.
+///
+/// @param folder where the lock will lie
+public record LockEntries(
+    Path folder,
+    Store store,
+    Sources sources,
+    PackageIndex buildIndex,
+    ToolWheels offered,
+    SourceTools sourceTools,
+    Interpreter interpreter) {
+  /// The sdist as a lock describes it: its address is public, or a path on this machine; its hash
+  /// is by every algorithm that the requirements use.
+  DistributionFile sdist(SourcePackage source, Optional<RequirementLine> named) {
+    SourcePackage.SdistFile file = source.sdist();
+    URI place =
+        file.url().orElseGet(() -> folder.toAbsolutePath().resolve(file.fileName()).toUri());
+    SortedSet<String> algorithms = new TreeSet<>(Set.of("sha256"));
+    if (named.isPresent()) {
+      RequirementLine line = named.get();
+      line.hashes().forEach(hash -> algorithms.add(hash.algorithm()));
+      if (line.target() instanceof Target.ArchivePath path) {
+        place = path.path().toAbsolutePath().normalize().toUri();
+      }
+    }
+    return new DistributionFile(
+        file.fileName(),
+        place,
+        Hashes.of(store.path(file.digest()), algorithms),
+        sources.uploadTime(source),
+        OptionalLong.of(file.digest().size()));
+  }
+
+  /// A build tool as a lock describes it: by its sdist alone if it was built here, or else by the
+  /// files that the build constraints allow.
+  LockedRequirement requirement(SourcePackage user, BuildPin pin) {
+    List<Hash> allowed =
+        user.installer().constraints(interpreter.markers()).stream()
+            .filter(one -> one.requirement().name().equals(pin.name()))
+            .flatMap(one -> one.hashes().stream())
+            .toList();
+    return new LockedRequirement(
+        pin.release(),
+        sourceTools
+            .find(pin)
+            .map(tool ->
+                tool.sdist().map(source -> sdist(source, Optional.empty())).stream().toList())
+            .orElseGet(() ->
+                files(buildIndex, pin, offered.of(user.subject(), pin)).stream()
+                    .filter(file -> file.has(allowed))
+                    .toList()),
+        Optional.empty());
+  }
+
+  /// Every file of the version that an index states a hash of, and the one that was installed.
+  private static List<DistributionFile> files(
+      PackageIndex index, BuildPin pin, ToolWheel installed) {
+    return index.project(pin.name()).stream()
+        .flatMap(project -> project.files().stream())
+        .filter(file -> file.version(pin.name()).filter(pin.version()::equals).isPresent())
+        .flatMap(file -> {
+          boolean here = file.filename().equals(installed.fileName());
+          Set<Hash> hashes = new TreeSet<>(file.hashes());
+          if (here) {
+            hashes.add(new Hash("sha256", installed.digest().hash()));
+          }
+          return hashes.isEmpty()
+              ? Stream.empty()
+              : Stream.of(
+                  new DistributionFile(
+                      file.filename(),
+                      PackageIndex.place(file.url()),
+                      List.copyOf(hashes),
+                      file.uploadTime(),
+                      here ? OptionalLong.of(installed.digest().size()) : file.size()));
+        })
+        .distinct()
+        .toList();
+  }
+}

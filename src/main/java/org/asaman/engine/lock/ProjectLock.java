@@ -1,0 +1,142 @@
+package org.asaman.engine.lock;
+
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+import org.asaman.engine.builder.BuildTools;
+import org.asaman.engine.builder.LockedTools;
+import org.asaman.engine.builder.PackageSources;
+import org.asaman.engine.builder.SourceTools;
+import org.asaman.engine.crates.LockedCrates;
+import org.asaman.engine.environment.AsOf;
+import org.asaman.engine.environment.BuildPin;
+import org.asaman.engine.environment.BuildRequirements;
+import org.asaman.engine.event.Event;
+import org.asaman.engine.event.Listener;
+import org.asaman.engine.fetch.SourcePackage;
+import org.asaman.engine.frontend.Frontend;
+import org.asaman.engine.index.PackageIndex;
+import org.asaman.engine.lockfile.BuildLock;
+import org.asaman.engine.lockfile.LockMaker;
+import org.asaman.engine.lockfile.LockedPackage;
+import org.asaman.engine.lockfile.LockedRequirement;
+import org.asaman.engine.plan.ProjectPlan;
+import org.asaman.engine.project.ProjectBuild;
+import org.asaman.engine.project.ProjectSdist;
+import org.asaman.engine.source.BuildSystem;
+import org.asaman.engine.system.TargetSystem;
+import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.Problem;
+import org.asaman.formats.requirements.Release;
+import org.asaman.formats.requirements.Requirement;
+
+/// Pins one set of build tools for a project's source distribution and its wheel. The lock names
+/// neither, so it holds for later commits.
+public record ProjectLock(
+    TargetSystem target,
+    Optional<AsOf> asked,
+    ProjectBuild build,
+    PackageSources sources,
+    BuildTools buildTools,
+    SourceTools sourceTools,
+    Frontend frontend,
+    LockEntries entries,
+    PackageIndex index,
+    Listener listener) {
+  /// What the backend needs for both steps.
+  private record Needs(SourcePackage folder, SourcePackage sdist, List<String> dynamic) {}
+
+  /// Keeps the plan's lock if that still holds.
+  public BuildLock make(ProjectPlan plan) throws InterruptedException {
+    Optional<BuildLock> old = plan.lock();
+    ProjectBuild.Folder folder = build.read(plan.folder());
+    AsOf moment = asked.orElse(AsOf.today(Instant.now()));
+    if (old.isPresent() && holds(plan, folder, moment)) {
+      return old.get().with(target.toolchain());
+    }
+    Needs needs =
+        ask(build.sdist(ProjectPlan.unlocked(plan.folder(), plan.installer()), folder, moment));
+
+    List<String> requires = LockedTools.requires(needs.sdist());
+    BuildRequirements tools =
+        sourceTools.resolve(
+            needs.sdist(),
+            Stream.concat(requires.stream(), needs.dynamic().stream())
+                .map(Requirement::parse)
+                .toList(),
+            new SourceTools.Choice(() -> List.of(moment), plan.installer(), true));
+    tools.dateWarnings(index).forEach(text -> listener.on(new Event.Warning(text)));
+    SortedMap<Release, LockedRequirement> files = new TreeMap<>();
+    for (BuildPin pin : tools.pins()) {
+      LockedRequirement now = entries.requirement(needs.sdist(), pin);
+      files.put(
+          pin.release(),
+          old.map(lock -> lock.requirements().get(pin.release()))
+              .map(before -> before.with(now))
+              .orElse(now));
+    }
+    BuildSystem system = needs.sdist().buildSystem();
+    LockedPackage entry =
+        new LockedPackage(
+            SourcePackage.FOLDER,
+            Optional.empty(),
+            true,
+            tools.asOf(),
+            tools.undated(),
+            system.backend(),
+            system.backendPath(),
+            requires,
+            needs.dynamic(),
+            List.copyOf(files.keySet()),
+            target.locksLibraries() ? needs.folder().config().libraryFacts() : List.of(),
+            LockedCrates.NONE,
+            needs.folder().pins(),
+            needs.sdist().installer());
+    return LockMaker.make(
+            target.python(),
+            false,
+            new TreeMap<>(Map.of(entry.release(), entry)),
+            files,
+            Set.of(),
+            Set.of())
+        .with(target.toolchain());
+  }
+
+  private boolean holds(ProjectPlan plan, ProjectBuild.Folder folder, AsOf moment)
+      throws InterruptedException {
+    BuildLock lock = plan.lock().orElseThrow();
+    if (!lock.isFor(target.python())
+        || !plan.settings().equals(plan.currentSettings())
+        || !lock.holdsWith(target.toolchain())
+        || (asked.isPresent() && !asked.equals(lock.project().asOf()))) {
+      return false;
+    }
+    try {
+      Needs _ = ask(build.sdist(plan, folder, moment));
+      return true;
+    } catch (AsamanException e) {
+      if (e.problem() instanceof Problem.StaleLock || e.problem() instanceof Problem.BadPin) {
+        return false;
+      }
+      throw e;
+    }
+  }
+
+  private Needs ask(ProjectSdist made) throws InterruptedException {
+    SourcePackage sdist = sources.fetch(made.wheel());
+    Frontend.Attempt wheel = frontend.ask(sdist, buildTools.of(made.wheel(), sdist));
+    listener.on(new Event.Waiting(sdist.subject()));
+    return new Needs(
+        made.built().source(),
+        sdist,
+        Stream.of(made.built().attempt(), wheel)
+            .flatMap(attempt -> attempt.dynamic().stream())
+            .distinct()
+            .toList());
+  }
+}

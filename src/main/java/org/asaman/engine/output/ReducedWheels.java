@@ -1,0 +1,192 @@
+package org.asaman.engine.output;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.time.LocalDate;
+import java.time.ZoneOffset;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.asaman.engine.builder.BuiltWheel;
+import org.asaman.engine.environment.WheelChoice;
+import org.asaman.engine.event.Event;
+import org.asaman.engine.event.Listener;
+import org.asaman.engine.fetch.SourcePackage;
+import org.asaman.engine.index.DistributionFile;
+import org.asaman.engine.index.Once;
+import org.asaman.engine.index.PackageIndex;
+import org.asaman.engine.index.SdistFinder;
+import org.asaman.engine.source.SdistListing;
+import org.asaman.engine.store.Store;
+import org.asaman.engine.system.TargetSystem;
+import org.asaman.formats.archive.ZipArchive;
+import org.asaman.formats.digest.Digest;
+import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.Problem;
+import org.asaman.formats.problem.SetupException;
+import org.asaman.formats.problem.Wording;
+import org.asaman.formats.requirements.Hash;
+import org.asaman.formats.wheel.WheelContents;
+
+/// Compares the file names of each wheel with those of the published wheel for this platform. Many
+/// builds silently leave out what they cannot compile.
+public final class ReducedWheels {
+  private static final int MOST_SHOWN = 8;
+
+  private final WheelChoice choice;
+  private final Once<Digest, List<String>> listings = new Once<>();
+
+  /// After one failure, no other package waits for the index.
+  private final AtomicBoolean unreached = new AtomicBoolean();
+
+  private final AtomicBoolean told = new AtomicBoolean();
+
+  private final Store store;
+  private final PackageIndex sdistIndex;
+  private final TargetSystem system;
+  private final Listener listener;
+
+  public ReducedWheels(
+      Store store, PackageIndex sdistIndex, TargetSystem system, Listener listener) {
+    this.store = store;
+    this.sdistIndex = sdistIndex;
+    this.system = system;
+    this.listener = listener;
+    this.choice = new WheelChoice(system.python()::tags);
+  }
+
+  /// Warns of the files that only the published wheel has, and returns them. Empty if there is
+  /// nothing to compare with.
+  ///
+  /// @throws AsamanException if the wheel has no content, and the published one has
+  Optional<List<String>> check(BuiltWheel wheel) {
+    List<String> published = published(wheel.source());
+    if (published.isEmpty()) {
+      return Optional.empty();
+    }
+    WheelContents ours =
+        WheelContents.of(ZipArchive.names(store.path(wheel.digest())).orElseThrow());
+    List<String> lacks = ours.lacks(WheelContents.of(published));
+    if (!lacks.isEmpty()) {
+      String what =
+          "lacks "
+              + Wording.count(lacks.size(), "file")
+              + " of the published wheel: "
+              + Wording.some(lacks, MOST_SHOWN);
+      if (ours.files().isEmpty()) {
+        throw new AsamanException(
+            new Problem.BuildFailed(
+                wheel.subject(),
+                "its wheel is empty, and " + what,
+                List.of(),
+                "",
+                advice(wheel, lacks)));
+      }
+      listener.on(new Event.Warning(wheel.subject() + ": " + what + "; " + advice(wheel, lacks)));
+    }
+    return Optional.of(lacks);
+  }
+
+  private String advice(BuiltWheel wheel, List<String> lacks) {
+    String published = SdistFinder.takeWheel(wheel.name());
+    if (lacks.stream().anyMatch(WheelContents::isExtension)) {
+      return "its build probably missed a library, a compiler or a switch; "
+          + system.packageNames().moduleHint(wheel.name())
+          + ", or "
+          + published;
+    }
+    SourcePackage.SdistFile sdist = wheel.source().sdist();
+    Set<String> sources =
+        SdistListing.read(sdist.fileName(), sdist.digest(), store).files().keySet();
+    return sources.stream().anyMatch(path -> ("/" + path).endsWith("/" + lacks.getFirst()))
+        ? "its build backend probably needs a git checkout or other build tools to find them; set extra-build-requires or patches for it, or "
+            + published
+        : "its sdist does not have them; if you need them, add them with the setting sources, or "
+            + published;
+  }
+
+  /// The names in the published wheel; none if they are not known.
+  List<String> published(SourcePackage source) {
+    return source.kind() == SourcePackage.Kind.ARCHIVE
+        ? listings.get(source.sdist().digest(), () -> remembered(source))
+        : List.of();
+  }
+
+  /// A release may still get its wheel, so the answer that it has none holds for a day.
+  private List<String> remembered(SourcePackage source) {
+    String question =
+        String.join(
+            "\n",
+            "published names 1",
+            source.sdist().digest().toString(),
+            system.python().cacheTag(),
+            system.python().platform(),
+            system.python().libc());
+    Optional<byte[]> known = store.cached(Digest.ofUtf8(question));
+    if (known.isPresent()) {
+      return List.of(new String(known.get(), UTF_8).split("\0"));
+    }
+    Digest none =
+        Digest.ofUtf8(
+            String.join(
+                "\n", question, sdistIndex.places(), LocalDate.now(ZoneOffset.UTC).toString()));
+    if (unreached.get() || store.cached(none).isPresent()) {
+      return List.of();
+    }
+    try {
+      Optional<DistributionFile> wheel = wheel(source);
+      List<String> names = wheel.flatMap(file -> sdistIndex.names(file, store)).orElse(List.of());
+      if (wheel.isPresent() && names.isEmpty()) {
+        listener.on(
+            new Event.Note(
+                source.subject()
+                    + " is not compared: its published wheel is too large or cannot be read"));
+      } else if (wheel.isEmpty() && sdistIndex.isOffline()) {
+        notCompared("no index is used");
+      } else if (!sdistIndex.isOffline()) {
+        store.cache(
+            wheel.isEmpty() ? none : Digest.ofUtf8(question),
+            String.join("\0", names).getBytes(UTF_8));
+      }
+      return names;
+    } catch (AsamanException | SetupException _) {
+      unreached.set(true);
+      listener.on(new Event.Provisional());
+      notCompared("the index does not answer");
+      return List.of();
+    }
+  }
+
+  /// A folder of `--find-links` may hold your own wheels, so it counts only without an index.
+  private Optional<DistributionFile> wheel(SourcePackage source) {
+    PackageIndex index = sdistIndex.isOffline() ? sdistIndex : sdistIndex.withoutLinks();
+    List<Hash> hash = List.of(new Hash("sha256", source.sdist().digest().hash()));
+    return index
+        .project(source.name())
+        .map(project -> project.files())
+        .filter(files ->
+            files.stream()
+                .anyMatch(file ->
+                    !file.isWheel()
+                        && file.mayHave(hash)
+                        && file.version(source.name()).equals(Optional.of(source.version()))))
+        .flatMap(files ->
+            choice.best(
+                source.release(),
+                files.stream()
+                    .filter(
+                        file -> file.version(source.name()).equals(Optional.of(source.version())))
+                    .toList()));
+  }
+
+  private void notCompared(String why) {
+    if (!told.getAndSet(true)) {
+      listener.on(
+          new Event.Note(
+              "wheels are not compared with the published ones, as "
+                  + why
+                  + "; they may lack modules"));
+    }
+  }
+}

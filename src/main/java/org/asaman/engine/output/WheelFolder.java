@@ -1,0 +1,152 @@
+package org.asaman.engine.output;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.NotDirectoryException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.NavigableMap;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.asaman.engine.store.Owners;
+import org.asaman.formats.archive.Limits;
+import org.asaman.formats.buildrecord.BuildRecord;
+import org.asaman.formats.digest.Digest;
+import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.requirements.Hash;
+import org.asaman.formats.requirements.ProjectName;
+import org.asaman.formats.requirements.Release;
+import org.asaman.formats.requirements.Version;
+import org.asaman.formats.wheel.Wheel;
+import org.asaman.formats.wheel.WheelName;
+
+/// The wheels whose hashes can be listed: those in a folder, or those that a generated file lists.
+///
+/// @param place what they are found in
+/// @param hint what to do about one that is missing
+/// @param byRelease looked into when they are asked for
+/// @param passedOver sentences on files that end in .whl and are not named like wheels
+public record WheelFolder(
+    Path place,
+    String hint,
+    NavigableMap<Release, List<Supplier<Checked>>> byRelease,
+    List<String> passedOver) {
+  /// A wheel that was found to be what its name says.
+  ///
+  /// @param foreign whether it has no build record, though others there have one
+  public record Checked(Path file, long size, Hash hash, boolean foreign) {
+    /// Whether the wheel is there, and not only listed in a generated file.
+    public boolean exists() {
+      return size > 0;
+    }
+
+    public Optional<BuildRecord> buildRecord() {
+      return Optional.of(file)
+          .filter(WheelFolder::hasRecord)
+          .map(wheel -> BuildRecord.read(record(wheel)));
+    }
+  }
+
+  public WheelFolder(Path place, String hint) {
+    this(place, hint, new TreeMap<>(), new ArrayList<>());
+  }
+
+  /// The wheels in a folder, by what their names say; one is opened when it is asked for. A folder
+  /// that is not there holds none.
+  ///
+  /// @param requirements what the wheels are for: they may belong to its owner too
+  public static WheelFolder in(Path folder, Path requirements) {
+    WheelFolder wheels =
+        new WheelFolder(folder, "build it with asaman, or name the folder with -w");
+    List<Path> all = files(folder);
+    List<String> built =
+        all.stream().filter(WheelFolder::hasRecord).map(WheelFolder::release).toList();
+    for (Path file : all) {
+      try {
+        if (!Files.isRegularFile(file)) {
+          throw new IllegalArgumentException("it is not a file"); // a pipe would never end
+        }
+        if (!hasRecord(file) && built.contains(release(file))) {
+          throw new IllegalArgumentException("asaman built another wheel of this release");
+        }
+        WheelName name = WheelName.parse(String.valueOf(file.getFileName()));
+        Release release = name.release();
+        wheels.add(
+            release,
+            () -> check(file, requirements, release, !hasRecord(file) && !built.isEmpty()));
+      } catch (IllegalArgumentException e) {
+        wheels.passedOver.add(file + " is ignored: " + e.getMessage());
+      }
+    }
+    return wheels;
+  }
+
+  private static Path record(Path wheel) {
+    return wheel.resolveSibling(wheel.getFileName() + BuildRecord.SUFFIX);
+  }
+
+  public static boolean hasRecord(Path wheel) {
+    return Files.isRegularFile(record(wheel));
+  }
+
+  /// The start of a wheel's name: project and version.
+  private static String release(Path wheel) {
+    String name = String.valueOf(wheel.getFileName()).toLowerCase(Locale.ROOT);
+    return name.replaceFirst("^([^-]*-[^-]*)-.*", "$1");
+  }
+
+  public void add(Release release, Supplier<Checked> wheel) {
+    byRelease.computeIfAbsent(release, _ -> new ArrayList<>()).add(wheel);
+  }
+
+  private static List<Path> files(Path folder) {
+    try (Stream<Path> files = Files.list(folder)) {
+      return files.filter(file -> file.toString().endsWith(".whl")).sorted().toList();
+    } catch (NoSuchFileException _) {
+      return List.of();
+    } catch (NotDirectoryException _) {
+      throw AsamanException.badFile(folder, "not a folder", "");
+    } catch (IOException _) {
+      throw AsamanException.badFile(folder, "cannot be listed", "check who may read it");
+    }
+  }
+
+  /// A wheel that is what its name says and agrees with itself, and that nobody slipped in.
+  private static Checked check(Path file, Path requirements, Release release, boolean foreign) {
+    Owners.require(file, requirements);
+    try (Wheel wheel = Wheel.open(file, Limits.DEFAULT)) {
+      wheel.checkRequested(release.name(), release.version());
+      Digest digest = Digest.ofFile(file);
+      if (hasRecord(file)
+          && !BuildRecord.read(record(file)).wheel().sha256().equals(digest.hash())) {
+        throw AsamanException.badFile(
+            file,
+            "is not the wheel that asaman built (its build record differs)",
+            "build it again");
+      }
+      return new Checked(file, digest.size(), new Hash("sha256", digest.hash()), foreign);
+    } catch (IOException _) {
+      throw AsamanException.badFile(file, "cannot be read", "check who may read it");
+    }
+  }
+
+  /// The versions of a project that there are wheels of, in their order.
+  public List<Version> versions(ProjectName name) {
+    return byRelease.keySet().stream()
+        .filter(release -> release.name().equals(name))
+        .map(Release::version)
+        .toList();
+  }
+
+  /// The wheels of exactly this version.
+  ///
+  /// @throws AsamanException if one of them is refused
+  public List<Checked> of(Release release) {
+    return byRelease.getOrDefault(release, List.of()).stream().map(Supplier::get).toList();
+  }
+}

@@ -1,0 +1,72 @@
+package org.asaman.engine.plan;
+
+import java.util.List;
+import org.asaman.engine.index.IndexOptions;
+import org.asaman.engine.python.Interpreter;
+import org.asaman.engine.request.BuildRequest;
+import org.asaman.engine.request.Settings;
+import org.asaman.engine.system.TargetSystem;
+import org.asaman.formats.config.Config;
+import org.asaman.formats.requirements.ProjectName;
+
+/// All that a run does for one Python, decided before the first build.
+///
+/// @param index where sdists are looked for
+/// @param projects folders that first become an sdist, and then one more package
+public record BuildPlan(
+    BuildRequest request,
+    TargetSystem system,
+    IndexOptions index,
+    List<RequirementsInput> inputs,
+    List<PackagePlan> packages,
+    List<PublishedPlan> published,
+    List<ProjectPlan> projects) {
+  public BuildPlan {
+    inputs = List.copyOf(inputs);
+    packages = List.copyOf(packages);
+    published = List.copyOf(published);
+    projects = List.copyOf(projects);
+  }
+
+  public boolean isEmpty() {
+    return packages.isEmpty() && published.isEmpty() && projects.isEmpty();
+  }
+
+  /// Whether the lock of a requirements file pins all that is built.
+  public boolean isLocked() {
+    return projects.isEmpty() && packages.stream().allMatch(one -> one.locked().isPresent());
+  }
+
+  public Interpreter python() {
+    return system.python();
+  }
+
+  /// The settings beside its requirements files.
+  public List<Config> configs() {
+    return inputs.stream().map(RequirementsInput::config).toList();
+  }
+
+  /// Whether a pre-release of a project may be chosen.
+  public boolean allowsPrereleases(ProjectName name) {
+    return inputs.stream().anyMatch(input -> input.file().options().prereleases(name));
+  }
+
+  public BuildPlan with(Settings other) {
+    return new BuildPlan(
+        request.with(request.requirements(), other),
+        system,
+        index,
+        inputs,
+        packages,
+        published,
+        projects);
+  }
+
+  BuildPlan on(TargetSystem other) {
+    return new BuildPlan(request, other, index, inputs, packages, published, projects);
+  }
+
+  BuildPlan of(List<PackagePlan> built, List<PublishedPlan> taken, List<ProjectPlan> folders) {
+    return new BuildPlan(request, system, index, inputs, built, taken, folders);
+  }
+}

@@ -1,0 +1,57 @@
+package org.asaman.engine.plan;
+
+import java.util.Optional;
+import java.util.function.Function;
+import org.asaman.engine.environment.PublicIndex;
+import org.asaman.engine.environment.UvTool;
+import org.asaman.engine.event.Event;
+import org.asaman.engine.event.Listener;
+import org.asaman.engine.index.IndexConfiguration;
+import org.asaman.engine.index.IndexOptions;
+import org.asaman.engine.index.Lazy;
+import org.asaman.engine.index.PackageIndex;
+import org.asaman.engine.index.PipConfiguration;
+import org.asaman.engine.python.Interpreter;
+import org.asaman.engine.system.BuildHost;
+
+/// The clients for the indexes of a run. They read pip's configuration on first use.
+///
+/// @param configuration that of the index for build tools
+public record Indexes(
+    PackageIndex sdists, PackageIndex tools, Lazy<IndexConfiguration> configuration, UvTool uv) {
+  public static Indexes of(BuildPlan plan, BuildHost host, Listener listener) {
+    Function<IndexOptions, Indexes> open =
+        options -> {
+          Lazy<IndexConfiguration> configuration =
+              new Lazy<>(() -> configuration(plan.python(), options, host, listener));
+          PackageIndex index =
+              plan.request()
+                  .offline()
+                  .map(PackageIndex::none)
+                  .orElseGet(() -> new PackageIndex(options, configuration, host.environment()));
+          return new Indexes(
+              index,
+              index,
+              configuration,
+              UvTool.of(host.uv(), host.store(), configuration, host.environment()));
+        };
+    IndexOptions forTools = plan.request().index().buildRequirements(plan.index());
+    Indexes tools = open.apply(forTools);
+    return forTools.equals(plan.index())
+        ? tools
+        : new Indexes(open.apply(plan.index()).sdists, tools.tools, tools.configuration, tools.uv);
+  }
+
+  /// What pip is configured to use, with the user's options over it. Says what of it is not used.
+  private static IndexConfiguration configuration(
+      Interpreter python, IndexOptions options, BuildHost host, Listener listener) {
+    IndexConfiguration found =
+        PipConfiguration.of(
+                Optional.of(python).filter(one -> one.site().isHost()),
+                host.environment(),
+                host.files())
+            .with(options, new PublicIndex(host.uv(), host.files()));
+    found.notTaken().forEach(line -> listener.on(new Event.Note(line)));
+    return found;
+  }
+}

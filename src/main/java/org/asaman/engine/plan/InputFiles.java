@@ -1,0 +1,182 @@
+package org.asaman.engine.plan;
+
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.asaman.engine.index.Lazy;
+import org.asaman.engine.index.Once;
+import org.asaman.engine.installer.InstallerConfig;
+import org.asaman.engine.installer.InstallerReader;
+import org.asaman.engine.lockfile.BuildLock;
+import org.asaman.engine.lockfile.LockFile;
+import org.asaman.engine.request.BuildRequest;
+import org.asaman.engine.store.Owners;
+import org.asaman.engine.toolchain.PinnedToolchain;
+import org.asaman.engine.toolchain.ToolchainSpec;
+import org.asaman.formats.config.Config;
+import org.asaman.formats.otherlocks.InputReader;
+import org.asaman.formats.otherlocks.Selection;
+import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.PinFile;
+import org.asaman.formats.problem.Problem;
+import org.asaman.formats.requirements.ProjectName;
+import org.asaman.formats.requirements.Requirement;
+import org.asaman.formats.requirements.RequirementLine;
+import org.asaman.formats.requirements.RequirementsFile;
+import org.asaman.formats.requirements.Target;
+
+/// The requirements files, locks and settings of one run. Each is parsed once, however many plans
+/// use it.
+public final class InputFiles {
+  private final Once<Path, InputReader.Parsed> parsed = new Once<>();
+  private final Once<Path, Config> settings = new Once<>();
+  private final Map<Path, Lock> locks = new ConcurrentHashMap<>();
+  private final Map<String, String> environment;
+  private final Selection selection;
+
+  public InputFiles(Map<String, String> environment, Selection selection) {
+    this.environment = environment;
+    this.selection = selection;
+  }
+
+  /// A lock of asaman, which may be missing or damaged.
+  record Lock(PinFile file, Supplier<Optional<BuildLock>> content) {
+    /// A lock that is replaced need not be sound.
+    Optional<BuildLock> readable() {
+      try {
+        return content.get();
+      } catch (AsamanException _) {
+        return Optional.empty();
+      }
+    }
+
+    /// Its toolchain if it is hermetic, even after a merge has damaged the rest.
+    Optional<ToolchainSpec> hermetic() {
+      return readable()
+          .map(lock -> lock.hermetic().map(PinnedToolchain::spec))
+          .orElseGet(() -> LockFile.saysHermetic(file.path()));
+    }
+  }
+
+  Lock lockOf(Path requirements) {
+    return lock(
+        LockFile.of(requirements),
+        PinFile.Kind.REQUIREMENTS_LOCK,
+        () -> LockFile.read(requirements));
+  }
+
+  Lock lockOfProject(Path folder) {
+    return lock(
+        LockFile.ofProject(folder), PinFile.Kind.PROJECT_LOCK, () -> LockFile.readProject(folder));
+  }
+
+  /// A missing lock is not remembered, as this run may write it.
+  private Lock lock(Path file, PinFile.Kind kind, Supplier<Optional<BuildLock>> reader) {
+    Lock lock = new Lock(new PinFile(file, kind), new Lazy<>(reader));
+    return Files.exists(file) ? locks.computeIfAbsent(file, _ -> lock) : lock;
+  }
+
+  List<Lock> locks(BuildRequest request) {
+    return Stream.concat(
+            request.requirements().stream().map(this::lockOf),
+            request.projects().stream().map(this::lockOfProject))
+        .toList();
+  }
+
+  InputReader.Parsed parsed(Path file) {
+    return parsed.get(file, () -> new InputReader(environment, Map::of, selection).parse(file));
+  }
+
+  /// What applies to an interpreter. Throws with everything that is wrong in all the files.
+  public List<RequirementsInput> select(
+      List<Path> paths, boolean noHash, Map<String, String> markers) {
+    InputReader reader = new InputReader(environment, () -> markers, selection);
+    List<Problem> problems = new ArrayList<>();
+    List<RequirementsInput> inputs = new ArrayList<>();
+    for (Path path : paths) {
+      try {
+        InputReader.Input input = reader.select(parsed(path), problems);
+        RequirementsFile file = input.file();
+        List<RequirementLine> lines =
+            file.applying(markers).stream()
+                .filter(line -> !(line.target() instanceof Target.OwnProject))
+                .toList();
+        if (!selection.installed()) {
+          problems.addAll(unbuildable(path, lines, !noHash || file.options().requireHashes()));
+        }
+        Config config = settings.get(path, () -> Owners.settings(path));
+        InstallerConfig installer =
+            selection.installed()
+                ? InstallerConfig.NONE
+                : new InstallerReader(path, lines, environment, markers)
+                    .read(config, file.optionLines(), input.elsewhere());
+        inputs.add(new RequirementsInput(path, file, lines, config, input.omissions(), installer));
+      } catch (AsamanException e) {
+        problems.add(e.problem());
+      }
+    }
+    AsamanException.throwIfAny(problems);
+    return inputs.stream().map(input -> input.withSourcesOf(inputs)).toList();
+  }
+
+  private List<Problem> unbuildable(
+      Path path, List<RequirementLine> lines, boolean hashesRequired) {
+    List<Problem> problems = new ArrayList<>();
+    boolean lock = parsed(path).lock().isPresent();
+    long bare = lines.stream().filter(RequirementLine::lacksHash).count();
+    boolean all = hashesRequired && bare > (lock ? 0 : 3);
+    if (all) {
+      String name = path.toString().replaceFirst("\\.(in|txt)$", "");
+      String from = Files.exists(Path.of(name + ".in")) ? name + ".in" : path.toString();
+      problems.add(
+          new Problem.BadFile(
+              path.toString(),
+              bare + (bare == 1 ? " line has" : " lines have") + " no hash",
+              (lock
+                      ? "lock from an index that states hashes"
+                      : "run uv pip compile --generate-hashes %s -o %s.txt".formatted(from, name))
+                  + ", or pass --no-hash to trust the index"));
+    }
+    lines.forEach(line -> line.unbuildable(hashesRequired && !all).ifPresent(problems::add));
+    // Groups and extras that exclude each other may need different versions.
+    if (!selection.isOpen() || !lock) {
+      problems.addAll(twice(lines));
+    }
+    return problems;
+  }
+
+  /// Two versions of one project, which pip refuses too.
+  private static List<Problem> twice(List<RequirementLine> lines) {
+    Map<ProjectName, RequirementLine> first = new HashMap<>();
+    List<Problem> problems = new ArrayList<>();
+    for (RequirementLine line : lines) {
+      if (line.target() instanceof Target.Named(Requirement named)) {
+        RequirementLine other = first.putIfAbsent(named.name(), line);
+        if (other != null
+            && other.target() instanceof Target.Named(Requirement before)
+            && before.specifier().pin().isPresent()
+            && named
+                .specifier()
+                .pin()
+                .filter(pin -> !before.specifier().contains(pin))
+                .isPresent()) {
+          problems.add(
+              new Problem.BadPlace(
+                  line.origin().file(),
+                  line.origin().line(),
+                  0,
+                  named + " contradicts " + before + " in line " + other.origin().line(),
+                  "keep one of them"));
+        }
+      }
+    }
+    return problems;
+  }
+}

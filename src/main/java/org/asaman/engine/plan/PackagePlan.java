@@ -1,0 +1,49 @@
+package org.asaman.engine.plan;
+
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import org.asaman.engine.fetch.SdistRequest;
+import org.asaman.engine.installer.InstallerConfig;
+import org.asaman.engine.lockfile.LockedPackage;
+import org.asaman.engine.toolchain.PinnedToolchain;
+import org.asaman.formats.config.InstallerSettings;
+import org.asaman.formats.requirements.ProjectName;
+import org.asaman.formats.requirements.Release;
+
+/// One package to build.
+public record PackagePlan(SdistRequest wanted, Pins pins, InstallerConfig installer) {
+  public PackagePlan(SdistRequest wanted, Optional<Pins.Locked> locked, InstallerConfig installer) {
+    this(wanted, locked.map(Pins.class::cast).orElseGet(Pins.None::new), installer);
+  }
+
+  public Optional<Pins.Locked> locked() {
+    return pins instanceof Pins.Locked entry ? Optional.of(entry) : Optional.empty();
+  }
+
+  /// The plan for another package of its lock, which it needs as a build tool.
+  public PackagePlan ofTool(Release release) {
+    Pins.Locked user = locked().orElseThrow();
+    LockedPackage entry = Objects.requireNonNull(user.lock().packages().get(release));
+    return new PackagePlan(
+        new SdistRequest.ForBuild(release, List.of(), installer.config(), entry.source()),
+        new Pins.Locked(user.pinFile(), user.lock(), entry),
+        installer);
+  }
+
+  /// The toolchain that its lock or record names.
+  public Optional<PinnedToolchain> toolchain() {
+    return pins instanceof Pins.Recorded record
+        ? record.toolchain()
+        : locked().flatMap(entry -> entry.lock().toolchain());
+  }
+
+  /// The installer's settings for its package. A lock decides, if there is one.
+  public InstallerSettings settings(ProjectName name) {
+    return switch (pins) {
+      case Pins.Locked locked -> locked.entry().installer();
+      case Pins.Project project -> project.plan().settings();
+      case Pins.None _, Pins.Recorded _ -> installer.of(name);
+    };
+  }
+}

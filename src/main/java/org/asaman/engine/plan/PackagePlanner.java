@@ -1,0 +1,194 @@
+package org.asaman.engine.plan;
+
+import static org.asaman.formats.problem.AsamanException.refuseIf;
+
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Predicate;
+import org.asaman.engine.environment.AsOf;
+import org.asaman.engine.event.Event;
+import org.asaman.engine.event.Listener;
+import org.asaman.engine.fetch.SdistRequest;
+import org.asaman.engine.index.DistributionFile;
+import org.asaman.engine.lockfile.BuildLock;
+import org.asaman.engine.lockfile.LockCheck;
+import org.asaman.engine.lockfile.LockFile;
+import org.asaman.engine.lockfile.LockWriter;
+import org.asaman.engine.python.Interpreter;
+import org.asaman.engine.request.BuildRequest;
+import org.asaman.engine.request.ToolchainOptions;
+import org.asaman.formats.config.Config;
+import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.PinFile;
+import org.asaman.formats.problem.Problem;
+import org.asaman.formats.requirements.ProjectName;
+import org.asaman.formats.requirements.Release;
+import org.asaman.formats.requirements.RequirementLine;
+
+/// Finds the lock of a requirements file and gives every line its place in it.
+///
+/// @param bundled the lock of the request's bundle, if there is one
+record PackagePlanner(
+    RequirementsInput input,
+    InputFiles.Lock beside,
+    Interpreter interpreter,
+    BuildRequest request,
+    Optional<BuildLock> bundled) {
+
+  /// Adds a plan for each line to one of the two lists, and says which lock is used.
+  void plan(List<PackagePlan> built, List<PublishedPlan> taken, Listener listener) {
+    Path file = LockFile.of(input.path());
+    boolean ignored = !request.settings().isolation();
+    Optional<BuildLock> lock = ignored ? Optional.empty() : lock(file);
+    if (ignored && Files.exists(file)) {
+      listener.on(new Event.Note(file + " is not used: --no-isolation installs nothing"));
+    }
+    nameIdle(lock, listener);
+    List<RequirementLine> lines = new ArrayList<>();
+    List<PublishedPlan> published = new ArrayList<>();
+    for (RequirementLine line : input.lines()) {
+      Optional<DistributionFile> wheel = lock.flatMap(one -> one.published(line));
+      if (wheel.isPresent() || request.packages().isBinary(line, input.config())) {
+        published.add(new PublishedPlan(line, wheel, Optional.of(pinFile())));
+      } else {
+        lines.add(line);
+      }
+    }
+    taken.addAll(published);
+    if (lock.isEmpty()) {
+      if (request.lockedBy().isPresent()) {
+        throw AsamanException.badFile(
+            file,
+            "not found, and " + request.lockedBy().get() + " needs it",
+            "make it with " + command());
+      }
+      lines.forEach(line -> built.add(plan(line, Optional.empty())));
+      return;
+    }
+    Path shown = pinFile().path();
+    if (request.bundle().isPresent()) {
+      requireNoNetwork(lock.get());
+    }
+    if (request.settings().fromSource() && !lock.get().fromSource()) {
+      throw AsamanException.badFile(
+          shown,
+          "does not say how to build the build tools from source",
+          "make it with " + command());
+    }
+    refuseIf(
+        request.settings().asOf().filter(asked -> !isHermeticAsOf(lock.get(), asked)).isPresent(),
+        "--exclude-newer has no effect with the lock file " + shown,
+        "use it with asaman lock");
+    Predicate<Release> leftOut =
+        release ->
+            input.omissions().has(release)
+                || published.stream()
+                    .anyMatch(one -> one.line().project().equals(Optional.of(release.name())));
+    LockCheck check =
+        LockCheck.of(pinFile(), lock.get(), lines, leftOut, input.config(), interpreter);
+    AsamanException.throwIfAny(check.stale());
+    requireToolchain(shown, lock.get());
+    listener.on(new Event.Note("using the build tools pinned in " + shown));
+    lock.get()
+        .otherPython(interpreter)
+        .ifPresent(text -> listener.on(new Event.Warning(shown + " " + text)));
+    check.found().values().stream()
+        .flatMap(one ->
+            LockCheck.otherSettings(shown, one, input.installer().of(one.release().name()))
+                .stream())
+        .distinct()
+        .forEach(text -> listener.on(new Event.Warning(text)));
+    lines.forEach(line ->
+        built.add(
+            plan(
+                line,
+                Optional.of(
+                    new Pins.Locked(
+                        pinFile(), lock.get(), Objects.requireNonNull(check.found().get(line)))))));
+  }
+
+  private void requireToolchain(Path shown, BuildLock lock) {
+    ToolchainOptions asked = request.settings().toolchain();
+    if (!asked.allows(lock.toolchain())) {
+      throw AsamanException.badFile(
+          shown,
+          asked.hermetic() && lock.hermetic().isEmpty()
+              ? "is not hermetic"
+              : "does not pin the toolchain " + asked.spec().orElseThrow(),
+          "run " + command() + " " + asked.options());
+    }
+  }
+
+  private PackagePlan plan(RequirementLine line, Optional<Pins.Locked> locked) {
+    return new PackagePlan(
+        new SdistRequest.Line(line, input.config(), locked.map(one -> one.entry().sdist())),
+        locked,
+        input.installer());
+  }
+
+  private Optional<BuildLock> lock(Path file) {
+    Optional<BuildLock> own = beside.content().get();
+    if (bundled.isEmpty()) {
+      return own;
+    }
+    if (own.isPresent()
+        && !LockWriter.portable(own.get().only(bundled.get().packages().keySet()))
+            .equals(LockWriter.portable(bundled.get()))) {
+      throw new AsamanException(
+          new Problem.StaleLock(pinFile(), "it was made with a different " + file, ""));
+    }
+    return bundled;
+  }
+
+  /// A bundle stands for a build that reaches nothing else.
+  private void requireNoNetwork(BuildLock lock) {
+    for (Release release : lock.packages().keySet()) {
+      if (input.config().of(release.name(), release.version()).network()) {
+        throw AsamanException.badFile(
+            input.config().file(),
+            "allows " + release.name() + " the network, and --bundle uses none",
+            "take allow-network out, or build without --bundle");
+      }
+    }
+  }
+
+  /// Says which settings are for nothing here: the name may be misspelt.
+  private void nameIdle(Optional<BuildLock> lock, Listener listener) {
+    Set<ProjectName> known = new HashSet<>();
+    input.file().lines().forEach(line -> line.target().name().ifPresent(known::add));
+    lock.ifPresent(l -> l.packages().keySet().forEach(release -> known.add(release.name())));
+    input.config().entries().stream()
+        .map(Config.Entry::name)
+        .filter(name -> !known.contains(name))
+        .distinct()
+        .map(name -> ": no package here is " + name + ", so its settings change nothing")
+        .forEach(text -> listener.on(new Event.Note(input.config().file() + text)));
+  }
+
+  private String command() {
+    return "asaman lock "
+        + (request.settings().fromSource() ? "--build-deps=source " : "")
+        + input.path();
+  }
+
+  private PinFile pinFile() {
+    return request
+        .bundle()
+        .map(bundle -> new PinFile(bundle, PinFile.Kind.BUNDLE))
+        .orElse(beside.file());
+  }
+
+  /// `asaman build --hermetic` writes such a lock, with the same options as it builds with.
+  private static boolean isHermeticAsOf(BuildLock lock, AsOf asked) {
+    return lock.hermetic().isPresent()
+        && lock.packages().values().stream()
+            .flatMap(one -> one.asOf().stream())
+            .allMatch(date -> date.instant().equals(asked.instant()));
+  }
+}

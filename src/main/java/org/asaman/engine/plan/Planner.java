@@ -1,0 +1,271 @@
+package org.asaman.engine.plan;
+
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.asaman.engine.bundle.Bundle;
+import org.asaman.engine.event.Event;
+import org.asaman.engine.event.Listener;
+import org.asaman.engine.exec.SandboxChoice;
+import org.asaman.engine.fetch.SdistRequest;
+import org.asaman.engine.index.IndexOptions;
+import org.asaman.engine.installer.InstallerConfig;
+import org.asaman.engine.installer.InstallerReader;
+import org.asaman.engine.lockfile.BuildLock;
+import org.asaman.engine.lockfile.LockFile;
+import org.asaman.engine.plan.ToolchainPlanner.Wanted;
+import org.asaman.engine.request.BuildRequest;
+import org.asaman.engine.request.LockChoice;
+import org.asaman.engine.system.BuildHost;
+import org.asaman.engine.system.TargetSystem;
+import org.asaman.formats.otherlocks.InputReader;
+import org.asaman.formats.otherlocks.Selection;
+import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.Problem;
+import org.asaman.formats.requirements.PipedInput;
+import org.asaman.formats.requirements.RequirementLine;
+import org.asaman.formats.requirements.RequirementsFile;
+
+/// Turns a request into plans: it chooses the system, selects what applies to its Python, and gives
+/// each package its pins. It builds nothing.
+public record Planner(BuildHost host, InputFiles files, Systems systems, Listener listener) {
+  public Planner(BuildHost host, Selection selection, Listener listener) {
+    this(
+        host, new InputFiles(host.environment(), selection), new Systems(host, listener), listener);
+  }
+
+  /// For `build`, `bundle` and `stress`: a plan for each Python.
+  public List<BuildPlan> toBuild(BuildRequest request) {
+    Optional<BuildLock> bundled = request.bundle().map(file -> Bundle.take(file, host.store()));
+    List<Wanted> hermetic = toolchains(request).hermetic(bundled);
+    List<TargetSystem> targets =
+        hermetic.isEmpty()
+            ? systems.unpinned(request)
+            : hermetic.stream().map(wanted -> hermetic(request, wanted, false)).toList();
+    return targets.stream().map(system -> withPackages(select(request, system), bundled)).toList();
+  }
+
+  /// For `lock`, of one requirements file or project folder.
+  public LockPlan toLock(BuildRequest request, LockChoice choice) {
+    Optional<Wanted> wanted = toolchains(request).toLock(choice);
+    BuildPlan plan =
+        wanted
+            .filter(one -> one.spec().isHermetic())
+            .map(one -> select(request, hermetic(request, one, choice.isUpgrade())))
+            .orElseGet(() ->
+                with(
+                    withoutPackages(request),
+                    wanted,
+                    choice.isUpgrade() || !request.projects().isEmpty()));
+    InputFiles.Lock before = files.locks(request).getFirst();
+    if (!request.projects().isEmpty()) {
+      Path folder = request.projects().getFirst();
+      return LockPlan.ofProject(plan, folder, installer(plan, folder), before, choice);
+    }
+    nameWhatIsLeftOut(plan);
+    return LockPlan.ofRequirements(plan, before, choice);
+  }
+
+  /// For `verify` of the user's own wheels, whose packages are already planned.
+  ///
+  /// @param inputs name the indexes
+  public BuildPlan toRebuild(
+      BuildRequest request,
+      List<RequirementsInput> inputs,
+      List<PackagePlan> packages,
+      List<Path> folders) {
+    BuildPlan base =
+        plan(
+            request.only(inputs.stream().map(RequirementsInput::path).toList(), List.of()),
+            systems.unpinned(request).getFirst(),
+            inputs);
+    // The Python of a hermetic project must be there before its lock is compared with it.
+    Optional<Wanted> wanted =
+        folders.isEmpty()
+            ? ToolchainPlanner.of(base.of(packages, List.of(), List.of()))
+            : files
+                .lockOfProject(folders.getFirst())
+                .readable()
+                .flatMap(BuildLock::toolchain)
+                .map(Wanted::exactly);
+    Systems.refuseInHermeticBuild(
+        request.root().isPresent() && wanted.filter(one -> one.spec().isHermetic()).isPresent(),
+        "--root");
+    BuildPlan plan = with(base, wanted, false);
+    return plan.of(
+        packages,
+        List.of(),
+        folders.stream()
+            .map(folder -> project(plan, folder, Optional.of("asaman verify"), true))
+            .toList());
+  }
+
+  /// For `verify` of published wheels: a plan for each Python, without packages. The search for a
+  /// recipe chooses their tools.
+  public List<BuildPlan> toVerify(BuildRequest request, boolean allPythons) {
+    List<TargetSystem> targets =
+        systems.toVerify(request, allPythons).stream()
+            .map(python -> TargetSystem.of(python, host, request.sandbox()))
+            .toList();
+    return targets.stream().map(select(request, targets.getFirst())::on).toList();
+  }
+
+  /// The inputs and the index of a request, on this machine or its image.
+  public BuildPlan withoutPackages(BuildRequest request) {
+    return select(request, systems.unpinned(request).getFirst());
+  }
+
+  /// The locks that a hermetic build first writes, as others get the same wheels only with them.
+  public Map<Path, BuildRequest> missingLocks(BuildRequest request) {
+    if (!request.settings().toolchain().hermetic() || request.lockedBy().isPresent()) {
+      return Map.of();
+    }
+    Map<Path, BuildRequest> locks = new LinkedHashMap<>();
+    request.requirements().stream()
+        .filter(file -> PipedInput.text(file).isEmpty())
+        .forEach(file -> locks.put(LockFile.of(file), request.only(List.of(file), List.of())));
+    request
+        .projects()
+        .forEach(folder ->
+            locks.put(LockFile.ofProject(folder), request.only(List.of(), List.of(folder))));
+    if (locks.size()
+        < request.requirements().size() + request.projects().size() + request.sources().size()) {
+      listener.on(
+          new Event.Warning(
+              "an sdist or a pipe gets no lock, so others may build other wheels; list it in a requirements file"));
+    }
+    locks.keySet().removeIf(Files::exists);
+    return locks;
+  }
+
+  /// A hermetic run gets an error instead.
+  public static void warnOfNoSandbox(BuildRequest request, Listener listener) {
+    if (request.sandbox() == SandboxChoice.NONE && !request.settings().toolchain().hermetic()) {
+      listener.on(
+          new Event.Warning("without a sandbox, builds can read and change all your files"));
+    }
+  }
+
+  private ToolchainPlanner toolchains(BuildRequest request) {
+    return new ToolchainPlanner(request, files.locks(request), systems.onHost());
+  }
+
+  /// The options of the files name the index that has conda's client. Their lines wait for the
+  /// Python that it fetches.
+  private TargetSystem hermetic(BuildRequest request, Wanted wanted, boolean refresh) {
+    TargetSystem here = systems.forClient(request);
+    List<InputReader.Parsed> parsed = request.requirements().stream().map(files::parsed).toList();
+    AsamanException.throwIfAny(parsed.stream().flatMap(file -> file.problems().stream()).toList());
+    IndexOptions index =
+        index(
+            request,
+            here,
+            parsed.stream().flatMap(file -> file.requirements().stream()).toList(),
+            List.of());
+    return systems.pinned(
+        new BuildPlan(request, here, index, List.of(), List.of(), List.of(), List.of()),
+        wanted,
+        refresh);
+  }
+
+  private BuildPlan with(BuildPlan plan, Optional<Wanted> toolchain, boolean refresh) {
+    return toolchain.map(wanted -> plan.on(systems.pinned(plan, wanted, refresh))).orElse(plan);
+  }
+
+  private BuildPlan select(BuildRequest request, TargetSystem system) {
+    return plan(
+        request,
+        system,
+        files.select(request.requirements(), request.noHash(), system.python().markers()));
+  }
+
+  private BuildPlan plan(
+      BuildRequest request, TargetSystem system, List<RequirementsInput> inputs) {
+    IndexOptions index =
+        index(
+            request,
+            system,
+            inputs.stream().map(RequirementsInput::file).toList(),
+            inputs.stream().flatMap(input -> input.lines().stream()).toList());
+    return new BuildPlan(request, system, index, inputs, List.of(), List.of(), List.of());
+  }
+
+  private IndexOptions index(
+      BuildRequest request,
+      TargetSystem system,
+      List<RequirementsFile> read,
+      List<RequirementLine> lines) {
+    return request
+        .index()
+        .sdists(read, ProjectIndexes.read(request, lines, host, system.python().markers()));
+  }
+
+  private BuildPlan withPackages(BuildPlan plan, Optional<BuildLock> bundled) {
+    BuildRequest request = plan.request();
+    nameWhatIsLeftOut(plan);
+    if (request.sources().isEmpty()
+        && request.projects().isEmpty()
+        && plan.inputs().stream().allMatch(input -> input.lines().isEmpty())) {
+      return plan;
+    }
+    List<PackagePlan> packages = new ArrayList<>();
+    List<PublishedPlan> published = new ArrayList<>();
+    List<Problem> problems = new ArrayList<>();
+    for (RequirementsInput input : plan.inputs()) {
+      try {
+        new PackagePlanner(input, files.lockOf(input.path()), plan.python(), request, bundled)
+            .plan(packages, published, listener);
+      } catch (AsamanException e) {
+        problems.add(e.problem());
+      }
+    }
+    AsamanException.throwIfAny(problems);
+    if (!request.sources().isEmpty()) {
+      InstallerConfig installer = installer(plan, Path.of(""));
+      for (Path file : request.sources()) {
+        packages.add(
+            new PackagePlan(
+                new SdistRequest.File(file, installer.config()), new Pins.None(), installer));
+      }
+    }
+    BuildPlan whole =
+        plan.of(
+            packages,
+            published,
+            request.projects().stream()
+                .map(folder -> project(plan, folder, request.lockedBy(), false))
+                .toList());
+    return with(whole, ToolchainPlanner.of(whole), false);
+  }
+
+  private ProjectPlan project(
+      BuildPlan plan, Path folder, Optional<String> lockedBy, boolean strict) {
+    return new ProjectPlanner(plan.request().settings(), plan.python(), listener)
+        .plan(folder, installer(plan, folder), files.lockOfProject(folder), lockedBy, strict);
+  }
+
+  /// The installer's settings in a project's folder; warns of those that are not applied.
+  private InstallerConfig installer(BuildPlan plan, Path folder) {
+    InstallerConfig installer =
+        InstallerReader.ofProject(folder, host.environment(), plan.python().markers());
+    installer.warnings().forEach(text -> listener.on(new Event.Warning(text)));
+    return installer;
+  }
+
+  /// Names the packages and settings of the inputs that this run does not use.
+  private void nameWhatIsLeftOut(BuildPlan plan) {
+    List<RequirementsInput> inputs = plan.inputs();
+    for (RequirementsInput input : inputs) {
+      input.omissions().notes(input.path()).forEach(text -> listener.on(new Event.Note(text)));
+      input.installer().warnings().forEach(text -> listener.on(new Event.Warning(text)));
+    }
+    plan.request().packages().onlyBinary().stream()
+        .filter(name -> inputs.stream().allMatch(input -> input.installer().line(name).isEmpty()))
+        .forEach(name ->
+            listener.on(new Event.Warning("--only-binary " + name + ": no line has this project")));
+  }
+}

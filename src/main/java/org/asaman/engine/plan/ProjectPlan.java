@@ -1,0 +1,41 @@
+package org.asaman.engine.plan;
+
+import java.nio.file.Path;
+import java.util.Optional;
+import org.asaman.engine.environment.AsOf;
+import org.asaman.engine.fetch.SourcePackage;
+import org.asaman.engine.installer.InstallerConfig;
+import org.asaman.engine.lockfile.BuildLock;
+import org.asaman.engine.lockfile.LockFile;
+import org.asaman.formats.config.InstallerSettings;
+import org.asaman.formats.problem.PinFile;
+import org.asaman.formats.project.LocalProjects;
+
+/// A project folder to build.
+///
+/// @param lock its lock, if that is for this Python
+/// @param date that of its lock's build tools, also if the lock is for another Python
+/// @param strict as in [PinFile]
+public record ProjectPlan(
+    Path folder,
+    InstallerConfig installer,
+    Optional<BuildLock> lock,
+    Optional<AsOf> date,
+    boolean strict) {
+  public static ProjectPlan unlocked(Path folder, InstallerConfig installer) {
+    return new ProjectPlan(folder, installer, Optional.empty(), Optional.empty(), false);
+  }
+
+  public PinFile pinFile() {
+    return new PinFile(LockFile.ofProject(folder), PinFile.Kind.PROJECT_LOCK, strict);
+  }
+
+  /// The installer's settings for the project. Its lock decides, if there is one.
+  public InstallerSettings settings() {
+    return lock.map(pinned -> pinned.project().installer()).orElseGet(this::currentSettings);
+  }
+
+  public InstallerSettings currentSettings() {
+    return installer.of(LocalProjects.name(folder).orElse(SourcePackage.FOLDER.name()));
+  }
+}

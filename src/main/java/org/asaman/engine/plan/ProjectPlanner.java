@@ -1,0 +1,81 @@
+package org.asaman.engine.plan;
+
+import static org.asaman.formats.problem.AsamanException.refuseIf;
+
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.Optional;
+import org.asaman.engine.environment.AsOf;
+import org.asaman.engine.event.Event;
+import org.asaman.engine.event.Listener;
+import org.asaman.engine.installer.InstallerConfig;
+import org.asaman.engine.lockfile.BuildLock;
+import org.asaman.engine.lockfile.LockCheck;
+import org.asaman.engine.python.Interpreter;
+import org.asaman.engine.request.Settings;
+import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.Problem;
+
+/// Decides what the lock of a project folder means for a run.
+record ProjectPlanner(Settings settings, Interpreter python, Listener listener) {
+  /// @param lockedBy the option or command that needs the lock
+  ProjectPlan plan(
+      Path folder,
+      InstallerConfig installer,
+      InputFiles.Lock found,
+      Optional<String> lockedBy,
+      boolean strict) {
+    Path file = found.file().path();
+    BuildLock lock = settings.isolation() ? found.content().get().orElse(null) : null;
+    if (lock == null) {
+      if (lockedBy.isPresent()) {
+        throw AsamanException.badFile(
+            file,
+            "not found, and " + lockedBy.get() + " needs it",
+            "make it with asaman lock " + folder);
+      }
+      return ProjectPlan.unlocked(folder, installer);
+    }
+    Optional<AsOf> date = lock.project().asOf();
+    refuseIf(
+        date.isPresent()
+            && settings
+                .asOf()
+                .filter(asked -> !asked.instant().equals(date.get().instant()))
+                .isPresent(),
+        "--exclude-newer has no effect with the lock file " + file,
+        "use it with asaman lock " + folder);
+    if (!settings.toolchain().allows(lock.toolchain())) {
+      throw AsamanException.badFile(
+          file,
+          "does not pin this toolchain",
+          "run asaman lock " + folder + " " + settings.toolchain().options());
+    }
+    ProjectPlan plan =
+        new ProjectPlan(
+            folder,
+            installer,
+            Optional.of(lock).filter(one -> one.isFor(python)),
+            Optional.of(date.orElse(AsOf.today(Instant.now()))),
+            strict);
+    if (plan.lock().isPresent()) {
+      listener.on(new Event.Note("using the build tools pinned in " + file));
+      lock.otherPython(python).ifPresent(text -> warn(file + " " + text));
+      LockCheck.otherSettings(file, lock.project(), plan.currentSettings()).ifPresent(this::warn);
+    } else if (lockedBy.isPresent() || lock.toolchain().isPresent()) {
+      throw new AsamanException(
+          new Problem.StaleLock(found.file(), "it is for " + lock.interpreter(), ""));
+    } else {
+      warn(
+          file
+              + " is for "
+              + lock.interpreter()
+              + "; this Python gets the build tools of its date, without its hashes");
+    }
+    return plan;
+  }
+
+  private void warn(String text) {
+    listener.on(new Event.Warning(text));
+  }
+}

@@ -1,0 +1,62 @@
+package org.asaman.engine.plan;
+
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import org.asaman.engine.installer.InstallerConfig;
+import org.asaman.engine.lockfile.LockFile;
+import org.asaman.formats.config.Config;
+import org.asaman.formats.otherlocks.Omissions;
+import org.asaman.formats.requirements.RequirementLine;
+import org.asaman.formats.requirements.RequirementsFile;
+import org.asaman.formats.requirements.Target;
+
+/// A requirements file, or the lock file of another program, as far as it applies to an
+/// interpreter, and the settings beside it.
+///
+/// @param installer is read only for builds
+public record RequirementsInput(
+    Path path,
+    RequirementsFile file,
+    List<RequirementLine> lines,
+    Config config,
+    Omissions omissions,
+    InstallerConfig installer) {
+
+  /// Every file that has a say in what is built, whether it is there or not.
+  public List<Path> read() {
+    List<Path> read = new ArrayList<>(file.files());
+    read.add(LockFile.of(path));
+    read.addAll(files(config));
+    for (RequirementLine line : lines) {
+      if (line.target() instanceof Target.ArchivePath archive) {
+        read.add(archive.path());
+      }
+    }
+    return read;
+  }
+
+  /// The file of the settings, and the patches that it names.
+  public static List<Path> files(Config config) {
+    List<Path> read = new ArrayList<>();
+    config
+        .entries()
+        .forEach(entry -> entry.settings().patches().forEach(patch -> read.add(patch.file())));
+    if (!config.file().isEmpty()) {
+      read.add(Path.of(config.file()));
+    }
+    return read;
+  }
+
+  RequirementsInput withSourcesOf(List<RequirementsInput> all) {
+    return new RequirementsInput(
+        path,
+        file,
+        lines,
+        config,
+        omissions,
+        all.stream()
+            .map(RequirementsInput::installer)
+            .reduce(installer, InstallerConfig::withSourcesOf));
+  }
+}

@@ -1,0 +1,179 @@
+package org.asaman.engine.plan;
+
+import static org.asaman.formats.problem.AsamanException.refuseIf;
+
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.function.Supplier;
+import org.asaman.engine.event.Listener;
+import org.asaman.engine.exec.RootSystem;
+import org.asaman.engine.exec.SandboxChoice;
+import org.asaman.engine.exec.Toolchains;
+import org.asaman.engine.index.IndexOptions;
+import org.asaman.engine.index.Once;
+import org.asaman.engine.python.Interpreter;
+import org.asaman.engine.request.BuildRequest;
+import org.asaman.engine.root.Roots;
+import org.asaman.engine.system.BuildHost;
+import org.asaman.engine.system.TargetSystem;
+import org.asaman.engine.toolchain.CondaForge;
+import org.asaman.engine.toolchain.PinnedToolchain;
+import org.asaman.engine.toolchain.Rattler;
+import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.requirements.Version;
+
+/// Finds the interpreters of a run, and opens its systems.
+public final class Systems {
+  private final Once<IndexOptions, CondaForge> channels = new Once<>();
+  private final Once<PinnedToolchain, TargetSystem> hermetic = new Once<>();
+  private final BuildHost host;
+  private final Listener listener;
+
+  public Systems(BuildHost host, Listener listener) {
+    this.host = host;
+    this.listener = listener;
+  }
+
+  /// This machine or the image, once for each interpreter that is named.
+  List<TargetSystem> unpinned(BuildRequest request) {
+    Optional<RootSystem> root = root(request);
+    try (ExecutorService beside = Executors.newSingleThreadExecutor()) {
+      if (root.isEmpty()) {
+        // The compilers are asked at the same time, and the cache keeps their answer for the
+        // builds.
+        Future<?> _ = beside.submit(() -> Toolchains.find(host.environment(), host.files()));
+      }
+      return interpreters(request, root).stream()
+          .map(python -> TargetSystem.of(python, host, request.sandbox()))
+          .toList();
+    }
+  }
+
+  /// This machine with any Python, which only runs conda's client.
+  TargetSystem forClient(BuildRequest request) {
+    refuseInHermeticBuild(request.root().isPresent(), "--root");
+    Interpreter python =
+        onHost()
+            .named(Interpreter.launcher().map(Path::toString).orElse(BuildRequest.DEFAULT_PYTHON));
+    requireSandbox(request);
+    return TargetSystem.of(python, host, request.sandbox());
+  }
+
+  /// The system of a plan with a toolchain.
+  ///
+  /// @param refresh whether earlier answers of conda-forge are ignored
+  TargetSystem pinned(BuildPlan plan, ToolchainPlanner.Wanted wanted, boolean refresh) {
+    BuildRequest request = plan.request();
+    boolean whole = wanted.spec().isHermetic();
+    refuseInHermeticBuild(whole && request.sandbox() == SandboxChoice.NONE, "--sandbox none");
+    refuseInHermeticBuild(whole && !request.settings().isolation(), "--no-isolation");
+    refuseInHermeticBuild(whole && request.settings().raw(), "--raw");
+    PinnedToolchain packages =
+        wanted.pinned().orElseGet(() -> channel(plan).resolve(wanted.spec(), refresh));
+    Supplier<TargetSystem> open =
+        () -> plan.system().with(packages, channel(plan), host, request.sandbox());
+    return whole ? hermetic.get(packages, open::get) : open.get();
+  }
+
+  /// The plan of a recipe that names these packages.
+  public BuildPlan pin(BuildPlan plan, PinnedToolchain packages) {
+    return plan.on(pinned(plan, ToolchainPlanner.Wanted.exactly(packages), false));
+  }
+
+  static void refuseInHermeticBuild(boolean given, String option) {
+    refuseIf(given, option + " cannot give the bytes of a hermetic build", "leave it out");
+  }
+
+  /// conda-forge or its mirror. Its client comes from the plan's index.
+  public CondaForge channel(BuildPlan plan) {
+    return channels.get(
+        plan.index(),
+        () -> {
+          Indexes indexes = Indexes.of(plan, host, listener);
+          Rattler client =
+              new Rattler(
+                  host.store(),
+                  indexes.tools(),
+                  plan.python(),
+                  indexes.uv()::networkVariables,
+                  plan.request().settings().toolchain().mirror());
+          return new CondaForge(host.store(), client, plan.request().offline(), listener);
+        });
+  }
+
+  /// The interpreters that a verification may run, first the one that the wheels are for.
+  public List<Interpreter> toVerify(BuildRequest request, boolean all) {
+    VerifyPythons pythons =
+        new VerifyPythons(request, host.environment(), host.files(), root(request));
+    return all ? pythons.find(listener) : List.of(pythons.target(listener));
+  }
+
+  OtherPythons onHost() {
+    return new OtherPythons(host.environment(), host.files(), Optional.empty());
+  }
+
+  private void requireSandbox(BuildRequest request) {
+    host.sandbox().require(request.sandbox(), request.root().isPresent());
+  }
+
+  private Optional<RootSystem> root(BuildRequest request) {
+    if (request.root().isPresent()) {
+      requireSandbox(request); // before an image is downloaded
+    }
+    return request
+        .root()
+        .map(where ->
+            RootSystem.start(
+                host.store(),
+                new Roots(host.store()).open(where, host.environment()),
+                where,
+                request.sandbox(),
+                host.environment()));
+  }
+
+  /// All that are named, each once.
+  private List<Interpreter> interpreters(BuildRequest request, Optional<RootSystem> root) {
+    Map<Path, Interpreter> byPath = new LinkedHashMap<>();
+    for (String python : request.pythonsOrDefault()) {
+      Interpreter interpreter = interpreter(python, root);
+      byPath.putIfAbsent(interpreter.executable(), interpreter);
+    }
+    return List.copyOf(byPath.values());
+  }
+
+  /// Images for building wheels have no `python3` on their PATH, but one of each version elsewhere.
+  private Interpreter interpreter(String python, Optional<RootSystem> root) {
+    OtherPythons pythons = new OtherPythons(host.environment(), host.files(), root);
+    try {
+      return pythons.named(python);
+    } catch (AsamanException e) {
+      return root.filter(_ -> python.equals(BuildRequest.DEFAULT_PYTHON)).stream()
+          .flatMap(_ -> pythons.find().stream())
+          .filter(Interpreter::isStable)
+          .max(Comparator.comparing(found -> Version.parse(found.minorVersion())))
+          .orElseThrow(() -> e);
+    }
+  }
+
+  /// Every Python of this machine that lies outside virtual environments and the checkout.
+  public List<Interpreter> installedPythons() {
+    Map<String, String> trusted =
+        new ProjectPython(List.of(), host.environment()).trustedEnvironment();
+    OtherPythons pythons = new OtherPythons(trusted, host.files(), Optional.empty());
+    List<Interpreter> all = new ArrayList<>(pythons.all());
+    try {
+      all.add(pythons.named(BuildRequest.DEFAULT_PYTHON));
+    } catch (AsamanException _) {
+      // PATH has no python3.
+    }
+    return all;
+  }
+}

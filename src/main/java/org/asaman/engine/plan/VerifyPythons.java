@@ -1,0 +1,125 @@
+package org.asaman.engine.plan;
+
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.asaman.engine.event.Event;
+import org.asaman.engine.event.Listener;
+import org.asaman.engine.exec.RootSystem;
+import org.asaman.engine.python.Interpreter;
+import org.asaman.engine.request.BuildRequest;
+import org.asaman.engine.store.HostFiles;
+import org.asaman.formats.otherlocks.InputReader;
+import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.requirements.SpecifierSet;
+import org.asaman.formats.requirements.Version;
+
+/// The interpreters of a verification.
+public record VerifyPythons(
+    BuildRequest request,
+    Map<String, String> environment,
+    HostFiles files,
+    Optional<RootSystem> root) {
+  /// First the one that the wheels are for, then others that may have built them.
+  List<Interpreter> find(Listener listener) {
+    return find(true, listener);
+  }
+
+  /// The one that the wheels are for. Looks for others only if the project rules out the default
+  /// one.
+  Interpreter target(Listener listener) {
+    try {
+      List<Event> events = new ArrayList<>();
+      Interpreter usual = find(false, events::add).getFirst();
+      events.forEach(listener::on);
+      return usual;
+    } catch (AsamanException _) {
+      return find(listener).getFirst();
+    }
+  }
+
+  private List<Interpreter> find(boolean search, Listener listener) {
+    ProjectPython project = new ProjectPython(request.requirements(), environment);
+    Map<String, String> trusted = project.trustedEnvironment();
+    List<Interpreter> all =
+        new ArrayList<>(
+            request.pythonsOrDefault().equals(List.of(BuildRequest.DEFAULT_PYTHON))
+                ? discovered(project, trusted, search, listener)
+                : request.pythons().stream().map(name -> probe(name, trusted)).distinct().toList());
+    Interpreter chosen = fitting(request.requirements(), all);
+    if (!chosen.equals(all.getFirst())) {
+      listener.on(
+          new Event.Note(
+              "using Python %s, because %s does not support %s"
+                  .formatted(
+                      chosen.minorVersion(),
+                      request.requirements().getFirst(),
+                      all.getFirst().minorVersion())));
+      all.remove(chosen);
+      all.addFirst(chosen);
+    }
+    return all;
+  }
+
+  private List<Interpreter> discovered(
+      ProjectPython project, Map<String, String> trusted, boolean search, Listener listener) {
+    List<Interpreter> others = search ? new OtherPythons(trusted, files, root).all() : List.of();
+    Interpreter usual =
+        usual(
+            root.isPresent() ? BuildRequest.DEFAULT_PYTHON : project.defaultProgram(),
+            trusted,
+            others);
+    // With an explicit python3, the files of the project have no say.
+    ProjectPython deciding =
+        request.pythons().isEmpty() ? project : new ProjectPython(List.of(), environment);
+    Interpreter first =
+        deciding
+            .choose(
+                Stream.concat(Stream.of(usual), others.stream()).toList(), root.isEmpty(), listener)
+            .orElse(usual);
+    return Stream.concat(
+            Stream.of(first, usual).distinct(), OtherPythons.onePerMinor(others).stream())
+        .toList();
+  }
+
+  /// The newest stands in where PATH has no working `python3`, as in images for building wheels.
+  private Interpreter usual(String program, Map<String, String> trusted, List<Interpreter> others) {
+    try {
+      return probe(program, trusted);
+    } catch (AsamanException e) {
+      return others.stream()
+          .filter(Interpreter::isStable)
+          .max(Comparator.comparing(found -> Version.parse(found.minorVersion())))
+          .orElseThrow(() -> e);
+    }
+  }
+
+  private Interpreter probe(String program, Map<String, String> trusted) {
+    return new OtherPythons(trusted, files, root).named(program);
+  }
+
+  /// The first interpreter that all lock files are for.
+  public static Interpreter fitting(List<Path> files, List<Interpreter> all) {
+    List<Interpreter> left = all;
+    for (Path file : files) {
+      Optional<SpecifierSet> versions = InputReader.requiresPython(file);
+      if (versions.isPresent()) {
+        left =
+            left.stream()
+                .filter(one -> versions.get().contains(Version.parse(one.version())))
+                .toList();
+        if (left.isEmpty()) {
+          throw AsamanException.badFile(
+              file,
+              "needs Python " + versions.get() + ", which was not found",
+              "pass its path with --python");
+        }
+      }
+    }
+    return left.getFirst();
+  }
+}

@@ -1,0 +1,52 @@
+package org.asaman.engine.process;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+
+/// Works on many things side by side and gives the results in order; when the calling thread is
+/// interrupted, all that work are, and each ends what it started.
+public final class Parallel {
+  private static final int FETCHES_AT_ONCE = 8;
+
+  private Parallel() {}
+
+  /// What is done with one of them.
+  public interface Work<T, R> {
+    R on(T one) throws InterruptedException;
+  }
+
+  /// For work that mostly waits for others.
+  public static <T, R> List<R> fetch(List<T> all, Work<T, R> work) throws InterruptedException {
+    return run(
+        Executors.newFixedThreadPool(FETCHES_AT_ONCE, Thread.ofVirtual().factory()), all, work);
+  }
+
+  /// For work that starts programs, which end with the thread that started them.
+  public static <T, R> List<R> build(int jobs, List<T> all, Work<T, R> work)
+      throws InterruptedException {
+    return run(Executors.newFixedThreadPool(jobs), all, work);
+  }
+
+  private static <T, R> List<R> run(ExecutorService pool, List<T> all, Work<T, R> work)
+      throws InterruptedException {
+    List<R> results = new ArrayList<>();
+    try (pool) {
+      List<Callable<R>> tasks = all.stream().<Callable<R>>map(one -> () -> work.on(one)).toList();
+      for (Future<R> future : pool.invokeAll(tasks)) {
+        results.add(future.get());
+      }
+    } catch (ExecutionException e) {
+      switch (e.getCause()) {
+        case RuntimeException bug -> throw bug;
+        case Error error -> throw error;
+        case null, default -> throw new IllegalStateException(e);
+      }
+    }
+    return results;
+  }
+}

@@ -1,0 +1,17 @@
+package org.asaman.engine.project;
+
+import org.asaman.engine.builder.BuiltWheel;
+import org.asaman.engine.fetch.SdistRequest;
+import org.asaman.engine.plan.PackagePlan;
+import org.asaman.engine.plan.Pins;
+
+/// The source distribution of a project's folder.
+///
+/// @param built its build, whose source is the folder
+/// @param file where it lies, under its name
+/// @param pins build the wheel too
+public record ProjectSdist(BuiltWheel built, SdistRequest file, Pins.Project pins) {
+  public PackagePlan wheel() {
+    return new PackagePlan(file, pins, pins.plan().installer());
+  }
+}

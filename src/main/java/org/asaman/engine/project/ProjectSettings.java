@@ -1,0 +1,52 @@
+package org.asaman.engine.project;
+
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import org.asaman.engine.fetch.SourcePackage;
+import org.asaman.engine.frontend.BuildVariables;
+import org.asaman.engine.store.Owners;
+import org.asaman.formats.config.Config;
+import org.asaman.formats.config.PackageConfig;
+import org.asaman.formats.requirements.ProjectName;
+import org.asaman.formats.toml.Table;
+
+/// The settings for making a project's source distribution, before its version is known.
+public final class ProjectSettings {
+
+  private ProjectSettings() {}
+
+  static PackageConfig forSdist(Path project, String directory, Map<String, String> caller) {
+    Path file = project.resolve("pyproject.toml");
+    Config config = Owners.settings(file);
+    PackageConfig own =
+        config.entries().isEmpty() || !Files.isRegularFile(file)
+            ? PackageConfig.NONE
+            : Table.read(file, 1L << 20, "")
+                .tableOrEmpty("project")
+                .parsedIfAny("name", ProjectName::of)
+                .map(name -> config.of(name, SourcePackage.FOLDER.version()))
+                .orElse(PackageConfig.NONE);
+    SortedMap<String, String> variables = new TreeMap<>(caller);
+    variables
+        .keySet()
+        .removeIf(
+            name -> !BuildVariables.VERSION_VARIABLES.contains(name.replaceFirst("_FOR_.*", "")));
+    variables.putAll(own.environment());
+    return new PackageConfig(
+        Optional.empty(),
+        List.of(),
+        variables,
+        new TreeMap<>(),
+        List.of(),
+        List.of(),
+        directory,
+        own.timeout(),
+        own.network(),
+        own.libraries());
+  }
+}

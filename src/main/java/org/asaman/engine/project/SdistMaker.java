@@ -1,0 +1,136 @@
+package org.asaman.engine.project;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.asaman.engine.builder.BuiltFile;
+import org.asaman.engine.builder.BuiltWheel;
+import org.asaman.engine.environment.AsOf;
+import org.asaman.engine.environment.BuildRequirements;
+import org.asaman.engine.exec.ActionResult;
+import org.asaman.engine.exec.Folders;
+import org.asaman.engine.fetch.SourcePackage;
+import org.asaman.engine.frontend.Backend;
+import org.asaman.engine.frontend.BuildActions;
+import org.asaman.engine.frontend.BuildLogs;
+import org.asaman.engine.frontend.BuildVariant;
+import org.asaman.engine.frontend.Frontend;
+import org.asaman.engine.frontend.RequirementSource;
+import org.asaman.engine.lockfile.LockFile;
+import org.asaman.engine.request.OutputLayout;
+import org.asaman.engine.request.Settings;
+import org.asaman.engine.source.CanonicalSdist;
+import org.asaman.engine.store.Store;
+import org.asaman.engine.system.TargetSystem;
+import org.asaman.formats.digest.Digest;
+import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.Problem;
+
+/// Has a build backend make a source distribution in the sandbox, and writes it canonically.
+public record SdistMaker(
+    Store store, TargetSystem system, Settings settings, Frontend frontend, BuildLogs logs) {
+  private static final String SDIST = "sdist";
+
+  public BuiltWheel make(SourcePackage source, RequirementSource tools, BuildVariant variant)
+      throws InterruptedException {
+    long began = System.nanoTime();
+    Frontend.Attempt attempt = frontend.build(source, tools, variant.forSdist());
+    BuiltFile sdist = read(source, attempt.result(), attempt.requirements());
+    return new BuiltWheel(
+        source,
+        sdist.fileName(),
+        sdist.digest(),
+        sdist.raw(),
+        new Backend.Built(sdist.fileName(), sdist.digest()),
+        true,
+        List.of(),
+        List.of(),
+        attempt.withToolchain(),
+        attempt.cached(),
+        attempt,
+        Optional.empty(),
+        began);
+  }
+
+  /// The source distribution that an action left.
+  public BuiltFile read(SourcePackage source, ActionResult result, BuildRequirements tools) {
+    String name =
+        Backend.json(result, "result.json", store)
+            .map(answer -> answer.path(SDIST).asString(""))
+            .filter(text -> text.matches("[^/]+\\.tar\\.gz"))
+            .orElse("");
+    Digest raw =
+        result
+            .output(BuildActions.OUTPUT + "/" + name)
+            .orElseThrow(() ->
+                logs.failed(
+                    source,
+                    result,
+                    result.exitCode() != 0
+                            && Backend.answer(result, store) instanceof Backend.Failed(String why)
+                        ? why
+                        : "the build backend made no source distribution"))
+            .digest();
+    Path folder = store.temporaryFolder(SDIST);
+    try {
+      store.place(raw, folder.resolve(name), false);
+      Path canonical =
+          CanonicalSdist.write(
+                  folder.resolve(name),
+                  Files.createDirectory(folder.resolve("canonical")),
+                  fileTime(tools),
+                  pins(source))
+              .file();
+      return new BuiltFile(name, store.putFile(canonical), raw);
+    } catch (AsamanException e) {
+      throw e.problem() instanceof Problem.BadArchive(_, String member, String what)
+          ? new AsamanException(new Problem.BadArchive(name, member, what), e)
+          : e;
+    } catch (IOException e) {
+      throw AsamanException.badFile(folder, "cannot be written", e, "");
+    } finally {
+      store.discard(folder);
+    }
+  }
+
+  /// A verifier needs the lock of a hermetic build, and few backends would include it.
+  private Map<String, Path> pins(SourcePackage source) {
+    String directory = source.config().directory();
+    return new Folders(store)
+        .file(source.tree(), (directory.isEmpty() ? "" : directory + "/") + LockFile.OF_PROJECT)
+        .filter(_ -> system.locksLibraries())
+        .map(lock -> Map.of(LockFile.OF_PROJECT, store.path(lock)))
+        .orElse(Map.of());
+  }
+
+  /// Gives it its name in a temporary folder.
+  public Path place(BuiltWheel sdist, Path folder) {
+    Path file = folder.resolve(sdist.fileName());
+    try {
+      store.place(sdist.digest(), file, false);
+      return file;
+    } catch (IOException e) {
+      throw AsamanException.badFile(file, "cannot be written", e, "");
+    }
+  }
+
+  /// The files of a release carry the date that its commit chose for the build tools, so that a
+  /// verifier can take the same tools.
+  private long fileTime(BuildRequirements tools) {
+
+    if (settings.layout() != OutputLayout.RELEASE || settings.epoch() != Settings.DEFAULT_EPOCH) {
+      return settings.epoch();
+    }
+    return tools
+        .asOf()
+        .filter(date ->
+            date.reason() == AsOf.Reason.COMMIT
+                || date.reason() == AsOf.Reason.INSTALLER
+                || date.reason() == AsOf.Reason.INTERPRETER_RELEASE)
+        .map(date -> date.instant().getEpochSecond())
+        .orElse(settings.epoch());
+  }
+}

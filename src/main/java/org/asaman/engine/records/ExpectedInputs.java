@@ -1,0 +1,169 @@
+package org.asaman.engine.records;
+
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.SortedMap;
+import org.asaman.engine.installer.InstallerConfig;
+import org.asaman.engine.lockfile.BuildLock;
+import org.asaman.engine.lockfile.LockCheck;
+import org.asaman.engine.lockfile.LockFile;
+import org.asaman.engine.lockfile.LockedPackage;
+import org.asaman.engine.lockfile.LockedSettings;
+import org.asaman.engine.plan.Pins;
+import org.asaman.engine.toolchain.PackagePins;
+import org.asaman.formats.buildrecord.BuildRecord;
+import org.asaman.formats.config.InstallerSettings;
+import org.asaman.formats.config.PackageConfig;
+import org.asaman.formats.problem.PinFile;
+import org.asaman.formats.problem.Problem;
+import org.asaman.formats.project.LocalProjects;
+import org.asaman.formats.requirements.RequirementLine;
+import org.asaman.formats.requirements.SpecifierSet;
+import org.asaman.formats.requirements.Target;
+import org.asaman.formats.wheel.WheelName;
+
+/// What the user's own files say that a wheel is built from.
+///
+/// @param file the user's lock or requirements file, or else their `pyproject.toml`
+/// @param line the line of that file that asks for the wheel
+/// @param locked its entry in asaman's lock
+public record ExpectedInputs(
+    WheelName wheel,
+    Path file,
+    Optional<RequirementLine> line,
+    Optional<Pins.Locked> locked,
+    InstallerConfig installer) {
+  /// For a dependency.
+  public static ExpectedInputs of(
+      WheelName wheel,
+      Path file,
+      List<RequirementLine> lines,
+      Optional<BuildLock> lock,
+      InstallerConfig installer) {
+    List<LockedPackage> entries =
+        lock.filter(one -> one.interpreter().mayInstall(wheel)).stream()
+            .flatMap(one -> one.requested().stream())
+            .filter(one -> one.release().name().equals(wheel.name()))
+            .toList();
+    Optional<LockedPackage> entry =
+        entries.stream()
+            .filter(one -> SpecifierSet.pinnedTo(one.release().version()).contains(wheel.version()))
+            .findFirst();
+    Optional<RequirementLine> line =
+        lines.stream()
+            .filter(one ->
+                one.target().allows(wheel.version())
+                    && !(one.target() instanceof Target.OwnProject))
+            .filter(one ->
+                entry
+                    .map(found -> LockCheck.isAbout(found, one))
+                    // A line without a version means the one that the lock has for it.
+                    .orElseGet(() ->
+                        one.project().equals(Optional.of(wheel.name()))
+                            && entries.stream().noneMatch(other -> LockCheck.isMeant(other, one))))
+            .findFirst();
+    PinFile pins = new PinFile(LockFile.of(file), PinFile.Kind.REQUIREMENTS_LOCK, true);
+    return new ExpectedInputs(
+        wheel,
+        file,
+        line,
+        entry
+            .filter(_ -> line.isPresent())
+            .map(found -> new Pins.Locked(pins, lock.orElseThrow(), found)),
+        installer);
+  }
+
+  /// For any other wheel. If it is one of the project in this folder, the project's lock pins its
+  /// tools.
+  public static ExpectedInputs in(Path folder, WheelName wheel, InstallerConfig installer) {
+    PinFile pins = new PinFile(LockFile.ofProject(folder), PinFile.Kind.PROJECT_LOCK, true);
+    return new ExpectedInputs(
+        wheel,
+        folder.resolve("pyproject.toml"),
+        Optional.empty(),
+        LocalProjects.name(folder)
+            .filter(wheel.name()::equals)
+            .flatMap(_ -> LockFile.readProject(folder))
+            .filter(lock -> lock.interpreter().mayInstall(wheel))
+            .map(lock -> new Pins.Locked(pins, lock, lock.project())),
+        installer);
+  }
+
+  /// Answers "was this wheel built from this lock?" without a build. It was if nothing differs, and
+  /// if its record is true: only a rebuild shows that.
+  public List<RecordComparison.Mismatch> differences(BuildRecord.Inputs recorded) {
+    return new RecordComparison(this, recorded).mismatches();
+  }
+
+  /// The settings that an option of the builder overrode, such as `source-date-epoch`.
+  public List<RecordComparison.Mismatch> overriddenSettings(BuildRecord.Inputs recorded) {
+    return new RecordComparison(this, recorded).overriddenSettings();
+  }
+
+  /// The error for such differences, if there are any.
+  public Optional<Problem.Outdated> problem(
+      Path wheelFile, List<RecordComparison.Mismatch> differences) {
+    return Optional.of(differences)
+        .filter(found -> !found.isEmpty())
+        .map(found ->
+            new Problem.Outdated(
+                wheelFile.toString(),
+                isPinned()
+                    ? "was not built from " + deciding()
+                    : "was built with extra settings, or lacks yours",
+                found.stream().map(Object::toString).toList(),
+                isPinned()
+                    ? "delete it, and run asaman build"
+                    : "run this in the project that it was built for"));
+  }
+
+  /// Whether it is a wheel of the user's own project, which has a lock. Then the project's folder
+  /// is its source.
+  public boolean isOfProject() {
+    return line.isEmpty() && locked.isPresent();
+  }
+
+  /// The file that says the most about the wheel.
+  public Path deciding() {
+    return locked.map(Pins.Locked::file).orElse(file);
+  }
+
+  /// Whether a lock of the user has the wheel.
+  public boolean isPinned() {
+    return line.isPresent() || locked.isPresent();
+  }
+
+  PackageConfig config() {
+    PackageConfig named = installer.config().of(wheel.name(), wheel.version());
+    return line.map(named::withLine).orElse(named);
+  }
+
+  /// The installer's settings. The lock decides, if there is one.
+  InstallerSettings settings() {
+    return locked.map(one -> one.entry().installer()).orElseGet(() -> installer.of(wheel.name()));
+  }
+
+  SortedMap<String, String> variables() {
+    return PackageConfig.merged(settings().variables(), config().environment());
+  }
+
+  /// The switches of a hermetic build. Without a lock the record names them, and its rebuild checks
+  /// them with the source.
+  List<String> switches(BuildRecord.Inputs recorded) {
+    return locked
+        .map(one -> one.entry().pins().switches())
+        .orElseGet(() ->
+            recorded.environment().keySet().stream()
+                .filter(name ->
+                    RecordComparison.isHermetic(recorded)
+                        && name.matches(PackagePins.SWITCH)
+                        && !variables().containsKey(name))
+                .toList());
+  }
+
+  public Optional<Problem> staleSettings() {
+    return locked.flatMap(
+        one -> LockedSettings.outdated(one.pinFile(), one.entry(), installer.of(wheel.name())));
+  }
+}

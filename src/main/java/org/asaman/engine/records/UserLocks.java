@@ -1,0 +1,168 @@
+package org.asaman.engine.records;
+
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.asaman.engine.index.Lazy;
+import org.asaman.engine.installer.InstallerConfig;
+import org.asaman.engine.installer.InstallerReader;
+import org.asaman.engine.lockfile.BuildLock;
+import org.asaman.engine.lockfile.LockFile;
+import org.asaman.engine.lockfile.LockedInterpreter;
+import org.asaman.engine.plan.InputFiles;
+import org.asaman.engine.plan.ProjectPython;
+import org.asaman.engine.plan.RequirementsInput;
+import org.asaman.engine.plan.VerifyPythons;
+import org.asaman.engine.python.Interpreter;
+import org.asaman.engine.request.BuildRequest;
+import org.asaman.engine.store.Owners;
+import org.asaman.formats.buildrecord.BuildRecord;
+import org.asaman.formats.config.Config;
+import org.asaman.formats.otherlocks.InputReader;
+import org.asaman.formats.otherlocks.Selection;
+import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.project.ProjectFiles;
+import org.asaman.formats.project.RealPath;
+import org.asaman.formats.wheel.WheelName;
+
+/// The files that say what the user's own wheels are built from: those that the command names, or
+/// else those of the project that it runs in. Files that came with the wheels have no say.
+public final class UserLocks {
+  private final BuildRequest request;
+
+  private final List<Interpreter> pythons;
+  private final List<Source> sources = new ArrayList<>();
+  private final Lazy<InstallerConfig> settings;
+
+  /// A lock or requirements file, with asaman's lock beside it.
+  private record Source(RequirementsInput input, Optional<BuildLock> lock) {
+    ExpectedInputs of(WheelName wheel) {
+      return ExpectedInputs.of(wheel, input.path(), input.lines(), lock, input.installer());
+    }
+  }
+
+  /// Reads the files. `pythons` are those that a verification may run, the default first.
+  public UserLocks(
+      BuildRequest request, List<Interpreter> pythons, Map<String, String> environment) {
+    this.request = request;
+    this.pythons = pythons;
+
+    this.settings =
+        new Lazy<>(() ->
+            InstallerReader.ofProject(Path.of(""), environment, pythons.getFirst().markers()));
+    for (Path file :
+        request.requirements().isEmpty() ? filesIn(project()) : request.requirements()) {
+      Optional<BuildLock> lock = LockFile.read(file);
+      Map<String, String> markers =
+          lock.map(one -> one.interpreter().markers(pythons.getFirst()))
+              .orElseGet(() -> VerifyPythons.fitting(List.of(file), pythons).markers());
+      sources.add(new Source(read(file, markers, environment), lock));
+    }
+  }
+
+  /// The current folder, or the nearest one above it in its repository that has a lock.
+  private static Path project() {
+    return ProjectPython.projectFolders(Path.of("pyproject.toml")).stream()
+        .map(Path.of("").toAbsolutePath()::relativize)
+        .filter(folder -> !filesIn(folder).isEmpty())
+        .findFirst()
+        .orElse(Path.of(""));
+  }
+
+  /// Whether `asaman build` wrote into a folder, or would if it ran in this project.
+  public static boolean isOutput(Path folder) {
+    Path project = project();
+    Optional<String> named = Owners.settings(project.resolve("pyproject.toml")).option("--output");
+    return hasRecords(folder)
+        || RealPath.of(folder)
+            .equals(RealPath.of(named.map(Path::of).orElse(project.resolve(Config.NONE.output()))));
+  }
+
+  /// The same, unless it may hold downloads: nothing shows that the project builds its wheels.
+  public static boolean holdsOwnWheels(Path folder) {
+    return hasRecords(folder) || (!LockFile.lockedIn(project()).isEmpty() && isOutput(folder));
+  }
+
+  private static boolean hasRecords(Path folder) {
+    return !ProjectFiles.matching(folder, "*.whl" + BuildRecord.SUFFIX).isEmpty();
+  }
+
+  private static List<Path> filesIn(Path folder) {
+    return Stream.of(ProjectFiles.of(folder), LockFile.lockedIn(folder))
+        .flatMap(List::stream)
+        .distinct()
+        .filter(file -> !InputReader.isGenerated(file))
+        .toList();
+  }
+
+  /// Reads all groups and extras. If one of them cannot be built, the user's selection counts.
+  private RequirementsInput read(
+      Path file, Map<String, String> markers, Map<String, String> environment) {
+    try {
+      return new InputFiles(environment, Selection.TO_BUILD.withAll(true, true))
+          .select(List.of(file), true, markers)
+          .getFirst();
+    } catch (AsamanException _) {
+      return new InputFiles(environment, request.packages().selection())
+          .select(List.of(file), true, markers)
+          .getFirst();
+    }
+  }
+
+  public boolean isEmpty() {
+    return sources.isEmpty();
+  }
+
+  /// What the files say of a wheel. If several have it, asaman's locks come first, and then those
+  /// that its record fits.
+  public ExpectedInputs expected(WheelName wheel, Optional<BuildRecord> record) {
+    return sources.stream()
+        .map(source -> source.of(wheel))
+        .filter(one -> one.line().isPresent())
+        .min(
+            Comparator.comparing((ExpectedInputs one) -> one.locked().isEmpty())
+                .thenComparing(
+                    one -> record.map(claim -> one.differences(claim.inputs()).size()).orElse(0)))
+        .orElseGet(() -> ExpectedInputs.in(Path.of(""), wheel, settings.get()));
+  }
+
+  /// How a wheel is rebuilt.
+  public RecordedBuild build(RecordedWheel wheel) {
+    ExpectedInputs expected = expected(wheel.name(), Optional.of(wheel.record()));
+    BuildRecord.Inputs inputs = wheel.record().inputs();
+    String version =
+        expected
+            .locked()
+            .map(one -> one.lock().interpreter().version())
+            .orElse(inputs.python().version());
+    Interpreter python =
+        Collections.min(
+            pythons,
+            Comparator.comparing((Interpreter one) ->
+                    !one.minorVersion().equals(LockedInterpreter.minor(version)))
+                .thenComparing(one -> !one.version().equals(inputs.python().version())));
+    BuildRequest own =
+        request.with(
+            List.of(),
+            request
+                .settings()
+                .toRebuild(
+                    wheel.wheel().resolveSibling(""),
+                    inputs.sourceDateEpoch(),
+                    wheel.buildDeps(expected),
+                    wheel.repair()));
+    return new RecordedBuild(
+        wheel,
+        expected,
+        own.withPython(python.executable()),
+        sources.stream()
+            .map(Source::input)
+            .filter(input -> expected.line().isEmpty() || input.path().equals(expected.file()))
+            .toList());
+  }
+}

@@ -1,0 +1,132 @@
+package org.asaman.engine.repair;
+
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.Predicate;
+import org.asaman.engine.environment.Environments;
+import org.asaman.engine.exec.Action;
+import org.asaman.engine.exec.ActionResult;
+import org.asaman.engine.exec.Command;
+import org.asaman.engine.exec.Executor;
+import org.asaman.engine.exec.Tree;
+import org.asaman.engine.fetch.SourcePackage;
+import org.asaman.engine.frontend.ActionRunner;
+import org.asaman.engine.frontend.Backend;
+import org.asaman.engine.frontend.BuildActions;
+import org.asaman.engine.frontend.BuildVariables;
+import org.asaman.engine.frontend.BuildVariant;
+import org.asaman.engine.store.Resource;
+import org.asaman.engine.store.Store;
+import org.asaman.engine.system.TargetSystem;
+import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.Problem;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.SerializationFeature;
+import tools.jackson.databind.json.JsonMapper;
+
+/// Evaluates the actions that look at a wheel or repair it: the wheel, the tools, `repair.py` and
+/// its request below the build path.
+public record RepairActions(
+    Store store, TargetSystem system, BuildActions actions, ActionRunner runner, Duration timeout) {
+
+  private static final JsonMapper JSON =
+      JsonMapper.builder().enable(SerializationFeature.ORDER_MAP_ENTRIES_BY_KEYS).build();
+
+  /// What an action gave.
+  record Given(ActionResult result, JsonNode answer, boolean cached) {}
+
+  /// Evaluates one action, whose answer is in a JSON file.
+  ///
+  /// @param request what is asked, beside the wheel's name and what the variant says
+  /// @param holds whether a remembered result may be taken
+  Given evaluate(
+      SourcePackage source,
+      Backend.Built wheel,
+      Map<String, Object> request,
+      String answer,
+      Environments.PreparedEnvironment environment,
+      BuildVariant variant,
+      Predicate<ActionResult> holds)
+      throws InterruptedException {
+    Action action = action(source, wheel, request, environment, variant);
+    Optional<ActionResult> remembered = runner.cache().get(action).filter(holds);
+    ActionResult result =
+        remembered.isPresent()
+            ? remembered.get()
+            : runner.execute(source, "repair", action, Optional.of(environment));
+    if (result.exitCode() != 0) {
+      throw failed(
+          source,
+          result.exitCode() == Executor.TIMED_OUT
+              ? "timed out; allow more time with --timeout SECONDS"
+              : "failed (exit code " + result.exitCode() + ")",
+          result);
+    }
+    if (remembered.isEmpty()) {
+      runner.cache().put(action, result);
+    }
+    JsonNode json =
+        Backend.json(result, answer, store)
+            .orElseThrow(() -> failed(source, "gave no answer", result));
+    return new Given(result, json, remembered.isPresent());
+  }
+
+  private Action action(
+      SourcePackage source,
+      Backend.Built wheel,
+      Map<String, Object> asked,
+      Environments.PreparedEnvironment environment,
+      BuildVariant variant) {
+    Map<String, Object> request = new TreeMap<>(asked);
+    request.put("wheel", wheel.fileName());
+    request.put("umask", variant.umask());
+    byte[] json = JSON.writeValueAsString(request).getBytes(StandardCharsets.UTF_8);
+    String work = BuildVariables.workingDirectory(source, variant);
+    Tree root = new Tree();
+    system.compilers().ifPresent(tools -> tools.get().addTo(root, work));
+    root.file(work + "/" + wheel.fileName(), wheel.wheel(), false);
+    root.file(work + "/repair.py", store.put(script("repair.py")), false);
+    if (system.bundlesLibraries()) {
+      root.file(work + "/portable.py", store.put(script("portable.py")), false);
+    }
+    root.file(work + "/request.json", store.put(json), false);
+    root.directory(work + "/env", environment.directory());
+    SortedMap<String, String> variables = actions.fixed().usual(source.release(), variant);
+    variables.put("PYTHONUTF8", "1"); // auditwheel reads RECORD as the locale says
+    variant.applyTo(variables);
+    Command command =
+        new Command(
+            List.of("/" + work + "/env/bin/python", "repair.py"),
+            system.python().libraryPath().addTo(variables),
+            work,
+            List.of(BuildActions.OUTPUT));
+    return new Action(
+        store.put(command.toBytes()),
+        root.store(store),
+        actions.salt(runner.toolchains()),
+        actions.conditions(source, variant),
+        timeout);
+  }
+
+  private static byte[] script(String name) {
+    return Resource.text(RepairActions.class, name).getBytes(StandardCharsets.UTF_8);
+  }
+
+  /// A repair that ended as none should.
+  AsamanException failed(SourcePackage source, String what, ActionResult result) {
+    List<String> lines =
+        new String(store.read(result.log()), StandardCharsets.UTF_8).strip().lines().toList();
+    return new AsamanException(
+        new Problem.BuildFailed(
+            source.subject(),
+            "repairing the wheel " + what,
+            lines.subList(Math.max(0, lines.size() - 5), lines.size()),
+            store.path(result.log()).toString(),
+            ""));
+  }
+}

@@ -1,0 +1,88 @@
+package org.asaman.engine.request;
+
+import java.net.URI;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.function.Function;
+import java.util.stream.Stream;
+import org.asaman.engine.index.Index;
+import org.asaman.engine.index.IndexOptions;
+import org.asaman.engine.index.IndexSource;
+import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.Problem;
+import org.asaman.formats.requirements.RequirementsFile;
+
+/// What the user says about indexes, beside what the requirements files and pip's configuration do.
+///
+/// @param index where sdists and build requirements are looked for, instead of what files say
+/// @param buildRequirements the index of the build requirements, if it is another one
+/// @param ownPort where this program serves an index itself
+public record IndexChoice(
+    Optional<String> index,
+    List<String> extraIndexes,
+    Optional<String> buildRequirements,
+    List<String> trustedHosts,
+    List<String> findLinks,
+    boolean noIndex,
+    OptionalInt ownPort) {
+
+  /// Where sdists are looked for; of several indexes the last named wins, as in pip.
+  public IndexOptions sdists(List<RequirementsFile> files, List<IndexSource> configured) {
+    return new IndexOptions(
+        index
+            .or(() ->
+                files.stream()
+                    .flatMap(file -> file.options().indexUrl().stream())
+                    .reduce((_, last) -> last))
+            .map(IndexChoice::index),
+        both(extraIndexes, files, file -> file.options().extraIndexUrls()).stream()
+            .map(IndexChoice::index)
+            .toList(),
+        both(trustedHosts, files, file -> file.options().trustedHosts()),
+        noIndex || files.stream().anyMatch(file -> file.options().noIndex()),
+        both(findLinks, files, file -> file.options().findLinks()).stream()
+            .map(IndexChoice::location)
+            .toList(),
+        index.isPresent() ? logins(configured) : configured);
+  }
+
+  /// Where build requirements are looked for.
+  public IndexOptions buildRequirements(IndexOptions sdists) {
+    return new IndexOptions(
+        buildRequirements.map(IndexChoice::index).or(sdists::index),
+        buildRequirements.isPresent() ? List.of() : sdists.extraIndexes(),
+        sdists.trustedHosts(),
+        sdists.noIndex(),
+        sdists.findLinks(),
+        buildRequirements.isPresent() ? logins(sdists.sources()) : sdists.sources());
+  }
+
+  private static List<String> both(
+      List<String> own, List<RequirementsFile> files, Function<RequirementsFile, List<String>> of) {
+    return Stream.concat(own.stream(), files.stream().flatMap(file -> of.apply(file).stream()))
+        .distinct()
+        .toList();
+  }
+
+  private static URI location(String link) {
+    return read(IndexOptions::location, link, "--find-links", "name a folder or an address");
+  }
+
+  private static Index index(String url) {
+    return read(Index::of, url, "an index", "name a URL of a simple index");
+  }
+
+  private static <T> T read(Function<String, T> reader, String text, String what, String hint) {
+    try {
+      return reader.apply(text);
+    } catch (IllegalArgumentException e) {
+      throw new AsamanException(
+          new Problem.Usage(what + " cannot be used: " + e.getMessage(), hint));
+    }
+  }
+
+  private static List<IndexSource> logins(List<IndexSource> sources) {
+    return sources.stream().map(IndexSource::loginOnly).toList();
+  }
+}

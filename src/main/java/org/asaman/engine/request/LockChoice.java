@@ -1,0 +1,46 @@
+package org.asaman.engine.request;
+
+import java.util.HashSet;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.asaman.engine.lockfile.BuildLock;
+import org.asaman.engine.toolchain.PinnedToolchain;
+import org.asaman.formats.requirements.ProjectName;
+import org.asaman.formats.requirements.Release;
+
+/// What the user says about a new lock; the rest is as in the lock that is there.
+///
+/// @param seeds break cycles of a chain from source
+/// @param binaries are taken as wheels in a chain from source
+/// @param upgrades what is locked anew, with all that needs it
+public record LockChoice(
+    Optional<BuildDeps> from,
+    Set<ProjectName> seeds,
+    Set<ProjectName> binaries,
+    boolean anew,
+    Set<ProjectName> upgrades) {
+
+  /// What `asaman lock` does without options.
+  public static final LockChoice USUAL =
+      new LockChoice(Optional.empty(), Set.of(), Set.of(), false, Set.of());
+
+  public boolean isUpgrade() {
+    return anew || !upgrades.isEmpty();
+  }
+
+  /// The toolchain of the old lock, unless an upgrade names one of its packages. A name that is
+  /// also a project of the lock, such as tzdata, means that project.
+  public Optional<PinnedToolchain> keptToolchain(Optional<BuildLock> there) {
+    return there
+        .filter(_ -> !anew)
+        .flatMap(lock -> {
+          Set<ProjectName> libraries = new HashSet<>(upgrades);
+          Stream.concat(lock.packages().keySet().stream(), lock.requirements().keySet().stream())
+              .map(Release::name)
+              .forEach(libraries::remove);
+          return lock.toolchain()
+              .filter(old -> old.packages().stream().noneMatch(one -> one.isAmong(libraries)));
+        });
+  }
+}

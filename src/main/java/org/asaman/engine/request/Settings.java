@@ -1,0 +1,70 @@
+package org.asaman.engine.request;
+
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Optional;
+import org.asaman.engine.environment.AsOf;
+import org.asaman.engine.system.Repair;
+
+/// What the user asked for, for every package of a run.
+///
+/// @param asOf the moment build requirements are resolved as of; empty for each package's own
+/// @param isolation builds in environments of their own; otherwise with the interpreter's packages
+/// @param buildDeps where build requirements come from; from source only with locks that hold them
+public record Settings(
+    long epoch,
+    Path output,
+    int jobs,
+    Optional<AsOf> asOf,
+    Duration timeout,
+    boolean raw,
+    boolean isolation,
+    BuildDeps buildDeps,
+    OutputLayout layout,
+    Repair repair,
+    ToolchainOptions toolchain) {
+  /// The SOURCE_DATE_EPOCH of builds that name no other: 29 June 2011.
+  public static final long DEFAULT_EPOCH = 1309379017L;
+
+  /// The end of 2107, as of the times in a zip.
+  public static final long LAST_EPOCH = 4_354_819_199L;
+
+  /// Reads seconds, or an ISO date.
+  public static long parseEpoch(String text) {
+    return text.matches("-?[0-9]{1,15}")
+        ? Long.parseLong(text)
+        : AsOf.parse(text).instant().getEpochSecond();
+  }
+
+  /// The same for the rebuild of a wheel that lies in `folder`.
+  public Settings toRebuild(Path folder, long time, BuildDeps tools, Repair done) {
+    return new Settings(
+        time, folder, jobs, asOf, timeout, raw, isolation, tools, layout, done, toolchain);
+  }
+
+  public boolean fromSource() {
+    return buildDeps == BuildDeps.SOURCE;
+  }
+
+  /// The same, as of another moment.
+  public Settings withAsOf(AsOf other) {
+    return new Settings(
+        epoch,
+        output,
+        jobs,
+        Optional.of(other),
+        timeout,
+        raw,
+        isolation,
+        buildDeps,
+        layout,
+        repair,
+        toolchain);
+  }
+
+  /// The same, with another SOURCE_DATE_EPOCH.
+  public Settings withEpoch(long other) {
+    return new Settings(
+        other, output, jobs, asOf, timeout, raw, isolation, buildDeps, layout, repair, toolchain);
+  }
+}

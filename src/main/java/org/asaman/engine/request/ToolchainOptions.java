@@ -1,0 +1,40 @@
+package org.asaman.engine.request;
+
+import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.asaman.engine.toolchain.PinnedToolchain;
+import org.asaman.engine.toolchain.ToolchainSpec;
+
+/// What the user says with `--toolchain`, `--toolchain-mirror` and `--hermetic`.
+///
+/// @param spec empty for those of the system
+/// @param mirror the address or folder that stands in for conda-forge
+/// @param hermetic whether Python and libraries are to be pinned too
+public record ToolchainOptions(
+    Optional<ToolchainSpec> spec, Optional<String> mirror, boolean hermetic) {
+
+  public static final ToolchainOptions SYSTEM =
+      new ToolchainOptions(Optional.empty(), Optional.empty(), false);
+
+  /// Whether the toolchain of a lock is the one that is asked for, if one is.
+  public boolean allows(Optional<PinnedToolchain> locked) {
+    Optional<ToolchainSpec> there = locked.map(PinnedToolchain::spec);
+    return (!hermetic || there.filter(ToolchainSpec::isHermetic).isPresent())
+        && (spec.isEmpty()
+            || spec.map(ToolchainSpec::withoutPython)
+                .equals(there.map(ToolchainSpec::withoutPython)));
+  }
+
+  /// The options of `asaman lock` that pin it.
+  public String options() {
+    return Stream.concat(
+            Stream.of("--hermetic").filter(_ -> hermetic),
+            spec
+                .map(ToolchainSpec::withoutPython)
+                .filter(compilers -> !hermetic || !compilers.equals(ToolchainSpec.DEFAULT))
+                .map(compilers -> "--toolchain " + compilers)
+                .stream())
+        .collect(Collectors.joining(" "));
+  }
+}

@@ -1,0 +1,344 @@
+package org.asaman.engine.service;
+
+import java.nio.file.Path;
+import java.time.Clock;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.asaman.engine.builder.BuildTools;
+import org.asaman.engine.builder.BuiltWheel;
+import org.asaman.engine.builder.CanonicalForms;
+import org.asaman.engine.builder.GitDependency;
+import org.asaman.engine.builder.PackageSources;
+import org.asaman.engine.builder.PublishedWheels;
+import org.asaman.engine.builder.RecordMaker;
+import org.asaman.engine.builder.SourceTools;
+import org.asaman.engine.builder.WheelBuilder;
+import org.asaman.engine.crates.Crates;
+import org.asaman.engine.environment.Environments;
+import org.asaman.engine.environment.IndexWheels;
+import org.asaman.engine.environment.Resolver;
+import org.asaman.engine.event.Listener;
+import org.asaman.engine.exec.FakeTime;
+import org.asaman.engine.exec.RootSystem;
+import org.asaman.engine.fetch.SourcePackage;
+import org.asaman.engine.fetch.Sources;
+import org.asaman.engine.frontend.ActionRunner;
+import org.asaman.engine.frontend.BuildActions;
+import org.asaman.engine.frontend.BuildLogs;
+import org.asaman.engine.frontend.Frontend;
+import org.asaman.engine.frontend.PackageCrates;
+import org.asaman.engine.frontend.PinnedTools;
+import org.asaman.engine.index.Lazy;
+import org.asaman.engine.index.PinnedFiles;
+import org.asaman.engine.installer.InstallerConfig;
+import org.asaman.engine.lock.BundleRun;
+import org.asaman.engine.lock.LockEntries;
+import org.asaman.engine.lock.LockRun;
+import org.asaman.engine.lock.ProjectLock;
+import org.asaman.engine.lockfile.BuildLock;
+import org.asaman.engine.output.EarlierWheels;
+import org.asaman.engine.output.OutputFolder;
+import org.asaman.engine.output.ReducedWheels;
+import org.asaman.engine.output.WheelOutput;
+import org.asaman.engine.plan.BuildPlan;
+import org.asaman.engine.plan.Indexes;
+import org.asaman.engine.plan.LockPlan;
+import org.asaman.engine.plan.PackagePlan;
+import org.asaman.engine.plan.Systems;
+import org.asaman.engine.project.ProjectBuild;
+import org.asaman.engine.project.ProjectSdist;
+import org.asaman.engine.project.SdistMaker;
+import org.asaman.engine.python.Interpreter;
+import org.asaman.engine.rebuild.Rebuilds;
+import org.asaman.engine.rebuild.RecipeBuilds;
+import org.asaman.engine.remote.Cluster;
+import org.asaman.engine.repair.RepairActions;
+import org.asaman.engine.repair.RepairTools;
+import org.asaman.engine.repair.Repairs;
+import org.asaman.engine.request.Settings;
+import org.asaman.engine.run.BuildRun;
+import org.asaman.engine.run.Preparation;
+import org.asaman.engine.run.WheelHandler;
+import org.asaman.engine.store.Store;
+import org.asaman.engine.system.BuildHost;
+import org.asaman.engine.system.Repair;
+import org.asaman.engine.system.TargetSystem;
+import org.asaman.formats.requirements.Version;
+
+/// Constructs the classes that carry out one plan. Each gets what it uses, and none gets this one.
+final class Wiring {
+  private final BuildHost host;
+  private final BuildPlan plan;
+  private final Optional<Cluster> server;
+  private final Listener listener;
+  private final Store store;
+  private final TargetSystem system;
+  private final Settings settings;
+  private final Indexes indexes;
+  private final Sources archives;
+  private final IndexWheels offered;
+  private final Environments environments;
+  private final ActionRunner runner;
+  private final BuildActions actions;
+  private final BuildLogs logs;
+  private final PackageCrates crates;
+  private final Frontend frontend;
+  private final PublishedWheels published;
+  private final SourceTools sourceTools;
+  private final BuildTools tools;
+  private final PackageSources sources;
+  private final WheelBuilder builder;
+  private final SdistMaker sdists;
+
+  /// @param refresh whether indexes are asked again for what was resolved before
+  Wiring(
+      BuildHost host,
+      BuildPlan plan,
+      Optional<Cluster> server,
+      boolean refresh,
+      Listener listener) {
+    this.host = host;
+    this.plan = plan;
+    this.server = server;
+    this.listener = listener;
+    store = host.store();
+    system = plan.system();
+    settings = plan.request().settings();
+    Interpreter python = plan.python();
+    Optional<String> offline = plan.request().offline();
+
+    indexes = Indexes.of(plan, host, listener);
+    archives =
+        new Sources(
+            store, indexes.sdists(), plan::allowsPrereleases, Version.parse(python.version()));
+    offered = new IndexWheels(store, indexes.tools(), python);
+    PinnedFiles listedSdists = new PinnedFiles(store, indexes.sdists(), listener);
+    PinnedFiles listedTools =
+        indexes.tools().equals(indexes.sdists())
+            ? listedSdists
+            : new PinnedFiles(store, indexes.tools(), listener);
+    published = new PublishedWheels(archives, listedSdists, python, listener);
+
+    environments = new Environments(indexes.uv(), python);
+    runner = new ActionRunner(system, server, archives, environments, listener);
+    actions = new BuildActions(host, system, settings, plan.request().sandbox());
+    logs = new BuildLogs(store, new Lazy<>(system::packageNames), settings.isolation());
+    crates = new PackageCrates(store, this::crates, listener);
+    frontend =
+        new Frontend(
+            store,
+            python.markers(),
+            environments,
+            new PinnedTools(store, python.markers()),
+            crates,
+            actions,
+            runner,
+            logs,
+            listener);
+
+    Resolver resolver =
+        new Resolver(indexes.uv(), indexes.tools(), python, Clock.systemUTC(), refresh);
+    sourceTools =
+        new SourceTools(
+            python,
+            resolver,
+            archives,
+            indexes.tools(),
+            published,
+            listedSdists,
+            listedTools,
+            new ToolBuilder(),
+            settings.fromSource(),
+            listener);
+    tools = new BuildTools(system, settings, archives, offered, listedTools, sourceTools);
+    GitDependency commits =
+        new GitDependency(
+            store, archives, host.environment(), offline, system, tools, frontend, logs);
+    sources =
+        new PackageSources(archives, commits, system, listedSdists, listedTools, refresh, listener);
+    builder =
+        new WheelBuilder(
+            sources,
+            tools,
+            frontend,
+            logs,
+            forms(),
+            repairs(),
+            records(),
+            system,
+            settings.raw(),
+            listener);
+    sdists = new SdistMaker(store, system, settings, frontend, logs);
+  }
+
+  /// Closes the one cycle: a build needs tools, and a tool may need a build.
+  private final class ToolBuilder implements SourceTools.Builder {
+    @Override
+    public BuiltWheel build(PackagePlan tool) throws InterruptedException {
+      return builder.build(tool, Repair.NONE);
+    }
+
+    @Override
+    public BuiltWheel build(Path folder, InstallerConfig installer) throws InterruptedException {
+      return projects().asTool(folder, installer);
+    }
+  }
+
+  private Crates crates(SourcePackage source) {
+    return new Crates(
+        store,
+        () -> runner.here(source),
+        plan.python().binary().toString(),
+        plan.python().libraryPath(),
+        system.cargoKey(source.pins()),
+        host.environment(),
+        () -> indexes.configuration().get().trust().file(host.environment()),
+        plan.request().offline(),
+        () ->
+            system
+                .compilers()
+                .filter(_ -> system.toolchain().orElseThrow().spec().hasRust())
+                .map(Supplier::get));
+  }
+
+  private CanonicalForms forms() {
+    return new CanonicalForms(store, settings.epoch());
+  }
+
+  private RepairTools repairTools() {
+    return new RepairTools(store, system, offered, plan.request().offline());
+  }
+
+  private Repairs repairs() {
+    return new Repairs(
+        store,
+        system,
+        repairTools(),
+        environments,
+        new RepairActions(store, system, actions, runner, settings.timeout()),
+        listener);
+  }
+
+  private RecordMaker records() {
+    return new RecordMaker(host, system, settings, actions.fixed(), runner::toolchains);
+  }
+
+  ProjectBuild projects() {
+    return new ProjectBuild(
+        host, settings, plan.python(), archives, sources, tools, sdists, builder, listener);
+  }
+
+  /// Builds the plan's packages and the wheels of its projects, so many at once.
+  <T> List<T> run(List<ProjectSdist> projects, int atOnce, WheelHandler<T> handler)
+      throws InterruptedException {
+    List<PackagePlan> all =
+        Stream.concat(plan.packages().stream(), projects.stream().map(ProjectSdist::wheel))
+            .toList();
+    if (settings.isolation() && !plan.isLocked()) {
+      indexes.configuration().begin(); // asking pip takes as long as all else where nothing changed
+    }
+    return new BuildRun<>(host, settings, sources, tools, builder, handler, listener, all)
+        .run(
+            atOnce,
+            new Preparation(
+                frontend, environments, server.isEmpty() && settings.isolation() && atOnce > 1));
+  }
+
+  WheelOutput output(EarlierWheels earlier) {
+    return new WheelOutput(
+        store,
+        new OutputFolder(settings.output(), settings.layout(), store),
+        settings.layout(),
+        builder,
+        new ReducedWheels(store, indexes.sdists(), system, listener),
+        published,
+        indexes.sdists(),
+        earlier,
+        new Lazy<>(() -> Set.copyOf(plan.python().tags())),
+        plan.isLocked(),
+        listener);
+  }
+
+  Rebuilds rebuilds(List<ProjectSdist> projects, boolean fresh) {
+    return new Rebuilds(
+        store,
+        system,
+        actions,
+        runner,
+        logs,
+        forms(),
+        repairs(),
+        records(),
+        sdists,
+        projects,
+        new Lazy<>(() -> system.root().map(RootSystem::noClock).orElseGet(FakeTime::missing)),
+        settings.raw(),
+        fresh);
+  }
+
+  RecipeBuilds recipes(Systems systems) {
+    return new RecipeBuilds(
+        plan,
+        host,
+        indexes.uv(),
+        archives,
+        tools,
+        frontend,
+        logs,
+        builder,
+        sdists,
+        runner::toolchains,
+        systems,
+        other -> new Wiring(host, other, server, false, listener).recipes(systems));
+  }
+
+  BuildLock lock(LockPlan wanted) throws InterruptedException {
+    LockEntries entries =
+        new LockEntries(
+            wanted.file().path().toAbsolutePath().resolveSibling(""),
+            store,
+            archives,
+            indexes.tools(),
+            offered,
+            sourceTools,
+            plan.python());
+    return plan.projects().isEmpty()
+        ? new LockRun(wanted, archives, sources, tools, frontend, published, entries, listener)
+            .run()
+        : new ProjectLock(
+                system,
+                settings.asOf(),
+                projects(),
+                sources,
+                tools,
+                sourceTools,
+                frontend,
+                entries,
+                indexes.sdists(),
+                listener)
+            .make(plan.projects().getFirst());
+  }
+
+  BundleRun bundle() {
+    return new BundleRun(
+        plan, archives, sources, tools, published, repairTools(), crates, listener);
+  }
+
+  /// All that decides what a source gives, beside the source.
+  String conditions() {
+    return String.join(
+        "\n",
+        host.program(),
+        indexes.uv().version(),
+        actions.salt(runner.toolchains()),
+        plan.python().markers().toString(),
+        indexes.sdists().places(),
+        indexes.tools().places(),
+        String.valueOf(settings.epoch()),
+        settings.asOf().toString(),
+        settings.buildDeps() + (settings.raw() ? " raw" : ""));
+  }
+}

@@ -1,0 +1,51 @@
+package org.asaman.engine.system;
+
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentMap;
+import java.util.concurrent.locks.ReentrantLock;
+import org.asaman.engine.exec.SandboxCheck;
+import org.asaman.engine.process.ValueOrProblem;
+import org.asaman.engine.store.HostFiles;
+import org.asaman.engine.store.Store;
+import org.asaman.formats.digest.Digest;
+
+/// What all runs of one process share.
+///
+/// @param locks of the sources that are being built
+public record BuildHost(
+    String program,
+    Path uv,
+    Store store,
+    Map<String, String> environment,
+    SandboxCheck sandbox,
+    ConcurrentMap<Digest, ReentrantLock> locks) {
+
+  public BuildHost(String program, Path uv, Store store, Map<String, String> environment) {
+    this(
+        program,
+        uv,
+        store,
+        Map.copyOf(environment),
+        new SandboxCheck(store, environment),
+        new ConcurrentHashMap<>());
+  }
+
+  /// The digests of this machine's files, as the cache remembers them.
+  public HostFiles files() {
+    return HostFiles.remembered(store);
+  }
+
+  /// Builds a source while no other run does: the second waits, and then finds what the first has
+  /// built.
+  public <T> T alone(Digest source, ValueOrProblem.Step<T> work) throws InterruptedException {
+    ReentrantLock lock = locks.computeIfAbsent(source, _ -> new ReentrantLock());
+    lock.lockInterruptibly();
+    try {
+      return work.run();
+    } finally {
+      lock.unlock();
+    }
+  }
+}

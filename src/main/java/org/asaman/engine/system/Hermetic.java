@@ -1,0 +1,102 @@
+package org.asaman.engine.system;
+
+import java.util.Map;
+import java.util.Optional;
+import org.asaman.engine.event.Listener;
+import org.asaman.engine.exec.RootSystem;
+import org.asaman.engine.exec.SandboxChoice;
+import org.asaman.engine.fetch.SourcePackage;
+import org.asaman.engine.hermetic.PinCheck;
+import org.asaman.engine.hermetic.PinChooser;
+import org.asaman.engine.index.Once;
+import org.asaman.engine.index.PackageIndex;
+import org.asaman.engine.python.Interpreter;
+import org.asaman.engine.store.Store;
+import org.asaman.engine.toolchain.CondaForge;
+import org.asaman.engine.toolchain.PackagePins;
+import org.asaman.engine.toolchain.PinnedToolchain;
+import org.asaman.formats.digest.Digest;
+import org.asaman.formats.problem.PinFile;
+
+/// Nothing but packages of conda-forge. Each build has a root of its own: the shared packages, and
+/// its compilers and libraries.
+final class Hermetic implements TargetSystem {
+  private final PinnedToolchain shared;
+  private final CondaForge channel;
+  private final Store store;
+  private final RootSystem sharedRoot;
+  private final Interpreter python;
+  private final PinCheck check;
+  private final Once<PackagePins, RootSystem> roots = new Once<>();
+
+  /// Downloads the shared packages that the cache lacks, and asks their Python about itself.
+  Hermetic(PinnedToolchain shared, CondaForge channel, BuildHost host, SandboxChoice sandbox) {
+    this.shared = shared;
+    this.channel = channel;
+    this.store = host.store();
+    this.sharedRoot =
+        RootSystem.startPinned(store, channel.root(shared), sandbox, host.environment());
+    this.python =
+        Interpreter.probe(
+            "python" + shared.spec().python(), host.environment(), sharedRoot, host.files());
+    this.check = new PinCheck(store, channel, python.markers());
+  }
+
+  @Override
+  public Interpreter python() {
+    return python;
+  }
+
+  @Override
+  public Optional<PinnedToolchain> toolchain() {
+    return Optional.of(shared);
+  }
+
+  @Override
+  public SourcePackage withPins(
+      SourcePackage source, Optional<PackagePins> locked, PackageIndex index, boolean refresh) {
+    return source.with(
+        locked.orElseGet(() ->
+            new PinChooser(store, channel, shared, index, python.markers(), refresh).of(source)));
+  }
+
+  @Override
+  public void checkPins(PinFile file, SourcePackage source, Listener listener) {
+    check.require(file, source, shared.with(source.pins()), listener);
+  }
+
+  @Override
+  public boolean locksLibraries() {
+    return true;
+  }
+
+  @Override
+  public Map<String, Digest> downloads(PackagePins pins) {
+    return channel.files(shared.with(pins));
+  }
+
+  @Override
+  public Optional<RootSystem> root(PackagePins pins) {
+    return Optional.of(roots.get(pins, () -> sharedRoot.with(channel.root(shared.with(pins)))));
+  }
+
+  @Override
+  public Optional<Digest> rootDigest(PackagePins pins) {
+    return Optional.of(channel.rootDigest(shared.with(pins)));
+  }
+
+  @Override
+  public String cargoKey(PackagePins pins) {
+    return python.fingerprint() + pins;
+  }
+
+  @Override
+  public boolean bundlesLibraries() {
+    return true;
+  }
+
+  @Override
+  public SystemPackages packageNames() {
+    return SystemPackages.CONDA_FORGE;
+  }
+}

@@ -1,0 +1,152 @@
+package org.asaman.engine.system;
+
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.asaman.engine.event.Listener;
+import org.asaman.engine.exec.LocalExecutor;
+import org.asaman.engine.exec.RootFolder;
+import org.asaman.engine.exec.RootSystem;
+import org.asaman.engine.exec.SandboxChoice;
+import org.asaman.engine.exec.Toolchains;
+import org.asaman.engine.fetch.SourcePackage;
+import org.asaman.engine.hermetic.PinCheck;
+import org.asaman.engine.index.Lazy;
+import org.asaman.engine.index.PackageIndex;
+import org.asaman.engine.python.Interpreter;
+import org.asaman.engine.remote.Cluster;
+import org.asaman.engine.store.Store;
+import org.asaman.engine.toolchain.CondaForge;
+import org.asaman.engine.toolchain.InstalledToolchain;
+import org.asaman.engine.toolchain.PackagePins;
+import org.asaman.engine.toolchain.PinnedToolchain;
+import org.asaman.formats.buildrecord.BuildRecord;
+import org.asaman.formats.digest.Digest;
+import org.asaman.formats.problem.PinFile;
+
+/// The system that builds see. The planner chooses it once, and no other code asks which kind it
+/// is.
+///
+/// The defaults are those of a system that pins nothing, and gives every package the same root.
+public sealed interface TargetSystem permits Host, Image, PinnedCompilers, Hermetic {
+  /// The system that an interpreter is part of: this machine, or an image.
+  static TargetSystem of(Interpreter python, BuildHost host, SandboxChoice sandbox) {
+    return python.site() instanceof RootSystem image
+        ? new Image(python, image)
+        : new Host(
+            python,
+            sandbox,
+            host.environment(),
+            new Lazy<>(() -> Toolchains.find(host.environment(), host.files())));
+  }
+
+  /// This system with packages of conda-forge. If they include a Python, they replace it.
+  default TargetSystem with(
+      PinnedToolchain packages, CondaForge channel, BuildHost host, SandboxChoice sandbox) {
+    return packages.spec().isHermetic()
+        ? new Hermetic(packages, channel, host, sandbox)
+        : new PinnedCompilers(
+            this, packages, channel, new PinCheck(host.store(), channel, python().markers()));
+  }
+
+  Interpreter python();
+
+  /// The packages of conda-forge that all builds get.
+  default Optional<PinnedToolchain> toolchain() {
+    return Optional.empty();
+  }
+
+  /// The source with the compilers and libraries that only its build gets: those `locked`, or else
+  /// new ones.
+  default SourcePackage withPins(
+      SourcePackage source, Optional<PackagePins> locked, PackageIndex index, boolean refresh) {
+    return source;
+  }
+
+  /// Refuses pins that neither the source nor the settings ask for.
+  default void checkPins(PinFile file, SourcePackage source, Listener listener) {}
+
+  /// Whether a project's lock decides its libraries. Then the lock follows that setting, and goes
+  /// into the sdist for verifiers.
+  default boolean locksLibraries() {
+    return false;
+  }
+
+  /// The files of conda-forge that a bundle needs for a build with these pins, by name.
+  default Map<String, Digest> downloads(PackagePins pins) {
+    return Map.of();
+  }
+
+  /// The root file system of a build with these pins; empty for this machine's own.
+  Optional<RootSystem> root(PackagePins pins);
+
+  /// The root that all builds start from.
+  default Optional<RootSystem> root() {
+    return root(PackagePins.NONE);
+  }
+
+  /// The digest of a build's root, which may be known without its files.
+  default Optional<Digest> rootDigest(PackagePins pins) {
+    return root(pins).map(root -> root.root().digest());
+  }
+
+  /// The environment variables that its programs need.
+  default SortedMap<String, String> variables() {
+    return root().orElseThrow().root().variables();
+  }
+
+  /// A folder of compilers that each action gets. It is downloaded on first use.
+  default Optional<Supplier<InstalledToolchain>> compilers() {
+    return Optional.empty();
+  }
+
+  /// The compilers and libraries that no action names by a digest.
+  default Toolchains unpinnedTools(Optional<Cluster> workers) {
+    return Toolchains.NONE;
+  }
+
+  /// What identifies the Cargo of a build in the cache.
+  default String cargoKey(PackagePins pins) {
+    return python().fingerprint();
+  }
+
+  default LocalExecutor start(Store store, PackagePins pins) {
+    return LocalExecutor.start(store, root(pins).orElseThrow());
+  }
+
+  /// What the workers of a server must have in common with this machine.
+  default Cluster.Expected expected(PackagePins pins) {
+    Optional<RootFolder> root = root(pins).map(RootSystem::root);
+    List<Path> files =
+        root.isPresent()
+            ? List.of()
+            : Stream.concat(Stream.of(python().binary()), python().libraries().stream()).toList();
+    return new Cluster.Expected(python().binary().toString(), python().libraryPath(), files, root);
+  }
+
+  /// Whether a wheel must bring its libraries, because no other system has them. Then every
+  /// platform wheel is repaired.
+  default boolean bundlesLibraries() {
+    return false;
+  }
+
+  /// What a build record says of the root.
+  default Optional<BuildRecord.Root> recordedRoot() {
+    return Optional.empty();
+  }
+
+  /// What a build record says of the unpinned tools.
+  default List<String> recordedTools(Supplier<Toolchains> used) {
+    return List.of();
+  }
+
+  /// How hints name the packages that a build lacks.
+  default SystemPackages packageNames() {
+    return SystemPackages.in(
+        path -> root().map(root -> root.root().at(path)).orElse(Path.of(path)));
+  }
+}

@@ -1,0 +1,111 @@
+package org.asaman.engine.run;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.fail;
+
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Random;
+import java.util.Set;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+final class ScheduleTest {
+
+  @ParameterizedTest
+  @ValueSource(ints = {1, 2, 8})
+  void everyTaskRunsOnceAfterThoseBeforeIt(int jobs) throws InterruptedException {
+    Random random = new Random(jobs);
+    List<Set<Integer>> before = new ArrayList<>();
+    for (int task = 0; task < 200; task++) {
+      Set<Integer> earlier = new HashSet<>();
+      for (int i = 0; task > 0 && i < random.nextInt(4); i++) {
+        earlier.add(random.nextInt(task));
+      }
+      before.add(earlier);
+    }
+    List<Integer> done = new CopyOnWriteArrayList<>();
+
+    new Schedule(before, _ -> 0)
+        .run(
+            jobs,
+            task -> {
+              assertThat(done).containsAll(before.get(task));
+              done.add(task);
+            });
+
+    assertThat(done).hasSize(200).doesNotHaveDuplicates();
+  }
+
+  @Test
+  void theLongestChainStartsFirst() throws InterruptedException {
+    List<Integer> order = Collections.synchronizedList(new ArrayList<>());
+
+    new Schedule(List.of(Set.of(), Set.of(), Set.of(1), Set.of(2), Set.of()), _ -> 0)
+        .run(1, order::add);
+
+    assertThat(order).containsExactly(1, 2, 0, 3, 4);
+  }
+
+  @Test
+  void aBugInOneTaskEndsTheRun() {
+    assertThatThrownBy(() ->
+            new Schedule(List.of(Set.of(), Set.of(0), Set.of()), _ -> 0)
+                .run(
+                    2,
+                    task -> {
+                      throw new IllegalStateException("task " + task);
+                    }))
+        .isInstanceOf(IllegalStateException.class);
+  }
+
+  @Test
+  void anInterruptionReachesEveryTaskAndAllThatWait() throws Exception {
+    CountDownLatch started = new CountDownLatch(1);
+    AtomicBoolean interrupted = new AtomicBoolean();
+    Thread runner =
+        Thread.ofPlatform()
+            .start(() -> {
+              try {
+                new Schedule(List.of(Set.of(), Set.of(0)), _ -> 0)
+                    .run(
+                        2,
+                        task -> {
+                          started.countDown();
+                          Thread.sleep(60_000);
+                        });
+              } catch (InterruptedException _) {
+                interrupted.set(true);
+              }
+            });
+    assertThat(started.await(30, TimeUnit.SECONDS)).isTrue();
+    runner.interrupt();
+    runner.join(30_000);
+
+    assertThat(interrupted).isTrue();
+  }
+
+  @Test
+  void nothingToDoIsDoneAtOnce() throws InterruptedException {
+    new Schedule(List.of(), _ -> 0).run(4, task -> fail("runs " + task));
+  }
+
+  @Test
+  void effortDecidesBetweenChainsOfOneLength() throws InterruptedException {
+    List<Integer> order = new CopyOnWriteArrayList<>();
+    List<Long> efforts = List.of(1L, 5L, 0L, 3L, 5L);
+
+    new Schedule(List.of(Set.of(), Set.of(), Set.of(), Set.of(2), Set.of()), efforts::get)
+        .run(1, order::add);
+
+    assertThat(order).containsExactly(2, 1, 4, 3, 0);
+  }
+}
