@@ -82,7 +82,7 @@ def javac(home: str, classes: Path, *arguments: object) -> None:
 
 def copy_resources(root: Path, classes: Path, version: str) -> None:
     shutil.copytree(root / "src/main/resources", classes)
-    (classes / "org/asaman/apps/cli/version.properties").write_bytes(f"version={version}\n".encode())
+    (classes / "org/asaman/apps/cli/terminal/version.properties").write_bytes(f"version={version}\n".encode())
 
 
 def compile_program(home: str, root: Path, parts: Path, classes: Path, libraries: list[Path]) -> None:

@@ -154,6 +154,24 @@ class ArchitectureTest {
   }
 
   @Test
+  void terminalOutputKnowsNoCommandAndCommandsKnowNoOldOne() {
+    noClasses()
+        .that()
+        .resideInAPackage("..cli.terminal")
+        .should()
+        .dependOnClassesThat()
+        .resideInAPackage("..cli.commands")
+        .check(CLASSES);
+    noClasses()
+        .that()
+        .resideOutsideOfPackages("..apps.cli", "..cli.legacy")
+        .should()
+        .dependOnClassesThat()
+        .resideInAPackage("..cli.legacy")
+        .check(CLASSES);
+  }
+
+  @Test
   void packagesHaveNoCycles() {
     slices().matching(ROOT + ".(**)").should().beFreeOfCycles().check(CLASSES);
   }
@@ -162,7 +180,7 @@ class ArchitectureTest {
   void onlyTheCommandLinePrintsExitsAndLooksAtTheEnvironment() {
     noClasses()
         .that()
-        .resideOutsideOfPackage(Main.class.getPackageName())
+        .resideOutsideOfPackage(Main.class.getPackageName() + "..")
         .should(ACCESS_STANDARD_STREAMS)
         .orShould(
             accessTargetWhere(
@@ -194,7 +212,7 @@ class ArchitectureTest {
     noClasses()
         .that()
         .haveNameMatching(
-            ".*\\.(cli\\.(?!Legacy).*|serve\\.(Workers|UnprovenFiles)|verify\\.Verifier|policy\\..*)")
+            ".*\\.(cli\\.(?!legacy).*|serve\\.(Workers|UnprovenFiles)|verify\\.Verifier|policy\\..*)")
         .should()
         .dependOnClassesThat()
         .areAssignableTo(JsonNode.class)

@@ -1,5 +1,8 @@
 package org.asaman.apps.cli;
 
+import org.asaman.apps.cli.commands.ProgramCommand;
+import org.asaman.apps.cli.terminal.ExitCode;
+import org.asaman.apps.cli.terminal.Help;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 

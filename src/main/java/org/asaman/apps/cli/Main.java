@@ -5,6 +5,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import java.net.URLDecoder;
 import java.util.Map;
 import java.util.stream.Stream;
+import org.asaman.apps.cli.terminal.Console;
+import org.asaman.apps.cli.terminal.ExitCode;
 import org.asaman.engine.process.OperatingSystem;
 
 /// The entry point of `asaman` and `asaman-generate`: the system property `asaman.program` says

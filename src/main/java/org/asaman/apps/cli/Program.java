@@ -17,6 +17,26 @@ import java.util.Set;
 import java.util.concurrent.CancellationException;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
+import org.asaman.apps.cli.commands.AffectedCommand;
+import org.asaman.apps.cli.commands.BuildCommand;
+import org.asaman.apps.cli.commands.BundleCommand;
+import org.asaman.apps.cli.commands.CacheCommand;
+import org.asaman.apps.cli.commands.CanonicaliseCommand;
+import org.asaman.apps.cli.commands.DiffCommand;
+import org.asaman.apps.cli.commands.EvidenceCommand;
+import org.asaman.apps.cli.commands.GenerateCommand;
+import org.asaman.apps.cli.commands.KeyCommand;
+import org.asaman.apps.cli.commands.LockCommand;
+import org.asaman.apps.cli.commands.ProgramCommand;
+import org.asaman.apps.cli.commands.ServeCommand;
+import org.asaman.apps.cli.commands.StressCommand;
+import org.asaman.apps.cli.commands.VerifyCommand;
+import org.asaman.apps.cli.legacy.CurrentProgram;
+import org.asaman.apps.cli.legacy.Legacy;
+import org.asaman.apps.cli.terminal.Console;
+import org.asaman.apps.cli.terminal.ExitCode;
+import org.asaman.apps.cli.terminal.Help;
+import org.asaman.apps.cli.terminal.Version;
 import org.asaman.engine.store.Owners;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Nearest;
@@ -30,7 +50,7 @@ import picocli.CommandLine.UnmatchedArgumentException;
 
 /// Runs a command line and says how it ended: here alone are failures printed and become exit
 /// codes.
-public final class Program {
+public final class Program implements CurrentProgram {
   private static final String HELP_ALL = "--help-all";
 
   /// What `asaman` itself takes; other options without a command are those of `asaman build`.
@@ -102,7 +122,15 @@ public final class Program {
     this.console = console;
   }
 
-  int run(String... args) {
+  @Override
+  public Stream<CommandLine> commands() {
+    CommandLine asaman = asaman(console);
+    return Stream.concat(
+        Stream.of(asaman, generate(console)), asaman.getSubcommands().values().stream());
+  }
+
+  @Override
+  public int run(String... args) {
     List<String> words = new ArrayList<>(List.of(args));
     boolean generates = name.equals("asaman-generate");
     if (!generates
@@ -185,7 +213,7 @@ public final class Program {
     CommandLine commandLine = new AsamanCommand().in(console);
     Legacy.COMMANDS.forEach((subcommand, make) -> {
       if (words.contains(subcommand)) {
-        commandLine.addSubcommand(make.get().in(console));
+        commandLine.addSubcommand(make.apply(new Program("asaman", console)).in(console));
       }
     });
     boolean all = Collections.disjoint(words, SUBCOMMANDS.keySet());
@@ -282,7 +310,7 @@ public final class Program {
     return switch (e) {
       case AsamanException known -> {
         console.problem(known.problem());
-        yield exitCode(known.problem());
+        yield ExitCode.of(known.problem());
       }
       case SetupException setup -> {
         int code = failure(setup.fault());
@@ -292,38 +320,6 @@ public final class Program {
       case InterruptedException _, CancellationException _ -> ExitCode.INTERRUPTED;
       case UncheckedIOException io -> failure(AsamanException.badFile(io));
       default -> bug(e);
-    };
-  }
-
-  /// The exit code that a problem has when it ends the whole command.
-  static int exitCode(Problem problem) {
-    return switch (problem) {
-      case Problem.Usage _,
-          Problem.BadPlace _,
-          Problem.BadFile _,
-          Problem.StaleLock _,
-          Problem.BadPin _,
-          Problem.BadInterpreter _ ->
-          ExitCode.USAGE;
-      case Problem.ForBuild needed -> exitCode(needed.problem());
-      case Problem.Located located -> exitCode(located.problem());
-      case Problem.Several several ->
-          several.problems().stream().mapToInt(Program::exitCode).max().orElse(ExitCode.FAILED);
-      case Problem.BadArchive _,
-          Problem.BadWheel _,
-          Problem.HashMismatch _,
-          Problem.IndexFailed _,
-          Problem.RemoteFailed _,
-          Problem.NotFound _,
-          Problem.Quarantined _,
-          Problem.BadTool _,
-          Problem.Unresolved _,
-          Problem.Outdated _,
-          Problem.Cycle _,
-          Problem.BuildFailed _,
-          Problem.NoSandbox _ ->
-          ExitCode.FAILED;
-      case Problem.Bug _ -> ExitCode.BUG;
     };
   }
 

@@ -71,7 +71,6 @@ public record RecipeBuilds(
   /// What a wheel is built with.
   public sealed interface Tools {
     /// What the source asks for, and these pins beside it, resolved as of a moment.
-
     record Resolved(List<String> pins, Instant asOf) implements Tools {}
 
     /// Exactly these, as a recipe names them; nobody is asked for more.

@@ -15,6 +15,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.asaman.apps.cli.commands.AcceptedFiles;
 import org.asaman.engine.git.Repositories;
 import org.asaman.formats.config.Accepted;
 import org.asaman.formats.config.AcceptedFile;

@@ -15,6 +15,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
+import org.asaman.apps.cli.terminal.Console;
+import org.asaman.apps.cli.terminal.ExitCode;
 import org.asaman.formats.digest.Digest;
 import org.asaman.testing.Answers;
 import org.asaman.testing.FakeIndex;

@@ -21,6 +21,8 @@ import org.apache.commons.compress.archivers.tar.TarArchiveOutputStream;
 import org.apache.commons.compress.archivers.tar.TarConstants;
 import org.apache.commons.compress.compressors.gzip.GzipCompressorInputStream;
 import org.apache.commons.compress.compressors.gzip.GzipCompressorOutputStream;
+import org.asaman.apps.cli.terminal.Console;
+import org.asaman.apps.cli.terminal.ExitCode;
 import org.asaman.testing.Commands;
 import org.asaman.testing.Commands.Result;
 import org.junit.jupiter.api.Test;

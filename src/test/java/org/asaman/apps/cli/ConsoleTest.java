@@ -10,6 +10,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import org.asaman.apps.cli.terminal.Console;
+import org.asaman.apps.cli.terminal.Progress;
 import org.asaman.engine.event.Event;
 import org.asaman.formats.problem.Problem;
 import org.junit.jupiter.api.Test;

@@ -10,6 +10,7 @@ import java.util.Optional;
 import org.apache.commons.compress.archivers.zip.Zip64Mode;
 import org.apache.commons.compress.archivers.zip.ZipArchiveEntry;
 import org.apache.commons.compress.archivers.zip.ZipArchiveOutputStream;
+import org.asaman.apps.cli.terminal.Console;
 import org.asaman.formats.digest.Digest;
 import org.asaman.testing.Commands;
 import org.asaman.testing.Commands.Result;

@@ -16,6 +16,8 @@ import java.util.Map;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.asaman.apps.cli.legacy.Legacy;
+import org.asaman.apps.cli.terminal.Console;
 import org.junit.jupiter.api.Test;
 import picocli.CommandLine;
 

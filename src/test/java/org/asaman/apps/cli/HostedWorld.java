@@ -17,6 +17,7 @@ import java.util.Optional;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipInputStream;
 import java.util.zip.ZipOutputStream;
+import org.asaman.apps.cli.terminal.Console;
 import org.asaman.formats.digest.Digest;
 import org.asaman.testing.Commands;
 import org.asaman.testing.FakeIndex;

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.stream.Stream;
+import org.asaman.apps.cli.terminal.ExitCode;
 import org.asaman.testing.Commands.Result;
 import org.asaman.testing.FakeIndex;
 import org.asaman.testing.SdistBuilder;

@@ -8,6 +8,7 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import org.asaman.apps.cli.terminal.Console;
 import org.asaman.apps.generate.TestWheels;
 import org.asaman.formats.digest.Digest;
 import org.asaman.testing.Commands;

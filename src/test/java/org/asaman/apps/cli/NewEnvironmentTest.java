@@ -7,6 +7,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.Optional;
+import org.asaman.apps.cli.terminal.Console;
 import org.asaman.proof.check.installed.VirtualEnvironment;
 import org.asaman.testing.Commands;
 import org.asaman.testing.Needed;

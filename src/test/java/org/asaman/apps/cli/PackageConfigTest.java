@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import org.asaman.apps.cli.terminal.ExitCode;
 import org.asaman.formats.digest.Digest;
 import org.asaman.testing.Commands.Result;
 import org.asaman.testing.FakeIndex;

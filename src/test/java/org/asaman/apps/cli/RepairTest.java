@@ -12,6 +12,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
+import org.asaman.apps.cli.terminal.Console;
 import org.asaman.engine.index.IndexOptions;
 import org.asaman.engine.index.PackageIndex;
 import org.asaman.formats.digest.Digest;

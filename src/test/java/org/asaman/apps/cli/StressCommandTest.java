@@ -10,6 +10,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import org.asaman.apps.cli.terminal.Console;
 import org.asaman.engine.exec.FakeTime;
 import org.asaman.engine.git.Repositories;
 import org.asaman.testing.Commands;

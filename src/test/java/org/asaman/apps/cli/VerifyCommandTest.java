@@ -8,6 +8,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import org.asaman.apps.cli.terminal.ExitCode;
 import org.asaman.formats.evidence.SigningKey;
 import org.asaman.proof.model.Cause;
 import org.asaman.testing.Commands.Result;

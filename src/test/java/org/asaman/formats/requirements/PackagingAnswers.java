@@ -1,6 +1,6 @@
 package org.asaman.formats.requirements;
 
-import org.asaman.apps.cli.LegacyPep440;
+import org.asaman.apps.cli.legacy.LegacyPep440;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 

@@ -1,0 +1,102 @@
+package org.asaman.apps.cli.commands;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.asaman.formats.problem.AsamanException.refuseIf;
+
+import java.io.BufferedReader;
+import java.io.InputStreamReader;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import org.asaman.apps.cli.terminal.AcceptDialog;
+import org.asaman.apps.cli.terminal.Console;
+import org.asaman.apps.report.Report;
+import org.asaman.formats.config.Accepted;
+import org.asaman.formats.config.AcceptedFile;
+import org.asaman.formats.config.VerifyConfig;
+import org.asaman.formats.problem.Wording;
+import org.asaman.formats.requirements.ProjectName;
+import org.asaman.proof.policy.Acceptance;
+import org.asaman.proof.policy.Projects;
+import org.asaman.proof.policy.Verification;
+import picocli.CommandLine.Option;
+
+/// `--accept`: writes the project's decisions on what a run found.
+final class AcceptOptions {
+  @Option(
+      names = "--accept",
+      description =
+          "Accept findings, and write them to " + AcceptedFile.NAME + ". Asks about each package.")
+  boolean enabled;
+
+  @Option(
+      names = "--reason",
+      paramLabel = "TEXT",
+      description = "With --accept: accept every finding for this reason, without asking.")
+  Optional<String> reason = Optional.empty();
+
+  void checkUsage(List<String> targets) {
+    refuseIf(reason.isPresent() && !enabled, "--reason needs --accept", "add it");
+    refuseIf(
+        reason.filter(text -> !VerifyConfig.isReason(text)).isPresent(),
+        "--reason is empty",
+        "say why you accept the findings");
+    refuseIf(
+        enabled && reason.isEmpty() && (targets.contains("-") || !Console.hasKeyboard()),
+        "--accept asks about each package, and there is no terminal",
+        "pass --reason TEXT to accept everything");
+  }
+
+  /// Adds and drops the decisions of each project.
+  void run(Projects projects, Verification run, Console console) {
+    AcceptDialog dialog =
+        new AcceptDialog(console, new BufferedReader(new InputStreamReader(System.in, UTF_8)));
+    for (Projects.Own project : projects.all()) {
+      if (!dialog.hasEnded()) {
+        if (projects.all().size() > 1) {
+          console.note("for " + project.file() + ":");
+        }
+        decide(project, projects.partOf(project, run), dialog, console);
+      }
+    }
+  }
+
+  private void decide(
+      Projects.Own project, Acceptance acceptance, AcceptDialog dialog, Console console) {
+    List<AcceptDialog.Question> questions =
+        Report.of(acceptance.withoutCache()).byPackage().stream()
+            .map(AcceptDialog.Question::about)
+            .flatMap(Optional::stream)
+            .toList();
+    // An answer is kept even if the user stops at the next question.
+    List<Accepted> added =
+        reason
+            .map(text -> questions.stream().flatMap(one -> one.accept(text).stream()).toList())
+            .orElseGet(() ->
+                dialog.ask(
+                    questions, answer -> AcceptedFiles.write(project.file(), answer, Set.of())));
+    // An open finding is shown against the decision that it would replace.
+    Set<ProjectName> undecided =
+        questions.stream()
+            .map(AcceptDialog.Question::name)
+            .collect(Collectors.toCollection(HashSet::new));
+    added.forEach(one -> undecided.remove(one.name()));
+    Set<Accepted> dropped =
+        dialog.hasEnded()
+            ? Set.of()
+            : acceptance.obsolete(project.elsewhere().or(undecided::contains));
+    dropped.stream()
+        .map(one -> "dropped, as it no longer applies: " + one.name() + ": " + one.what())
+        .sorted()
+        .forEach(console::note);
+    AcceptedFiles.write(project.file(), reason.isEmpty() ? List.of() : added, dropped);
+    console.note(
+        added.isEmpty() && dropped.isEmpty()
+            ? "no decision was added or dropped"
+            : "wrote %s: added %s, dropped %s; commit it"
+                .formatted(
+                    project.file(), Wording.count(added.size(), "decision"), dropped.size()));
+  }
+}

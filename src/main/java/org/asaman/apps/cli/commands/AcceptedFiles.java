@@ -1,0 +1,81 @@
+package org.asaman.apps.cli.commands;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.asaman.engine.store.WholeFile;
+import org.asaman.formats.config.Accepted;
+import org.asaman.formats.config.AcceptedFile;
+import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.project.ProjectFiles;
+import org.asaman.proof.input.VerifyTargets;
+import org.asaman.proof.policy.Policy;
+import org.asaman.proof.policy.Projects;
+
+/// Finds and writes the files of accepted findings that belong to the targets of a run.
+public final class AcceptedFiles {
+  private AcceptedFiles() {}
+
+  /// Reads them as they are now. Inputs whose files lead to the same place are one project.
+  static Projects read(VerifyTargets targets, Policy policy) {
+    Map<Path, List<Path>> inputs = new LinkedHashMap<>();
+    for (Path input :
+        targets.files.isEmpty() ? List.of(Path.of("pyproject.toml")) : targets.files) {
+      inputs.computeIfAbsent(target(of(input)), _ -> new ArrayList<>()).add(input);
+    }
+    return new Projects(
+        policy,
+        inputs.values().stream()
+            .map(own ->
+                new Projects.Own(
+                    of(own.getFirst()),
+                    AcceptedFile.read(of(own.getFirst())).decisions(),
+                    wheel ->
+                        inputs.size() == 1
+                            || own.stream().anyMatch(input -> targets.lists(input, wheel)),
+                    name ->
+                        own.stream()
+                            .anyMatch(input ->
+                                Files.isSymbolicLink(of(input))
+                                    || targets
+                                        .mayBeElsewhere(ProjectFiles.besideSettings(input))
+                                        .test(name))))
+            .toList());
+  }
+
+  private static Path of(Path input) {
+    return AcceptedFile.beside(ProjectFiles.besideSettings(input));
+  }
+
+  private static Path target(Path file) {
+    try {
+      return Files.exists(file) ? file.toRealPath() : file.toAbsolutePath().normalize();
+    } catch (IOException e) {
+      throw AsamanException.unreadable(file, e);
+    }
+  }
+
+  /// A link stays a link. Its target was read as such a file, so no other file is overwritten.
+  public static void write(Path file, List<Accepted> added, Set<Accepted> dropped) {
+    if (added.isEmpty() && dropped.isEmpty()) {
+      return;
+    }
+    byte[] text = AcceptedFile.read(file).changed(added, dropped).getBytes(UTF_8);
+    try {
+      if (Files.exists(file)) {
+        WholeFile.replace(target(file), out -> out.write(text));
+      } else {
+        WholeFile.write(file, out -> out.write(text));
+      }
+    } catch (IOException e) {
+      throw AsamanException.badFile(file, "cannot be written", e, "check its folder's permissions");
+    }
+  }
+}

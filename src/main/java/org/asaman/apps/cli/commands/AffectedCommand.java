@@ -1,0 +1,101 @@
+package org.asaman.apps.cli.commands;
+
+import static org.asaman.formats.problem.AsamanException.refuseIf;
+
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Set;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.asaman.apps.cli.terminal.ExitCode;
+import org.asaman.formats.requirements.Requirement;
+import org.asaman.proof.evidence.BuildTools;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Parameters;
+
+/// `asaman affected`: which wheels were built with a package that turned out to be bad?
+@Command(
+    name = "affected",
+    customSynopsis = "asaman affected REQUIREMENT [FOLDER...]",
+    header = "List the wheels that were built with a package.",
+    description =
+        "Reads build records and signed results. Use it when a build tool, a crate or a bundled library turns out to be"
+            + " malicious or broken.",
+    exitCodeList = {"0:no wheel was built with it", "1:at least one wheel was, or may have been"},
+    footer = {
+      "asaman affected setuptools==80.9.0",
+      "asaman affected openssl",
+      "asaman affected 'cython<3.1' wheels evidence"
+    })
+public final class AffectedCommand extends ProgramCommand {
+  @Parameters(
+      index = "0",
+      paramLabel = "REQUIREMENT",
+      description = "A package, with or without versions, such as setuptools==80.9.0.")
+  private String requirement = "";
+
+  @Parameters(
+      index = "1..*",
+      paramLabel = "FOLDER",
+      description = "Folders of wheels or of signed results (default: wheels and evidence).")
+  private List<Path> folders = List.of();
+
+  @Override
+  public Integer call() {
+    Requirement wanted;
+    try {
+      wanted = Requirement.parse(requirement);
+    } catch (IllegalArgumentException e) {
+      throw CommonOptions.usage(String.valueOf(e.getMessage()), "write it like setuptools==80.9.0");
+    }
+    List<Path> places =
+        folders.isEmpty()
+            ? Stream.of("wheels", "evidence").map(Path::of).filter(Files::isDirectory).toList()
+            : folders;
+    refuseIf(
+        places.isEmpty(), "there is neither a folder wheels nor evidence here", "name a folder");
+    List<BuildTools> builds =
+        places.stream().flatMap(place -> BuildTools.in(place).stream()).toList();
+    refuseIf(
+        builds.isEmpty(),
+        "there is neither a build record nor a signed result",
+        "name the folder of your wheels or of signed results");
+    SortedSet<String> lines = new TreeSet<>();
+    for (BuildTools build : builds) {
+      build
+          .matching(wanted)
+          .forEach(tool ->
+              lines.add(
+                  build.wheel()
+                      + "  sha256:"
+                      + build.sha256()
+                      + (build.isPublished() ? "  rebuilt with " : "  built with ")
+                      + tool));
+    }
+    lines.forEach(console::line);
+    Set<String> known =
+        builds.stream()
+            .filter(build -> build.packages().isPresent())
+            .map(BuildTools::sha256)
+            .collect(Collectors.toSet());
+    String unknown =
+        builds.stream()
+            .filter(build -> !known.contains(build.sha256()))
+            .map(BuildTools::wheel)
+            .distinct()
+            .collect(Collectors.joining(", "));
+    if (lines.isEmpty()) {
+      console.line(
+          (known.size() == 1 ? "the wheel was not" : "none of " + known.size() + " wheels was")
+              + " built with "
+              + wanted);
+    }
+    if (!unknown.isEmpty()) {
+      console.line("not known what these were built with: " + unknown);
+    }
+    return lines.isEmpty() && unknown.isEmpty() ? ExitCode.OK : ExitCode.FAILED;
+  }
+}

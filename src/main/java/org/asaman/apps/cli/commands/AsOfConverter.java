@@ -1,0 +1,22 @@
+package org.asaman.apps.cli.commands;
+
+import java.time.Instant;
+import org.asaman.engine.environment.AsOf;
+import picocli.CommandLine.ITypeConverter;
+import picocli.CommandLine.TypeConversionException;
+
+/// Reads `--as-of`.
+final class AsOfConverter implements ITypeConverter<AsOf> {
+  @Override
+  public AsOf convert(String text) {
+    try {
+      AsOf asOf = AsOf.parse(text, Instant.now());
+      if (asOf.instant().isAfter(Instant.now())) {
+        throw new TypeConversionException("'" + text + "' lies in the future");
+      }
+      return asOf;
+    } catch (IllegalArgumentException e) {
+      throw new TypeConversionException(e.getMessage());
+    }
+  }
+}

@@ -1,0 +1,188 @@
+package org.asaman.apps.cli.commands;
+
+import static org.asaman.formats.problem.AsamanException.refuseIf;
+
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import org.asaman.apps.cli.terminal.BuildReport;
+import org.asaman.apps.cli.terminal.ExitCode;
+import org.asaman.apps.cli.terminal.Help;
+import org.asaman.apps.cli.terminal.InstallText;
+import org.asaman.apps.cli.terminal.ReleaseText;
+import org.asaman.apps.cli.terminal.ResultFiles;
+import org.asaman.apps.cli.terminal.VerdictReport;
+import org.asaman.engine.output.BuildResult;
+import org.asaman.engine.request.BuildRequest;
+import org.asaman.engine.request.OutputLayout;
+import org.asaman.engine.run.Outcome;
+import org.asaman.formats.buildrecord.BuildRecord;
+import org.asaman.formats.evidence.SigningKey;
+import org.asaman.proof.evidence.Author;
+import org.asaman.proof.evidence.EvidenceFolder;
+import org.asaman.proof.stress.Stress;
+import org.asaman.proof.stress.Variation;
+import org.asaman.proof.stress.Verdict;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/// `asaman build`, and `asaman` with options alone: builds wheels from source distributions.
+@Command(
+    name = "build",
+    customSynopsis = "asaman build [TARGET...] [OPTIONS]",
+    header = "Build wheels from source. The same source gives the same bytes.",
+    description =
+        "Beside each wheel lies a record of everything that went into it. Builds run in a sandbox"
+            + " without a network.",
+    exitCodeList = {"0:every wheel was built", "1:something was not built, or is not reproducible"},
+    footer = {
+      "asaman build                  what your lock or requirements file lists",
+      "asaman build requirements.txt -o dist",
+      "asaman build .                your own project",
+      "asaman build . --release      the same for an upload, into dist/"
+    })
+public final class BuildCommand extends ProgramCommand {
+  @Mixin SourceOptions what = new SourceOptions();
+
+  @Option(
+      names = {"-o", "--output"},
+      paramLabel = "DIR",
+      description =
+          "Write wheels and their records here (default: ./wheels, or the project's dist with --release).")
+  Optional<Path> output = Optional.empty();
+
+  @Option(
+      names = "--release",
+      description =
+          "Write your project's source distribution, and the wheel built from it, ready to upload.")
+  public boolean release;
+
+  @Option(
+      names = "--check",
+      description = "Then rebuild each wheel under different conditions, as asaman stress does.")
+  boolean check;
+
+  @Option(
+      names = "--json",
+      paramLabel = "FILE",
+      description = "Write the result as JSON (- for standard output).")
+  Optional<Path> json = Optional.empty();
+
+  @Option(
+      names = "--keep-sources",
+      order = Help.RARE,
+      description = "Copy the source distributions beside the wheels.")
+  boolean keepSources;
+
+  @Option(
+      names = "--raw",
+      order = Help.RARE,
+      description = "Keep each wheel exactly as the build backend wrote it.")
+  boolean raw;
+
+  @Mixin EvidenceOptions evidence = new EvidenceOptions();
+
+  @Mixin RepairOptions repair = new RepairOptions();
+
+  @Mixin CommonOptions common = new CommonOptions();
+
+  @Mixin RemoteOptions remote = new RemoteOptions();
+
+  @Override
+  public Optional<Path> project() {
+    return Optional.of(what.first());
+  }
+
+  @Override
+  public Integer call() throws InterruptedException {
+    ResultFiles files = new ResultFiles();
+    files.json = json;
+    files.prepare(console);
+    what.resolve(release);
+    refuseIf(
+        release && !what.isOneProject(),
+        "--release takes one project folder",
+        "run asaman build . --release in your project");
+    refuseIf(
+        release && (raw || what.noIsolation),
+        "--release cannot be combined with --raw or --no-isolation",
+        "leave these out, so that others get the same bytes");
+    repair.checkUsage(raw);
+    BuildRequest request = request();
+    Optional<SigningKey> key = evidence.key(console);
+    refuseIf(
+        check && key.isPresent(),
+        "--check and --sign cannot be combined",
+        "run asaman stress --sign");
+    if (check) {
+      Stress twice = new Stress(Variation.DECIDING, false, false);
+      List<Verdict> verdicts =
+          engine(common, (service, progress) -> twice.run(service, request, true, progress));
+
+      return new VerdictReport(console, common.quiet, files, List.of()).of(verdicts);
+    }
+    BuildResult result = engine(common, (service, progress) -> service.run(request, progress));
+    key.ifPresent(_ -> sign(result, EvidenceOptions.author(key)));
+    int exitCode = new BuildReport(console, common.quiet, json).of(result);
+    if (exitCode == ExitCode.OK && !common.quiet && !result.outcomes().isEmpty()) {
+      console.line("");
+      (release
+              ? howToUpload(result)
+              : new InstallText(result, request, console.environment()).lines())
+          .forEach(console::line);
+    }
+    return exitCode;
+  }
+
+  /// Beside each wheel, unless there is a folder for it.
+  private void sign(BuildResult result, Author author) {
+    for (Outcome outcome : result.outcomes()) {
+      if (outcome instanceof Outcome.Wheel wheel) {
+        BuildRecord record = record(wheel);
+        if (evidence.folder.isPresent()) {
+          new EvidenceFolder(evidence.folder(), author).add(record, wheel.file());
+        } else {
+          EvidenceFolder.beside(amongRecords(wheel), record, author);
+        }
+      }
+    }
+    if (!common.quiet) {
+      String place =
+          evidence
+              .folder
+              .map(Path::toString)
+              .orElse(release ? layout().records(output()).toString() : "the folder of the wheels");
+      console.note("signed what was built, in " + place);
+    }
+  }
+
+  BuildRequest request() {
+    return common.request(
+        what, output(), raw, layout(), repair.repair(), remote.choice(console.environment()));
+  }
+
+  private Path output() {
+    return output.orElseGet(() -> release ? what.releaseFolder() : Path.of("./wheels"));
+  }
+
+  private OutputLayout layout() {
+    return release
+        ? OutputLayout.RELEASE
+        : keepSources ? OutputLayout.WITH_SOURCES : OutputLayout.WHEELS;
+  }
+
+  private Path amongRecords(Outcome.Wheel wheel) {
+    return layout().records(output()).resolve(String.valueOf(wheel.file().getFileName()));
+  }
+
+  private BuildRecord record(Outcome.Wheel wheel) {
+    return BuildRecord.read(Path.of(amongRecords(wheel) + BuildRecord.SUFFIX));
+  }
+
+  private List<String> howToUpload(BuildResult result) {
+    return ReleaseText.of(
+        output(),
+        result.outcomes().stream().map(Outcome.Wheel.class::cast).map(this::record).toList());
+  }
+}

@@ -1,0 +1,79 @@
+package org.asaman.apps.cli.commands;
+
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.SortedMap;
+import org.asaman.apps.cli.terminal.ExitCode;
+import org.asaman.engine.request.BuildDeps;
+import org.asaman.engine.request.BuildRequest;
+import org.asaman.engine.request.ServerChoice;
+import org.asaman.engine.system.Repair;
+import org.asaman.formats.digest.Digest;
+import org.asaman.formats.problem.Wording;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/// `asaman bundle`: one file with all that a locked build needs.
+@Command(
+    name = "bundle",
+    customSynopsis = "asaman bundle [FILE] [-o BUNDLE] [OPTIONS]",
+    header = "Pack all that a locked build needs into one file, to build offline.",
+    description =
+        "Make the lock file first, with asaman lock. Then build with asaman build FILE --bundle"
+            + " BUNDLE.",
+    exitCodeList = {"0:the bundle is written", "1:something could not be fetched"})
+public final class BundleCommand extends ProgramCommand {
+  @Mixin OneRequirement requirement = new OneRequirement();
+
+  @Option(
+      names = {"-o", "--output"},
+      paramLabel = "BUNDLE",
+      description = "Write this file (default: ${DEFAULT-VALUE}).")
+  Path output = Path.of("bundle.tar");
+
+  @Option(
+      names = "--build-deps",
+      paramLabel = "FROM",
+      description =
+          "binary (the default): pack the wheels of all build tools. source: pack their sources, and"
+              + " wheels only of those that are not built.")
+  BuildDeps buildDeps = BuildDeps.BINARY;
+
+  @Mixin PackageOptions packages = new PackageOptions();
+
+  @Mixin ToolchainOption toolchain = new ToolchainOption();
+
+  @Mixin CommonOptions common = new CommonOptions();
+
+  @Override
+  public Optional<Path> project() {
+    return Optional.of(requirement.first());
+  }
+
+  @Override
+  public Integer call() throws InterruptedException {
+    SourceOptions what = new SourceOptions();
+    what.toolchain = toolchain;
+    what.packages = packages;
+    what.requirements = List.of(requirement.file());
+    what.buildDeps = buildDeps;
+    what.lockedBy = Optional.of("asaman bundle");
+    BuildRequest request = common.request(what, Repair.NONE, ServerChoice.NONE);
+    SortedMap<String, Digest> files =
+        engine(common, (service, progress) -> service.bundle(request, output, progress));
+    if (!common.quiet) {
+      double megabytes = files.values().stream().mapToLong(Digest::size).sum() / 1e6;
+      console.line(
+          String.format(
+              Locale.ROOT,
+              "%s: %s, %.1f MB",
+              output,
+              Wording.count(files.size(), "file"),
+              megabytes));
+    }
+    return ExitCode.OK;
+  }
+}

@@ -1,0 +1,273 @@
+package org.asaman.apps.cli.commands;
+
+import static org.asaman.formats.problem.AsamanException.refuseIf;
+
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+import org.asaman.apps.cli.terminal.Help;
+import org.asaman.engine.environment.AsOf;
+import org.asaman.engine.exec.SandboxChoice;
+import org.asaman.engine.process.OperatingSystem;
+import org.asaman.engine.request.BuildRequest;
+import org.asaman.engine.request.IndexChoice;
+import org.asaman.engine.request.OutputLayout;
+import org.asaman.engine.request.ServerChoice;
+import org.asaman.engine.request.Settings;
+import org.asaman.engine.request.ToolchainOptions;
+import org.asaman.engine.system.Repair;
+import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.Problem;
+import org.asaman.formats.requirements.ProjectName;
+import picocli.CommandLine.Option;
+
+/// The options that the commands share: the index, the interpreter, how builds run.
+public final class CommonOptions {
+  /// A year, in seconds.
+  private static final long LONGEST_TIMEOUT = 31_536_000;
+
+  @Option(
+      names = {"--source-date-epoch", "--sde"},
+      paramLabel = "TIME",
+      converter = EpochConverter.class,
+      order = Help.BUILD,
+      description =
+          "Set SOURCE_DATE_EPOCH: seconds, or an ISO date (default: "
+              + Settings.DEFAULT_EPOCH
+              + ").")
+  long epoch = Settings.DEFAULT_EPOCH;
+
+  @Option(
+      names = "--no-hash",
+      order = Help.INDEX,
+      description =
+          "Accept lines without a hash or an exact version. The index then decides what you build.")
+  boolean noHash;
+
+  @Option(
+      names = {"-i", "--index-url"},
+      paramLabel = "URL",
+      order = Help.INDEX,
+      description = "Use this index (default: those that your installer is configured to use).")
+  Optional<String> indexUrl = Optional.empty();
+
+  @Option(
+      names = "--extra-index-url",
+      paramLabel = "URL",
+      order = Help.RARE,
+      description = "Look in this index too.")
+  List<String> extraIndexUrls = List.of();
+
+  @Option(
+      names = "--with-index",
+      paramLabel = "URL",
+      order = Help.RARE,
+      description = "Use another index for build tools.")
+  Optional<String> withIndex = Optional.empty();
+
+  @Option(
+      names = "--trusted-host",
+      paramLabel = "HOST",
+      order = Help.RARE,
+      description = "Do not check the certificate of this index host.")
+  List<String> trustedHosts = List.of();
+
+  @Option(
+      names = {"-j", "--jobs"},
+      paramLabel = "N",
+      order = Help.GENERAL,
+      description = "Run up to N builds at once (default: the number of processors).")
+  int jobs = Runtime.getRuntime().availableProcessors();
+
+  @Option(
+      names = "--python",
+      paramLabel = "PATH",
+      order = Help.BUILD,
+      description =
+          "Build for this interpreter (default: python3). With asaman build, repeat it for"
+              + " several.")
+  List<String> pythons = List.of();
+
+  @Option(
+      names = {"--exclude-newer", "--as-of"},
+      paramLabel = "DATE",
+      converter = AsOfConverter.class,
+      order = Help.BUILD,
+      description =
+          "Use build tools released before this date (default: the day each package was uploaded).")
+  Optional<AsOf> asOf = Optional.empty();
+
+  @Option(
+      names = "--sandbox",
+      paramLabel = "FORM",
+      order = Help.RARE,
+      description =
+          "Choose the sandbox: ${COMPLETION-CANDIDATES}; none gives no protection (default: auto).")
+  SandboxChoice sandbox = SandboxChoice.AUTO;
+
+  @Option(
+      names = "--root",
+      paramLabel = "IMAGE",
+      order = Help.BUILD,
+      description =
+          "Build inside a container image or another root file system: a folder, a tar or oci://HOST/NAME@sha256:...")
+  Optional<String> root = Optional.empty();
+
+  @Option(
+      names = "--timeout",
+      paramLabel = "SECONDS",
+      order = Help.BUILD,
+      description = "Stop a build that takes longer (default: ${DEFAULT-VALUE}).")
+  long timeout = 3600;
+
+  @Option(
+      names = "--find-links",
+      paramLabel = "DIR",
+      order = Help.INDEX,
+      description = "Look here first: a folder, or a page with links to archives.")
+  List<String> findLinks = List.of();
+
+  @Option(
+      names = "--no-index",
+      order = Help.INDEX,
+      description = "Use no index, only --find-links.")
+  boolean noIndex;
+
+  @Option(
+      names = "--toolchain-mirror",
+      paramLabel = "URL",
+      order = Help.RARE,
+      description = "Get toolchains from this mirror of conda-forge: an address or a folder.")
+  Optional<String> toolchainMirror = Optional.empty();
+
+  @Option(
+      names = {"--cache-dir", "--store"},
+      paramLabel = "DIR",
+      order = Help.GENERAL,
+      description =
+          "Keep downloads and results here (default: asaman in your system's folder for caches, such as ~/.cache).")
+  Optional<Path> store = Optional.empty();
+
+  @Option(
+      names = {"-v", "--verbose"},
+      order = Help.GENERAL,
+      description = "Show every step.")
+  boolean verbose;
+
+  @Option(
+      names = {"-q", "--quiet"},
+      order = Help.GENERAL,
+      description = "Show errors only.")
+  public boolean quiet;
+
+  /// Set by `asaman serve`.
+  OptionalInt ownPort = OptionalInt.empty();
+
+  void checkUsage() {
+    OperatingSystem system = OperatingSystem.current();
+
+    refuseIf(
+        root.isPresent() && system != OperatingSystem.LINUX,
+        "builds run in a root on Linux only",
+        "leave --root out on " + system);
+    refuseIf(jobs < 1, "--jobs " + jobs + " is too few", "use 1 or more");
+    refuseIf(timeout < 1, "--timeout " + timeout + " is too short", "use 1 second or more");
+    refuseIf(
+        timeout > LONGEST_TIMEOUT,
+        "--timeout " + timeout + " is too long",
+        "use " + LONGEST_TIMEOUT + " or less");
+    refuseIf(
+        root.isPresent() && sandbox == SandboxChoice.NONE,
+        "--root and --sandbox none cannot be combined",
+        "use one");
+    refuseIf(verbose && quiet, "--verbose and --quiet cannot be combined", "use one");
+  }
+
+  public static AsamanException usage(String what, String hint) {
+    return new AsamanException(new Problem.Usage(what, hint));
+  }
+
+  static ProjectName project(String name) {
+    try {
+      return ProjectName.of(name);
+    } catch (IllegalArgumentException e) {
+      throw usage(String.valueOf(e.getMessage()), "name one project");
+    }
+  }
+
+  static Set<ProjectName> projects(List<String> names) {
+    return names.stream()
+        .map(CommonOptions::project)
+        .collect(Collectors.toCollection(TreeSet::new));
+  }
+
+  /// The folder that was named, else where the system's programs have their caches.
+  Path store(Map<String, String> environment) {
+    return store.orElseGet(() -> usualStore(environment, OperatingSystem.current()));
+  }
+
+  static Path usualStore(Map<String, String> environment, OperatingSystem system) {
+    return usual(system.caches(environment), "XDG_CACHE_HOME", "--cache-dir");
+  }
+
+  /// Where a server keeps its results and its key.
+  static Path usualData(Map<String, String> environment) {
+    return usual(OperatingSystem.current().data(environment), "XDG_DATA_HOME", "--data");
+  }
+
+  private static Path usual(Optional<Path> folder, String variable, String option) {
+    return folder
+        .map(found -> found.resolve("asaman"))
+        .orElseThrow(() ->
+            usage(
+                "neither " + variable + " nor HOME says where to remember things",
+                "name a folder with " + option));
+  }
+
+  /// What is asked of a run that brings no wheels to the user.
+  public BuildRequest request(SourceOptions what, Repair repair, ServerChoice servers) {
+    return request(what, Path.of("wheels"), false, OutputLayout.WHEELS, repair, servers);
+  }
+
+  /// What is asked of a run; `output`, `raw` and `layout` are as in [Settings].
+  public BuildRequest request(
+      SourceOptions what,
+      Path output,
+      boolean raw,
+      OutputLayout layout,
+      Repair repair,
+      ServerChoice servers) {
+    return new BuildRequest(
+        what.requirements,
+        what.sdists(),
+        what.projects,
+        noHash,
+        what.lockOption(),
+        what.bundle,
+        new Settings(
+            epoch,
+            output,
+            jobs,
+            asOf,
+            Duration.ofSeconds(timeout),
+            raw,
+            !what.noIsolation,
+            what.buildDeps,
+            layout,
+            repair,
+            new ToolchainOptions(what.toolchain.spec, toolchainMirror, what.toolchain.hermetic)),
+        pythons,
+        sandbox,
+        root,
+        new IndexChoice(
+            indexUrl, extraIndexUrls, withIndex, trustedHosts, findLinks, noIndex, ownPort),
+        servers,
+        what.packages.of(what.requirements));
+  }
+}

@@ -1,0 +1,194 @@
+package org.asaman.apps.cli.commands;
+
+import java.net.URI;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import org.asaman.apps.cli.terminal.Console;
+import org.asaman.apps.cli.terminal.Progress;
+import org.asaman.apps.cli.terminal.Version;
+import org.asaman.apps.report.Report;
+import org.asaman.apps.report.VerifyJson;
+import org.asaman.engine.index.DistributionFile;
+import org.asaman.engine.index.PackageIndex;
+import org.asaman.engine.records.RecordedWheel;
+import org.asaman.engine.request.ServerChoice;
+import org.asaman.engine.request.Settings;
+import org.asaman.engine.service.BuildService;
+import org.asaman.engine.store.Store;
+import org.asaman.engine.system.Repair;
+import org.asaman.engine.toolchain.PinnedToolchain;
+import org.asaman.formats.buildrecord.BuildRecord;
+import org.asaman.formats.evidence.SigningKey;
+import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.requirements.Hash;
+import org.asaman.formats.requirements.ProjectName;
+import org.asaman.proof.evidence.EvidenceArchive;
+import org.asaman.proof.evidence.Part;
+import org.asaman.proof.model.VerificationResult;
+import org.asaman.proof.policy.Verification;
+import org.asaman.proof.recipe.InputsUsed;
+import org.asaman.proof.recipe.Rebuilt;
+import org.asaman.proof.recipe.Recipe;
+import org.asaman.proof.verify.SignedResults;
+import picocli.CommandLine;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+
+/// `asaman evidence`: all that somebody else needs to check the wheels of an application.
+@Command(
+    name = "evidence",
+    customSynopsis = "asaman evidence [TARGET...] -o FILE.zip [OPTIONS]",
+    header = "Pack everything that proves where your wheels come from into one file.",
+    description =
+        "Verifies the wheels like asaman verify. The archive holds a bill of materials (CycloneDX)"
+            + " with build tools and licences, the results, how each wheel was built, and the source"
+            + " distributions. Nobody needs asaman to check it.",
+    exitCodeList = {"0:every wheel is as good as --require asks", "1:at least one wheel is worse"},
+    footer = "asaman evidence uv.lock --sign key.pem -o evidence.zip")
+public final class EvidenceCommand extends VerifyCommand {
+  @Option(
+      names = {"-o", "--output"},
+      paramLabel = "FILE",
+      description = "Write the archive here (default: ${DEFAULT-VALUE}).")
+  private Path output = Path.of("evidence.zip");
+
+  public EvidenceCommand() {
+    rebuild = true; // or there would be no word on how a wheel is built
+  }
+
+  @Override
+  public CommandLine in(Console caller) {
+    CommandLine commandLine = super.in(caller);
+    CommandSpec command = commandLine.getCommandSpec();
+    List.of(
+            "--rebuild",
+            "--no-rebuild",
+            "--evidence",
+            "--quick",
+            "--all-platforms",
+            "--accept",
+            "--reason")
+        .forEach(name -> command.remove(command.findOption(name)));
+    return commandLine;
+  }
+
+  @Override
+  void finish(
+      BuildService service,
+      Progress progress,
+      Verification verification,
+      SignedResults results,
+      Optional<SigningKey> key) {
+    PackageIndex index =
+        service.index(
+            common.request(new SourceOptions(), Repair.NONE, ServerChoice.NONE), progress);
+    Download download = new Download(index, service.store(), new TreeSet<>());
+    EvidenceArchive archive =
+        new EvidenceArchive(service.store(), download, EvidenceOptions.author(key));
+    results.writeTo(archive.statements());
+    results.wheels().stream()
+        .filter(wheel -> wheel.artifact().release().isPresent()) // a folder is no package
+        .forEach(wheel -> add(archive, wheel, results, download));
+    archive.add("verification.json", VerifyJson.of(Version.text(), Report.of(verification)));
+    List<String> lines =
+        results.wheels().stream()
+            .map(wheel ->
+                "%-9s %s %s  %s"
+                        .formatted(
+                            wheel.result(),
+                            wheel.artifact().name(),
+                            wheel.artifact().version(),
+                            wheel.summary())
+                        .stripTrailing()
+                    + (results.isForeign(wheel)
+                        ? " (the published wheel, not built from source)"
+                        : "")
+                    + wheel.repository().map(outcome -> " (" + outcome.word() + ")").orElse(""))
+            .toList();
+    archive.write(output, lines, Settings.DEFAULT_EPOCH);
+    if (!download.missing().isEmpty()) {
+      console.note(
+          "not in the archive, because they could not be downloaded: " + download.missing());
+    }
+    console.note("wrote " + output);
+  }
+
+  /// Gets files by their hashes, from wherever the index lists them now.
+  private record Download(PackageIndex index, Store store, SortedSet<String> missing)
+      implements EvidenceArchive.Source {
+    @Override
+    public Optional<Path> file(String project, String name, String sha256, Optional<URI> url) {
+      if (sha256.isEmpty()) {
+        return Optional.empty();
+      }
+      DistributionFile file =
+          new DistributionFile(
+              name,
+              PackageIndex.stated(url),
+              List.of(new Hash("sha256", sha256)),
+              Optional.empty(),
+              OptionalLong.empty());
+      try {
+        return Optional.of(store.path(index.downloadKnown(ProjectName.of(project), file, store)));
+      } catch (AsamanException _) {
+        missing.add(name);
+        return Optional.empty();
+      }
+    }
+  }
+
+  private static void add(
+      EvidenceArchive archive, VerificationResult wheel, SignedResults results, Download download) {
+    String name = wheel.artifact().name();
+    String sha256 = wheel.artifact().sha256();
+    String filename = wheel.artifact().filename();
+    Optional<BuildRecord> record = wheel.attempt().inputs().flatMap(InputsUsed::rebuilt);
+    Part part =
+        new Part(
+            name,
+            wheel.artifact().version(),
+            sha256,
+            results
+                .built(wheel)
+                .map(RecordedWheel::wheel)
+                .or(() -> download.file(name, filename, sha256, Optional.empty())),
+            wheel.repository());
+    if (record.isPresent()) {
+      BuildRecord.Inputs inputs = record.get().inputs();
+      archive.add(
+          part,
+          filename,
+          new Recipe.ListedFile(
+              inputs.sdist().filename(),
+              inputs.sdist().sha256(),
+              record.get().run().sdistUrl().map(URI::create)),
+          inputs.buildRequirements().stream()
+              .map(tool ->
+                  new Recipe.Tool(tool.name(), tool.version(), tool.filename(), tool.sha256()))
+              .toList(),
+          inputs
+              .pinnedToolchain()
+              .map(pinned -> PinnedToolchain.parse(pinned.spec(), pinned.packages())),
+          inputs.repair().map(BuildRecord.Repair::grafted).orElse(List.of()));
+    } else if (wheel.attempt().recipe().isPresent()) {
+      Recipe recipe = wheel.attempt().recipe().get();
+      archive.add(
+          part,
+          filename,
+          recipe.sdist(),
+          recipe.tools(),
+          recipe.toolchain(),
+          wheel.attempt().rebuilt().map(Rebuilt::libraries).orElse(List.of()));
+    } else {
+      archive.add(part, filename);
+    }
+    if (results.isForeign(wheel)) {
+      archive.markPublished(part);
+    }
+  }
+}

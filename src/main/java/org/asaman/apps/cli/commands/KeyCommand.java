@@ -1,0 +1,122 @@
+package org.asaman.apps.cli.commands;
+
+import static org.asaman.formats.problem.AsamanException.refuseIf;
+
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.FileAlreadyExistsException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.Locale;
+import java.util.Optional;
+import org.asaman.apps.cli.terminal.Console;
+import org.asaman.apps.cli.terminal.ExitCode;
+import org.asaman.engine.store.Permissions;
+import org.asaman.formats.evidence.SigningKey;
+import org.asaman.formats.evidence.VerifyingKey;
+import org.asaman.formats.problem.AsamanException;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/// `asaman key`: makes a key to sign results with, and shows its public half.
+@Command(
+    name = "key",
+    customSynopsis = {"asaman key new FILE", "       asaman key show FILE"},
+    header = "Make a key to sign results with, or show its public half.",
+    description =
+        "asaman encrypts the key with a passphrase, which it asks for or takes from"
+            + " ASAMAN_KEY_PASSPHRASE. Keys of openssl and ssh-keygen work too (ECDSA P-256 and"
+            + " Ed25519).",
+    exitCodeList = "0:the key was made or shown",
+    footer = {"asaman key new builder.pem", "asaman verify --sign builder.pem"})
+public final class KeyCommand extends ProgramCommand {
+  private static final String VARIABLE = "ASAMAN_KEY_PASSPHRASE";
+
+  /// What to do with a key.
+  enum Action {
+    NEW,
+    SHOW;
+
+    @Override
+    public String toString() {
+      return name().toLowerCase(Locale.ROOT);
+    }
+  }
+
+  @Parameters(index = "0", paramLabel = "ACTION", description = "new or show.")
+  private Action action = Action.SHOW;
+
+  @Parameters(index = "1", paramLabel = "FILE", description = "The file of the key.")
+  private Path file = Path.of("");
+
+  @Option(names = "--pem", description = "Show the public half as openssl and cosign read it.")
+  private boolean pem;
+
+  @Override
+  public Integer call() {
+    VerifyingKey key =
+        action == Action.NEW ? make() : SigningKey.verifying(file, () -> passphrase(console, file));
+    if (pem) {
+      console.lines(key.pem());
+    } else {
+      console.line(key.toString());
+    }
+    return ExitCode.OK;
+  }
+
+  private VerifyingKey make() {
+    refuseIf(Files.exists(file), file + " is there already", "name a new file");
+    SigningKey key = SigningKey.generate();
+    write(file, key, newPassphrase());
+    console.note("wrote " + file + "; keep it secret. Others need only this line:");
+    return key.verifying();
+  }
+
+  /// Writes a key that only its owner can read.
+  static void write(Path file, SigningKey key, char[] passphrase) {
+    byte[] text = key.pem(passphrase).getBytes(StandardCharsets.US_ASCII);
+    try {
+      Permissions.privateFile(file);
+    } catch (FileAlreadyExistsException _) {
+      throw CommonOptions.usage(file + " is there already", "name a new file");
+    } catch (IOException e) {
+      throw AsamanException.badFile(file, "cannot be written", e, "name another file");
+    }
+    try {
+      Files.write(file, text);
+    } catch (IOException e) {
+      boolean _ = file.toFile().delete();
+      throw AsamanException.badFile(file, "cannot be written", e, "name another file");
+    }
+  }
+
+  private char[] newPassphrase() {
+    String given = console.environment().get(VARIABLE);
+    if (given != null) {
+      return given.toCharArray();
+    }
+    char[] first = ask("Passphrase for " + file + " (empty for none): ");
+    refuseIf(
+        !Arrays.equals(first, ask("The same again: ")),
+        "the two passphrases differ",
+        "run it again");
+    return first;
+  }
+
+  /// What a key is encrypted with.
+  static char[] passphrase(Console console, Path file) {
+    String given = console.environment().get(VARIABLE);
+    return given != null ? given.toCharArray() : ask("Passphrase for " + file + ": ");
+  }
+
+  private static char[] ask(String question) {
+    return Optional.ofNullable(System.console())
+        .filter(java.io.Console::isTerminal)
+        .flatMap(terminal -> Optional.ofNullable(terminal.readPassword("%s", question)))
+        .orElseThrow(() ->
+            CommonOptions.usage(
+                "there is no terminal to ask for the passphrase of the key", "set " + VARIABLE));
+  }
+}

@@ -1,0 +1,179 @@
+package org.asaman.apps.cli.commands;
+
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import org.asaman.apps.cli.terminal.ExitCode;
+import org.asaman.engine.lockfile.BuildLock;
+import org.asaman.engine.lockfile.GraphFormat;
+import org.asaman.engine.lockfile.LockFile;
+import org.asaman.engine.request.BuildDeps;
+import org.asaman.engine.request.BuildRequest;
+import org.asaman.engine.request.LockChoice;
+import org.asaman.engine.system.Repair;
+import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.Wording;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/// `asaman lock`: writes down every input of the builds of a requirements file.
+@Command(
+    name = "lock",
+    customSynopsis = "asaman lock [FILE | FOLDER] [OPTIONS]",
+    header = "Pin the build tools of your project, or of all packages in a requirements file.",
+    description =
+        "Writes NAME.build.toml beside the requirements file: source distributions, build backends,"
+            + " build tools and crates. Keeps what an earlier lock file has and did not change."
+            + " For a project folder, writes pyproject.build.toml.",
+    exitCodeList = {"0:the lock is written, or did not change", "1:something could not be locked"})
+public final class LockCommand extends ProgramCommand {
+  /// Stands for every project, as in pip.
+  private static final String ALL = ":all:";
+
+  @Mixin OneRequirement named = new OneRequirement();
+
+  @Option(
+      names = "--build-deps",
+      paramLabel = "FROM",
+      description =
+          "binary: pin the wheels of build tools. source: pin how to build them, too. Default: as in"
+              + " the lock file, else binary.")
+  Optional<BuildDeps> buildDeps = Optional.empty();
+
+  @Option(
+      names = "--seed",
+      paramLabel = "NAME",
+      description =
+          "Start with the published wheel of this build tool. Needed if tools require each other to be"
+              + " built. May be repeated.")
+  List<String> seeds = List.of();
+
+  @Option(
+      names = "--allow-binary",
+      paramLabel = "NAME",
+      description =
+          "Take the wheel of this build tool, and build the others from source. May be repeated.")
+  List<String> binaries = List.of();
+
+  @Option(
+      names = {"-U", "--upgrade"},
+      paramLabel = "NAME",
+      arity = "0..1",
+      fallbackValue = ALL,
+      description =
+          "Pin everything again, or only this project and what needs it. May be repeated.")
+  List<String> upgrades = List.of();
+
+  @Option(
+      names = "--graph",
+      paramLabel = "FORMAT",
+      arity = "0..1",
+      fallbackValue = "text",
+      description = "Print the lock file as a graph: text, json or dot.")
+  Optional<GraphFormat> graph = Optional.empty();
+
+  @Option(
+      names = "--why",
+      paramLabel = "NAME",
+      description = "Print which packages need a build tool, as the lock file has it.")
+  Optional<String> why = Optional.empty();
+
+  @Mixin PackageOptions packages = new PackageOptions();
+
+  @Mixin ToolchainOption toolchain = new ToolchainOption();
+
+  @Mixin CommonOptions common = new CommonOptions();
+
+  @Mixin RemoteOptions remote = new RemoteOptions();
+
+  @Override
+  public Optional<Path> project() {
+    return Optional.of(named.first());
+  }
+
+  @Override
+  public Integer call() throws InterruptedException {
+    common.checkUsage();
+    Path requirement = requirement();
+    boolean project = named.project().isPresent();
+    Path file = project ? LockFile.ofProject(requirement) : LockFile.of(requirement);
+    if (graph.isPresent() || why.isPresent()) {
+      return print(requirement, file);
+    }
+    SourceOptions what = new SourceOptions();
+    what.toolchain = toolchain;
+    what.packages = packages;
+    if (project) {
+      what.projects.add(requirement);
+    } else {
+      what.requirements = List.of(requirement);
+    }
+    BuildRequest request = common.request(what, Repair.NONE, remote.choice(console.environment()));
+    boolean all = upgrades.contains(ALL);
+    LockChoice choice =
+        new LockChoice(
+            buildDeps,
+            CommonOptions.projects(seeds),
+            CommonOptions.projects(binaries),
+            all,
+            all ? Set.of() : CommonOptions.projects(upgrades));
+    BuildLock lock = engine(common, (service, progress) -> service.lock(request, choice, progress));
+    boolean changed = LockFile.write(lock, file);
+    if (!common.quiet) {
+      choice.upgrades().stream()
+          .filter(name -> !lock.has(name))
+          .forEach(name ->
+              console.note(
+                  "warning: --upgrade " + name + ": " + file + " has nothing of this name"));
+      report(lock, file + (changed ? ": " : ": did not change: "));
+    }
+    return ExitCode.OK;
+  }
+
+  private void report(BuildLock lock, String start) {
+    int requested = lock.requested().size();
+    int more = lock.packages().size() - requested;
+    String chain = " (" + more + " built from source)";
+    console.line(
+        start
+            + (named.project().isPresent() ? "" : Wording.count(requested, "package") + ", ")
+            + Wording.count(lock.requirements().size(), "build tool")
+            + (lock.fromSource() || more > 0 ? chain : "")
+            + (lock.published().isEmpty()
+                ? ""
+                : ", " + Wording.count(lock.published().size(), "published wheel")));
+  }
+
+  /// `--upgrade FILE` is the file where no other is named.
+  private Path requirement() {
+    if (named.isEmpty()) {
+      List<Path> files =
+          upgrades.stream()
+              .map(Path::of)
+              .filter(path ->
+                  Files.isRegularFile(path)
+                      || (path.toString().matches("\\.+|.*/.*")
+                          && SourceOptions.project(path).isPresent()))
+              .toList();
+      named.files = files;
+      upgrades = upgrades.stream().map(v -> files.contains(Path.of(v)) ? ALL : v).toList();
+    }
+    return named.project().orElseGet(named::file);
+  }
+
+  private Integer print(Path requirement, Path file) {
+    BuildLock lock =
+        (named.project().isPresent()
+                ? LockFile.readProject(requirement)
+                : LockFile.read(requirement))
+            .orElseThrow(() ->
+                AsamanException.badFile(
+                    file, "not found", "make it with asaman lock " + requirement));
+    graph.ifPresent(format -> console.lines(format.print(lock)));
+    why.ifPresent(name -> console.lines(GraphFormat.why(lock, CommonOptions.project(name), file)));
+    return ExitCode.OK;
+  }
+}

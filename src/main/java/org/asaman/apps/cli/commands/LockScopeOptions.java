@@ -1,0 +1,19 @@
+package org.asaman.apps.cli.commands;
+
+import java.util.List;
+import java.util.Set;
+import org.asaman.formats.otherlocks.Selection;
+import picocli.CommandLine.Option;
+
+/// The options that select everything in a lock file.
+final class LockScopeOptions {
+  @Option(names = "--all-groups", description = "Take all dependency groups of the lock file.")
+  boolean allGroups;
+
+  @Option(names = "--all-extras", description = "Take all extras of the locked project.")
+  boolean allExtras;
+
+  Selection selection(boolean installed, List<String> groups, List<String> extras) {
+    return new Selection(installed, Set.copyOf(groups), Set.copyOf(extras), allGroups, allExtras);
+  }
+}

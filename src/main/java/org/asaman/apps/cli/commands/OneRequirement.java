@@ -1,0 +1,61 @@
+package org.asaman.apps.cli.commands;
+
+import static org.asaman.formats.problem.AsamanException.refuseIf;
+
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.asaman.formats.project.ProjectFiles;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/// The requirements file of a command that takes one.
+final class OneRequirement {
+  @Parameters(
+      paramLabel = "FILE",
+      description = "The requirements or lock file (default: the one in this folder).")
+  List<Path> files = List.of();
+
+  @Option(
+      names = {"-r", "--requirement"},
+      paramLabel = "FILE",
+      hidden = true)
+  List<Path> more = List.of();
+
+  private List<Path> all() {
+    return Stream.of(files, more).flatMap(List::stream).toList();
+  }
+
+  boolean isEmpty() {
+    return all().isEmpty();
+  }
+
+  /// Where the settings are that count for this.
+  Path first() {
+    return isEmpty()
+        ? Path.of("pyproject.toml")
+        : project().map(folder -> folder.resolve("pyproject.toml")).orElse(all().getFirst());
+  }
+
+  Path file() {
+    refuseIf(all().size() > 1, "this takes one requirements file", "name one of them");
+    return all().stream()
+        .findFirst()
+        .or(() -> ProjectFiles.preferred(Path.of("")))
+        .or(() -> ProjectFiles.otherLock(Path.of("")))
+        .orElseThrow(
+            () -> CommonOptions.usage("this folder has no requirements or lock file", "name one"));
+  }
+
+  /// The project that is named instead of a file, or this one if it has no such file.
+  public Optional<Path> project() {
+    Path here = Path.of("");
+    if (isEmpty()) {
+      return ProjectFiles.preferred(here).or(() -> ProjectFiles.otherLock(here)).isPresent()
+          ? Optional.empty()
+          : SourceOptions.project(Path.of("."));
+    }
+    return all().size() == 1 ? SourceOptions.project(all().getFirst()) : Optional.empty();
+  }
+}

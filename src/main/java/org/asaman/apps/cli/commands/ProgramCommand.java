@@ -1,0 +1,46 @@
+package org.asaman.apps.cli.commands;
+
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import org.asaman.apps.cli.terminal.Console;
+import org.asaman.apps.cli.terminal.Interruption;
+import org.asaman.apps.cli.terminal.Progress;
+import org.asaman.apps.cli.terminal.Version;
+import org.asaman.engine.service.BuildService;
+import picocli.CommandLine;
+
+/// A command of the program: its options are fields that picocli fills in.
+public abstract class ProgramCommand implements Callable<Integer> {
+  public Console console = new Console(Map.of(), System.out, System.err);
+
+  /// The command, as it is run from a console.
+  public CommandLine in(Console caller) {
+    console = caller;
+    return new CommandLine(this);
+  }
+
+  /// A file beside which the settings of the project are that this is about, if it is about one.
+  public Optional<Path> project() {
+    return Optional.empty();
+  }
+
+  /// What a command has the engine do.
+  public interface Work<T> {
+    T with(BuildService service, Progress progress) throws InterruptedException;
+  }
+
+  /// Has the engine do something: progress is shown, and Ctrl-C ends it tidily.
+  public <T> T engine(CommonOptions common, Work<T> work) throws InterruptedException {
+    common.checkUsage();
+    Map<String, String> environment = console.environment();
+    Path store = common.store(environment);
+    Path uv = Path.of(System.getProperty("asaman.uv", "uv"));
+    try (BuildService service = new BuildService(store, Version.text(), uv, environment);
+        Interruption _ = new Interruption(console);
+        Progress progress = Progress.of(console, common.quiet, common.verbose)) {
+      return work.with(service, progress);
+    }
+  }
+}

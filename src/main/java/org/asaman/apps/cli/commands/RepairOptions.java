@@ -1,0 +1,57 @@
+package org.asaman.apps.cli.commands;
+
+import static org.asaman.formats.problem.AsamanException.refuseIf;
+
+import java.util.Optional;
+import org.asaman.apps.cli.terminal.Help;
+import org.asaman.engine.process.OperatingSystem;
+import org.asaman.engine.system.Repair;
+import picocli.CommandLine.Option;
+
+/// What is done to platform wheels after their build: the options of `asaman build` and `asaman
+/// stress` alike.
+final class RepairOptions {
+  @Option(
+      names = "--repair",
+      order = Help.BUILD,
+      description =
+          "Copy the system libraries that a wheel needs into it, and set its manylinux or musllinux tag.")
+  boolean repair;
+
+  @Option(
+      names = "--plat",
+      paramLabel = "TAG",
+      order = Help.RARE,
+      description =
+          "Require this tag of --repair, such as manylinux_2_28 (default: the one that most systems accept).")
+  Optional<String> platform = Optional.empty();
+
+  @Option(
+      names = "--strip",
+      order = Help.RARE,
+      description = "Strip debug information from machine code.")
+  boolean strip;
+
+  Repair repair() {
+    return new Repair(repair ? Optional.of(platform.orElse(Repair.AUTO)) : Optional.empty(), strip);
+  }
+
+  void checkUsage(boolean raw) {
+    String tag = platform.orElse("");
+    OperatingSystem system = OperatingSystem.current();
+    boolean none = repair().equals(Repair.NONE);
+    refuseIf(platform.isPresent() && !repair, "--plat is for --repair", "add --repair");
+    refuseIf(
+        platform.isPresent() && !tag.matches("(many|musl)linux[a-z0-9_]+"),
+        "--plat " + tag + " is not a tag of manylinux or musllinux",
+        "name one such as manylinux_2_28");
+    refuseIf(
+        !none && system != OperatingSystem.LINUX,
+        "--repair and --strip are for wheels of Linux",
+        "leave them out on " + system);
+    refuseIf(
+        !none && raw,
+        "--raw and " + (repair ? "--repair" : "--strip") + " cannot be combined",
+        "--raw keeps the backend's own bytes");
+  }
+}

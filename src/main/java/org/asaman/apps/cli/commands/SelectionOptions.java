@@ -1,0 +1,36 @@
+package org.asaman.apps.cli.commands;
+
+import static org.asaman.formats.problem.AsamanException.refuseIf;
+
+import java.nio.file.Path;
+import java.util.List;
+import org.asaman.formats.otherlocks.Selection;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/// The options that choose among the groups and extras of a lock file.
+final class SelectionOptions {
+  @Option(
+      names = "--group",
+      paramLabel = "NAME",
+      description = "Also take this dependency group of the lock file.")
+  List<String> groups = List.of();
+
+  @Option(
+      names = "--extra",
+      paramLabel = "NAME",
+      description = "Also take this extra of the locked project.")
+  List<String> extras = List.of();
+
+  @Mixin LockScopeOptions scope = new LockScopeOptions();
+
+  /// @param files the locks and requirements files of the run
+  Selection of(List<Path> files, boolean installed) {
+    Selection selection = scope.selection(installed, groups, extras);
+    refuseIf(
+        files.isEmpty() && selection.hasNames(),
+        "--group and --extra are for lock files, and none is named",
+        "name one");
+    return selection;
+  }
+}

@@ -1,0 +1,423 @@
+package org.asaman.apps.cli.commands;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.asaman.apps.cli.terminal.Progress;
+import org.asaman.apps.cli.terminal.Version;
+import org.asaman.apps.report.Report;
+import org.asaman.apps.report.VerifyText;
+import org.asaman.apps.serve.IndexServer;
+import org.asaman.apps.serve.Jobs;
+import org.asaman.apps.serve.ServePolicy;
+import org.asaman.apps.serve.Wheel;
+import org.asaman.apps.serve.Wheels;
+import org.asaman.engine.environment.AsOf;
+import org.asaman.engine.event.Event;
+import org.asaman.engine.event.Listener;
+import org.asaman.engine.index.DistributionFile;
+import org.asaman.engine.plan.BuildPlan;
+import org.asaman.engine.request.BuildRequest;
+import org.asaman.engine.request.OutputLayout;
+import org.asaman.engine.request.ServerChoice;
+import org.asaman.engine.run.Outcome;
+import org.asaman.engine.service.BuildService;
+import org.asaman.engine.store.Owners;
+import org.asaman.engine.store.Store;
+import org.asaman.engine.system.Repair;
+import org.asaman.formats.config.VerifySwitch;
+import org.asaman.formats.digest.Digest;
+import org.asaman.formats.evidence.SigningKey;
+import org.asaman.formats.otherlocks.InputReader;
+import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.Problem;
+import org.asaman.formats.problem.Wording;
+import org.asaman.formats.project.ProjectFiles;
+import org.asaman.formats.requirements.ProjectName;
+import org.asaman.formats.requirements.Release;
+import org.asaman.formats.requirements.Requirement;
+import org.asaman.formats.requirements.RequirementLine;
+import org.asaman.formats.requirements.Target;
+import org.asaman.formats.wheel.WheelName;
+import org.asaman.proof.evidence.EvidenceFolder;
+import org.asaman.proof.input.HostedWheels;
+import org.asaman.proof.input.InputCoverage;
+import org.asaman.proof.input.WheelSelector;
+import org.asaman.proof.model.Coverage;
+import org.asaman.proof.model.Dependency;
+import org.asaman.proof.model.RepositoryOutcome;
+import org.asaman.proof.model.VerificationResult;
+import org.asaman.proof.policy.Policy;
+import org.asaman.proof.verify.ResultJson;
+import org.asaman.proof.verify.SignedResults;
+import org.asaman.proof.verify.Verifier;
+import org.asaman.proof.verify.VerifyOptions;
+
+/// A server, from its start until somebody stops it.
+final class ServeRun implements Jobs {
+  private static final int LISTED = 10;
+  private static final long LOOK = 300;
+
+  private final ServeCommand options;
+  private final Wheels wheels;
+  private final Path evidence;
+  private final SigningKey key;
+  private final BuildService service;
+  private final Progress progress;
+  private volatile Listener shown;
+  private final ServerChoice servers;
+  private final Policy policy;
+  private final Set<Event> notes = ConcurrentHashMap.newKeySet();
+
+  /// What installers take; nothing is built with it.
+  private final BuildService.HostedBuilds listed;
+
+  private final WheelSelector selector;
+
+  ServeRun(
+      ServeCommand options,
+      Wheels wheels,
+      Path evidence,
+      SigningKey key,
+      BuildService service,
+      Progress progress)
+      throws InterruptedException {
+    this.options = options;
+    options.common.ownPort = OptionalInt.of(options.port);
+    this.wheels = wheels;
+    this.evidence = evidence;
+    this.key = key;
+    this.service = service;
+    this.progress = progress;
+    this.shown = progress;
+    this.servers = options.remote.choice(options.console.environment());
+    this.policy =
+        Policy.of(
+            Optional.empty(),
+            Owners.settingsToVerify(ProjectFiles.besideSettings(options.settings()))
+                .verify()
+                .with(VerifySwitch.REPOSITORY, options.repository)
+                .with(VerifySwitch.STRICT, options.policy == ServePolicy.STRICT));
+    options.machineCode.check(policy);
+    this.listed = verifier(ServerChoice.NONE).builds();
+
+    this.selector =
+        new WheelSelector(
+            service.store(),
+            listed.index(),
+            listed.builds().getFirst().interpreter(),
+            HostedWheels.Kind.BEST);
+    BuildRequest request = options.common.request(new SourceOptions(), Repair.NONE, servers);
+    BuildPlan plan = listed.builds().getFirst().plan();
+    if (servers.equals(ServerChoice.NONE)
+        || servers
+            .one(request, plan.system(), plan.configs())
+            .filter(ServerChoice.Server::executes)
+            .isEmpty()) {
+      service.requireSandbox(request);
+    }
+  }
+
+  private Verifier verifier(ServerChoice where) {
+    SourceOptions what = new SourceOptions();
+    what.requirements = options.requirements;
+    return new Verifier(
+        service,
+        VerifyOptions.ofServer(
+            Version.text(),
+            options.common.request(what, Repair.NONE, where),
+            options.scope.selection(true, List.of(), List.of()),
+            options.machineCode.enabled,
+            policy),
+        once());
+  }
+
+  /// Every wheel is verified as if it was the only one: what is true of all is said once.
+  private Listener once() {
+    return event -> {
+      if (!(event instanceof Event.Note || event instanceof Event.Warning) || notes.add(event)) {
+        shown.on(event);
+      }
+    };
+  }
+
+  void serve() throws InterruptedException {
+    try (listed;
+        ServeCommand.Log log = options.new Log();
+        IndexServer server =
+            new IndexServer(
+                new IndexServer.Place(
+                    options.host, options.port, options.certificate, options.certificateKey),
+                new IndexServer.Rules(options.policy, policy.require(), policy.config()),
+                new IndexServer.Parts(
+                    wheels,
+                    this,
+                    listed.index(),
+                    service.store(),
+                    evidence,
+                    Version.text(),
+                    jobs(),
+                    InstantSource.system(),
+                    log))) {
+      String address = address(server.port());
+      shown.on(
+          new Event.Note("listening on " + address + ", with packages " + listed.index().places()));
+      if (!options.requirements.isEmpty()) {
+        verifyListed(server);
+      }
+      settle();
+      if (!options.common.quiet) {
+        options.console.line(
+            "pip install -i "
+                + address
+                + "simple/ "
+                + (options.requirements.isEmpty()
+                        || InputReader.isLock(options.requirements.getFirst())
+                    ? "PACKAGE"
+                    : "-r " + options.requirements.getFirst()));
+      }
+      while (server.isRunning()) {
+        Thread.sleep(LOOK);
+      }
+      throw new AsamanException(
+          new Problem.Usage("the server stopped listening", "see how many files it may open"));
+    }
+  }
+
+  /// Where this machine reaches it.
+  private String address(int port) {
+    String host =
+        switch (options.host) {
+          case "0.0.0.0", "::" -> "127.0.0.1";
+          case String other when other.contains(":") -> "[" + other + "]";
+          case String other -> other;
+        };
+    return (options.certificate.isPresent() ? "https://" : "http://") + host + ":" + port + "/";
+  }
+
+  /// A build server is given more to do than this machine could.
+  private int jobs() {
+    return options.remote.addresses.isEmpty()
+        ? options.common.jobs
+        : Math.max(options.common.jobs, options.remote.jobs.orElse(ServerChoice.USUAL_JOBS));
+  }
+
+  /// Waits until all that the files list is verified, by whatever server, and reports it.
+  private void verifyListed(IndexServer server) throws InterruptedException {
+    List<RequirementLine> lines =
+        listed.inputs().stream().flatMap(input -> input.lines().stream()).toList();
+    shown.on(new Event.Planned(lines.size()));
+    List<String> hashes =
+        lines.stream().flatMap(line -> ask(server, line).stream()).distinct().toList();
+    while (hashes.stream().anyMatch(wheels::isWaiting)) {
+      Thread.sleep(LOOK);
+    }
+    wheels.queue(Integer.MAX_VALUE).stream()
+        .filter(wheel -> hashes.contains(wheel.sha256()))
+        .forEach(wheel ->
+            shown.on(
+                new Event.Warning(wheel.filename() + " is tried again later: " + wheel.summary())));
+    List<VerificationResult> results =
+        hashes.stream()
+            .flatMap(hash -> wheels.report(hash).stream())
+            .map(ResultJson::read)
+            .toList();
+    Coverage coverage =
+        new InputCoverage(
+                listed.inputs(),
+                listed.builds().getFirst().interpreter(),
+                new HostedWheels(service.store(), listed.index()),
+                shown)
+            .report(
+                results,
+                lines.stream()
+                    .flatMap(line -> Dependency.of(line).stream())
+                    .flatMap(this::otherWheels)
+                    .toList());
+    settle();
+    String built =
+        hashes.stream()
+            .flatMap(hash -> wheels.builtSource(hash).stream())
+            .map(wheel -> wheel.project() + " " + wheel.version())
+            .collect(Collectors.joining(", "));
+    if (!built.isEmpty() && !options.common.quiet) {
+      options.console.line("built from source, as the index has no wheel: " + built);
+    }
+    new VerifyText(options.console::line, options.common.quiet, options.common.verbose)
+        .print(Report.of(policy.decide(results, coverage)));
+  }
+
+  private Stream<Coverage.LeftOut> otherWheels(Dependency dependency) {
+    try {
+      WheelSelector.Selected selected = selector.select(dependency);
+      selected
+          .missing()
+          .forEach(file ->
+              shown.on(new Event.Warning(dependency.release().subject() + ": " + file.describe())));
+      return selected.leftOut().stream();
+    } catch (AsamanException _) {
+      return Stream.empty(); // asking the server for it has reported this
+    }
+  }
+
+  /// Ends the rows of what runs: from now on, each result is a line.
+  private void settle() {
+    progress.close();
+    shown =
+        options.common.quiet ? _ -> {} : Progress.plain(options.console, options.common.verbose);
+  }
+
+  /// Nothing is asked of what no index has.
+  private List<String> ask(IndexServer server, RequirementLine line) {
+    if (line.target() instanceof Target.NoArchive other) {
+      shown.on(
+          new Event.Warning(
+              other instanceof Target.Odd odd
+                  ? Wording.oneLine(odd.problem())
+                  : line.origin()
+                      + ": "
+                      + other
+                      + " does not come from an index, and is not served"));
+    }
+    if (!(line.target() instanceof Target.Named(Requirement named)) || named.url().isPresent()) {
+      return List.of();
+    }
+    try {
+      List<String> queued =
+          Dependency.of(line)
+              .map(dependency -> server.ask(dependency, LISTED))
+              .orElseGet(() -> server.ask(named, LISTED));
+      if (queued.isEmpty()) {
+        shown.on(
+            new Event.Warning(
+                line.origin()
+                    + ": "
+                    + named
+                    + " is not verified; pin a version that the index has for this Python"));
+      }
+      return queued;
+    } catch (AsamanException e) {
+      shown.on(new Event.Warning(named + ": " + Wording.oneLine(e.problem())));
+      return List.of();
+    }
+  }
+
+  @Override
+  public org.asaman.formats.requirements.Version python() {
+    return org.asaman.formats.requirements.Version.parse(
+        listed.builds().getFirst().interpreter().version());
+  }
+
+  @Override
+  public List<DistributionFile> choose(Dependency wanted) {
+    return selector.listed(wanted);
+  }
+
+  /// With new builds each time: what they remember is right for minutes, not for months.
+  @Override
+  public VerificationResult verify(Wheel wheel) throws InterruptedException {
+    try (Store _ = inUse()) {
+      return verified(wheel);
+    } catch (AsamanException e) {
+      String why = Wording.oneLine(e.problem());
+      shown.on(new Event.Warning(wheel.filename() + " was not verified: " + why));
+      throw e;
+    }
+  }
+
+  /// What is used from now on stays in the store until this is closed.
+  private Store inUse() {
+    return Store.open(service.store().root());
+  }
+
+  private VerificationResult verified(Wheel wheel) throws InterruptedException {
+    boolean onlyRepository =
+        policy.requiresRepository()
+            && wheel.repository().map(RepositoryOutcome::isTemporary).orElse(true);
+    VerificationResult result =
+        verifier(servers)
+            .verify(
+                WheelName.parse(wheel.filename()),
+                wheel.sha256(),
+                wheel.result().isPresent() && !onlyRepository);
+    synchronized (this) { // the pages of the folder list what is there
+      new SignedResults(List.of(result), List.of(), service.store())
+          .writeTo(new EvidenceFolder(evidence, EvidenceOptions.author(Optional.of(key))));
+    }
+    return result;
+  }
+
+  private static DistributionFile file(BuildService.HostedBuilds builds, Wheel wheel) {
+    return builds.index().project(ProjectName.of(wheel.project())).stream()
+        .flatMap(project -> project.files().stream())
+        .map(wheel::withHash)
+        .filter(file -> file.sha256().equals(Optional.of(wheel.sha256())))
+        .findFirst()
+        .orElseThrow(
+            () -> new AsamanException(new Problem.NotFound(wheel.filename(), "in the index", "")));
+  }
+
+  @Override
+  public Path build(Wheel source, Path folder) throws InterruptedException {
+    try (Store _ = inUse()) {
+      return built(source, folder);
+    }
+  }
+
+  private Path built(Wheel source, Path folder) throws InterruptedException {
+    DistributionFile file = file(listed, source);
+    Digest content =
+        listed.index().downloadKnown(ProjectName.of(source.project()), file, service.store());
+    Path sdist = folder.resolve(file.filename());
+    try {
+      service.store().place(content, sdist, false);
+    } catch (IOException e) {
+      throw AsamanException.badFile(sdist, "cannot be written", e, "");
+    }
+    SourceOptions what = new SourceOptions();
+    what.sources = List.of(sdist);
+    BuildRequest request =
+        options
+            .common
+            .request(
+                what, folder.resolve("wheels"), false, OutputLayout.WHEELS, Repair.NONE, servers)
+            .withPython(listed.builds().getFirst().interpreter().executable())
+            .asOf(
+                AsOf.choices(
+                        file.uploadTime(),
+                        Optional.empty(),
+                        listed.builds().getFirst().interpreter(),
+                        Instant.now())
+                    .getFirst());
+    return switch (service.run(request, _ -> {}).outcomes().getFirst()) {
+      case Outcome.Published _ -> throw new IllegalStateException("only a source was asked for");
+      case Outcome.Wheel wheel -> {
+        String subject = source.project() + " " + source.version();
+        shown.on(new Event.Finished(subject, Event.Outcome.BUILT, "from source"));
+        yield wheel.file();
+      }
+      case Outcome.Failed failed -> throw new AsamanException(failed.problem());
+    };
+  }
+
+  @Override
+  public Optional<RepositoryOutcome> compare(Wheel source) throws InterruptedException {
+    if (!policy.requiresRepository()) {
+      return Optional.empty();
+    }
+    try (Store _ = inUse()) {
+      return Optional.of(
+          verifier(servers)
+              .compareSource(
+                  Release.parse(source.project() + "==" + source.version()), source.sha256()));
+    }
+  }
+}

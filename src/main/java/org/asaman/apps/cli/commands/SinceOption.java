@@ -1,0 +1,31 @@
+package org.asaman.apps.cli.commands;
+
+import static org.asaman.formats.problem.AsamanException.refuseIf;
+
+import java.util.Map;
+import java.util.Optional;
+import org.asaman.proof.input.Baseline;
+import org.asaman.proof.input.VerifyTargets;
+import picocli.CommandLine.Option;
+
+/// The option that limits a verification to what a change adds.
+final class SinceOption {
+  @Option(
+      names = "--since",
+      paramLabel = "REF",
+      description =
+          "Verify only the files that are new since this git revision or older lock file.")
+  Optional<String> reference = Optional.empty();
+
+  Optional<Baseline> baseline(VerifyTargets targets, Map<String, String> environment) {
+    refuseIf(
+        reference.isPresent() && targets.files.isEmpty(),
+        "--since is for lock and requirements files, and none is named",
+        "name one");
+    refuseIf(
+        reference.filter(String::isBlank).isPresent(),
+        "--since is empty",
+        "name a git revision or an older lock file");
+    return reference.map(name -> new Baseline(name, environment));
+  }
+}

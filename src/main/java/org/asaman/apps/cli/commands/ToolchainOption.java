@@ -1,0 +1,41 @@
+package org.asaman.apps.cli.commands;
+
+import java.util.Optional;
+import org.asaman.apps.cli.terminal.Help;
+import org.asaman.engine.toolchain.ToolchainSpec;
+import picocli.CommandLine.ITypeConverter;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.TypeConversionException;
+
+/// The options that pin the compilers.
+final class ToolchainOption {
+  @Option(
+      names = "--toolchain",
+      paramLabel = "SPEC",
+      converter = Converter.class,
+      order = Help.BUILD,
+      description = "Use compilers from conda-forge, such as gcc=14.2,rust=1.89.")
+  Optional<ToolchainSpec> spec = Optional.empty();
+
+  @Option(
+      names = "--hermetic",
+      order = Help.BUILD,
+      description =
+          "Take Python, compilers and libraries from conda-forge, so that every x86-64 Linux builds the same wheels.")
+  boolean hermetic;
+
+  static final class Converter implements ITypeConverter<ToolchainSpec> {
+    @Override
+    public ToolchainSpec convert(String text) {
+      try {
+        ToolchainSpec spec = ToolchainSpec.parse(text);
+        if (spec.isHermetic()) {
+          throw new TypeConversionException("to pin Python, use --hermetic with --python");
+        }
+        return spec;
+      } catch (IllegalArgumentException e) {
+        throw new TypeConversionException(String.valueOf(e.getMessage()));
+      }
+    }
+  }
+}

@@ -1,0 +1,407 @@
+package org.asaman.apps.cli.commands;
+
+import static org.asaman.formats.problem.AsamanException.refuseIf;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.asaman.apps.cli.terminal.Console;
+import org.asaman.apps.cli.terminal.ExitCode;
+import org.asaman.apps.cli.terminal.Help;
+import org.asaman.apps.cli.terminal.Progress;
+import org.asaman.apps.cli.terminal.ResultFiles;
+import org.asaman.apps.cli.terminal.Version;
+import org.asaman.apps.report.Report;
+import org.asaman.apps.report.WayForward;
+import org.asaman.engine.event.Event;
+import org.asaman.engine.output.WheelFolder;
+import org.asaman.engine.request.ServerChoice;
+import org.asaman.engine.service.BuildService;
+import org.asaman.engine.store.Owners;
+import org.asaman.engine.system.Repair;
+import org.asaman.formats.config.Config;
+import org.asaman.formats.config.ResultWord;
+import org.asaman.formats.config.TrustConfig;
+import org.asaman.formats.config.VerifySwitch;
+import org.asaman.formats.evidence.SigningKey;
+import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.project.ProjectFiles;
+import org.asaman.formats.requirements.PipedInput;
+import org.asaman.proof.evidence.EvidenceFolder;
+import org.asaman.proof.input.HostedWheels;
+import org.asaman.proof.input.VerifyTargets;
+import org.asaman.proof.model.VerificationResult;
+import org.asaman.proof.policy.Policy;
+import org.asaman.proof.policy.Projects;
+import org.asaman.proof.policy.StaleException;
+import org.asaman.proof.policy.Verification;
+import org.asaman.proof.recipe.Recipe;
+import org.asaman.proof.verify.RebuildMode;
+import org.asaman.proof.verify.SignedResults;
+import org.asaman.proof.verify.Verifier;
+import org.asaman.proof.verify.VerifyOptions;
+import picocli.CommandLine;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Model.OptionSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/// `asaman verify`: does the wheel I install match its source?
+@Command(
+    name = "verify",
+    customSynopsis = "asaman verify [TARGET...] [OPTIONS]",
+    header = "Check that the wheels you install match their source distributions.",
+    description =
+        "Rebuilds each published wheel from its source distribution and compares the two. With"
+            + " --repository, also compares the source distribution with the project's repository.",
+    exitCodeList = {"0:every wheel is as good as --require asks", "1:at least one wheel is worse"},
+    footer = {
+      "asaman verify                 what your lock or requirements file lists",
+      "asaman verify --quick         the same in seconds, without building",
+      "asaman verify --accept        read the findings, and decide on them once",
+      "asaman verify six==1.16.0",
+      "asaman verify .venv           what is installed, and what was changed since"
+    })
+public class VerifyCommand extends ProgramCommand {
+
+  @Parameters(
+      paramLabel = "TARGET",
+      arity = "0..*",
+      description =
+          "A lock or requirements file, a project folder, a script, NAME or NAME==VERSION, a wheel, a folder of"
+              + " wheels, a virtual environment, or - to read requirements from standard input"
+              + " (default: the lock or requirements file in this folder).")
+  List<String> targets = List.of();
+
+  @Option(
+      names = {"-r", "--requirement"},
+      paramLabel = "FILE",
+      hidden = true)
+  List<String> requirements = List.of();
+
+  @Option(
+      names = "--quick",
+      description =
+          "Compare each wheel with its source distribution, and build nothing. Needs no sandbox.")
+  boolean quick;
+
+  @Option(
+      names = "--repository",
+      description = "Also compare each release with a commit of its repository. Uses git.")
+  boolean repository;
+
+  @Option(
+      names = "--all-platforms",
+      description = "Also compare the wheels for other systems and Pythons, without a build.")
+  boolean allPlatforms;
+
+  @Option(
+      names = "--require",
+      paramLabel = "RESULT",
+      description =
+          "The worst result that passes: match, repacked, equivalent or compiled (the default).")
+  Optional<String> require = Optional.empty();
+
+  @Option(
+      names = "--strict",
+      description =
+          "Fail on notes too. After a rebuild, the wheel must install exactly what its source builds.")
+  boolean strict;
+
+  @Mixin MachineCodeOption machineCode = new MachineCodeOption();
+  @Mixin SelectionOptions selection = new SelectionOptions();
+
+  @Mixin AcceptOptions accept = new AcceptOptions();
+  @Mixin SinceOption since = new SinceOption();
+
+  @Mixin VerifyOutput report = new VerifyOutput();
+  @Mixin ResultFiles files = new ResultFiles();
+
+  @Mixin EvidenceOptions evidence = new EvidenceOptions();
+
+  @Option(
+      names = "--rebuild",
+      order = Help.RARE,
+      description = "Rebuild every wheel here, even if enough builders that you trust agree on it.")
+  boolean rebuild;
+
+  @Option(
+      names = {"--no-rebuild", "--offline"},
+      order = Help.RARE,
+      description =
+          "Rebuild nothing here: only the signed results of builders that you trust count.")
+  boolean noRebuild;
+
+  @Option(
+      names = "--recipes",
+      paramLabel = "DIR",
+      order = Help.RARE,
+      description =
+          "Write down how each wheel was rebuilt, as NAME.recipe.json. Name such a file as TARGET to"
+              + " rebuild the wheel on another machine.")
+  Optional<Path> recipes = Optional.empty();
+
+  @Option(
+      names = "--tries",
+      paramLabel = "N",
+      defaultValue = "" + VerifyOptions.TRIES,
+      order = Help.RARE,
+      description = "Try up to N ways to build each wheel (default: ${DEFAULT-VALUE}).")
+  int tries = VerifyOptions.TRIES;
+
+  @Option(
+      names = "--wheels",
+      paramLabel = "DIR|KIND",
+      description =
+          "Compare a virtual environment with your own wheels in this folder. Or choose the published wheels:"
+              + " best (the default) means all that an installer could take here, pure those for every platform, native those for this one.")
+  String wheels = "best";
+
+  @Mixin CommonOptions common = new CommonOptions();
+
+  /// Without the options whose values this finds out for each wheel, and with its own meaning of
+  /// others.
+  @Override
+  public CommandLine in(Console caller) {
+    CommandLine commandLine = forHostedWheels(super.in(caller));
+    describe(commandLine.getCommandSpec(), "--verbose", "Show everything that differs.");
+    return commandLine;
+  }
+
+  static CommandLine forHostedWheels(CommandLine commandLine) {
+    CommandSpec command = commandLine.getCommandSpec();
+    for (String name : List.of("--sde", "--no-hash")) {
+      command.remove(command.findOption(name));
+    }
+    describe(
+        command,
+        "--as-of",
+        "Start with build tools released before this date (default: the day each wheel was uploaded).");
+    describe(
+        command,
+        "--python",
+        "Verify the wheels for this interpreter (default: the project's, or python3). Others are tried too.");
+    return commandLine;
+  }
+
+  private static void describe(CommandSpec command, String name, String description) {
+    OptionSpec option = command.findOption(name);
+    command.remove(option);
+    command.addOption(option.toBuilder().description(description).build());
+  }
+
+  @Override
+  public Optional<Path> project() {
+    return Stream.of(targets, requirements)
+        .flatMap(List::stream)
+        .filter(name -> !name.endsWith(".whl") && !name.endsWith(Recipe.SUFFIX))
+        .map(Path::of)
+        .flatMap(path ->
+            Files.isDirectory(path) ? VerifyTargets.filesOf(path).stream() : Stream.of(path))
+        .filter(path -> Files.isRegularFile(path) && !PipedInput.isPipe(path))
+        .findFirst()
+        .map(ProjectFiles::toRead)
+        .map(ProjectFiles::besideSettings)
+        .or(() -> Optional.of(Path.of("pyproject.toml")));
+  }
+
+  @Override
+  public Integer call() throws InterruptedException {
+    common.checkUsage();
+    refuseIf(
+        quick && evidence.key.isPresent(),
+        "--quick builds nothing, so there is no rebuild to sign",
+        "leave out --sign or --quick");
+    refuseIf(
+        quick && (rebuild || noRebuild || recipes.isPresent()),
+        "--quick cannot be combined with --rebuild, --no-rebuild or --recipes",
+        "use one");
+    refuseIf(
+        allPlatforms && (noRebuild || evidence.key.isPresent()),
+        "--all-platforms cannot be combined with --no-rebuild or --sign",
+        "run it separately, with --quick");
+    refuseIf(
+        quick && machineCode.enabled,
+        "--machine-code needs a rebuild, and --quick builds nothing",
+        "use one");
+    report.checkUsage(files);
+    files.prepare(console);
+    refuseIf(tries < 1, "--tries " + tries + " is too few", "use 1 or more");
+    Optional<ResultWord> required =
+        ResultWord.requirable().stream()
+            .filter(word -> require.equals(Optional.of(word.toString())))
+            .findFirst();
+    refuseIf(
+        require.isPresent() && required.isEmpty(),
+        "--require " + require.orElse("") + " is not a result",
+        ResultWord.requirable().stream()
+            .map(ResultWord::toString)
+            .collect(Collectors.joining(", ", "use ", "")));
+    for (String file : requirements) {
+      refuseIf(
+          !file.equals("-") && !file.contains("==") && Files.notExists(Path.of(file)),
+          "'" + file + "' not found",
+          "name a lock or requirements file");
+    }
+    targets = Stream.of(targets, requirements).flatMap(List::stream).toList();
+    accept.checkUsage(targets);
+    VerifyTargets named = new VerifyTargets(targets, System.in);
+    if (targets.isEmpty()) {
+      named.addProject(Path.of(""));
+    }
+    Optional<HostedWheels.Kind> kind =
+        Stream.of(HostedWheels.Kind.values())
+            .filter(one -> one.name().equalsIgnoreCase(wheels))
+            .findFirst();
+    Optional<WheelFolder> ours =
+        kind.isPresent() ? Optional.empty() : Optional.of(ownWheels(named));
+    since.baseline(named, console.environment()).ifPresent(named::since);
+    Path project = named.files.isEmpty() ? Path.of("pyproject.toml") : named.files.getFirst();
+    Config config = Owners.settingsToVerify(ProjectFiles.besideSettings(project));
+    refuseIf(rebuild && noRebuild, "--rebuild and --no-rebuild cannot be combined", "use one");
+    refuseIf(
+        noRebuild && config.trust().isEmpty(),
+        "--no-rebuild needs builders that you trust",
+        "name them in [tool.asaman.trust]");
+    Optional<SigningKey> key = evidence.key(console);
+
+    refuseIf(
+        named.files.stream()
+            .map(ProjectFiles::besideSettings)
+            .map(Owners::settingsToVerify)
+            .anyMatch(other -> !other.judgesLike(config)),
+        "the files have different settings of what is good enough",
+        "verify them one by one");
+    // Who signs here counts already.
+    Optional<TrustConfig> trust =
+        config.trust().map(all -> key.map(own -> all.without(own.verifying())).orElse(all));
+    SourceOptions what = new SourceOptions();
+    what.requirements = named.files;
+    Projects projects =
+        AcceptedFiles.read(
+            named,
+            Policy.of(
+                required,
+                config
+                    .verify()
+                    .with(VerifySwitch.REPOSITORY, repository)
+                    .with(VerifySwitch.STRICT, strict)));
+    VerifyOptions options =
+        new VerifyOptions(
+            Version.text(),
+            common.request(what, Repair.NONE, ServerChoice.NONE),
+            selection.of(named.files, true),
+            kind.orElse(HostedWheels.Kind.BEST),
+            quick,
+            allPlatforms,
+            machineCode.enabled,
+            tries,
+            when(),
+            trust,
+            projects.shared());
+    if (!quick) {
+      machineCode.check(options.policy());
+    }
+    Verification verification =
+        engine(
+            common,
+            (service, progress) -> {
+              if (targets.isEmpty()
+                  || targets.stream().map(Path::of).anyMatch(Files::isDirectory)) {
+                named.files.forEach(file -> progress.on(new Event.Note("verifying " + file)));
+              }
+              Verifier verifier =
+                  new Verifier(
+                      service, options, quick && accept.enabled ? progress::count : progress);
+              if (ours.isPresent()) {
+                return verifier.compare(named.environments.getFirst(), ours.get());
+              }
+              Verification done = projects.decide(verifier.verify(named));
+              finish(
+                  service,
+                  progress,
+                  done,
+                  new SignedResults(done.results(), named.recorded, service.store()),
+                  key);
+              return done;
+            });
+    List<VerificationResult> results = verification.results();
+    recipes.ifPresent(folder ->
+        results.forEach(
+            wheel -> wheel.attempt().recipe().ifPresent(recipe -> write(recipe, folder))));
+    if (accept.enabled) {
+      accept.run(projects, verification, console);
+      verification = AcceptedFiles.read(named, options.policy()).decide(verification);
+      WayForward.of(Report.of(verification)).forEach(console::note);
+    }
+    report.print(
+        Report.of(
+            verification,
+            ours.isPresent()
+                ? List.of()
+                : StaleException.in(config.verify(), verification, named.files)),
+        console,
+        common,
+        files);
+    return verification.passes() ? ExitCode.OK : ExitCode.FAILED;
+  }
+
+  private WheelFolder ownWheels(VerifyTargets named) {
+    refuseIf(
+        !Files.isDirectory(Path.of(wheels)),
+        "--wheels " + wheels + " is neither a folder nor best, pure or native",
+        "name the folder of your wheels");
+    refuseIf(
+        targets.size() != 1 || named.environments.size() != 1,
+        "--wheels DIR is for one virtual environment",
+        "run asaman verify .venv --wheels " + wheels);
+    refuseIf(
+        rebuild
+            || noRebuild
+            || repository
+            || allPlatforms
+            || machineCode.enabled
+            || accept.enabled
+            || evidence.key.isPresent()
+            || files.html.isPresent()
+            || recipes.isPresent(),
+        "--wheels DIR compares with no source, so it has no rebuild, repository, page or evidence, and nothing to accept",
+        "to check the wheels themselves, name their folder in another run");
+    return WheelFolder.in(Path.of(wheels), named.environments.getFirst().root());
+  }
+
+  /// What is done with the results while the engine is at hand.
+  void finish(
+      BuildService service,
+      Progress progress,
+      Verification verification,
+      SignedResults results,
+      Optional<SigningKey> key) {
+    key.ifPresent(_ -> {
+      results.writeTo(new EvidenceFolder(evidence.folder(), EvidenceOptions.author(key)));
+      if (!common.quiet) {
+        console.note("the signed results are in " + evidence.folder());
+      }
+    });
+  }
+
+  private static void write(Recipe recipe, Path folder) {
+    try {
+      Files.createDirectories(folder);
+    } catch (IOException e) {
+      throw AsamanException.badFile(folder, "cannot be made", e, "name another --recipes");
+    }
+    ResultFiles.write(
+        folder.resolve(recipe.wheel().filename() + Recipe.SUFFIX), recipe.text(), "--recipes");
+  }
+
+  private RebuildMode when() {
+    return rebuild ? RebuildMode.ALWAYS : noRebuild ? RebuildMode.NEVER : RebuildMode.MISSING;
+  }
+}

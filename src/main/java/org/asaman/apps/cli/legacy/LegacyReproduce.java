@@ -1,0 +1,55 @@
+package org.asaman.apps.cli.legacy;
+
+import java.nio.file.Path;
+import java.util.List;
+import org.asaman.apps.cli.commands.CommonOptions;
+import org.asaman.apps.cli.terminal.ResultFiles;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/// `asaman reproduce`, see [Legacy].
+@Command(
+    name = "reproduce",
+    hidden = true,
+    customSynopsis = "asaman reproduce TARGET... [OPTIONS]",
+    header = "An old command: use asaman verify --require match --recipes DIR.",
+    exitCodeList = {"0:every wheel matches", "1:at least one does not"})
+final class LegacyReproduce extends LegacyVerification {
+  LegacyReproduce(CurrentProgram program) {
+    super(program);
+  }
+
+  @Parameters(paramLabel = "TARGET", description = "NAME==VERSION, a wheel or a recipe.")
+  List<String> targets = List.of();
+
+  @Option(
+      names = {"-r", "--requirement"},
+      paramLabel = "FILE",
+      description = "Verify what a requirements file lists.")
+  List<String> requirements = List.of();
+
+  @Option(
+      names = {"-o", "--output"},
+      paramLabel = "DIR",
+      description = "Write the recipes here (default: recipes).")
+  Path output = Path.of("recipes");
+
+  @Mixin ResultFiles files = new ResultFiles();
+
+  @Override
+  public Integer call() {
+    files.prepare(console);
+    if (targets.isEmpty() && requirements.isEmpty()) {
+      throw CommonOptions.usage(
+          "nothing to reproduce", "name NAME==VERSION, a wheel, a recipe or -r FILE");
+    }
+    Verified verified = verify(targets, output);
+    verified
+        .report()
+        .ifPresent(report ->
+            files.json.ifPresent(file -> ResultFiles.writeJson(console, file, graded(report))));
+    return verified.exitCode();
+  }
+}

@@ -1,0 +1,126 @@
+package org.asaman.apps.cli.legacy;
+
+import static org.asaman.formats.problem.AsamanException.refuseIf;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.TimeoutException;
+import org.asaman.apps.cli.commands.EpochConverter;
+import org.asaman.apps.cli.commands.ProgramCommand;
+import org.asaman.apps.cli.terminal.ExitCode;
+import org.asaman.apps.cli.terminal.Interruption;
+import org.asaman.engine.process.ChildProcess;
+import org.asaman.engine.store.Resource;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/// `asaman root`, see [Legacy]: `legacy_root.py` runs mmdebstrap.
+@Command(
+    name = "root",
+    hidden = true,
+    customSynopsis = "asaman root debian SUITE [OPTIONS]",
+    header = "An old command: use mmdebstrap, or give --root a container image.",
+    exitCodeList = {"0:the root is made", "1:no root was made, or --debs gave another one"})
+final class LegacyRoot extends ProgramCommand {
+  private static final String NAME = "[a-z0-9][a-z0-9.+-]*";
+
+  @Parameters(index = "0", paramLabel = "debian", description = "The distribution.")
+  String distribution = "";
+
+  @Parameters(index = "1", paramLabel = "SUITE", description = "Such as bookworm.")
+  String suite = "";
+
+  @Option(
+      names = {"-o", "--output"},
+      paramLabel = "FILE",
+      description = "Write this file (default: root.tar).")
+  Path output = Path.of("root.tar");
+
+  @Option(
+      names = "--include",
+      paramLabel = "PACKAGES",
+      split = ",",
+      description = "Add these packages.")
+  List<String> include = List.of();
+
+  @Option(names = "--minimal", description = "Leave out compilers, Python and libraries.")
+  boolean minimal;
+
+  @Option(
+      names = "--debs",
+      paramLabel = "DIR",
+      description = "Install the package files that an earlier run kept.")
+  String debs = "";
+
+  @Option(
+      names = "--sde",
+      paramLabel = "TIME",
+      converter = EpochConverter.class,
+      description = "Set SOURCE_DATE_EPOCH.")
+  Optional<Long> epoch = Optional.empty();
+
+  @Option(
+      names = {"-v", "--verbose"},
+      description = "Show what mmdebstrap said.")
+  boolean verbose;
+
+  @Option(
+      names = {"-q", "--quiet"},
+      description = "Show errors only.")
+  boolean quiet;
+
+  @Override
+  public Integer call() {
+    refuseIf(
+        !distribution.equals("debian"),
+        "unknown distribution '" + distribution + "'",
+        "use debian");
+    refuseIf(!suite.matches(NAME), "'" + suite + "' is not a suite", "name one such as bookworm");
+    include.forEach(name ->
+        refuseIf(!name.matches(NAME), "'" + name + "' is not a package", "correct --include"));
+    refuseIf(
+        !debs.isEmpty() && (minimal || !include.isEmpty()),
+        "--debs already names the packages",
+        "leave out --include and --minimal");
+    if (!quiet) {
+      console.note("note: running mmdebstrap; this can take minutes");
+    }
+    List<String> command =
+        List.of(
+            "python3",
+            "-I",
+            "-",
+            suite,
+            output.toString(),
+            String.join(" ", include),
+            minimal ? "minimal" : "",
+            debs,
+            epoch.map(String::valueOf).orElse(""));
+    String script = Resource.text(LegacyRoot.class, "legacy_root.py");
+    try (Interruption _ = new Interruption(console)) {
+      ChildProcess.Ended ended =
+          new ChildProcess(
+                  command,
+                  console.environment(),
+                  Path.of("").toAbsolutePath(),
+                  script,
+                  Duration.ofHours(6))
+              .run();
+      if (verbose || ended.exitCode() != 0) {
+        ended.errors().lines().forEach(console::note);
+      }
+      if (!quiet) {
+        console.lines(ended.output());
+      }
+      return ended.exitCode();
+    } catch (IOException | TimeoutException e) {
+      console.note(
+          "error: no root was made (" + e.getMessage() + "); it needs python3 and mmdebstrap");
+      return ExitCode.FAILED;
+    }
+  }
+}

@@ -1,0 +1,201 @@
+package org.asaman.apps.cli.legacy;
+
+import static org.asaman.formats.problem.AsamanException.refuseIf;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import org.asaman.apps.cli.commands.SourceOptions;
+import org.asaman.apps.cli.terminal.ExitCode;
+import org.asaman.apps.cli.terminal.ResultFiles;
+import org.asaman.apps.cli.terminal.Version;
+import org.asaman.apps.report.Page;
+import org.asaman.apps.report.Report;
+import org.asaman.apps.report.VerifyJson;
+import org.asaman.engine.index.DistributionFile;
+import org.asaman.engine.index.PackageIndex;
+import org.asaman.engine.request.BuildRequest;
+import org.asaman.engine.request.ServerChoice;
+import org.asaman.engine.system.Repair;
+import org.asaman.formats.digest.Digest;
+import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.requirements.Origin;
+import org.asaman.formats.requirements.ProjectName;
+import org.asaman.formats.requirements.Release;
+import org.asaman.proof.input.HostedWheels;
+import org.asaman.proof.model.Coverage;
+import org.asaman.proof.policy.Verification;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.json.JsonMapper;
+import tools.jackson.databind.node.ObjectNode;
+
+/// `asaman survey`, see [Legacy]: verifies the newest release of each project in a list.
+@Command(
+    name = "survey",
+    hidden = true,
+    customSynopsis = "asaman survey LIST [OPTIONS]",
+    header = "An old command: use asaman verify --html FILE with pinned requirements.",
+    exitCodeList = {
+      "0:the survey is complete, whatever it found",
+      "1:an index or a tool did not answer"
+    })
+final class LegacySurvey extends LegacyVerification {
+  LegacySurvey(CurrentProgram program) {
+    super(program);
+  }
+
+  @Parameters(paramLabel = "LIST", description = "A file with one project name on each line.")
+  Path list = Path.of("");
+
+  @Option(
+      names = {"-o", "--output"},
+      paramLabel = "DIR",
+      description = "Write the reports and recipes here (default: survey).")
+  Path output = Path.of("survey");
+
+  @Option(names = "--most", paramLabel = "N", description = "Verify up to N projects.")
+  int most = Integer.MAX_VALUE;
+
+  @Option(names = "--title", paramLabel = "TEXT", description = "The title of the page.")
+  String title = "";
+
+  /// The releases that the first run chose; later runs keep them.
+  ///
+  /// @param list the digest of what was asked for
+  record Plan(String schema, String list, List<String> wheels, List<Skipped> skipped) {
+    Plan {
+      wheels = wheels.stream().map(text -> Release.parse(text).toString()).toList();
+      skipped = List.copyOf(skipped);
+    }
+  }
+
+  record Skipped(String name, String why) {}
+
+  @Override
+  public Optional<Path> project() {
+    return Optional.of(Path.of("pyproject.toml"));
+  }
+
+  @Override
+  public Integer call() throws InterruptedException {
+    refuseIf(most < 1, "--most " + most + " is too few", "use 1 or more");
+    Plan plan = plan(names());
+    List<String> arguments = new ArrayList<>(plan.wheels());
+    if (kind.isEmpty()) {
+      arguments.add("--wheels=pure");
+    }
+    Report empty = Report.of(new Verification(List.of(), Coverage.NONE));
+    ObjectNode report =
+        (ObjectNode) JsonMapper.shared().readTree(VerifyJson.of(Version.text(), empty));
+    if (!plan.wheels().isEmpty()) {
+      Verified verified = verify(arguments, output.resolve("recipes"));
+      if (verified.report().isEmpty()) {
+        return verified.exitCode();
+      }
+      report = verified.report().get();
+    }
+    report.set("skipped", JsonMapper.shared().valueToTree(plan.skipped()));
+    ResultFiles.write(output.resolve("survey.json"), graded(report), "--output");
+    Path page = output.resolve("index.html");
+    ResultFiles.write(page, Page.of(report.put("title", title).toString()), "--output");
+    if (!common.quiet) {
+      console.line("the report is " + page);
+    }
+    return report.path("causes").has("no-answer") ? ExitCode.FAILED : ExitCode.OK;
+  }
+
+  private List<ProjectName> names() {
+    Set<ProjectName> names = new LinkedHashSet<>();
+    int number = 0;
+    try {
+      for (String line : Files.readAllLines(list)) {
+        number++;
+        String name = line.replaceFirst("#.*", "").strip();
+        if (!name.isEmpty()) {
+          names.add(ProjectName.of(name));
+        }
+      }
+    } catch (IOException e) {
+      throw AsamanException.unreadable(list, e);
+    } catch (IllegalArgumentException e) {
+      throw new Origin(list.toString(), number)
+          .refuse(String.valueOf(e.getMessage()), "write one project name on each line");
+    }
+    refuseIf(names.isEmpty(), list + " names no project", "write one on each line");
+    return List.copyOf(names);
+  }
+
+  private Plan plan(List<ProjectName> names) throws InterruptedException {
+    String key = Digest.ofUtf8(most + "\n" + names).hash();
+    Path file = output.resolve("plan.json");
+    try {
+      Files.createDirectories(output);
+      Plan earlier = JsonMapper.shared().readValue(file, Plan.class);
+      if (earlier != null && key.equals(earlier.list())) {
+        return earlier;
+      }
+    } catch (JacksonException _) {
+      // There is no usable plan yet.
+    } catch (IOException e) {
+      throw AsamanException.badFile(output, "cannot be made", e, "name another --output");
+    }
+    BuildRequest request = common.request(new SourceOptions(), Repair.NONE, ServerChoice.NONE);
+    Plan plan =
+        engine(common, (service, progress) -> choose(names, key, service.index(request, progress)));
+    ResultFiles.write(file, JsonMapper.shared().writeValueAsString(plan) + "\n", "--output");
+    return plan;
+  }
+
+  private Plan choose(List<ProjectName> names, String key, PackageIndex index) {
+    List<String> wheels = new ArrayList<>();
+    List<Skipped> skipped = new ArrayList<>();
+    for (ProjectName name : names) {
+      if (wheels.size() < most) {
+        newest(name, index)
+            .ifPresentOrElse(
+                release -> wheels.add(release.toString()),
+                () ->
+                    skipped.add(
+                        new Skipped(
+                            name.value(), "has no newest release with source and such a wheel")));
+      }
+    }
+    return new Plan("asaman/survey-plan/1", key, wheels, skipped);
+  }
+
+  private Optional<Release> newest(ProjectName name, PackageIndex index) {
+    List<DistributionFile> files =
+        index.project(name).stream()
+            .flatMap(project -> project.files().stream())
+            .filter(file -> file.yanked().isEmpty())
+            .toList();
+    var newest =
+        files.stream()
+            .flatMap(file -> file.version(name).stream())
+            .filter(version -> !version.isPrerelease())
+            .max(Comparator.naturalOrder());
+    List<DistributionFile> own =
+        files.stream().filter(file -> file.version(name).equals(newest)).toList();
+    return own.stream().anyMatch(this::isMeant) && !own.stream().allMatch(DistributionFile::isWheel)
+        ? newest.map(version -> new Release(name, version))
+        : Optional.empty();
+  }
+
+  private boolean isMeant(DistributionFile file) {
+    boolean pure = file.filename().endsWith("-none-any.whl");
+    return switch (kind.orElse(HostedWheels.Kind.PURE)) {
+      case BEST -> file.isWheel();
+      case PURE -> pure;
+      case NATIVE -> file.isWheel() && !pure;
+    };
+  }
+}

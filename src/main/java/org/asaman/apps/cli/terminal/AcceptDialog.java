@@ -1,0 +1,196 @@
+package org.asaman.apps.cli.terminal;
+
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.asaman.apps.report.Report;
+import org.asaman.apps.report.VerifyText;
+import org.asaman.formats.config.Accepted;
+import org.asaman.formats.config.PathPattern;
+import org.asaman.formats.config.VerifyConfig;
+import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.Wording;
+import org.asaman.formats.requirements.ProjectName;
+import org.asaman.proof.model.FileRole;
+import org.asaman.proof.policy.Acceptance;
+import org.asaman.proof.policy.Objection;
+import org.asaman.proof.tree.FilePaths;
+
+/// Shows the findings of one package after another, and asks what to do with them.
+public final class AcceptDialog {
+  private final Console console;
+  private final BufferedReader keyboard;
+  private boolean ended;
+
+  public AcceptDialog(Console console, BufferedReader keyboard) {
+    this.console = console;
+    this.keyboard = keyboard;
+  }
+
+  /// Whether the user has quit, or the input has ended.
+  public boolean hasEnded() {
+    return ended;
+  }
+
+  /// What can be accepted of one package.
+  public record Question(ProjectName name, Report report, List<Objection> open) {
+    public static Optional<Question> about(Report report) {
+      return Optional.of(Acceptance.open(report.run().entries()))
+          .filter(open -> !open.isEmpty())
+          .map(open ->
+              new Question(
+                  ProjectName.of(report.run().results().getFirst().artifact().name()),
+                  report,
+                  open));
+    }
+
+    public List<Accepted> accept(String reason) {
+      return open.stream().map(one -> one.accept(name, reason)).toList();
+    }
+
+    /// The rules and causes of its findings. What starts with Python is a kind of its own.
+    Set<List<?>> kind() {
+      return open.stream()
+          .<List<?>>map(one ->
+              List.of(
+                  one.id(),
+                  one.finding().filter(file -> file.role() == FileRole.STARTUP).isPresent()))
+          .collect(Collectors.toSet());
+    }
+  }
+
+  /// Returns all decisions.
+  ///
+  /// @param keep gets those of each answer at once
+  public List<Accepted> ask(List<Question> questions, Consumer<List<Accepted>> keep) {
+    List<Accepted> all = new ArrayList<>();
+    List<Question> left = new ArrayList<>(questions);
+    while (!left.isEmpty() && !ended) {
+      Question next = left.removeFirst();
+      List<Accepted> answer =
+          ask(
+              next,
+              (questions.size() - left.size()) + " of " + questions.size(),
+              left.stream().filter(other -> other.kind().equals(next.kind())).toList());
+      Set<ProjectName> answered = answer.stream().map(Accepted::name).collect(Collectors.toSet());
+      left.removeIf(other -> answered.contains(other.name()));
+      keep.accept(answer);
+      all.addAll(answer);
+    }
+    return all;
+  }
+
+  private List<Accepted> ask(Question question, String place, List<Question> alike) {
+    ProjectName name = question.name();
+    List<Objection> open = new ArrayList<>(question.open());
+    List<Accepted> decided = new ArrayList<>();
+    console.note("");
+    show(question, false);
+    while (!open.isEmpty() && !ended) {
+      Optional<String> pattern = suggestion(open);
+      String answer =
+          read(
+              "(%s) %s, %s: [a]ccept, [s]kip, show a[l]l, %s%s[q]uit? "
+                  .formatted(
+                      place,
+                      name,
+                      Wording.count(open.size(), "finding"),
+                      pattern.isPresent() ? "accept a [p]attern, " : "",
+                      alike.isEmpty()
+                          ? ""
+                          : "accept all " + (alike.size() + 1) + " of this [k]ind, "));
+      switch (answer.toLowerCase(Locale.ROOT)) {
+        case "a", "accept" -> decided.addAll(accept(name, open, List.of()));
+        case "k", "kind" -> decided.addAll(accept(name, open, alike));
+        case "s", "skip" -> open.clear();
+        case "l", "all", "show", "show all" -> show(question, true);
+        case "p", "pattern" ->
+            pattern.ifPresent(offer -> decided.addAll(pattern(name, offer, open)));
+        case "q", "quit" -> ended = true;
+        default -> {}
+      }
+    }
+    return decided;
+  }
+
+  private void show(Question question, boolean whole) {
+    new VerifyText(console::note, true, whole).print(question.report());
+  }
+
+  /// Shows the other packages, and asks for one reason. With a reason, nothing stays open.
+  private List<Accepted> accept(ProjectName name, List<Objection> open, List<Question> others) {
+    others.forEach(other -> show(other, false));
+    List<Accepted> decided = new ArrayList<>();
+    reason()
+        .ifPresent(reason -> {
+          open.forEach(one -> decided.add(one.accept(name, reason)));
+          open.clear();
+          others.forEach(other -> decided.addAll(other.accept(reason)));
+        });
+    return decided;
+  }
+
+  /// The folder and suffix of the first added file.
+  private static Optional<String> suggestion(List<Objection> open) {
+    return open.stream()
+        .filter(Objection::allowsPattern)
+        .flatMap(one ->
+            one.subject() instanceof Accepted.File(String path, String sha256, String source)
+                    && !sha256.isEmpty()
+                ? Stream.of(
+                    source.isEmpty() && path.matches(".*/[^/]+\\.[^/]+")
+                        ? FilePaths.folder(path) + FilePaths.name(path).replaceFirst("^.*\\.", "*.")
+                        : path)
+                : Stream.empty())
+        .findFirst();
+  }
+
+  /// Takes what the pattern covers off the list.
+  private List<Accepted> pattern(ProjectName name, String offer, List<Objection> open) {
+    console.note(
+        "A pattern accepts ANY content at these paths, in every later release too. * stands for a part of a name, ** for folders.");
+    String text = read("Pattern [" + offer + "]: ");
+    try {
+      PathPattern pattern = new PathPattern(text.isEmpty() ? offer : text);
+      List<Objection> covered = open.stream().filter(one -> one.matches(pattern)).toList();
+      console.note(
+          "It covers " + covered.size() + " of " + Wording.count(open.size(), "finding") + ".");
+      Optional<String> reason = covered.isEmpty() || ended ? Optional.empty() : reason();
+      if (reason.isEmpty()) {
+        return List.of();
+      }
+      open.removeAll(new HashSet<>(covered));
+      return covered.stream()
+          .map(Objection::check)
+          .distinct()
+          .map(check -> new Accepted(name, check, new Accepted.Paths(pattern), "", reason.get()))
+          .toList();
+    } catch (IllegalArgumentException e) {
+      console.note(String.valueOf(e.getMessage()));
+      return List.of();
+    }
+  }
+
+  private Optional<String> reason() {
+    return Optional.of(read("Reason (empty to go back): ")).filter(VerifyConfig::isReason);
+  }
+
+  private String read(String question) {
+    console.prompt(question);
+    try {
+      String line = keyboard.readLine();
+      ended |= line == null;
+      return line == null ? "" : line.strip();
+    } catch (IOException e) {
+      throw AsamanException.unreadable("the terminal", e);
+    }
+  }
+}

@@ -1,0 +1,162 @@
+package org.asaman.apps.cli.terminal;
+
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.asaman.engine.output.BuildResult;
+import org.asaman.engine.run.Outcome;
+import org.asaman.formats.digest.Digest;
+import org.asaman.formats.problem.Problem;
+import org.asaman.formats.problem.Wording;
+import org.asaman.formats.requirements.Release;
+import tools.jackson.databind.SerializationFeature;
+import tools.jackson.databind.json.JsonMapper;
+
+/// What a run of builds came to: the problems, a table, and the same as JSON.
+public record BuildReport(Console console, boolean quiet, Optional<Path> json) {
+  private static final JsonMapper JSON =
+      JsonMapper.builder().enable(SerializationFeature.INDENT_OUTPUT).build();
+
+  /// Prints and writes the outcomes and gives the exit code.
+  public int of(BuildResult result) {
+    List<Problem> problems =
+        result.outcomes().stream()
+            .flatMap(o -> o instanceof Outcome.Failed f ? Stream.of(f.problem()) : Stream.empty())
+            .distinct()
+            .toList();
+    problems.forEach(problem -> console.problem(problem));
+    if (!quiet) {
+      table(result.pythons());
+      summarize(result.outcomes());
+    }
+    json.ifPresent(file -> write(result, file));
+    for (Problem problem : problems) {
+      if (problem instanceof Problem.Bug bug) {
+        throw bug.cause(); // with all else said, it is reported as one
+      }
+    }
+    return problems.isEmpty() ? ExitCode.OK : ExitCode.FAILED;
+  }
+
+  private void summarize(List<Outcome> outcomes) {
+    outcomes.stream()
+        .flatMap(one ->
+            switch (one) {
+              case Outcome.Wheel wheel ->
+                  lacks(wheel)
+                      .map(paths ->
+                          wheel.subject()
+                              + " lacks files of its published wheel: "
+                              + Wording.some(paths, 3))
+                      .stream();
+              case Outcome.Published wheel ->
+                  Stream.of(wheel.subject() + " is the published wheel, not built from source");
+              case Outcome.Failed _ -> Stream.empty();
+            })
+        .distinct()
+        .forEach(console::line);
+  }
+
+  private static Optional<List<String>> lacks(Outcome.Wheel wheel) {
+    return wheel.lacks().filter(paths -> !paths.isEmpty());
+  }
+
+  /// The interpreters are named where there are several.
+  private void table(List<BuildResult.Python> runs) {
+    List<List<String>> rows = new ArrayList<>();
+    rows.add(List.of("PYTHON", "PACKAGE", "VERSION", "WHEEL", "SHA256", "TIME", "RESULT"));
+    for (BuildResult.Python run : runs) {
+      run.outcomes().forEach(outcome -> rows.add(row(run.interpreter().version(), outcome)));
+    }
+    if (runs.size() < 2) {
+      rows.replaceAll(row -> row.subList(1, row.size()));
+    }
+    console.table(rows);
+  }
+
+  private static List<String> row(String python, Outcome outcome) {
+    return switch (outcome) {
+      case Outcome.Wheel wheel ->
+          List.of(
+              python,
+              wheel.name(),
+              wheel.version(),
+              String.valueOf(wheel.file().getFileName()),
+              wheel.digest().hash().substring(0, 12),
+              LiveProgress.time(wheel.time().toNanos()),
+              (wheel.cached() ? "cached" : "built")
+                  + lacks(wheel)
+                      .map(paths -> ", lacks " + Wording.count(paths.size(), "file"))
+                      .orElse(""));
+      case Outcome.Published(Release release, Path file, Digest digest, Duration time) ->
+          List.of(
+              python,
+              release.name().value(),
+              release.version().toString(),
+              String.valueOf(file.getFileName()),
+              digest.hash().substring(0, 12),
+              LiveProgress.time(time.toNanos()),
+              "published");
+      case Outcome.Failed failed -> {
+        String[] words = failed.subject().split(" ", 2);
+        yield List.of(
+            python,
+            words[0],
+            words.length > 1 ? words[1] : "",
+            "",
+            "",
+            LiveProgress.time(failed.time().toNanos()),
+            "failed");
+      }
+    };
+  }
+
+  private void write(BuildResult result, Path file) {
+    List<Map<String, Object>> wheels =
+        result.pythons().stream()
+            .flatMap(run -> run.outcomes().stream().map(outcome -> entry(run, outcome)))
+            .toList();
+    Map<String, Object> document = new LinkedHashMap<>();
+    document.put("schema", "asaman/build/1");
+    document.put("wheels", wheels);
+    ResultFiles.writeJson(console, file, JSON.writeValueAsString(document) + "\n");
+  }
+
+  private static Map<String, Object> entry(BuildResult.Python run, Outcome outcome) {
+    Map<String, Object> entry = new LinkedHashMap<>();
+    switch (outcome) {
+      case Outcome.Wheel wheel -> {
+        entry.put("name", wheel.name());
+        entry.put("version", wheel.version());
+        entry.put("result", wheel.cached() ? "cached" : "built");
+        describe(entry, wheel.file(), wheel.digest());
+        wheel.lacks().ifPresent(paths -> entry.put("lacks", paths));
+      }
+      case Outcome.Published wheel -> {
+        entry.put("name", wheel.release().name().value());
+        entry.put("version", wheel.release().version().toString());
+        entry.put("result", "published");
+        describe(entry, wheel.file(), wheel.digest());
+      }
+      case Outcome.Failed failed -> {
+        entry.put("subject", failed.subject());
+        entry.put("result", "failed");
+        entry.put("problem", Wording.lines(failed.problem()));
+      }
+    }
+    entry.put("python", run.interpreter().version());
+    entry.put("seconds", outcome.time().toMillis() / 1000.0);
+    return entry;
+  }
+
+  private static void describe(Map<String, Object> entry, Path wheel, Digest digest) {
+    entry.put("filename", String.valueOf(wheel.getFileName()));
+    entry.put("sha256", digest.hash());
+    entry.put("size", digest.size());
+  }
+}

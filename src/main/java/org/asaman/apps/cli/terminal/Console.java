@@ -1,0 +1,180 @@
+package org.asaman.apps.cli.terminal;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.io.PrintStream;
+import java.io.PrintWriter;
+import java.util.List;
+import java.util.Map;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import org.asaman.engine.process.OperatingSystem;
+import org.asaman.formats.problem.Printable;
+import org.asaman.formats.problem.Problem;
+import org.asaman.formats.problem.Wording;
+import org.jline.terminal.impl.ffm.FfmTerminalProvider;
+import org.jline.terminal.spi.SystemStream;
+import picocli.CommandLine;
+import picocli.CommandLine.Help.Ansi.IStyle;
+import picocli.CommandLine.Help.Ansi.Style;
+
+/// Where the program was started: the caller's variables, and what the user reads, results on one
+/// stream, messages and progress on the other.
+///
+/// Whatever a line holds may come from a hostile archive, page or log, so every line is made
+/// [#printable] here, and nothing else gets hold of the streams.
+public final class Console {
+  /// GitHub and others run `::name` at the start of a line of a job's log, and `##[name]` within
+  /// one.
+  private static final Pattern COMMAND = Pattern.compile("^( *+):(?=:)|#(?=#[A-Za-z]*+\\[)");
+
+  private static final Pattern NOT_ASCII = Pattern.compile("[^\\x00-\\x7e]");
+
+  private final Map<String, String> environment;
+  private final PrintStream out;
+  private final PrintStream err;
+  private boolean reserved;
+
+  public Console(Map<String, String> environment, PrintStream out, PrintStream err) {
+    this.environment = Map.copyOf(environment);
+    this.out = out;
+    this.err = err;
+  }
+
+  public Map<String, String> environment() {
+    return environment;
+  }
+
+  boolean isDumb() {
+    return environment
+        .getOrDefault("TERM", OperatingSystem.isWindows() ? "" : "dumb")
+        .equals("dumb");
+  }
+
+  /// Whether a terminal may show colours (no-color.org).
+  boolean allowsColours() {
+    return environment.getOrDefault("NO_COLOR", "").isEmpty() && !isDumb();
+  }
+
+  /// A line without what a terminal or a CI system would obey.
+  static String printable(String line) {
+    return COMMAND
+        .matcher(Printable.of(line))
+        .replaceAll(found -> found.group(1) == null ? "\\\\u0023" : found.group(1) + "\\\\u003a");
+  }
+
+  /// Keeps standard output for a document. Lines and tables then go to standard error.
+  public void reserveOutput() {
+    reserved = true;
+  }
+
+  /// Prints a document in UTF-8, whatever the locale is.
+  public void document(String text) {
+    text.lines().forEach(line -> out.writeBytes((printable(line) + "\n").getBytes(UTF_8)));
+  }
+
+  /// Prints JSON in ASCII. Its escapes keep every value intact.
+  public void json(String text) {
+    document(
+        NOT_ASCII
+            .matcher(text)
+            .replaceAll(found ->
+                found
+                    .group()
+                    .chars()
+                    .mapToObj("\\\\u%04x"::formatted)
+                    .collect(Collectors.joining())));
+  }
+
+  /// Prints a line of the result.
+  public void line(String text) {
+    (reserved ? err : out).println(printable(text));
+  }
+
+  /// The same, with its end in a style such as `bold,red` where colours are seen; an empty one is
+  /// none.
+  public void line(String text, String end, String style) {
+    boolean plain =
+        style.isEmpty()
+            || !allowsColours()
+            || !new FfmTerminalProvider().isSystemStream(SystemStream.Output);
+    (reserved ? err : out)
+        .println(plain || reserved ? printable(text + end) : styled(text, end, style));
+  }
+
+  public static String styled(String text, String end, String style) {
+    IStyle[] styles = Style.parse(style);
+    return printable(text) + Style.on(styles) + printable(end) + Style.reset.on();
+  }
+
+  /// Prints a result of several lines.
+  public void lines(String text) {
+    text.lines().forEach(this::line);
+  }
+
+  /// Prints rows in columns.
+  ///
+  /// @param rows the first has the headings; the last column says how each ended
+  void table(List<List<String>> rows) {
+    int last = rows.getFirst().size() - 1;
+    int[] widths = new int[last];
+    for (List<String> row : rows) {
+      for (int i = 0; i < last; i++) {
+        widths[i] = Math.max(widths[i], row.get(i).length());
+      }
+    }
+    for (List<String> row : rows) {
+      StringBuilder line = new StringBuilder();
+      for (int i = 0; i < last; i++) {
+        line.append(row.get(i)).repeat(' ', widths[i] - row.get(i).length() + 2);
+      }
+      String style =
+          switch (row.getLast()) {
+            case "built", "reproducible", "same" -> "green";
+            case "cached" -> "cyan";
+            case "failed", "different", "unbuildable" -> "bold,red";
+            default -> "bold";
+          };
+      line(line.toString(), row.getLast(), style);
+    }
+  }
+
+  /// Prints a line beside the result.
+  public void note(String text) {
+    err.println(printable(text));
+    err.flush();
+  }
+
+  /// Whether a person can answer questions.
+  public static boolean hasKeyboard() {
+    return new FfmTerminalProvider().isSystemStream(SystemStream.Input);
+  }
+
+  /// Prints a question, and stays on its line.
+  void prompt(String text) {
+    err.print(printable(text));
+    err.flush();
+  }
+
+  /// Prints a problem, its first line complete in itself.
+  public void problem(Problem problem) {
+    switch (problem) {
+      case Problem.Several several -> several.problems().forEach(this::problem);
+      default -> {
+        List<String> lines = Wording.lines(problem);
+        note("error: " + lines.getFirst());
+        lines.stream().skip(1).forEach(this::note);
+      }
+    }
+  }
+
+  /// Runs a command whose help, which holds nothing of others, is printed as it is.
+  public int execute(CommandLine command, String... args) {
+    command.setOut(new PrintWriter(out, true, out.charset()));
+    command.setErr(new PrintWriter(err, true, err.charset()));
+    int exitCode = command.execute(args);
+    out.flush();
+    err.flush();
+    return exitCode;
+  }
+}

@@ -1,0 +1,53 @@
+package org.asaman.apps.cli.terminal;
+
+import org.asaman.formats.problem.Problem;
+
+/// How the program ends.
+public final class ExitCode {
+  public static final int OK = 0;
+
+  /// Something was not built, not reproducible or not trusted.
+  public static final int FAILED = 1;
+
+  /// Wrong usage or unreadable input.
+  public static final int USAGE = 2;
+
+  public static final int BUG = 70;
+
+  /// Ended by the user (SIGINT).
+  public static final int INTERRUPTED = 130;
+
+  private ExitCode() {}
+
+  /// The exit code that a problem has when it ends the whole command.
+  public static int of(Problem problem) {
+    return switch (problem) {
+      case Problem.Usage _,
+          Problem.BadPlace _,
+          Problem.BadFile _,
+          Problem.StaleLock _,
+          Problem.BadPin _,
+          Problem.BadInterpreter _ ->
+          ExitCode.USAGE;
+      case Problem.ForBuild needed -> of(needed.problem());
+      case Problem.Located located -> of(located.problem());
+      case Problem.Several several ->
+          several.problems().stream().mapToInt(ExitCode::of).max().orElse(ExitCode.FAILED);
+      case Problem.BadArchive _,
+          Problem.BadWheel _,
+          Problem.HashMismatch _,
+          Problem.IndexFailed _,
+          Problem.RemoteFailed _,
+          Problem.NotFound _,
+          Problem.Quarantined _,
+          Problem.BadTool _,
+          Problem.Unresolved _,
+          Problem.Outdated _,
+          Problem.Cycle _,
+          Problem.BuildFailed _,
+          Problem.NoSandbox _ ->
+          ExitCode.FAILED;
+      case Problem.Bug _ -> ExitCode.BUG;
+    };
+  }
+}

@@ -1,0 +1,189 @@
+package org.asaman.apps.cli.terminal;
+
+import static org.asaman.formats.requirements.ShellWords.quote;
+
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.asaman.apps.generate.OutputFormat;
+import org.asaman.engine.installer.Installer;
+import org.asaman.engine.output.BuildResult;
+import org.asaman.engine.process.OperatingSystem;
+import org.asaman.engine.python.Interpreter;
+import org.asaman.engine.request.BuildRequest;
+import org.asaman.formats.otherlocks.InputReader;
+import org.asaman.formats.problem.Wording;
+import org.asaman.formats.project.ProjectFiles;
+import org.asaman.formats.requirements.ProjectName;
+import org.asaman.formats.requirements.Release;
+import org.asaman.formats.requirements.ShellWords;
+import org.asaman.formats.requirements.Target;
+import org.asaman.formats.wheel.WheelName;
+
+/// The commands that install the wheels of a run with the project's tool, in place of any published
+/// ones.
+public record InstallText(
+    BuildResult result, BuildRequest request, Map<String, String> environment) {
+  public List<String> lines() {
+    if (request.requirements().isEmpty()) {
+      return result.outcomes().stream()
+          .flatMap(one -> one.placed().stream())
+          .limit(1)
+          .map(wheel -> "To install it: " + pip() + " install --force-reinstall " + quote(wheel))
+          .toList();
+    }
+    List<String> lines = new ArrayList<>(otherWheels());
+    lines.add("To install these wheels and nothing else:");
+    request.requirements().forEach(file -> lines.add("  " + generate(file)));
+    install().forEach(command -> lines.add("  " + command));
+    lines.add(
+        "To check the environment: asaman verify " + place() + " --wheels " + quote(folder()));
+    List<String> direct =
+        result.inputs().stream()
+            .flatMap(input -> input.lines().stream())
+            .filter(line -> !(line.target() instanceof Target.Named))
+            .flatMap(line -> line.project().stream())
+            .map(ProjectName::value)
+            .distinct()
+            .toList();
+    if (!direct.isEmpty() && installer() != Installer.PIP) {
+      lines.add(
+          "A sync would replace "
+              + Wording.some(direct, 5)
+              + ", which your lock takes from no index"
+              + (installer() == Installer.UV
+                  ? "; use uv run --no-sync, or set UV_NO_SYNC=1."
+                  : "; install these wheels last."));
+    }
+    return lines;
+  }
+
+  /// The hashes in a requirements file are those of published files, and the installer needs ours.
+  private String generate(Path file) {
+    List<Object> words = new ArrayList<>(List.of("asaman-generate"));
+    if (!folder().equals(Path.of("wheels"))) {
+      words.addAll(List.of("-w", folder()));
+    }
+    if (!request.pythons().isEmpty() && python().site().isHost()) {
+      words.addAll(List.of("--python", request.pythons().getFirst()));
+    }
+    words.addAll(request.packages().selection().options());
+    words.add(file);
+    return words.stream().map(ShellWords::quote).collect(Collectors.joining(" "));
+  }
+
+  private List<String> install() {
+    // A lock is complete, and may overrule what a wheel requires.
+    String options =
+        " install --no-index --find-links "
+            + quote(folder())
+            + " --require-hashes"
+            + request.requirements().stream()
+                .map(file ->
+                    " -r "
+                        + quote(
+                            file.resolveSibling(
+                                OutputFormat.REQUIREMENTS.nameFor(
+                                    String.valueOf(file.getFileName())))))
+                .collect(Collectors.joining())
+            + " --force-reinstall"
+            + (InputReader.isLock(request.requirements().getFirst()) ? " --no-deps" : "");
+    // With uv's settings, no-binary would refuse these wheels.
+    return switch (installer()) {
+      case UV ->
+          Stream.concat(
+                  Stream.of("uv venv --python " + python().minorVersion() + " " + place())
+                      .filter(_ -> !Files.exists(uvEnvironment())),
+                  Stream.of("uv pip" + options + " --no-config --python " + place()))
+              .toList();
+      case POETRY -> List.of(tool("poetry", "-P") + " run pip" + options);
+      case PDM ->
+          List.of(
+              tool("pdm run", "-p") + " python -m ensurepip",
+              tool("pdm run", "-p") + " python -m pip" + options);
+      case PIPENV -> List.of(pipenv() + " run pip" + options);
+      case PIP -> List.of(pip() + options + (pip().equals("pip") ? "" : " --no-config"));
+    };
+  }
+
+  /// The project's environment, as a word of the shell.
+  private String place() {
+    return switch (installer()) {
+      case UV -> quote(uvEnvironment());
+      case POETRY -> "\"$(" + tool("poetry", "-P") + " env info --path)\"";
+      case PDM -> quote(project().resolve(".venv"));
+      case PIPENV -> "\"$(" + pipenv() + " --venv)\"";
+      case PIP -> "\"$VIRTUAL_ENV\"";
+    };
+  }
+
+  /// An earlier run may have left another wheel of a release, such as one without its libraries.
+  private List<String> otherWheels() {
+    Set<String> ours =
+        result.outcomes().stream()
+            .flatMap(one -> one.placed().stream())
+            .map(file -> String.valueOf(file.getFileName()))
+            .collect(Collectors.toSet());
+    Set<Release> releases =
+        ours.stream().map(name -> WheelName.parse(name).release()).collect(Collectors.toSet());
+    return ProjectFiles.matching(folder(), "*.whl").stream()
+        .filter(file ->
+            WheelName.tryParse(String.valueOf(file.getFileName()))
+                .filter(name ->
+                    !ours.contains(name.fileName())
+                        && releases.contains(name.release())
+                        && !Collections.disjoint(name.tags(), python().tags()))
+                .isPresent())
+        .map(file -> "Not from this build, so delete it or it may get installed: " + file)
+        .toList();
+  }
+
+  /// In an active environment without pip, `pip` would install somewhere else.
+  private String pip() {
+    String active = environment.getOrDefault("VIRTUAL_ENV", "");
+    return active.isEmpty()
+            || Files.exists(Path.of(active, OperatingSystem.current().script("pip")))
+        ? "pip"
+        : "uv pip";
+  }
+
+  private String tool(String command, String projectOption) {
+    return project().toString().isEmpty()
+        ? command
+        : command + " " + projectOption + " " + quote(project());
+  }
+
+  private String pipenv() {
+    return (project().toString().isEmpty()
+            ? ""
+            : "PIPENV_PIPFILE=" + quote(project().resolve("Pipfile")) + " ")
+        + "pipenv";
+  }
+
+  private Path uvEnvironment() {
+    return project().resolve(environment.getOrDefault("UV_PROJECT_ENVIRONMENT", ".venv"));
+  }
+
+  private Installer installer() {
+    return Installer.of(request.requirements().getFirst());
+  }
+
+  private Path project() {
+    return request.requirements().getFirst().resolveSibling("");
+  }
+
+  private Path folder() {
+    Path folder = request.settings().output().normalize();
+    return folder.toString().isEmpty() ? Path.of(".") : folder;
+  }
+
+  private Interpreter python() {
+    return result.pythons().getFirst().interpreter();
+  }
+}

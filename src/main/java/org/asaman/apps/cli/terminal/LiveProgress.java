@@ -1,0 +1,214 @@
+package org.asaman.apps.cli.terminal;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.EnumMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.asaman.engine.event.Event;
+import org.asaman.engine.event.Event.Outcome;
+import org.jline.terminal.Terminal;
+import org.jline.terminal.TerminalBuilder;
+import org.jline.utils.AttributedString;
+import org.jline.utils.AttributedStringBuilder;
+import org.jline.utils.AttributedStyle;
+import org.jline.utils.Display;
+
+/// Progress on a terminal: a row for each running build with its phase, and a total with elapsed
+/// and remaining time.
+///
+/// What is done scrolls up as plain lines; only the rows below are drawn anew, ten times a second.
+final class LiveProgress implements Progress {
+  private static final String SPINNER = "⠋⠙⠹⠸⠼⠴⠦⠧⠇⠏";
+
+  /// A running subject: its phase, and when it began (nanoseconds).
+  private record Row(String phase, long began) {}
+
+  private final Terminal terminal;
+  private final Display display;
+  private final boolean colours;
+  private final boolean verbose;
+  private final ScheduledExecutorService clock =
+      Executors.newSingleThreadScheduledExecutor(
+          Thread.ofPlatform().daemon().name("display").factory());
+  private final Map<String, Row> rows = new LinkedHashMap<>();
+  private final Map<Outcome, Integer> ended = new EnumMap<>(Outcome.class);
+  private final long began = System.nanoTime();
+  private int planned;
+
+  /// What becomes of subjects in this run, but for the exceptions.
+  private Outcome usual = Outcome.BUILT;
+
+  /// How long that took, all of them together.
+  private long usualNanos;
+
+  LiveProgress(Terminal terminal, boolean colours, boolean verbose) {
+    this.terminal = terminal;
+    this.display = new Display(terminal, false);
+    this.colours = colours;
+    this.verbose = verbose;
+    var _ = clock.scheduleAtFixedRate(this::draw, 0, 100, TimeUnit.MILLISECONDS);
+  }
+
+  /// The terminal of standard error, if it is one that rows can be drawn on.
+  static Optional<Terminal> terminal(Console console) {
+    if (console.isDumb()) {
+      return Optional.empty();
+    }
+    try {
+      Terminal terminal =
+          TerminalBuilder.builder()
+              .provider(TerminalBuilder.PROP_PROVIDER_FFM)
+              .system(true)
+              .systemOutput(TerminalBuilder.SystemOutput.SysErr)
+              .nativeSignals(false)
+              .dumb(false)
+              .build();
+      if (terminal.getType().startsWith(Terminal.TYPE_DUMB)) {
+        terminal.close();
+        return Optional.empty();
+      }
+      return Optional.of(terminal);
+    } catch (IOException | IllegalStateException _) {
+      return Optional.empty(); // no terminal
+    }
+  }
+
+  @Override
+  public void on(Event event) {
+    take(event, true);
+  }
+
+  @Override
+  public void count(Event event) {
+    take(event, !(event instanceof Event.Finished));
+  }
+
+  private synchronized void take(Event event, boolean shown) {
+    long now = System.nanoTime();
+    AttributedStyle style = AttributedStyle.DEFAULT;
+    switch (event) {
+      case Event.Planned plan -> planned = plan.subjects();
+      case Event.Phase(String subject, String phase) ->
+          rows.merge(subject, new Row(phase, now), (before, _) -> new Row(phase, before.began()));
+      case Event.Waiting waiting -> rows.remove(waiting.subject());
+      case Event.Finished(String subject, Outcome outcome, _) -> {
+        Row row = rows.remove(subject);
+        ended.merge(outcome, 1, Integer::sum);
+        switch (outcome) {
+          case BUILT, LOCKED, FETCHED, REPRODUCIBLE -> {
+            usual = outcome;
+            usualNanos += row == null ? 0 : now - row.began();
+            style = style.foreground(AttributedStyle.GREEN);
+          }
+          case CACHED -> style = style.foreground(AttributedStyle.CYAN);
+          case DIFFERENT, FAILED -> style = style.bold().foreground(AttributedStyle.RED);
+        }
+      }
+      case Event.Warning _ -> style = style.foreground(AttributedStyle.YELLOW);
+      case Event.Note _, Event.Provisional _, Event.Replaced _ -> {}
+    }
+    String line = Console.printable(Progress.line(event, verbose));
+    if (shown && !line.isEmpty()) {
+      print(line, style);
+    }
+  }
+
+  /// Prints a line above the rows, its first word in a style.
+  private void print(String line, AttributedStyle style) {
+    int word = Math.max(line.indexOf(' '), 0);
+    String first = line.substring(0, word);
+    display.update(List.of(), 0);
+    terminal
+        .writer()
+        .println(
+            (colours ? new AttributedString(first, style).toAnsi(terminal) : first)
+                + line.substring(word));
+    terminal.flush();
+    draw();
+  }
+
+  private synchronized void draw() {
+    if (clock.isShutdown()) {
+      return;
+    }
+    int width = terminal.getWidth() > 0 ? terminal.getWidth() : 80;
+    int height = terminal.getHeight() > 1 ? terminal.getHeight() : 24;
+    display.resize(height, width);
+    List<AttributedString> lines = new ArrayList<>();
+    rows.entrySet().stream()
+        .limit(height - 2)
+        .forEach(row -> lines.add(row(row.getKey(), row.getValue())));
+    lines.add(new AttributedString(total()));
+    lines.replaceAll(line -> line.columnSubSequence(0, width - 1));
+    display.update(lines, -1);
+    terminal.flush();
+  }
+
+  private AttributedString row(String subject, Row row) {
+    Duration time = Duration.ofNanos(System.nanoTime() - row.began());
+    char spinner = SPINNER.charAt((int) (time.toMillis() / 100 % SPINNER.length()));
+    return new AttributedStringBuilder()
+        .append(String.format("%s %-32s ", spinner, Console.printable(subject)))
+        .styled(
+            colours ? AttributedStyle.DEFAULT.faint() : AttributedStyle.DEFAULT,
+            String.format("%-12s %6s", row.phase(), time(time.toNanos())))
+        .toAttributedString();
+  }
+
+  private String total() {
+    int all = ended.values().stream().mapToInt(count -> count).sum();
+    int cached = ended.getOrDefault(Outcome.CACHED, 0);
+    int different = ended.getOrDefault(Outcome.DIFFERENT, 0);
+    int failed = ended.getOrDefault(Outcome.FAILED, 0);
+    int done = all - cached - different - failed;
+    String good = usual == Outcome.REPRODUCIBLE ? "passed" : usual.name().toLowerCase(Locale.ROOT);
+    String counts =
+        Stream.of(
+                Map.entry(good, done),
+                Map.entry("cached", cached),
+                Map.entry("different", different),
+                Map.entry("failed", failed))
+            .filter(one -> one.getValue() > 0)
+            .map(one -> one.getValue() + " " + one.getKey() + ", ")
+            .collect(Collectors.joining());
+    String line =
+        all + "/" + planned + "  " + counts + "elapsed " + time(System.nanoTime() - began);
+    if (usualNanos == 0 || all >= planned) {
+      return line;
+    }
+    long left = usualNanos / done * (planned - all) / Math.max(1, rows.size());
+    return line + ", about " + time(left) + " left";
+  }
+
+  static String time(long nanos) {
+    Duration duration = Duration.ofNanos(nanos);
+    return duration.toMinutes() > 0
+        ? String.format(Locale.ROOT, "%dm%02ds", duration.toMinutes(), duration.toSecondsPart())
+        : String.format(Locale.ROOT, "%.1fs", nanos / 1e9);
+  }
+
+  @Override
+  public synchronized void close() {
+    if (clock.isShutdown()) {
+      return;
+    }
+    clock.shutdownNow();
+    display.update(List.of(), 0);
+    terminal.flush();
+    try {
+      terminal.close();
+    } catch (IOException _) {
+      // The terminal is gone; so is whoever looked at it.
+    }
+  }
+}

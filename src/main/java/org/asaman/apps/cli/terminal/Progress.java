@@ -1,0 +1,67 @@
+package org.asaman.apps.cli.terminal;
+
+import org.asaman.engine.event.Event;
+import org.asaman.engine.event.Listener;
+
+/// Shows events while a command runs; closing it leaves the screen as lines only.
+public interface Progress extends Listener, AutoCloseable {
+
+  @Override
+  default void close() {}
+
+  /// The same without a line for each thing that is done.
+  default void count(Event event) {
+    if (!(event instanceof Event.Finished)) {
+      on(event);
+    }
+  }
+
+  /// What suits the user's screen.
+  static Progress of(Console console, boolean quiet, boolean verbose) {
+    if (quiet) {
+      return _ -> {};
+    }
+    return LiveProgress.terminal(console)
+        .<Progress>map(terminal -> new LiveProgress(terminal, console.allowsColours(), verbose))
+        .orElseGet(() -> plain(console, verbose));
+  }
+
+  /// Progress where there is no terminal: a line for each thing that is done; with `verbose` also
+  /// for each phase.
+  static Progress plain(Console console, boolean verbose) {
+    return event -> {
+      String line = line(event, verbose);
+      if (!line.isEmpty()) {
+        console.note(line);
+      }
+    };
+  }
+
+  /// The one-line form of an event that stays on the screen; empty for those that only move a row.
+  static String line(Event event, boolean verbose) {
+    return switch (event) {
+      case Event.Planned _, Event.Provisional _, Event.Waiting _ -> "";
+      case Event.Phase phase -> verbose ? phase.phase() + "  " + phase.subject() : "";
+      case Event.Finished finished ->
+          switch (finished.outcome()) {
+            case BUILT -> "built   " + finished.subject() + "  " + finished.detail();
+            case CACHED -> "cached  " + finished.subject() + "  " + finished.detail();
+            case FETCHED -> "fetched " + finished.detail();
+            case LOCKED -> "locked  " + finished.subject();
+            case REPRODUCIBLE -> word(finished, "same") + finished.subject();
+            case DIFFERENT -> ("differs " + finished.subject() + "  " + finished.detail()).strip();
+            case FAILED -> word(finished, "failed") + finished.subject();
+          };
+      case Event.Note note -> "note: " + note.text();
+      case Event.Replaced(String fileName) ->
+          "note: "
+              + fileName
+              + " had different content, such as from another Python; it is replaced";
+      case Event.Warning warning -> "warning: " + warning.text();
+    };
+  }
+
+  private static String word(Event.Finished finished, String usual) {
+    return String.format("%-7s ", finished.detail().isEmpty() ? usual : finished.detail());
+  }
+}

@@ -1,0 +1,195 @@
+package org.asaman.apps.cli.commands;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.asaman.engine.exec.SandboxChoice;
+import org.asaman.engine.python.Interpreter;
+import org.asaman.engine.request.BuildRequest;
+import org.asaman.engine.request.ServerChoice.Server;
+import org.asaman.engine.store.Owners;
+import org.asaman.engine.store.Store;
+import org.asaman.engine.system.BuildHost;
+import org.asaman.engine.system.TargetSystem;
+import org.asaman.formats.config.Config;
+import org.asaman.formats.problem.AsamanException;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import picocli.CommandLine;
+
+/// Which server is used, whoever names it.
+final class RemoteOptionsTest {
+  @TempDir Path folder;
+
+  private static final BuildRequest REQUEST = request();
+
+  private static RemoteOptions options(String... args) {
+    RemoteOptions options = new RemoteOptions();
+    var _ = new CommandLine(options).parseArgs(args);
+    return options;
+  }
+
+  private List<Config> settings(String toml) throws Exception {
+    Path requirements = Files.writeString(folder.resolve("requirements.txt"), "");
+    Path _ = Files.writeString(folder.resolve("asaman.toml"), toml);
+    return List.of(Owners.settings(requirements));
+  }
+
+  private Optional<Server> one(String toml, Map<String, String> environment, String... args)
+      throws Exception {
+    return options(args).choice(environment).one(REQUEST, system(), settings(toml));
+  }
+
+  private static final String FILE =
+      """
+      [remote]
+      address = "grpc://file.example:1/instance"
+      headers = { X-From = "file" }
+      properties = { OSFamily = "linux", pool = "a" }
+      jobs = 3
+      """;
+
+  @Test
+  void aServerOfTheSettingsFileIsUsedWithAllThatItSays() throws Exception {
+    Server server = one(FILE, Map.of()).orElseThrow();
+    assertThat(server.access()).hasToString("grpc://file.example:1/instance");
+    assertThat(server.access().headers()).containsExactly(Map.entry("x-from", "file"));
+    assertThat(server.access().properties())
+        .containsExactly(Map.entry("OSFamily", "linux"), Map.entry("pool", "a"));
+    assertThat(server.jobs()).isEqualTo(3);
+    assertThat(server.executes()).isTrue();
+    assertThat(server.from()).isEqualTo("from " + folder.resolve("asaman.toml") + ":1");
+  }
+
+  @Test
+  void optionsAddToIt() throws Exception {
+    Server server =
+        one(FILE, Map.of(), "--remote-property", "pool=b=c", "--remote-jobs", "64").orElseThrow();
+    assertThat(server.access().properties()).containsEntry("pool", "b=c").hasSize(2);
+    assertThat(server.jobs()).isEqualTo(64);
+  }
+
+  @Test
+  void theEnvironmentIsBeforeTheFileAndOptionsBeforeBoth() throws Exception {
+    Map<String, String> environment =
+        Map.of(
+            "ASAMAN_REMOTE_CACHE", "grpc://environment.example:2",
+            "ASAMAN_REMOTE_HEADER", "authorization=Bearer one=two\nx-more=3\n",
+            "ASAMAN_REMOTE_JOBS", "5");
+    Server server = one(FILE, environment).orElseThrow();
+    assertThat(server.access().address()).hasToString("grpc://environment.example:2");
+    assertThat(server.access().headers())
+        .containsExactly(Map.entry("authorization", "Bearer one=two"), Map.entry("x-more", "3"));
+    assertThat(server.access().properties()).isEmpty();
+    assertThat(server.executes()).isFalse();
+    assertThat(server.jobs()).isEqualTo(5);
+    Server named =
+        one(FILE, environment, "--remote", "grpc://[::1]:4", "--remote-header", "X-More=4")
+            .orElseThrow();
+    assertThat(named.access().address()).hasToString("grpc://[::1]:4");
+    assertThat(named.access().headers()).containsEntry("x-more", "4").hasSize(2);
+    assertThat(named.executes()).isTrue();
+  }
+
+  @Test
+  void withoutAnyNothingIsRemote() throws Exception {
+    assertThat(one("", Map.of())).isEmpty();
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"_HEADER", "_CERT", "_KEY"})
+  void aSettingsFileDoesNotDecideWhoGetsCredentials(String name) {
+    assertThatThrownBy(() -> one(FILE, Map.of("ASAMAN_REMOTE" + name, "a=s3cret")))
+        .isInstanceOf(AsamanException.class)
+        .hasMessageContaining("names a server, and ASAMAN_REMOTE" + name + " is set; name the")
+        .hasMessageNotContaining("s3cret");
+  }
+
+  private void refused(String toml, String message, String... args) {
+    assertThatThrownBy(() -> one(toml, Map.of(), args))
+        .isInstanceOf(AsamanException.class)
+        .hasMessageContaining(message)
+        .hasMessageNotContaining("s3cret");
+  }
+
+  @Test
+  void whatDoesNotFitIsRefused() throws Exception {
+    String pem = Files.writeString(folder.resolve("some.pem"), "").toString();
+    String to = "--remote=grpc://a:1";
+    refused("", "cannot be combined", to, "--remote-cache", "grpc://b:1");
+    refused("", "given several times", to, "--remote", "grpc://b:1");
+    refused("", "options of a server are given, and no server", "--remote-jobs", "3");
+    refused("", "is not between 1 and 10000", to, "--remote-jobs", "0");
+    refused("", "--remote-header holds no NAME=VALUE", to, "--remote-header", "s3cret");
+    refused("", "is not the name of a header", to, "--remote-header", "a b=s3cret");
+    refused("", "holds what is not plain ASCII", to, "--remote-header", "a=s3cret\n");
+    refused("", "holds credentials", "--remote", "grpc://user:s3cret@a:1");
+    refused("", "is not the address of such a server", "--remote", "https://a:1");
+    refused("", "is not encrypted, and certificates", to, "--remote-ca", pem);
+    refused("", "is without --remote-cert", "--remote=grpcs://a:1", "--remote-key", pem);
+    refused("", "cannot be read", "--remote=grpcs://a:1", "--remote-ca", "/nowhere");
+    refused("", "cannot be read", "--remote=grpcs://a:1", "--remote-ca", "/dev/zero");
+    refused("", "is one that asaman sets", to, "--remote-property", "chrootRootDigest=x");
+    refused("", "is one that asaman sets", to, "--remote-property", "network=on");
+  }
+
+  @Test
+  void aTableThatDoesNotFitIsRefusedWithItsPlace() {
+    refused("[remote]\nadress = 'grpc://a:1'\n", "asaman.toml:2:");
+    refused("[remote]\njobs = 1\n", "either an 'address' or a 'cache'");
+    refused(
+        "[remote]\naddress = 'grpc://a:1'\ncache = 'grpc://b:1'\n",
+        "either an 'address' or a 'cache'");
+    refused("[remote]\naddress = 'grpc://a:1'\nheaders = { a = 1 }\n", "asaman.toml:3:");
+  }
+
+  @Test
+  void workersCannotDoWhatNeedsALookIntoTheirSystem() throws Exception {
+    RemoteOptions options = options("--remote=grpc://a:1");
+    List<Config> none = settings("");
+    assertThatThrownBy(
+            () -> options.choice(Map.of()).one(request("--no-isolation"), system(), none))
+        .hasMessageContaining("--no-isolation on a server needs --root");
+    assertThatThrownBy(() -> options.choice(Map.of()).one(request("--repair"), system(), none))
+        .hasMessageContaining("--repair on a server needs --root");
+  }
+
+  private static BuildRequest request(String... options) {
+    BuildCommand command = new BuildCommand();
+    var _ = new CommandLine(command).parseArgs(options);
+    return command.request();
+  }
+
+  @Test
+  void severalMachinesAreForVerifying() {
+    RemoteOptions options = options("--remote=grpc://a:1", "--remote=grpc://b:1");
+    assertThat(options.choice(Map.of()).machines(REQUEST, system()))
+        .extracting(server -> server.access().toString())
+        .containsExactly("grpc://a:1", "grpc://b:1");
+    assertThatThrownBy(() ->
+            options("--remote=grpc://a:1", "--remote=grpc://b:1", "--remote-header=a=s3cret")
+                .choice(Map.of())
+                .machines(REQUEST, system()))
+        .hasMessageContaining("credentials are given for several servers")
+        .hasMessageNotContaining("s3cret");
+    assertThatThrownBy(
+            () -> options("--remote-cache=grpc://a:1").choice(Map.of()).machines(REQUEST, system()))
+        .hasMessageContaining("--remote-cache cannot be used to compare builds");
+  }
+
+  private TargetSystem system() {
+    try (Store store = Store.open(folder.resolve("store"))) {
+      return TargetSystem.of(
+          Interpreter.probe("python3", System.getenv()),
+          new BuildHost("asaman", Path.of("uv"), store, Map.of()),
+          SandboxChoice.AUTO);
+    }
+  }
+}
