@@ -68,6 +68,7 @@ final class PlannerTest {
     Path file = requirements(kind, lines);
     String lock =
         Files.readString(Path.of("src/test/frozen", kind + ".toml"))
+            .replaceFirst("(?s)name = \"asaman-speedy.*?\\[\\[packages]]\n", "")
             .replaceAll("(?s)installer-settings = \\[.*?]\n", "");
     Files.writeString(
         LockFile.of(file),

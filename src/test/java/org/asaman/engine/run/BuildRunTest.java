@@ -26,7 +26,7 @@ final class BuildRunTest {
 
     Listener listener =
         event -> {
-          if (event instanceof Event.Waiting waiting && waiting.subject().startsWith("odd")) {
+          if (event instanceof Event.Waiting waiting && waiting.subject().contains("odd")) {
             throw new IllegalStateException("a bug");
           }
         };
@@ -42,10 +42,10 @@ final class BuildRunTest {
 
     Listener listener =
         event -> {
-          boolean reads = event instanceof Event.Waiting one && one.subject().startsWith("huge");
+          boolean reads = event instanceof Event.Waiting one && one.subject().contains("huge");
           boolean checks =
               event instanceof Event.Phase one
-                  && one.subject().startsWith("large")
+                  && one.subject().contains("large")
                   && one.phase().equals("check");
           if (reads || checks) {
             throw new OutOfMemoryError("as if");
