@@ -75,8 +75,9 @@ public record Compilation(
   public static final String OF_IMAGE = "image";
 
   public Compilation {
-    if (!toolchain.equals(OF_IMAGE)) {
-      PinnedToolchain _ = PinnedToolchain.parse(toolchain, packages);
+    if (!toolchain.equals(OF_IMAGE)
+        && PinnedToolchain.parse(toolchain, packages).spec().isHermetic()) {
+      throw new IllegalArgumentException("only the source's own lock may pin a Python");
     }
     checkouts = List.copyOf(checkouts);
     checkouts.forEach(folder -> Recipe.check(folder, FOLDER));
