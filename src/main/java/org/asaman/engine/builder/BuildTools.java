@@ -26,7 +26,7 @@ import org.asaman.formats.problem.PinFile;
 
 /// Chooses the build tools of a package: those that its plan pins, or else the newest as of a date.
 public final class BuildTools {
-  private final Once<SourcePackage.SdistFile, Optional<Instant>> uploads = new Once<>();
+  private final Once<SourcePackage.SdistFile, Lazy<Optional<Instant>>> uploads = new Once<>();
   private final Once<Path, IndexWheels> locked = new Once<>();
   private final TargetSystem system;
   private final Settings settings;
@@ -164,7 +164,8 @@ public final class BuildTools {
   /// The lock's date stands in for the index's. A mirror may lack the tools of that day, so today
   /// remains the last choice.
   private List<AsOf> dates(SourcePackage source, Optional<Instant> newest) {
-    Optional<Instant> uploaded = uploads.get(source.sdist(), () -> sources.uploadTime(source));
+    Optional<Instant> uploaded =
+        uploads.get(source.sdist(), () -> new Lazy<>(() -> sources.uploadTime(source))).get();
     return Stream.of(uploaded.or(source::lockedTime), uploaded)
         .distinct()
         .flatMap(time -> AsOf.choices(time, newest, system.python(), Instant.now()).stream())

@@ -34,7 +34,11 @@ public record PackageSources(
     boolean refresh,
     Listener listener) {
   public SourcePackage fetch(PackagePlan plan) throws InterruptedException {
-    return withPins(plan, read(plan));
+    // A verifier may have another Python than the builder.
+    boolean verifies =
+        plan.pins() instanceof Pins.Recorded
+            || plan.locked().filter(pins -> pins.pinFile().strict()).isPresent();
+    return withPins(plan, verifies ? read(plan) : fitting(read(plan)));
   }
 
   /// The source without its compilers and libraries.
@@ -49,17 +53,13 @@ public record PackageSources(
 
   public SourcePackage withPins(PackagePlan plan, SourcePackage source) {
     return switch (plan.pins()) {
-      case Pins.None _ -> pinned(fitting(source), Optional.empty());
-      case Pins.Project project -> pinned(fitting(source), Optional.of(project.own()));
+      case Pins.None _ -> pinned(source, Optional.empty());
+      case Pins.Project project -> pinned(source, Optional.of(project.own()));
       case Pins.Recorded record ->
           checked(record.file(), listed(record.file(), plan.wanted(), source), record.own());
-      // A verifier may have another Python than the builder.
       case Pins.Locked(PinFile file, _, LockedPackage entry) ->
           locked(
-              file,
-              entry,
-              plan.installer().of(source.name()),
-              listed(file, plan.wanted(), file.strict() ? source : fitting(source)));
+              file, entry, plan.installer().of(source.name()), listed(file, plan.wanted(), source));
     };
   }
 
@@ -102,7 +102,7 @@ public record PackageSources(
   }
 
   /// Refuses a source that says it is for other interpreters, as pip does.
-  private SourcePackage fitting(SourcePackage source) {
+  public SourcePackage fitting(SourcePackage source) {
     String python = system.python().version();
     source
         .requiresPython()

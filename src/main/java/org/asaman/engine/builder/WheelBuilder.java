@@ -62,26 +62,45 @@ public record WheelBuilder(
       throw BuildLogs.nativeCode(source);
     }
     Action action = frontend.remember(attempt, form.pure());
-    Backend.Built plain = new Backend.Built(built.fileName(), raw ? built.wheel() : form.digest());
-
-    // 5. Repair it: bundle the libraries that it needs, and set its platform tag.
-    Optional<Repaired> repaired = repairs.ifNeeded(source, plain, repair);
-    Backend.Built finished = repaired.map(done -> forms.written(source, done)).orElse(plain);
+    Finished finished = finish(source, built, form, repair, BuildVariant.NONE, false);
 
     return new BuiltWheel(
         source,
-        finished.fileName(),
-        finished.wheel(),
+        finished.wheel().fileName(),
+        finished.wheel().wheel(),
         built.wheel(),
-        system.bundlesLibraries() ? finished : plain,
+        finished.asTool(),
         form.pure(),
         raw ? List.of() : form.changes(),
         remarks(source, attempt, form),
         action,
-        attempt.cached() && repaired.map(Repaired::cached).orElse(true),
+        attempt.cached() && finished.repaired().map(Repaired::cached).orElse(true),
         attempt,
-        repaired,
+        finished.repaired(),
         began);
+  }
+
+  /// A wheel as it is handed out, and as other builds install it.
+  public record Finished(Backend.Built wheel, Backend.Built asTool, Optional<Repaired> repaired) {}
+
+  /// The steps that change a checked wheel. `asaman stress` repeats them for each variant.
+  ///
+  /// @param fresh whether cached results are ignored
+  public Finished finish(
+      SourcePackage source,
+      Backend.Built built,
+      CanonicalForms.Form form,
+      Repair repair,
+      BuildVariant variant,
+      boolean fresh)
+      throws InterruptedException {
+    Backend.Built plain = raw ? built : new Backend.Built(built.fileName(), form.digest());
+
+    // 5. Repair it: bundle the libraries that it needs, and set its platform tag.
+    Optional<Repaired> repaired = repairs.ifNeeded(source, plain, repair, variant, fresh);
+    Backend.Built wheel = repaired.map(done -> forms.written(source, done)).orElse(plain);
+
+    return new Finished(wheel, system.bundlesLibraries() ? wheel : plain, repaired);
   }
 
   public BuildRecord record(BuiltWheel wheel) {

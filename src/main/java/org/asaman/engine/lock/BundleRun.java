@@ -41,7 +41,6 @@ import org.asaman.formats.problem.Problem;
 /// Fetches all that the builds of a lock need: every sdist, the extra sources, and the wheels of
 /// the build requirements; of these only the seeds and those allowed when the rest is to be built.
 public final class BundleRun {
-
   private final SortedMap<String, Digest> files = new ConcurrentSkipListMap<>();
 
   private final BuildPlan plan;
@@ -157,7 +156,8 @@ public final class BundleRun {
         fetch(
             planned.wanted().subject(),
             () -> {
-              SourcePackage.SdistFile sdist = sources.fetch(planned).sdist();
+              SourcePackage.SdistFile sdist =
+                  sources.withPins(planned, sources.read(planned)).sdist();
               return add("sdists", sdist.fileName(), sdist.digest());
             }));
     for (ExtraSource source :

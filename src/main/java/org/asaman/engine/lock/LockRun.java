@@ -45,7 +45,6 @@ import org.asaman.formats.requirements.Release;
 /// Makes the lock of a requirements file: asks every backend, and if the chain is wanted that of
 /// every build requirement, of theirs, and so on. Only build tools without a wheel are built.
 public final class LockRun {
-
   private final SortedMap<Release, LockedPackage> packages = new TreeMap<>();
 
   /// The files of all build requirements that were found so far.
@@ -84,14 +83,14 @@ public final class LockRun {
   /// Makes the lock, or throws with every problem of every package.
   public BuildLock run() throws InterruptedException {
 
-    listener.on(new Event.Planned(plan.open().packages().size() + plan.requested().size()));
+    listener.on(new Event.Planned(plan.unlocked().packages().size() + plan.requested().size()));
     for (LockedPackage kept : plan.requested()) {
       packages.put(kept.release(), kept.withRequested(true));
       listener.on(
           new Event.Finished(kept.release().subject(), Event.Outcome.CACHED, "locked before"));
     }
-    List<DistributionFile> published = publishedWheels.fetchAll(plan.open().published());
-    lock(plan.open().packages().stream().map(PackagePlan::wanted).toList());
+    List<DistributionFile> published = publishedWheels.fetchAll(plan.unlocked().published());
+    lock(plan.unlocked().packages().stream().map(PackagePlan::wanted).toList());
     for (List<SdistRequest> chain = missing(); !chain.isEmpty(); chain = missing()) {
       listener.on(new Event.Planned(packages.size() + chain.size()));
       lock(chain);
@@ -99,13 +98,13 @@ public final class LockRun {
     SortedMap<Release, LockedRequirement> files = new TreeMap<>(plan.old());
     requirements.forEach((release, now) -> files.merge(release, now, LockedRequirement::with));
     return LockMaker.make(
-            plan.open().python(),
+            plan.unlocked().python(),
             plan.fromSource(),
             packages,
             files,
             plan.config().seeds(),
             plan.config().binaries())
-        .with(plan.open().system().toolchain())
+        .with(plan.unlocked().system().toolchain())
         .withPublished(published);
   }
 
@@ -172,7 +171,7 @@ public final class LockRun {
             .max(Comparator.naturalOrder());
     List<ValueOrProblem<LockedPackage>> locked =
         Parallel.build(
-            plan.open().request().settings().jobs(),
+            plan.unlocked().request().settings().jobs(),
             read,
             one -> attempt(one.wanted(), "ask", () -> lock(one, newest)));
     ValueOrProblem.requireAll(Stream.concat(fetched.stream(), locked.stream()));
@@ -190,7 +189,8 @@ public final class LockRun {
   }
 
   private PackagePlan unpinned(SdistRequest wanted) {
-    return new PackagePlan(wanted, new Pins.None(), plan.open().inputs().getFirst().installer());
+    return new PackagePlan(
+        wanted, new Pins.None(), plan.unlocked().inputs().getFirst().installer());
   }
 
   private Fetched fetch(SdistRequest wanted) throws InterruptedException {
@@ -201,7 +201,7 @@ public final class LockRun {
               "on the index",
               "use its wheel with --allow-binary " + build.release().name()));
     }
-    SourcePackage source = sources.read(unpinned(wanted));
+    SourcePackage source = sources.fitting(sources.read(unpinned(wanted)));
     listener.on(new Event.Waiting(wanted.subject()));
     return new Fetched(wanted, source);
   }

@@ -28,8 +28,11 @@ public record BuildPlan(
     projects = List.copyOf(projects);
   }
 
+  /// Whether the request names nothing that applies to this Python.
   public boolean isEmpty() {
-    return packages.isEmpty() && published.isEmpty() && projects.isEmpty();
+    return request.sources().isEmpty()
+        && request.projects().isEmpty()
+        && inputs.stream().allMatch(input -> input.lines().isEmpty());
   }
 
   /// Whether the lock of a requirements file pins all that is built.
@@ -62,11 +65,12 @@ public record BuildPlan(
         projects);
   }
 
-  BuildPlan on(TargetSystem other) {
+  BuildPlan withSystem(TargetSystem other) {
     return new BuildPlan(request, other, index, inputs, packages, published, projects);
   }
 
-  BuildPlan of(List<PackagePlan> built, List<PublishedPlan> taken, List<ProjectPlan> folders) {
+  BuildPlan withPackages(
+      List<PackagePlan> built, List<PublishedPlan> taken, List<ProjectPlan> folders) {
     return new BuildPlan(request, system, index, inputs, built, taken, folders);
   }
 }

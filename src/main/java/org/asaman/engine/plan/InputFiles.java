@@ -8,8 +8,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
+import org.asaman.engine.bundle.Bundle;
 import org.asaman.engine.index.Lazy;
 import org.asaman.engine.index.Once;
 import org.asaman.engine.installer.InstallerConfig;
@@ -18,7 +20,7 @@ import org.asaman.engine.lockfile.BuildLock;
 import org.asaman.engine.lockfile.LockFile;
 import org.asaman.engine.request.BuildRequest;
 import org.asaman.engine.store.Owners;
-import org.asaman.engine.toolchain.PinnedToolchain;
+import org.asaman.engine.store.Store;
 import org.asaman.engine.toolchain.ToolchainSpec;
 import org.asaman.formats.config.Config;
 import org.asaman.formats.otherlocks.InputReader;
@@ -37,6 +39,7 @@ import org.asaman.formats.requirements.Target;
 public final class InputFiles {
   private final Once<Path, InputReader.Parsed> parsed = new Once<>();
   private final Once<Path, Config> settings = new Once<>();
+  private final Once<Path, BuildLock> bundles = new Once<>();
   private final Map<Path, Lock> locks = new ConcurrentHashMap<>();
   private final Map<String, String> environment;
   private final Selection selection;
@@ -47,7 +50,10 @@ public final class InputFiles {
   }
 
   /// A lock of asaman, which may be missing or damaged.
-  record Lock(PinFile file, Supplier<Optional<BuildLock>> content) {
+  ///
+  /// @param hermetic its toolchain if it is hermetic, which is found without parsing the rest
+  record Lock(
+      PinFile file, Optional<ToolchainSpec> hermetic, Supplier<Optional<BuildLock>> content) {
     /// A lock that is replaced need not be sound.
     Optional<BuildLock> readable() {
       try {
@@ -55,13 +61,6 @@ public final class InputFiles {
       } catch (AsamanException _) {
         return Optional.empty();
       }
-    }
-
-    /// Its toolchain if it is hermetic, even after a merge has damaged the rest.
-    Optional<ToolchainSpec> hermetic() {
-      return readable()
-          .map(lock -> lock.hermetic().map(PinnedToolchain::spec))
-          .orElseGet(() -> LockFile.saysHermetic(file.path()));
     }
   }
 
@@ -79,8 +78,9 @@ public final class InputFiles {
 
   /// A missing lock is not remembered, as this run may write it.
   private Lock lock(Path file, PinFile.Kind kind, Supplier<Optional<BuildLock>> reader) {
-    Lock lock = new Lock(new PinFile(file, kind), new Lazy<>(reader));
-    return Files.exists(file) ? locks.computeIfAbsent(file, _ -> lock) : lock;
+    Function<Path, Lock> open =
+        _ -> new Lock(new PinFile(file, kind), LockFile.saysHermetic(file), new Lazy<>(reader));
+    return Files.exists(file) ? locks.computeIfAbsent(file, open) : open.apply(file);
   }
 
   List<Lock> locks(BuildRequest request) {
@@ -88,6 +88,32 @@ public final class InputFiles {
             request.requirements().stream().map(this::lockOf),
             request.projects().stream().map(this::lockOfProject))
         .toList();
+  }
+
+  /// The lock of the request's bundle, whose files go into the store.
+  Optional<BuildLock> bundled(BuildRequest request, Store store) {
+    return request.bundle().map(file -> bundles.get(file, () -> Bundle.take(file, store)));
+  }
+
+  /// Throws with what is wrong for every Python, before one is downloaded.
+  void requireSound(BuildRequest request) {
+    List<Problem> problems = new ArrayList<>();
+    for (Path path : request.requirements()) {
+      problems.addAll(parsed(path).problems());
+      parsed(path)
+          .requirements()
+          .ifPresent(file ->
+              problems.addAll(
+                  unbuildable(
+                      path,
+                      file.lines().stream()
+                          .filter(line ->
+                              line.target().marker().isEmpty()
+                                  && !(line.target() instanceof Target.OwnProject))
+                          .toList(),
+                      !request.noHash() || file.options().requireHashes())));
+    }
+    AsamanException.throwIfAny(problems);
   }
 
   InputReader.Parsed parsed(Path file) {

@@ -28,13 +28,13 @@ import org.asaman.formats.requirements.RequirementLine;
 
 /// What `asaman lock` has to find out, and what it keeps of the old lock.
 ///
-/// @param open the packages that the old lock does not cover, or the project with its old lock
+/// @param unlocked the packages that the old lock does not cover, or the project with its old lock
 /// @param fromSource whether build tools are to be built from source
 /// @param requested the entries of the old lock that hold for the other lines
 /// @param kept all entries of the old lock that still hold
 /// @param old the files of their build tools
 public record LockPlan(
-    BuildPlan open,
+    BuildPlan unlocked,
     PinFile file,
     boolean fromSource,
     Config config,
@@ -54,7 +54,7 @@ public record LockPlan(
     Optional<BuildLock> old = choice.isUpgrade() ? Optional.empty() : before.content().get();
     ProjectPlan project = new ProjectPlan(folder, installer, old, Optional.empty(), false);
     return new LockPlan(
-        plan.of(List.of(), List.of(), List.of(project)),
+        plan.withPackages(List.of(), List.of(), List.of(project)),
         before.file(),
         false,
         Config.NONE,
@@ -133,7 +133,7 @@ public record LockPlan(
       }
     }
     return new LockPlan(
-        plan.of(lines, published, List.of()),
+        plan.withPackages(lines, published, List.of()),
         beside.file(),
         fromSource,
         config,

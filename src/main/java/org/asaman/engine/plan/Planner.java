@@ -7,7 +7,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import org.asaman.engine.bundle.Bundle;
 import org.asaman.engine.event.Event;
 import org.asaman.engine.event.Listener;
 import org.asaman.engine.exec.SandboxChoice;
@@ -40,13 +39,66 @@ public record Planner(BuildHost host, InputFiles files, Systems systems, Listene
 
   /// For `build`, `bundle` and `stress`: a plan for each Python.
   public List<BuildPlan> toBuild(BuildRequest request) {
-    Optional<BuildLock> bundled = request.bundle().map(file -> Bundle.take(file, host.store()));
-    List<Wanted> hermetic = toolchains(request).hermetic(bundled);
+    return drafts(request).stream().map(this::complete).toList();
+  }
+
+  /// The same plans before their locks are read, which is enough to see that nothing has changed.
+  public List<BuildPlan> drafts(BuildRequest request) {
+    List<Wanted> hermetic = toolchains(request).hermetic(files.bundled(request, host.store()));
     List<TargetSystem> targets =
         hermetic.isEmpty()
             ? systems.unpinned(request)
             : hermetic.stream().map(wanted -> hermetic(request, wanted, false)).toList();
-    return targets.stream().map(system -> withPackages(select(request, system), bundled)).toList();
+    List<BuildPlan> drafts =
+        targets.stream().map(system -> withSdists(select(request, system))).toList();
+    drafts.forEach(this::nameWhatIsLeftOut);
+    return drafts;
+  }
+
+  private BuildPlan withSdists(BuildPlan plan) {
+    if (plan.request().sources().isEmpty()) {
+      return plan;
+    }
+    InstallerConfig installer = installer(plan, Path.of(""));
+    return plan.withPackages(
+        plan.request().sources().stream()
+            .map(file ->
+                new PackagePlan(
+                    new SdistRequest.File(file, installer.config()), new Pins.None(), installer))
+            .toList(),
+        List.of(),
+        List.of());
+  }
+
+  /// Adds the lines and projects to a draft, each with its pins.
+  public BuildPlan complete(BuildPlan plan) {
+    BuildRequest request = plan.request();
+    if (plan.isEmpty()) {
+      return plan;
+    }
+    Optional<BuildLock> bundled = files.bundled(request, host.store());
+    List<PackagePlan> packages = new ArrayList<>();
+    List<PublishedPlan> published = new ArrayList<>();
+    List<Problem> problems = new ArrayList<>();
+    for (RequirementsInput input : plan.inputs()) {
+      try {
+        new PackagePlanner(input, files.lockOf(input.path()), plan.python(), request, bundled)
+            .plan(packages, published, listener);
+      } catch (AsamanException e) {
+        problems.add(e.problem());
+      }
+    }
+    AsamanException.throwIfAny(problems);
+    packages.addAll(plan.packages());
+    BuildPlan whole =
+        plan.withPackages(
+            packages,
+            published,
+            request.projects().stream()
+                .map(folder ->
+                    project(plan, folder, installer(plan, folder), request.lockedBy(), false))
+                .toList());
+    return with(whole, ToolchainPlanner.of(whole), false);
   }
 
   /// For `lock`, of one requirements file or project folder.
@@ -73,6 +125,7 @@ public record Planner(BuildHost host, InputFiles files, Systems systems, Listene
   /// For `verify` of the user's own wheels, whose packages are already planned.
   ///
   /// @param inputs name the indexes
+  /// @param folders stand in for the packages, if these are wheels of the user's project
   public BuildPlan toRebuild(
       BuildRequest request,
       List<RequirementsInput> inputs,
@@ -86,7 +139,7 @@ public record Planner(BuildHost host, InputFiles files, Systems systems, Listene
     // The Python of a hermetic project must be there before its lock is compared with it.
     Optional<Wanted> wanted =
         folders.isEmpty()
-            ? ToolchainPlanner.of(base.of(packages, List.of(), List.of()))
+            ? ToolchainPlanner.of(base.withPackages(packages, List.of(), List.of()))
             : files
                 .lockOfProject(folders.getFirst())
                 .readable()
@@ -96,11 +149,17 @@ public record Planner(BuildHost host, InputFiles files, Systems systems, Listene
         request.root().isPresent() && wanted.filter(one -> one.spec().isHermetic()).isPresent(),
         "--root");
     BuildPlan plan = with(base, wanted, false);
-    return plan.of(
-        packages,
+    return plan.withPackages(
+        folders.isEmpty() ? packages : List.of(),
         List.of(),
         folders.stream()
-            .map(folder -> project(plan, folder, Optional.of("asaman verify"), true))
+            .map(folder ->
+                project(
+                    plan,
+                    folder,
+                    packages.getFirst().installer(),
+                    Optional.of("asaman verify"),
+                    true))
             .toList());
   }
 
@@ -111,7 +170,7 @@ public record Planner(BuildHost host, InputFiles files, Systems systems, Listene
         systems.toVerify(request, allPythons).stream()
             .map(python -> TargetSystem.of(python, host, request.sandbox()))
             .toList();
-    return targets.stream().map(select(request, targets.getFirst())::on).toList();
+    return targets.stream().map(select(request, targets.getFirst())::withSystem).toList();
   }
 
   /// The inputs and the index of a request, on this machine or its image.
@@ -154,12 +213,12 @@ public record Planner(BuildHost host, InputFiles files, Systems systems, Listene
     return new ToolchainPlanner(request, files.locks(request), systems.onHost());
   }
 
-  /// The options of the files name the index that has conda's client. Their lines wait for the
-  /// Python that it fetches.
+  /// Lines are selected for conda's Python, so it is downloaded first. That needs only the files'
+  /// index options.
   private TargetSystem hermetic(BuildRequest request, Wanted wanted, boolean refresh) {
-    TargetSystem here = systems.forClient(request);
+    TargetSystem here = systems.forCondaClient(request);
     List<InputReader.Parsed> parsed = request.requirements().stream().map(files::parsed).toList();
-    AsamanException.throwIfAny(parsed.stream().flatMap(file -> file.problems().stream()).toList());
+    files.requireSound(request);
     IndexOptions index =
         index(
             request,
@@ -173,7 +232,9 @@ public record Planner(BuildHost host, InputFiles files, Systems systems, Listene
   }
 
   private BuildPlan with(BuildPlan plan, Optional<Wanted> toolchain, boolean refresh) {
-    return toolchain.map(wanted -> plan.on(systems.pinned(plan, wanted, refresh))).orElse(plan);
+    return toolchain
+        .map(wanted -> plan.withSystem(systems.pinned(plan, wanted, refresh)))
+        .orElse(plan);
   }
 
   private BuildPlan select(BuildRequest request, TargetSystem system) {
@@ -204,48 +265,14 @@ public record Planner(BuildHost host, InputFiles files, Systems systems, Listene
         .sdists(read, ProjectIndexes.read(request, lines, host, system.python().markers()));
   }
 
-  private BuildPlan withPackages(BuildPlan plan, Optional<BuildLock> bundled) {
-    BuildRequest request = plan.request();
-    nameWhatIsLeftOut(plan);
-    if (request.sources().isEmpty()
-        && request.projects().isEmpty()
-        && plan.inputs().stream().allMatch(input -> input.lines().isEmpty())) {
-      return plan;
-    }
-    List<PackagePlan> packages = new ArrayList<>();
-    List<PublishedPlan> published = new ArrayList<>();
-    List<Problem> problems = new ArrayList<>();
-    for (RequirementsInput input : plan.inputs()) {
-      try {
-        new PackagePlanner(input, files.lockOf(input.path()), plan.python(), request, bundled)
-            .plan(packages, published, listener);
-      } catch (AsamanException e) {
-        problems.add(e.problem());
-      }
-    }
-    AsamanException.throwIfAny(problems);
-    if (!request.sources().isEmpty()) {
-      InstallerConfig installer = installer(plan, Path.of(""));
-      for (Path file : request.sources()) {
-        packages.add(
-            new PackagePlan(
-                new SdistRequest.File(file, installer.config()), new Pins.None(), installer));
-      }
-    }
-    BuildPlan whole =
-        plan.of(
-            packages,
-            published,
-            request.projects().stream()
-                .map(folder -> project(plan, folder, request.lockedBy(), false))
-                .toList());
-    return with(whole, ToolchainPlanner.of(whole), false);
-  }
-
   private ProjectPlan project(
-      BuildPlan plan, Path folder, Optional<String> lockedBy, boolean strict) {
+      BuildPlan plan,
+      Path folder,
+      InstallerConfig installer,
+      Optional<String> lockedBy,
+      boolean strict) {
     return new ProjectPlanner(plan.request().settings(), plan.python(), listener)
-        .plan(folder, installer(plan, folder), files.lockOfProject(folder), lockedBy, strict);
+        .plan(folder, installer, files.lockOfProject(folder), lockedBy, strict);
   }
 
   /// The installer's settings in a project's folder; warns of those that are not applied.

@@ -58,7 +58,7 @@ public final class Systems {
   }
 
   /// This machine with any Python, which only runs conda's client.
-  TargetSystem forClient(BuildRequest request) {
+  TargetSystem forCondaClient(BuildRequest request) {
     refuseInHermeticBuild(request.root().isPresent(), "--root");
     Interpreter python =
         onHost()
@@ -85,7 +85,7 @@ public final class Systems {
 
   /// The plan of a recipe that names these packages.
   public BuildPlan pin(BuildPlan plan, PinnedToolchain packages) {
-    return plan.on(pinned(plan, ToolchainPlanner.Wanted.exactly(packages), false));
+    return plan.withSystem(pinned(plan, ToolchainPlanner.Wanted.exactly(packages), false));
   }
 
   static void refuseInHermeticBuild(boolean given, String option) {

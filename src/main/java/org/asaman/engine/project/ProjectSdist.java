@@ -9,7 +9,7 @@ import org.asaman.engine.plan.Pins;
 ///
 /// @param built its build, whose source is the folder
 /// @param file where it lies, under its name
-/// @param pins build the wheel too
+/// @param pins what the sdist was built with, and its wheel will be
 public record ProjectSdist(BuiltWheel built, SdistRequest file, Pins.Project pins) {
   public PackagePlan wheel() {
     return new PackagePlan(file, pins, pins.plan().installer());

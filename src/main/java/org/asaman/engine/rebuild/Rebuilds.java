@@ -9,6 +9,7 @@ import org.asaman.engine.builder.BuiltFile;
 import org.asaman.engine.builder.BuiltWheel;
 import org.asaman.engine.builder.CanonicalForms;
 import org.asaman.engine.builder.RecordMaker;
+import org.asaman.engine.builder.WheelBuilder;
 import org.asaman.engine.environment.Environments.PreparedEnvironment;
 import org.asaman.engine.exec.Action;
 import org.asaman.engine.exec.ActionResult;
@@ -26,7 +27,6 @@ import org.asaman.engine.project.ProjectSdist;
 import org.asaman.engine.project.SdistMaker;
 import org.asaman.engine.remote.Cluster;
 import org.asaman.engine.repair.Repaired;
-import org.asaman.engine.repair.Repairs;
 import org.asaman.engine.store.Store;
 import org.asaman.engine.system.Repair;
 import org.asaman.engine.system.TargetSystem;
@@ -47,12 +47,11 @@ public record Rebuilds(
     ActionRunner runner,
     BuildLogs logs,
     CanonicalForms forms,
-    Repairs repairs,
+    WheelBuilder builder,
     RecordMaker records,
     SdistMaker sdists,
     List<ProjectSdist> projects,
     Supplier<Optional<String>> clockFault,
-    boolean raw,
     boolean fresh) {
 
   public sealed interface Rebuilt {
@@ -196,15 +195,9 @@ public record Rebuilds(
       throws InterruptedException {
     SourcePackage source = before.source();
     try {
-      Digest canonical = forms.of(source, built).digest();
-      if (before.repaired().isEmpty()) {
-        Digest digest = raw ? built.wheel() : canonical;
-        return new Rebuilt.Wheel(built.fileName(), digest, built.wheel());
-      }
-      Repair repair = before.repaired().get().asked();
-      Backend.Built plain = new Backend.Built(built.fileName(), canonical);
-      Repaired again = repairs.of(source, plain, repair, variant, fresh);
-      Backend.Built handedOut = forms.written(source, again);
+      Repair repair = before.repaired().map(Repaired::asked).orElse(Repair.NONE);
+      Backend.Built handedOut =
+          builder.finish(source, built, forms.of(source, built), repair, variant, fresh).wheel();
       return new Rebuilt.Wheel(handedOut.fileName(), handedOut.wheel(), built.wheel());
     } catch (AsamanException e) {
       return new Rebuilt.Nothing(Wording.oneLine(e.problem()));

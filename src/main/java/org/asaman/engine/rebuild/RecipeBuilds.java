@@ -50,8 +50,8 @@ import org.asaman.formats.config.PackageConfig;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.requirements.Release;
 
-/// Makes wheels of another's again, as a recipe says, with one interpreter; they keep the bytes
-/// that the backend gave them.
+/// Rebuilds published wheels from recipes, with one Python. They keep the bytes that the backend
+/// wrote.
 ///
 /// @param forPlan gives the same for a plan with another system
 public record RecipeBuilds(
@@ -189,7 +189,7 @@ public record RecipeBuilds(
   }
 
   public Store store() {
-    return host.store();
+    return sources.store();
   }
 
   /// Refuses the tools of a stranger's recipe, unless the source asks for them and the index has

@@ -64,20 +64,21 @@ public record Repairs(
   private record Look(Optional<String> asked, List<Library> libraries, boolean cached) {}
 
   /// Repairs a platform wheel, if the user or the target system asks for that.
-  public Optional<Repaired> ifNeeded(SourcePackage source, Backend.Built wheel, Repair asked)
+  public Optional<Repaired> ifNeeded(
+      SourcePackage source, Backend.Built wheel, Repair asked, BuildVariant variant, boolean fresh)
       throws InterruptedException {
     Repair repair = target.bundlesLibraries() ? asked.grafting() : asked;
     return repair.isNone() || wheel.isForAnyPlatform()
         ? Optional.empty()
-        : Optional.of(of(source, wheel, repair, BuildVariant.NONE, false));
+        : Optional.of(of(source, wheel, repair, variant, fresh));
   }
 
   /// Repairs a wheel in the store.
   ///
   /// @param wheel a canonical one, which is checked
-  /// @param variant what is otherwise than in the first repair
+  /// @param variant how this differs from an ordinary repair
   /// @throws AsamanException when the wheel cannot be repaired: it says why
-  public Repaired of(
+  private Repaired of(
       SourcePackage source, Backend.Built wheel, Repair repair, BuildVariant variant, boolean anew)
       throws InterruptedException {
     listener.on(new Event.Phase(source.subject(), "repair"));

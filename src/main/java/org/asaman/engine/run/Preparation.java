@@ -14,7 +14,6 @@ import org.asaman.engine.frontend.RequirementSource;
 /// Gets the build tools of packages ready before their turn. A build does what is still missing,
 /// and meets any failure itself.
 public final class Preparation implements AutoCloseable {
-
   /// Not virtual threads: those would wait while sdists are read.
   private final ExecutorService downloads = Executors.newFixedThreadPool(4);
 

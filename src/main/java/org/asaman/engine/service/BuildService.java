@@ -99,7 +99,7 @@ public final class BuildService implements AutoCloseable {
     Planner planner = planner(request, said);
     writeMissingLocks(planner, request, said);
     List<BuildPlan> plans =
-        planner.toBuild(request).stream().filter(plan -> hasWork(plan, "build", said)).toList();
+        planner.drafts(request).stream().filter(plan -> hasWork(plan, "build", said)).toList();
     List<RequirementsInput> inputs =
         plans.stream().flatMap(plan -> plan.inputs().stream()).toList();
     if (plans.isEmpty()) {
@@ -123,7 +123,16 @@ public final class BuildService implements AutoCloseable {
             .map(ServerChoice.Server::jobs)
             .orElse(request.settings().jobs());
     try (Servers servers = Servers.open(server.stream().toList(), false, host, listener)) {
-      BuildResult result = new BuildResult(build(plans, servers.one(), atOnce, listener), inputs);
+      // The memory repeats what is said from here on.
+      Planner remembered = new Planner(host, planner.files(), planner.systems(), listener);
+      BuildResult result =
+          new BuildResult(
+              build(
+                  plans.stream().map(remembered::complete).toList(),
+                  servers.one(),
+                  atOnce,
+                  listener),
+              inputs);
       if (!inputs.isEmpty()
           && result.outcomes().stream().noneMatch(Outcome.Failed.class::isInstance)) {
         result.pythons().stream()
@@ -197,8 +206,9 @@ public final class BuildService implements AutoCloseable {
       boolean place,
       boolean anew,
       BiFunction<Rebuilds, List<Cluster>, WheelHandler<T>> finish,
-      Listener listener)
+      Listener shown)
       throws InterruptedException {
+    Listener listener = once(shown);
     Planner planner = planner(request, listener);
     if (place) {
       writeMissingLocks(planner, request, listener);
@@ -251,7 +261,7 @@ public final class BuildService implements AutoCloseable {
             .toRebuild(
                 request,
                 batch.getFirst().inputs(),
-                ofProject ? List.of() : batch.stream().map(RecordedBuild::plan).toList(),
+                batch.stream().map(RecordedBuild::plan).toList(),
                 Collections.nCopies(ofProject ? batch.size() : 0, Path.of(".")));
     Wiring wiring = here(plan, listener);
     return wiring.run(
@@ -262,8 +272,9 @@ public final class BuildService implements AutoCloseable {
 
   /// Finds out every input of the builds of a requirements file or a project, and builds no wheel
   /// of theirs.
-  public BuildLock lock(BuildRequest request, LockChoice choice, Listener listener)
+  public BuildLock lock(BuildRequest request, LockChoice choice, Listener shown)
       throws InterruptedException {
+    Listener listener = once(shown);
     return lock(planner(request, listener), request, choice, listener);
   }
 
@@ -272,13 +283,14 @@ public final class BuildService implements AutoCloseable {
       throws InterruptedException {
     LockPlan plan = planner.toLock(onePython(request), choice);
     boolean ofProject = !request.projects().isEmpty();
-    Optional<ServerChoice.Server> server = ofProject ? Optional.empty() : server(plan.open());
-    if (!plan.open().isLocked() && server.isEmpty()) {
+    Optional<ServerChoice.Server> server = ofProject ? Optional.empty() : server(plan.unlocked());
+    if (!plan.unlocked().isLocked() && server.isEmpty()) {
       requireSandbox(request);
     }
     try (Servers servers = Servers.open(server.stream().toList(), false, host, listener)) {
       BuildLock lock =
-          new Wiring(host, plan.open(), servers.one(), ofProject || choice.isUpgrade(), listener)
+          new Wiring(
+                  host, plan.unlocked(), servers.one(), ofProject || choice.isUpgrade(), listener)
               .lock(plan);
       new LockedSettings(store(), plan.file()).remember(lock);
       return lock;
@@ -288,8 +300,9 @@ public final class BuildService implements AutoCloseable {
   /// Fetches all that a locked requirements file needs to be built, and writes it into one file.
   ///
   /// @return what is in it, by name
-  public SortedMap<String, Digest> bundle(BuildRequest request, Path output, Listener listener)
+  public SortedMap<String, Digest> bundle(BuildRequest request, Path output, Listener shown)
       throws InterruptedException {
+    Listener listener = once(shown);
     BuildPlan plan = planner(request, listener).toBuild(onePython(request)).getFirst();
     List<Pins.Locked> entries =
         plan.packages().stream().flatMap(one -> one.locked().stream()).toList();

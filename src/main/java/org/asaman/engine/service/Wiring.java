@@ -270,12 +270,11 @@ final class Wiring {
         runner,
         logs,
         forms(),
-        repairs(),
+        builder,
         records(),
         sdists,
         projects,
         new Lazy<>(() -> system.root().map(RootSystem::noClock).orElseGet(FakeTime::missing)),
-        settings.raw(),
         fresh);
   }
 

@@ -17,7 +17,7 @@ import java.util.stream.Stream;
 import org.asaman.engine.exec.RootFolder;
 import org.asaman.formats.buildrecord.BuildRecord;
 
-/// What a record says of the root that a wheel was built in: nothing of where it lay.
+/// What a record says of the root that a wheel was built in. It names no path of this machine.
 record RootFacts(RootFolder root) {
   private static final Pattern PRETTY_NAME = Pattern.compile("PRETTY_NAME=\"?([^\"]*)\"?");
   private static final long MOST_BYTES = 64L << 20;

@@ -166,8 +166,8 @@ final class PlannerTest {
     assertThat(plan.requested())
         .extracting(one -> one.release().name().value())
         .containsExactly("tiny");
-    assertThat(plan.open().packages()).hasSize(1);
-    assertThat(planner.toLock(request, upgrade("tiny")).open().packages()).hasSize(2);
+    assertThat(plan.unlocked().packages()).hasSize(1);
+    assertThat(planner.toLock(request, upgrade("tiny")).unlocked().packages()).hasSize(2);
   }
 
   @Test
@@ -179,6 +179,12 @@ final class PlannerTest {
         .hasMessageContaining("is for Python 3.11");
     assertThatThrownBy(() -> planner.toBuild(request(file, requirements("plain", TINY))))
         .hasMessageContaining("only some");
+  }
+
+  @Test
+  void aMissingHashIsReportedBeforeAnyDownload() throws IOException {
+    BuildRequest request = request(locked("hermetic", "tiny==1.0"));
+    assertThatThrownBy(() -> planner.toBuild(request)).hasMessageContaining("--no-hash");
   }
 
   @Test
