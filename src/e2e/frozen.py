@@ -34,7 +34,8 @@ def build():
     Path("index").mkdir()
     for file in [*SDISTS, RELEASED / "index/maker-1.0-py3-none-any.whl"]:
         shutil.copy(file, "index")
-    Path("requirements.txt").write_text("".join(f"./index/{file.name} --hash=sha256:{hashlib.sha256(file.read_bytes()).hexdigest()}\n" for file in SDISTS))
+    lines = [f"./index/{file.name} --hash=sha256:{hashlib.sha256(file.read_bytes()).hexdigest()}\n" for file in SDISTS]
+    Path("requirements.txt").write_text("".join(lines))
     Path("uv.toml").write_text('build-constraint-dependencies = ["maker==1.0"]\nextra-build-variables = { tiny = { MODE = "small" } }\n')
     if KIND in ("hermetic", "compilers") and (FROZEN / f"{KIND}.toml").exists():
         shutil.copy(FROZEN / f"{KIND}.toml", LOCK)  # conda-forge's newest packages change

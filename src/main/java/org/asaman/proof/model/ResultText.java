@@ -179,8 +179,8 @@ public final class ResultText {
       case INSTALLED_LAUNCHER ->
           "is not a launcher that a known installer writes for this environment";
       case INSTALLED_OWN_FILE ->
-          "is neither a copy from your project nor a known way into it; if the project has changed, install it again";
-      case INSTALLED_PYTHON -> "is not the Python that pyvenv.cfg names";
+          "is neither a copy from your project nor a known way into it: if the project has changed, install it again";
+      case INSTALLED_PYTHON -> "is not the environment's base Python";
       case INSTALLED_BYTECODE ->
           "is not the bytecode of " + member.fact().map(Fact::text).orElse("its module");
       case OTHER_BUILDER ->

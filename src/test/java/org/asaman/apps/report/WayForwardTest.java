@@ -84,6 +84,7 @@ final class WayForwardTest {
               case NO_ANSWER -> ".*run again";
               case QUARANTINED -> ".*remove it.*";
               case NOT_IN_INDEX -> ".*configure its index.*";
+              case OTHER_INPUTS -> ".*build it again with asaman build";
               case OLD_PYTHON -> ".*older Python.*";
               case UNREADABLE -> ".*package = \"tool==1.0\", result = \"unknown\".*";
               default -> "";

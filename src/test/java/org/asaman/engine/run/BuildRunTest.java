@@ -33,7 +33,10 @@ final class BuildRunTest {
     List<Outcome> outcomes = build(listener, "odd", "good");
     assertThat(outcomes.getFirst())
         .isInstanceOfSatisfying(
-            Outcome.Failed.class, o -> assertThat(o.problem()).isInstanceOf(Problem.Bug.class));
+            Outcome.Failed.class,
+            o ->
+                assertThat(((Problem.Located) o.problem()).problem())
+                    .isInstanceOf(Problem.Bug.class));
     assertThat(outcomes.getLast()).isInstanceOf(Outcome.Wheel.class);
   }
 
