@@ -221,4 +221,6 @@ class RunTime(BuildHookInterface):
         wheel_parts.run(*jvm(image, None, main=CLASS_LIST), work / "more", classes)
         listed.update((work / "more").read_text().splitlines())
         (work / "archived").write_text("\n".join(sorted(listed)) + "\n")
-        wheel_parts.run(*jvm(image, None, "-Xshare:dump", "-XX:SharedClassListFile=%s" % (work / "archived")))
+        # A garbage collection drops Java's cached lambdas by their age, so a slow machine would write another archive.
+        no_collection = ("-Xms2g", "-Xmn1800m", "-XX:MetaspaceSize=1g")
+        wheel_parts.run(*jvm(image, None, *no_collection, "-Xshare:dump", "-XX:SharedClassListFile=%s" % (work / "archived")))
