@@ -110,14 +110,18 @@ check 'but not with other pins than the source' refused 'other hermetic pins' as
 step 'its evidence is written' asaman evidence published/*.whl --find-links published -o evidence.zip
 python3 -m zipfile -e evidence.zip evidence
 check 'and names the bundled library' grep -r 'pkg:conda/yaml@0\.' evidence
+check 'with its licence' grep -r '"name" : "Apache-2.0"' evidence
 
 check 'its locks, records and actions are unchanged' "$checkout/src/e2e/frozen.py" hermetic --hermetic --python 3.11 --cache-dir "$scratch/store"
+
+"$checkout/src/e2e/shipping.py" "$scratch/store" || not_ok 'the tests of the second build rules ran to their end'
 
 # What 58ef1363 locked and released. Its wheel with libyaml is stored as a hash and a record.
 cp -r "$checkout/src/test/released/58ef1363/hermetic" old
 cd old
 mv wheels records
-check 'a released lock is built' asaman build --locked
+step 'a released lock is built' asaman build --locked
+check 'with a note on the newer rules' grep 'older build rules.*--upgrade' log
 check 'to the same bytes' sha256sum -c wheels.sha256
 cp records/* wheels
 check 'its wheel matches that lock, with its settings and its released record' asaman verify wheels --strict

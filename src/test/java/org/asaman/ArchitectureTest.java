@@ -48,7 +48,16 @@ class ArchitectureTest {
 
   /// The packages that carry out a plan.
   private static final String[] EXECUTION =
-      Stream.of("frontend", "repair", "builder", "project", "run", "output", "lock", "rebuild")
+      Stream.of(
+              "frontend",
+              "repair",
+              "builder",
+              "load",
+              "project",
+              "run",
+              "output",
+              "lock",
+              "rebuild")
           .map(name -> "..engine." + name)
           .toArray(String[]::new);
 

@@ -34,7 +34,7 @@ class SystemPathsTest {
               Map.entry("frontend.BuildActions", "what stands for /proc where there is none"),
               Map.entry("frontend.BuildVariables", "where a build sees its files: in the box"),
               Map.entry("system.RootFacts", "files of a root"),
-              Map.entry("system.SystemPackages", "tells distributions apart, if it is there"),
+              Map.entry("platform.SystemPackages", "tells distributions apart, if it is there"),
               Map.entry("crates.CrateFetch", "where Cargo sees its files: in the box"),
               Map.entry(
                   "index.CaCertificates", "the files of several systems, the first that is there"),

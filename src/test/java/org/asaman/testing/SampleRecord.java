@@ -47,7 +47,9 @@ public final class SampleRecord {
                             "/lib/libfoo.so.1",
                             "33",
                             Optional.of(
-                                new BuildRecord.Owner("deb", "debian", "libfoo1", "1.0"))))))),
+                                new BuildRecord.Owner(
+                                    "deb", "debian", "libfoo1", "1.0", Optional.empty())))))),
+            Optional.empty()),
         new BuildRecord.Run(
             "asaman 1",
             "bwrap",

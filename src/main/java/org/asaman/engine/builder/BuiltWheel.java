@@ -17,6 +17,7 @@ import org.asaman.formats.wheel.Change;
 ///
 /// @param raw the wheel as the backend wrote it
 /// @param plain the wheel that other builds install: repaired only in a hermetic build
+/// @param copied the machine code that its build only copied from the sdist
 /// @param changes what canonical writing changed, as sentences by id
 /// @param remarks what is odd about the wheel, but no reason to refuse it: sentences
 /// @param action the action that gave it: with the toolchain, unless the wheel is pure
@@ -29,6 +30,7 @@ public record BuiltWheel(
     Digest raw,
     Backend.Built plain,
     boolean pure,
+    List<String> copied,
     List<Change> changes,
     List<String> remarks,
     Action action,

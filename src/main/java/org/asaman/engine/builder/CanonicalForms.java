@@ -1,13 +1,16 @@
 package org.asaman.engine.builder;
 
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Optional;
+import java.util.Map;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.stream.Collectors;
 import org.asaman.engine.fetch.SourcePackage;
 import org.asaman.engine.frontend.Backend;
-import org.asaman.engine.repair.Repaired;
+import org.asaman.engine.source.SdistListing;
+import org.asaman.engine.store.CachedJson;
 import org.asaman.engine.store.Store;
 import org.asaman.formats.archive.Limits;
 import org.asaman.formats.digest.Digest;
@@ -16,50 +19,47 @@ import org.asaman.formats.problem.Problem;
 import org.asaman.formats.wheel.CanonicalWheel;
 import org.asaman.formats.wheel.Change;
 import org.asaman.formats.wheel.Wheel;
-import tools.jackson.core.JacksonException;
-import tools.jackson.databind.json.JsonMapper;
 
 /// The canonical forms of the wheels that backends wrote, remembered so that each is checked and
 /// written once.
 public record CanonicalForms(Store store, long epoch) {
-  private static final JsonMapper JSON = JsonMapper.shared();
 
-  public record Form(Digest digest, boolean pure, List<Change> changes, List<String> remarks) {}
+  /// A checked wheel in canonical form.
+  ///
+  /// @param compiled the files with machine code that its build made
+  /// @param copied those that its sdist already has
+  public record Form(
+      String fileName,
+      Digest digest,
+      boolean pure,
+      List<Change> changes,
+      List<String> remarks,
+      List<String> compiled,
+      List<String> copied) {
+    Backend.Built wheel() {
+      return new Backend.Built(fileName, digest);
+    }
+  }
 
   /// Checks the wheel against itself and the request, and gives its canonical form.
   public Form of(SourcePackage source, Backend.Built built) {
     Digest key = key(source, built);
-    Optional<Form> remembered = store.cached(key).flatMap(CanonicalForms::read);
-    if (remembered.isPresent() && store.has(remembered.get().digest())) {
-      return remembered.get();
-    }
-    Form form = make(source, built);
-    store.cache(key, JSON.writeValueAsBytes(form));
-    return form;
-  }
-
-  /// A repaired wheel, checked and written canonically.
-  public Backend.Built written(SourcePackage source, Repaired repaired) {
-    return new Backend.Built(repaired.wheel().fileName(), of(source, repaired.wheel()).digest());
+    return CachedJson.find(store, key, Form.class)
+        .filter(form -> store.has(form.digest()))
+        .orElseGet(() -> CachedJson.keep(store, key, make(source, built)));
   }
 
   private Digest key(SourcePackage source, Backend.Built built) {
     return Digest.ofUtf8(
         String.join(
             "\n",
-            "canonical wheel 3",
+            "canonical wheel 4",
+            source.sdist().digest().toString(),
+            source.config().wheel().buildTag().toString(),
             built.wheel().toString(),
             built.fileName(),
             source.subject(),
             Long.toString(epoch)));
-  }
-
-  private static Optional<Form> read(byte[] bytes) {
-    try {
-      return Optional.of(JSON.readValue(new String(bytes, StandardCharsets.UTF_8), Form.class));
-    } catch (JacksonException _) {
-      return Optional.empty(); // of another version of this program
-    }
   }
 
   private Form make(SourcePackage source, Backend.Built built) {
@@ -69,9 +69,33 @@ public record CanonicalForms(Store store, long epoch) {
       store.place(built.wheel(), raw, false);
       try (Wheel wheel = Wheel.openToRewrite(raw, Limits.DEFAULT)) {
         wheel.checkRequested(source.name(), source.version());
-        CanonicalWheel canonical = CanonicalWheel.write(wheel, folder.resolve("canonical"), epoch);
+        CanonicalWheel canonical =
+            CanonicalWheel.write(
+                wheel, folder.resolve("canonical"), epoch, source.config().wheel().buildTag());
+        SortedMap<String, Digest> code = wheel.machineCode();
+        Set<String> given =
+            code.isEmpty() || source.isFolder()
+                ? Set.of()
+                : SdistListing.read(source.sdist().fileName(), source.sdist().digest(), store)
+                    .files()
+                    .values()
+                    .stream()
+                    .map(SdistListing.Member::sha256)
+                    .collect(Collectors.toSet());
+        List<String> copied =
+            code.entrySet().stream()
+                .filter(file -> given.contains(file.getValue().hash()))
+                .map(Map.Entry::getKey)
+                .toList();
+        copied.forEach(code::remove);
         return new Form(
-            store.putFile(canonical.file()), wheel.isPure(), canonical.changes(), wheel.remarks());
+            String.valueOf(canonical.file().getFileName()),
+            store.putFile(canonical.file()),
+            wheel.isPure(),
+            canonical.changes(),
+            wheel.remarks(),
+            List.copyOf(code.keySet()),
+            copied);
       }
     } catch (AsamanException e) {
       throw named(e, folder, source);

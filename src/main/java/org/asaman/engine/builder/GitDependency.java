@@ -126,7 +126,11 @@ public record GitDependency(
     }
     SourcePackage source =
         system.withPins(
-            unnamed.with(installer.of(target.project())), Optional.empty(), sources.index(), false);
+            unnamed.with(installer.of(target.project())),
+            Optional.empty(),
+            sources.index(),
+            false,
+            _ -> {});
     RequirementSource requirements =
         tools.of(new PackagePlan(wanted, new Pins.None(), installer), source);
     // The caller's thread may be virtual, and a sandbox ends with the thread that started it.

@@ -5,6 +5,7 @@ import org.asaman.engine.event.Listener;
 import org.asaman.engine.fetch.SdistRequest;
 import org.asaman.engine.fetch.SourcePackage;
 import org.asaman.engine.fetch.Sources;
+import org.asaman.engine.hermetic.MesonWraps;
 import org.asaman.engine.index.PinnedFiles;
 import org.asaman.engine.index.SdistFinder;
 import org.asaman.engine.lockfile.LockedPackage;
@@ -84,7 +85,12 @@ public record PackageSources(
   }
 
   private SourcePackage pinned(SourcePackage source, Optional<PackagePins> locked) {
-    return system.withPins(source, locked, sources.index(), refresh);
+    SourcePackage pinned = system.withPins(source, locked, sources.index(), refresh, listener);
+    MesonWraps wraps = new MesonWraps(sources, pinned);
+    if (system.rules().isFirst()) {
+      return pinned;
+    }
+    return locked.isPresent() ? wraps.fetch(locked.get().wraps()) : wraps.choose(listener);
   }
 
   /// Checks a pinned sdist with the index, unless the user's own line identifies it.

@@ -77,7 +77,8 @@ public record RecordMaker(
             source.config().network(),
             settings.epoch(),
             environment,
-            made.repaired().map(RecordMaker::repair)),
+            made.repaired().map(RecordMaker::repair),
+            Optional.of(source.pins().wrapLines()).filter(lines -> !lines.isEmpty())),
         run(made, path));
   }
 

@@ -22,6 +22,7 @@ import org.asaman.engine.repair.Repairs;
 import org.asaman.engine.system.Repair;
 import org.asaman.engine.system.TargetSystem;
 import org.asaman.formats.buildrecord.BuildRecord;
+import org.asaman.formats.wheel.WheelName;
 
 /// The steps that make one wheel, from top to bottom.
 public record WheelBuilder(
@@ -35,14 +36,14 @@ public record WheelBuilder(
     TargetSystem system,
     boolean raw,
     Listener listener) {
-  /// A run of many packages takes the first two steps itself, so that it fetches all sources before
-  /// it builds.
-  public BuiltWheel build(PackagePlan plan, Repair repair) throws InterruptedException {
+  /// Builds a tool for another build. A run of many packages takes the first two steps itself, so
+  /// that it fetches all sources before it builds.
+  public BuiltWheel build(PackagePlan plan) throws InterruptedException {
     // 1. Fetch the source, check its hash, and apply its settings and pins.
     SourcePackage source = sources.fetch(plan);
 
     // 2. Choose its build tools: those of its pins, or else of a date.
-    return build(source, tools.of(plan, source), repair);
+    return build(source, tools.of(plan, source), Repair.NONE);
   }
 
   public BuiltWheel build(SourcePackage fetched, RequirementSource requirements, Repair repair)
@@ -70,9 +71,10 @@ public record WheelBuilder(
         finished.wheel().wheel(),
         built.wheel(),
         finished.asTool(),
-        form.pure(),
+        finished.form().pure(),
+        form.copied(),
         raw ? List.of() : form.changes(),
-        remarks(source, attempt, form),
+        remarks(source, attempt, finished.form()),
         action,
         attempt.cached() && finished.repaired().map(Repaired::cached).orElse(true),
         attempt,
@@ -81,7 +83,13 @@ public record WheelBuilder(
   }
 
   /// A wheel as it is handed out, and as other builds install it.
-  public record Finished(Backend.Built wheel, Backend.Built asTool, Optional<Repaired> repaired) {}
+  ///
+  /// @param form what is known of it. The first rules describe it before its repair
+  public record Finished(
+      Backend.Built wheel,
+      Backend.Built asTool,
+      Optional<Repaired> repaired,
+      CanonicalForms.Form form) {}
 
   /// The steps that change a checked wheel. `asaman stress` repeats them for each variant.
   ///
@@ -94,13 +102,25 @@ public record WheelBuilder(
       BuildVariant variant,
       boolean fresh)
       throws InterruptedException {
-    Backend.Built plain = raw ? built : new Backend.Built(built.fileName(), form.digest());
+    Backend.Built plain =
+        raw
+            ? built
+            : system.rules().isFirst()
+                ? form.wheel()
+                : new Backend.Built(
+                    WheelName.parse(form.fileName()).normalized().fileName(), form.digest());
 
     // 5. Repair it: bundle the libraries that it needs, and set its platform tag.
-    Optional<Repaired> repaired = repairs.ifNeeded(source, plain, repair, variant, fresh);
-    Backend.Built wheel = repaired.map(done -> forms.written(source, done)).orElse(plain);
+    Optional<Repaired> repaired =
+        repairs.ifNeeded(source, plain, !form.compiled().isEmpty(), repair, variant, fresh);
+    Optional<CanonicalForms.Form> last = repaired.map(done -> forms.of(source, done.wheel()));
+    Backend.Built wheel = last.map(CanonicalForms.Form::wheel).orElse(plain);
 
-    return new Finished(wheel, system.bundlesLibraries() ? wheel : plain, repaired);
+    return new Finished(
+        wheel,
+        system.bundlesLibraries() ? wheel : plain,
+        repaired,
+        last.filter(_ -> !system.rules().isFirst()).orElse(form));
   }
 
   public BuildRecord record(BuiltWheel wheel) {
@@ -111,7 +131,11 @@ public record WheelBuilder(
   /// What is odd about the wheel and its build; a pure wheel depends on no processor.
   private List<String> remarks(
       SourcePackage source, Frontend.Attempt attempt, CanonicalForms.Form form) {
-    if (form.pure()) {
+    // The pinned GCC and Rust take "native" for a fixed processor, but Clang does not.
+    boolean fixed =
+        !system.rules().isFirst()
+            && source.pins().packages().stream().noneMatch(one -> one.name().startsWith("clang"));
+    if (form.pure() || fixed) {
       return form.remarks();
     }
     String log = logs.text(attempt.result());

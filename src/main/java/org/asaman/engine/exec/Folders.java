@@ -16,7 +16,7 @@ import org.asaman.formats.digest.Digest;
 
 /// Folders of the store, looked into, changed and laid out; paths are relative and '/'-separated.
 public record Folders(Store store) {
-  Optional<Node> at(Digest folder, String path) {
+  public Optional<Node> at(Digest folder, String path) {
     Optional<Node> found = Optional.of(new Node.Folder(folder));
     for (String name : path.split("/")) {
       found =

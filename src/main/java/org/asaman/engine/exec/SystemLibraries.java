@@ -7,6 +7,8 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.concurrent.TimeoutException;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -81,15 +83,33 @@ public record SystemLibraries(Site site) {
   }
 
   private Optional<SystemPackage> conda(String path) {
+    return Optional.ofNullable(pinned().get(path));
+  }
+
+  /// The file names of the libraries in a package of conda-forge, also in its part for an ABI such
+  /// as `libxml2-16`.
+  public List<String> ofCondaPackage(String name) {
+    return pinned().entrySet().stream()
+        .filter(
+            file -> file.getValue().name().matches("(lib)?" + Pattern.quote(name) + "(-?\\d+)?"))
+        .map(file -> file.getKey().replaceFirst(".*/", ""))
+        .filter(file -> file.startsWith("lib"))
+        .toList();
+  }
+
+  /// The libraries of a hermetic root by their paths; none for another system.
+  public SortedMap<String, SystemPackage> pinned() {
     Path list = at("/" + RootFolder.LIBRARIES);
+    SortedMap<String, SystemPackage> found = new TreeMap<>();
     try {
-      return !Files.isRegularFile(list) || Files.size(list) > MOST_TEXT
-          ? Optional.empty()
-          : Files.readAllLines(list).stream()
-              .map(line -> line.split(" ", -1))
-              .filter(words -> words.length == 3 && words[0].equals(path))
-              .map(words -> new SystemPackage("conda", "conda-forge", words[1], words[2]))
-              .findFirst();
+      if (Files.isRegularFile(list) && Files.size(list) <= MOST_TEXT) {
+        Files.readAllLines(list).stream()
+            .map(line -> line.split(" ", -1))
+            .filter(words -> words.length == 3)
+            .forEach(words ->
+                found.put(words[0], new SystemPackage("conda", "conda-forge", words[1], words[2])));
+      }
+      return found;
     } catch (IOException e) {
       throw AsamanException.unreadable(list, e);
     }

@@ -6,11 +6,14 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.stream.Stream;
+import org.asaman.engine.exec.Folders;
 import org.asaman.engine.index.DistributionFile;
 import org.asaman.engine.index.PackageIndex;
 import org.asaman.engine.index.PinnedFiles;
 import org.asaman.engine.source.BuildSystem;
 import org.asaman.engine.source.CargoFiles;
+import org.asaman.engine.source.SourceTexts;
+import org.asaman.engine.store.Store;
 import org.asaman.engine.toolchain.PackagePins;
 import org.asaman.formats.config.InstallerSettings;
 import org.asaman.formats.config.PackageConfig;
@@ -176,5 +179,39 @@ public record SourcePackage(
   /// Whether this is a project's folder, whose backend has yet to name it.
   public boolean isFolder() {
     return kind == Kind.FOLDER;
+  }
+
+  /// Whether it is the user's own project, as a folder or as the sdist made of that.
+  public boolean isOwnProject() {
+    return isFolder() || kind == Kind.PROJECT_SDIST;
+  }
+
+  /// The lines that follow a hint, and show a setting for this package in the user's file.
+  public String advice(String setting) {
+    return config.file().advice(isFolder() ? "YOUR-PROJECT" : name.value(), setting);
+  }
+
+  /// The same place, within a sentence.
+  public String settingsTable() {
+    return "[" + config.file().table(name.value()) + "] of " + config.file().path();
+  }
+
+  /// The path of one of the project's files in the whole source.
+  public String inProject(String path) {
+    return config.directory().isEmpty() ? path : config.directory() + "/" + path;
+  }
+
+  /// Reads files of the project, with the user's patches.
+  public void read(SourceTexts texts, Store store) {
+    if (isFolder() || config.changesSource()) {
+      Folders folders = new Folders(store);
+      folders
+          .files(tree, config.directory())
+          .forEach(path ->
+              texts.readFile(
+                  path, () -> store.path(folders.file(tree, inProject(path)).orElseThrow())));
+    } else {
+      texts.readArchive(sdist.fileName(), sdist.digest(), store);
+    }
   }
 }

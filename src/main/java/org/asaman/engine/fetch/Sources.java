@@ -22,6 +22,7 @@ import org.asaman.engine.source.BuildSystem;
 import org.asaman.engine.source.CargoFiles;
 import org.asaman.engine.source.SourceTree;
 import org.asaman.engine.source.SourceTree.Entry;
+import org.asaman.engine.store.CachedJson;
 import org.asaman.engine.store.HostFiles;
 import org.asaman.engine.store.Store;
 import org.asaman.engine.toolchain.PackagePins;
@@ -187,11 +188,11 @@ public record Sources(
   }
 
   private void remember(Release release, SdistFile file) {
-    SourceFacts.remember(key(file.digest().hash()), new Known(release.toString(), file), store);
+    CachedJson.keep(store, key(file.digest().hash()), new Known(release.toString(), file));
   }
 
   private Optional<Known> known(String sha256) {
-    return SourceFacts.remembered(key(sha256), Known.class, store);
+    return CachedJson.find(store, key(sha256), Known.class);
   }
 
   /// With a hash in hand no index is asked twice, and what one stated counts only while it is in

@@ -15,6 +15,7 @@ import org.asaman.engine.source.PkgInfo;
 import org.asaman.engine.source.SdistReader;
 import org.asaman.engine.source.SourceTree;
 import org.asaman.engine.source.TreeEdit;
+import org.asaman.engine.store.CachedJson;
 import org.asaman.engine.store.Store;
 import org.asaman.formats.config.PackageConfig;
 import org.asaman.formats.config.PackageConfig.ExtraSource;
@@ -33,7 +34,7 @@ record Unpacked(Store store, Function<ExtraSource, Digest> fetch) {
   ///
   /// @param settings the file that the settings stand in, for messages
   SourceFacts facts(SdistFile file, PackageConfig config, String settings) {
-    return SourceFacts.remembered(key(file, config), SourceFacts.class, store)
+    return CachedJson.find(store, key(file, config), SourceFacts.class)
         .filter(facts -> facts.cargo().isEmpty() || Tree.isWhole(facts.tree(), store))
         .filter(facts -> config.changesSource() || hasTop(facts.tree()))
         .or(() -> config.changesSource() ? Optional.empty() : readPacked(file))
@@ -113,7 +114,7 @@ record Unpacked(Store store, Function<ExtraSource, Digest> fetch) {
             PkgInfo.requiresPython(tree, store),
             BuildSystem.read(tree.below(config.directory()), store, file.fileName()),
             CargoFiles.of(tree));
-    SourceFacts.remember(key(file, config), facts, store);
+    CachedJson.keep(store, key(file, config), facts);
     return facts;
   }
 

@@ -19,6 +19,7 @@ import org.asaman.engine.exec.SandboxChoice;
 import org.asaman.engine.exec.Toolchains;
 import org.asaman.engine.exec.Tree;
 import org.asaman.engine.fetch.SourcePackage;
+import org.asaman.engine.hermetic.MesonWraps;
 import org.asaman.engine.process.OperatingSystem;
 import org.asaman.engine.python.Interpreter;
 import org.asaman.engine.request.Settings;
@@ -141,13 +142,22 @@ public final class BuildActions {
     return salt + "\ntoolchain\n" + tools.fingerprint();
   }
 
-  /// The source, with the locks of Cargo that it lacks.
+  /// The source, with the locks of Cargo and the archives for Meson that it lacks.
   private Digest input(SourcePackage source, Optional<Vendored> crates) {
     Digest input = source.tree();
     for (var lock : crates.map(Vendored::madeLocks).orElse(NO_LOCKS).entrySet()) {
       input = new Folders(store).with(input, lock.getKey(), lock.getValue());
     }
-    return input;
+    if (source.pins().wraps().isEmpty()) {
+      return input;
+    }
+    Tree cache = new Tree();
+    source
+        .pins()
+        .wraps()
+        .forEach(wrap ->
+            cache.file(source.inProject(MesonWraps.CACHE + wrap.name()), wrap.content(), false));
+    return new Folders(store).merge(input, cache.store(store));
   }
 
   /// The conditions that a variant names, in the root that builds see.

@@ -9,9 +9,9 @@ import java.util.List;
 import java.util.function.Supplier;
 import org.asaman.engine.exec.ActionResult;
 import org.asaman.engine.fetch.SourcePackage;
+import org.asaman.engine.platform.SystemPackages;
 import org.asaman.engine.process.OperatingSystem;
 import org.asaman.engine.store.Store;
-import org.asaman.engine.system.SystemPackages;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
 
@@ -32,7 +32,8 @@ public record BuildLogs(Store store, Supplier<SystemPackages> system, boolean is
         system.get(),
         !isolation
             ? LogCause.Tools.INTERPRETER
-            : source.isFolder() ? LogCause.Tools.PROJECT : LogCause.Tools.PACKAGE);
+            : source.isFolder() ? LogCause.Tools.PROJECT : LogCause.Tools.PACKAGE,
+        source::advice);
   }
 
   /// The wheel that a build gave, or its failure.
@@ -56,10 +57,7 @@ public record BuildLogs(Store store, Supplier<SystemPackages> system, boolean is
             what,
             explanation.lines(),
             keep(source, result).toString(),
-            explanation
-                .hint()
-                .replace("PACKAGE", source.isFolder() ? "YOUR-PROJECT" : source.name().value())
-                .replace("X.Y", "" + source.version())));
+            explanation.hint().replace("X.Y", "" + source.version())));
   }
 
   public static AsamanException nativeCode(SourcePackage source) {

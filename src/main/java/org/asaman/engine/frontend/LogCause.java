@@ -4,13 +4,14 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.function.UnaryOperator;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.asaman.engine.platform.SystemPackages;
+import org.asaman.engine.platform.SystemPackages.Kind;
 import org.asaman.engine.store.Resource;
-import org.asaman.engine.system.SystemPackages;
-import org.asaman.engine.system.SystemPackages.Kind;
 import org.asaman.formats.requirements.Version;
 
 /// A way to recognise why a build failed: a line of its log, or two that were one before a tool
@@ -52,34 +53,44 @@ record LogCause(String kind, Pattern line, String names) {
   }
 
   /// What to do where line `at` of a log matches.
-  String hint(Matcher match, List<String> log, int at, SystemPackages system, Tools tools) {
+  String hint(
+      Matcher match,
+      List<String> log,
+      int at,
+      SystemPackages system,
+      Tools tools,
+      UnaryOperator<String> advice) {
     String named = match.groupCount() > 0 ? names.replace("$1", match.group(1)) : names;
     return switch (kind) {
       case "do" -> named;
-      case "requires" -> "the build needs " + named + undeclared(tools, "[\"" + named + "\"]");
+      case "requires" ->
+          "the build needs " + named + undeclared(tools, advice, "[\"" + named + "\"]");
       case "module" ->
           "the build imports the module "
               + named
-              + undeclared(tools, "[\"...\"]  # the project that has " + named);
-      case "fetch" -> download(match.groupCount() > 0 ? named : wanted(log, at));
-      case "network" -> download(named);
+              + undeclared(tools, advice, "[\"...\"]  # the project that has " + named);
+      case "fetch" -> download(advice, match.groupCount() > 0 ? named : wanted(log, at));
+      case "network" -> download(advice, named);
       case "version" ->
           tools == Tools.PROJECT
               ? "the build asks git for its version; commit and tag the project, or set SETUPTOOLS_SCM_PRETEND_VERSION"
               : "the build asks git for its version; build the source distribution of the index, or"
                   + " name the version"
-                  + SystemPackages.setting(
-                      "environment = { SETUPTOOLS_SCM_PRETEND_VERSION = \"X.Y\" }");
+                  + advice.apply("environment = { SETUPTOOLS_SCM_PRETEND_VERSION = \"X.Y\" }");
+      case "strict" ->
+          "since version 14, GCC refuses this old C code ("
+              + named
+              + ")"
+              + advice.apply("environment = { CFLAGS = \"-O2 -fwrapv -DNDEBUG -fpermissive\" }");
       case "rust" -> newerRust(log, system);
-      default -> system.hint(Kind.valueOf(kind.toUpperCase(Locale.ROOT)), named);
+      default -> system.hint(Kind.valueOf(kind.toUpperCase(Locale.ROOT)), named, advice);
     };
   }
 
-  private static String undeclared(Tools tools, String wanted) {
+  private static String undeclared(Tools tools, UnaryOperator<String> advice, String wanted) {
     return switch (tools) {
       case PACKAGE ->
-          ", which the package does not declare"
-              + SystemPackages.setting("extra-build-requires = " + wanted);
+          ", which the package does not declare" + advice.apply("extra-build-requires = " + wanted);
       case PROJECT ->
           ", which the project does not declare: add it to 'requires' in [build-system]";
       case INTERPRETER ->
@@ -87,17 +98,17 @@ record LogCause(String kind, Pattern line, String names) {
     };
   }
 
-  private static String download(String what) {
+  private static String download(UnaryOperator<String> advice, String what) {
     String cause = "the build downloads " + what + ", and builds have no network";
     boolean named = what.contains("://") && !what.matches(".*\\.git/?");
     return cause
-        + "\n[[tool.asaman.packages.PACKAGE.sources]]\nto = \"where the build looks for it\""
-        + ("\nurl = \""
-            + (named ? what : "the address of its archive")
-            + "\"\nhashes = { sha256 = \"its hash\" }")
-        + (named
-            ? ""
-            : "\n# Or else allow-network = true for the package, and nobody checks what it downloads.");
+        + advice.apply(
+            "sources = [{ to = \"where the build looks for it\", url = \""
+                + (named ? what : "the address of its archive")
+                + "\", hashes = { sha256 = \"its hash\" } }]"
+                + (named
+                    ? ""
+                    : "\n# Or else allow-network = true, and nobody checks what it downloads."));
   }
 
   private static String wanted(List<String> log, int at) {

@@ -1,8 +1,9 @@
 package org.asaman.engine.frontend;
 
 import java.util.List;
+import java.util.function.UnaryOperator;
 import java.util.regex.Matcher;
-import org.asaman.engine.system.SystemPackages;
+import org.asaman.engine.platform.SystemPackages;
 
 /// The lines of a build's log that explain its failure, and what to do where the cause is a known
 /// one.
@@ -17,7 +18,8 @@ public record LogExplanation(List<String> lines, String hint) {
   /// Reads the explanation off the end of a log; terminal control sequences are dropped.
   ///
   /// @param system names what is to be installed where the build ran
-  static LogExplanation of(String log, SystemPackages system, LogCause.Tools tools) {
+  static LogExplanation of(
+      String log, SystemPackages system, LogCause.Tools tools, UnaryOperator<String> advice) {
     List<String> all =
         log.substring(Math.max(0, log.length() - TAIL))
             .lines()
@@ -31,7 +33,8 @@ public record LogExplanation(List<String> lines, String hint) {
         String next = at + 1 < all.size() ? " " + all.get(at + 1).strip() : "";
         Matcher match = cause.line().matcher(all.get(at) + next);
         if (match.find()) {
-          return new LogExplanation(shown(all, at), cause.hint(match, all, at, system, tools));
+          return new LogExplanation(
+              shown(all, at), cause.hint(match, all, at, system, tools, advice));
         }
       }
     }

@@ -1,6 +1,7 @@
 package org.asaman.engine.hermetic;
 
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -10,9 +11,13 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.asaman.engine.fetch.SourcePackage;
 import org.asaman.engine.platform.Platform;
-import org.asaman.engine.toolchain.CondaPackage;
+import org.asaman.engine.platform.SystemPackages;
+import org.asaman.engine.toolchain.BuildRules;
+import org.asaman.engine.toolchain.CondaRequest;
 import org.asaman.engine.toolchain.ToolchainSpec;
 import org.asaman.engine.toolchain.ToolchainSpec.Component;
+import org.asaman.formats.config.PackageConfig;
+import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.Version;
 
@@ -27,17 +32,30 @@ record CondaRequirements(SourcePackage source, SourceNeeds needs, Map<String, St
   }
 
   /// Those that the setting `libraries` names.
-  List<String> added() {
-    return source.config().libraries().orElse(List.of()).stream()
+  List<CondaRequest> added() {
+    return setting()
         .filter(text -> !text.startsWith("!"))
+        .map(CondaRequest.Kind.NAMED::of)
         .toList();
+  }
+
+  /// The names that it leaves out.
+  List<String> leftOut() {
+    return setting().filter(text -> text.startsWith("!")).map(PackageConfig::libraryName).toList();
+  }
+
+  private Stream<String> setting() {
+    return source.config().libraries().stream().flatMap(List::stream);
   }
 
   List<String> compilers(ToolchainSpec spec) {
     List<String> all = new ArrayList<>(WITH_COMPILER);
     all.add(spec.requirement(Component.GCC));
     all.add(spec.requirement(Component.BINUTILS));
-    if (needs.hasRust() || needs.external(markers).orElse(List.of()).contains("rust")) {
+    if (needs.hasRust()
+        || needs.external(markers).orElse(List.of()).stream()
+            .map(PackageConfig::libraryName)
+            .anyMatch("rust"::equals)) {
       all.add(spec.requirement(Component.RUST));
     }
     if (needs.hasFortran()) {
@@ -46,43 +64,95 @@ record CondaRequirements(SourcePackage source, SourceNeeds needs, Map<String, St
     return all;
   }
 
-  /// The libraries that asaman finds, without those that the setting replaces or leaves out.
-  List<String> found(Function<Release, List<String>> channel) {
-    Optional<List<String>> setting = source.config().libraries();
-    Set<String> decided =
-        setting.orElse(List.of()).stream().map(CondaPackage::nameIn).collect(Collectors.toSet());
-    return setting.filter(List::isEmpty).isPresent()
-        ? List.of()
-        : libraries(channel).stream().filter(text -> !isAmong(text, decided)).toList();
-  }
-
-  /// What the source declares, or else what conda-forge's own build of it needs.
-  private List<String> libraries(Function<Release, List<String>> channel) {
+  /// The libraries that the source declares, or else those of conda-forge's own build of it. The
+  /// source's files add to them.
+  ///
+  /// @param all whether build scripts also count for a source whose libraries are known
+  List<CondaRequest> found(Function<Release, List<String>> channel, boolean all) {
     Optional<Release> release =
         source.isFolder()
             ? needs.declaredName().map(name -> new Release(name, Version.parse("9999")))
             : Optional.of(source.release());
-    return Stream.of(
-            needs.external(markers).or(() -> release.map(channel)).orElse(List.of()).stream()
-                .flatMap(text ->
-                    KnownNeeds.LIBRARY
-                        .of(CondaPackage.nameIn(text)::equals)
-                        .orElse(List.of(text))
-                        .stream())
-                .toList(),
-            release
-                .flatMap(one -> KnownNeeds.PROJECT.of(one.name().value()::equals))
-                .orElse(List.of()),
-            KnownNeeds.CRATE.of(needs::locksCrate).orElse(List.of()),
-            KnownNeeds.WORD.of(needs::calls).orElse(List.of()))
-        .flatMap(List::stream)
-        .distinct()
-        .toList();
+    Optional<List<String>> declared = needs.external(markers);
+    List<CondaRequest> known =
+        declared
+            .or(() -> release.map(CondaRequirements::inChannel).map(channel))
+            .orElse(List.of())
+            .stream()
+            .map(CondaRequest.Kind.FOUND::of)
+            .flatMap(CondaRequirements::mapped)
+            .toList();
+    Set<String> families =
+        known.stream()
+            .flatMap(CondaRequest::names)
+            .map(PinnedLibraries::family)
+            .collect(Collectors.toSet());
+    Stream<CondaRequest> scanned =
+        Stream.concat(
+                needs.scan().byHeaders().stream(),
+                needs.scan().byScripts().stream()
+                    .filter(_ -> all || (known.isEmpty() && declared.isEmpty())))
+            .flatMap(CondaRequirements::mapped)
+            .filter(one ->
+                all || one.names().map(PinnedLibraries::family).noneMatch(families::contains));
+    Stream<CondaRequest> listed =
+        Stream.of(
+                // Locks with the first rules have no defaults, but may have these libraries.
+                release.flatMap(
+                    one -> BuildRules.NEWEST.defaults().under(PackageConfig.NONE, one).libraries()),
+                KnownNeeds.CRATE.of(needs::locksCrate),
+                KnownNeeds.WORD.of(needs::calls))
+            .flatMap(Optional::stream)
+            .flatMap(List::stream)
+            .map(CondaRequest.Kind.FOUND::of);
+    return undecided(Stream.of(known.stream(), listed, scanned).flatMap(Function.identity()));
   }
 
-  /// A library goes with the packages of its headers and of its ABI, such as `libxml2-16`.
-  private static boolean isAmong(String requirement, Set<String> names) {
-    String name = CondaPackage.nameIn(requirement);
-    return Stream.of(name, name.replaceFirst("-(devel|\\d+)$", "")).anyMatch(names::contains);
+  /// The packages that have these pkg-config files.
+  List<CondaRequest> providers(Collection<String> pkgConfigNames) {
+    return undecided(
+        pkgConfigNames.stream()
+            .flatMap(name -> BuildScript.provider(SystemPackages.Kind.DEPENDENCY, name).stream())
+            .flatMap(CondaRequirements::mapped));
+  }
+
+  private static Release inChannel(Release release) {
+    return KnownNeeds.PROJECT
+        .of(release.name().value()::equals)
+        .map(names -> new Release(ProjectName.of(names.getFirst()), release.version()))
+        .orElse(release);
+  }
+
+  /// A package of headers that replaces a library has its versions, so it keeps the library's
+  /// bounds.
+  private static Stream<CondaRequest> mapped(CondaRequest request) {
+    String name = PackageConfig.libraryName(request.requirement());
+    String bounds =
+        request.kind() == CondaRequest.Kind.FOUND
+            ? request.requirement().substring(name.length())
+            : "";
+    return KnownNeeds.LIBRARY
+        .of(row -> request.names().anyMatch(row::equals))
+        .map(others ->
+            others.stream()
+                .map(other ->
+                    CondaRequest.Kind.FOUND.of(name.contains(other) ? other + bounds : other)))
+        .orElseGet(() -> Stream.of(request));
+  }
+
+  /// Without those that the setting replaces or leaves out. A library goes with the packages of its
+  /// headers and of its ABI, such as `libxml2-16`.
+  private List<CondaRequest> undecided(Stream<CondaRequest> requests) {
+    Set<String> decided = setting().map(PackageConfig::libraryName).collect(Collectors.toSet());
+    return source.config().libraries().filter(List::isEmpty).isPresent()
+        ? List.of()
+        : requests
+            .filter(one ->
+                one.names()
+                    .noneMatch(name ->
+                        decided.contains(name)
+                            || decided.contains(name.replaceFirst("-(devel|\\d+)$", ""))))
+            .distinct()
+            .toList();
   }
 }

@@ -1,14 +1,17 @@
 package org.asaman.engine.hermetic;
 
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.asaman.engine.event.Event;
 import org.asaman.engine.event.Listener;
 import org.asaman.engine.fetch.SourcePackage;
 import org.asaman.engine.store.Store;
 import org.asaman.engine.toolchain.CondaForge;
 import org.asaman.engine.toolchain.CondaPackage;
+import org.asaman.engine.toolchain.CondaRequest;
 import org.asaman.engine.toolchain.PinnedToolchain;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.PinFile;
@@ -88,10 +91,26 @@ public final class PinCheck {
       return left;
     }
     all.addAll(wanted.compilers(pinned.spec()));
-    all.addAll(wanted.added());
+    List<CondaRequest> libraries = new ArrayList<>(wanted.added());
+    all.addAll(names(libraries));
     if (!channel.unneeded(pinned, all, false).isEmpty()) {
-      all.addAll(wanted.found(release -> channel.librariesOfAnyRelease(release.name(), refresh)));
+      libraries.addAll(
+          wanted.found(release -> channel.librariesOfAnyRelease(release.name(), refresh), true));
+      all.addAll(names(libraries));
+    }
+    if (!channel.unneeded(pinned, all, false).isEmpty()) {
+      all.addAll(
+          names(
+              wanted.providers(new PinnedLibraries(channel.contents(pinned)).required(libraries))));
     }
     return channel.unneeded(pinned, all, false);
+  }
+
+  /// The packages that these requests can bring, with those of their headers.
+  static List<String> names(Collection<CondaRequest> requests) {
+    return requests.stream()
+        .flatMap(CondaRequest::names)
+        .flatMap(name -> Stream.of(name, name + "-devel"))
+        .toList();
   }
 }

@@ -1,20 +1,26 @@
 package org.asaman.engine.hermetic;
 
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.stream.Stream;
+import java.util.Set;
+import org.asaman.engine.event.Event;
+import org.asaman.engine.event.Listener;
 import org.asaman.engine.fetch.SourcePackage;
 import org.asaman.engine.index.DistributionFile;
 import org.asaman.engine.index.PackageIndex;
 import org.asaman.engine.store.Store;
 import org.asaman.engine.toolchain.CondaForge;
 import org.asaman.engine.toolchain.CondaPackage;
+import org.asaman.engine.toolchain.CondaRequest;
 import org.asaman.engine.toolchain.PackagePins;
 import org.asaman.engine.toolchain.PinnedToolchain;
+import org.asaman.engine.toolchain.Solution;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
+import org.asaman.formats.problem.Wording;
 
 /// Chooses what the hermetic build of one package gets. No other package has a say in it.
 ///
@@ -27,28 +33,39 @@ public record PinChooser(
     PinnedToolchain shared,
     PackageIndex index,
     Map<String, String> markers,
-    boolean refresh) {
+    boolean refresh,
+    Listener listener) {
+  private static final int MOST_ROUNDS = 12;
 
   public PackagePins of(SourcePackage source) {
     SourceNeeds needs = new SourceNeeds(source, store);
     CondaRequirements wanted = new CondaRequirements(source, needs, markers);
     List<String> tools = new ArrayList<>(wanted.git());
-    List<String> added = wanted.added();
+    List<CondaRequest> libraries = new ArrayList<>(wanted.added());
     boolean compiles =
         publishesMachineCode(source)
             .orElseGet(() ->
                 needs.hasNativeCode()
                     || !needs.speedUps().isEmpty()
                     || needs.external(markers).isPresent());
-    if (!compiles && added.isEmpty()) {
-      return tools.isEmpty()
-          ? PackagePins.NONE
-          : new PackagePins(resolve(source, tools, List.of()), List.of());
+    if (compiles || !libraries.isEmpty() || !source.config().wheel().included().isEmpty()) {
+      tools.addAll(wanted.compilers(shared.spec()));
+      libraries.addAll(wanted.found(channel::libraries, false));
     }
-    tools.addAll(wanted.compilers(shared.spec()));
-    tools.addAll(added);
+    if (tools.isEmpty()) {
+      return PackagePins.NONE;
+    }
+    List<CondaPackage> chosen = choose(wanted, tools, libraries).packages();
+    for (CondaPackage one : chosen) {
+      if (wanted.leftOut().contains(one.name())) {
+        warn(
+            source,
+            "\"!%s\" has no effect, as Python or another library needs that package; to keep it out of the wheel, set system-libraries = [\"%s\"] in %s"
+                .formatted(one.name(), one.name(), source.settingsTable()));
+      }
+    }
     return new PackagePins(
-        resolve(source, tools, wanted.found(channel::libraries)),
+        chosen.stream().filter(one -> !shared.packages().contains(one)).toList(),
         compiles ? needs.speedUps() : List.of());
   }
 
@@ -69,25 +86,135 @@ public record PinChooser(
         : Optional.of(wheels.stream().anyMatch(name -> !name.endsWith("-any.whl")));
   }
 
-  /// The versions that conda-forge built with are known to work, but may not fit today's Python.
-  private List<CondaPackage> resolve(SourcePackage source, List<String> tools, List<String> found) {
-    try {
-      return channel.resolve(
-          shared, Stream.concat(tools.stream(), found.stream()).toList(), refresh);
-    } catch (AsamanException e) {
-      if (!(e.problem() instanceof Problem.NotFound missing)) {
-        throw e;
+  /// Solves again until no two packages own one library, and pkg-config finds all that the
+  /// libraries require.
+  private PinnedToolchain choose(
+      CondaRequirements wanted, List<String> tools, List<CondaRequest> libraries) {
+    SourcePackage source = wanted.source();
+    Set<CondaRequest> requests =
+        new LinkedHashSet<>(tools.stream().map(CondaRequest.Kind.TOOL::of).toList());
+    requests.addAll(libraries);
+    for (int round = 0; round < MOST_ROUNDS; round++) {
+      Solution solution = solve(source, requests);
+      if (libraries.isEmpty()) {
+        return solution.toolchain();
       }
-      List<String> anyVersion = found.stream().map(CondaPackage::nameIn).toList();
-      if (!anyVersion.equals(found)) {
-        return resolve(source, tools, anyVersion);
+      PinnedToolchain pinned =
+          withoutReplaced(
+              shared.with(new PackagePins(solution.toolchain().packages(), List.of())), requests);
+      PinnedLibraries found = new PinnedLibraries(channel.contents(pinned));
+      Optional<PinnedLibraries.Clash> clash = found.clash();
+      if (clash.isPresent()) {
+        CondaPackage older = clash.get().older();
+        if (!requests.add(
+            CondaRequest.Kind.FOUND.of(older.name() + " >" + older.version().orElse("0")))) {
+          throw AsamanException.badFile(
+              source.subject(),
+              "%s and %s of conda-forge both have %s"
+                  .formatted(older.subject(), clash.get().newer().subject(), clash.get().file()),
+              correction(source));
+        }
+      } else if (!requests.addAll(wanted.providers(found.missing(libraries)))) {
+        report(source, solution, found, libraries);
+        return pinned;
       }
-      throw new AsamanException(
-          new Problem.NotFound(
-              source.subject() + ": its compilers and libraries",
-              missing.where(),
-              "correct the setting 'libraries' of the package, where \"!NAME\" leaves one out"),
-          e);
     }
+    throw AsamanException.badFile(
+        source.subject(), "its libraries keep asking for others", correction(source));
+  }
+
+  /// Leaves out an old package that only another package asks for, if its library has moved to a
+  /// newer one: `sqlite` beside `libsqlite`.
+  private PinnedToolchain withoutReplaced(PinnedToolchain pinned, Set<CondaRequest> requests) {
+    List<String> names = PinCheck.names(requests);
+    return new PinnedLibraries(channel.contents(pinned))
+        .clash()
+        .filter(clash ->
+            clash.newer().name().equals("lib" + clash.older().name())
+                && !names.contains(clash.older().name()))
+        .map(clash -> pinned.without(List.of(clash.older())))
+        .map(
+            rest -> withoutReplaced(rest.without(channel.unneeded(rest, names, refresh)), requests))
+        .orElse(pinned);
+  }
+
+  private Solution solve(SourcePackage source, Set<CondaRequest> requests) {
+    try {
+      return channel.resolve(shared, requests, refresh);
+    } catch (AsamanException e) {
+      throw e.problem() instanceof Problem.NotFound missing
+          ? new AsamanException(
+              new Problem.NotFound(
+                  source.subject() + ": its compilers and libraries",
+                  missing.where(),
+                  correction(source)),
+              e)
+          : e;
+    }
+  }
+
+  private static String correction(SourcePackage source) {
+    return "correct the setting 'libraries' in "
+        + source.settingsTable()
+        + ", where \"!NAME\" leaves one out";
+  }
+
+  private void report(
+      SourcePackage source,
+      Solution solution,
+      PinnedLibraries found,
+      List<CondaRequest> libraries) {
+    String setting = "; if the build fails, set 'libraries' in " + source.settingsTable();
+    solution
+        .relaxed()
+        .forEach(bound ->
+            warn(
+                source,
+                "nothing fits the bound '"
+                    + bound
+                    + "', so asaman takes another version"
+                    + setting));
+    solution
+        .dropped()
+        .forEach(name ->
+            warn(
+                source,
+                "conda-forge has no " + name + " that fits, so asaman leaves it out" + setting));
+    List<String> missing = found.missing(libraries);
+    if (!missing.isEmpty()) {
+      listener.on(
+          new Event.Note(
+              source.subject()
+                  + ": pkg-config will not find "
+                  + Wording.some(missing, 5)
+                  + ", which its libraries require"
+                  + setting));
+    }
+    for (Solution.HeldBack held : solution.heldBack()) {
+      String cause =
+          held.requirement().isEmpty()
+              ? "no newer one fits the other libraries"
+              : (held.holder().isEmpty()
+                      ? libraries.contains(CondaRequest.Kind.NAMED.of(held.requirement()))
+                          ? "the setting 'libraries'"
+                          : "conda-forge's build of this project"
+                      : held.holder())
+                  + " requires "
+                  + held.requirement();
+      found.packages().keySet().stream()
+          .filter(one ->
+              one.name().equals(held.name())
+                  && found.hasSharedLibrary(one)
+                  && !shared.packages().contains(one))
+          .forEach(one ->
+              listener.on(
+                  new Event.Note(
+                      "%s: its library %s is held behind %s, as %s"
+                          .formatted(source.subject(), one.subject(), held.newest(), cause))));
+    }
+  }
+
+  private void warn(SourcePackage source, String text) {
+    listener.on(new Event.Warning(source.subject() + ": " + text));
   }
 }

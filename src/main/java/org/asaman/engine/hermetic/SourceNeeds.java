@@ -1,9 +1,10 @@
 package org.asaman.engine.hermetic;
 
 import java.nio.charset.StandardCharsets;
-import java.util.Collection;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Matcher;
@@ -15,7 +16,6 @@ import org.asaman.engine.index.Lazy;
 import org.asaman.engine.lockfile.BuildLock;
 import org.asaman.engine.lockfile.LockFile;
 import org.asaman.engine.lockfile.LockReader;
-import org.asaman.engine.source.SdistListing;
 import org.asaman.engine.store.Store;
 import org.asaman.engine.toolchain.PackagePins;
 import org.asaman.formats.digest.Digest;
@@ -29,13 +29,6 @@ import org.asaman.formats.toml.Table;
 public final class SourceNeeds {
   private static final long LONGEST_SCRIPT = 4L << 20;
   private static final int MOST_SWITCHES = 5;
-  private static final Pattern NATIVE = Pattern.compile(".*\\.(c|cc|cpp|cxx|pyx|rs)");
-  private static final Pattern FORTRAN = Pattern.compile("(?i).*\\.(f|f77|f90|f95|f03)");
-
-  /// Folders whose code is no part of a wheel.
-  private static final Pattern NOT_BUILT =
-      Pattern.compile(
-          "(?:^|/)(?:\\.[^/]*|tests?|testing|test cases|docs?|examples?|bench(?:marks?)?)/");
 
   private static final Pattern WORD = Pattern.compile("[\"']([A-Z][A-Z0-9_]{2,60})[\"']");
 
@@ -47,15 +40,16 @@ public final class SourceNeeds {
   /// A dependency of PEP 725, such as `dep:generic/libffi@>=3` or `virtual:compiler/c`.
   private static final Pattern EXTERNAL =
       Pattern.compile(
-          "(?:(?:dep|pkg):generic|(?:dep:virtual/|virtual:)(?:compiler|interface))/([a-z0-9][a-z0-9_.+-]*)(?:@[^;]*)?\\s*(?:;(.*))?");
+          "(?:(?:dep|pkg):(?:generic|github/[\\w.-]+)|(?:dep:virtual/|virtual:)(?:compiler|interface))/(\\w[\\w.+-]*)(?:@([^;]*))?\\s*(?:;(.*))?");
 
   private final SourcePackage source;
   private final Store store;
-  private final Lazy<List<String>> built = new Lazy<>(this::builtFiles);
+  private final Lazy<SourceScan> scan;
 
   public SourceNeeds(SourcePackage source, Store store) {
     this.source = source;
     this.store = store;
+    this.scan = new Lazy<>(() -> SourceScan.of(source, store));
   }
 
   /// The variables by which its build script is asked for extension modules.
@@ -75,7 +69,7 @@ public final class SourceNeeds {
   /// The lock of the project's own build tools, if the source has one that can be read. A wrong
   /// hermetic lock is refused: without its pins, machine code would pass more easily.
   public Optional<BuildLock> lock() {
-    if (file(inProject(LockFile.OF_PROJECT))
+    if (file(source.inProject(LockFile.OF_PROJECT))
         .filter(file -> file.size() > LONGEST_SCRIPT)
         .isPresent()) {
       throw new AsamanException(
@@ -101,14 +95,18 @@ public final class SourceNeeds {
 
   boolean hasNativeCode() {
     return hasFortran()
-        || built.get().stream().anyMatch(NATIVE.asMatchPredicate())
+        || scan().nativeCode()
         || requires("cffi")
         || requires("cython")
         || script().contains("mypycify");
   }
 
   boolean hasFortran() {
-    return built.get().stream().anyMatch(FORTRAN.asMatchPredicate());
+    return scan().fortran();
+  }
+
+  SourceScan scan() {
+    return scan.get();
   }
 
   boolean hasRust() {
@@ -127,7 +125,7 @@ public final class SourceNeeds {
     return script().contains(program) && !requires(program);
   }
 
-  /// The names in `[external]` of `pyproject.toml` that apply; empty without that table.
+  /// The requirements in `[external]` of `pyproject.toml` that apply; empty without that table.
   Optional<List<String>> external(Map<String, String> markers) {
     return pyproject()
         .tableIfAny("external")
@@ -142,9 +140,18 @@ public final class SourceNeeds {
     return Optional.of(EXTERNAL.matcher(text.strip()))
         .filter(Matcher::matches)
         .filter(parts ->
-            parts.group(2) == null
-                || Requirement.parse("any;" + parts.group(2)).appliesTo(markers, Set.of()))
-        .map(parts -> parts.group(1));
+            parts.group(3) == null
+                || Requirement.parse("any;" + parts.group(3)).appliesTo(markers, Set.of()))
+        .map(parts ->
+            parts.group(1).toLowerCase(Locale.ROOT) + bounds(Objects.toString(parts.group(2), "")));
+  }
+
+  /// A bare version is a prefix. Other text than versions could name an address in conda's syntax.
+  private static String bounds(String versions) {
+    String text = versions.replaceAll("\\s", "").replaceFirst("^v?(?=\\d)", "=");
+    return text.length() <= 100 && (text + ",").matches("(([<>]=?|[=!~]?=)\\d[\\w.*]*+,)+")
+        ? " " + text
+        : "";
   }
 
   /// Of a project folder, whose backend has yet to name it.
@@ -166,12 +173,7 @@ public final class SourceNeeds {
   }
 
   private String own(String name) {
-    return text(inProject(name));
-  }
-
-  private String inProject(String name) {
-    String directory = source.config().directory();
-    return directory.isEmpty() ? name : directory + "/" + name;
+    return text(source.inProject(name));
   }
 
   private Optional<Digest> file(String path) {
@@ -183,15 +185,5 @@ public final class SourceNeeds {
         .filter(file -> file.size() <= LONGEST_SCRIPT)
         .map(file -> new String(store.read(file), StandardCharsets.UTF_8))
         .orElse("");
-  }
-
-  private List<String> builtFiles() {
-    Collection<String> all =
-        source.isFolder() || source.config().changesSource()
-            ? new Folders(store).files(source.tree(), source.config().directory())
-            : SdistListing.read(source.sdist().fileName(), source.sdist().digest(), store)
-                .files()
-                .keySet();
-    return all.stream().filter(path -> !NOT_BUILT.matcher(path).find()).toList();
   }
 }

@@ -158,6 +158,7 @@ public final class BundleRun {
             () -> {
               SourcePackage.SdistFile sdist =
                   sources.withPins(planned, sources.read(planned)).sdist();
+              entry.pins().wraps().forEach(wrap -> add("sources", wrap.name(), wrap.content()));
               return add("sdists", sdist.fileName(), sdist.digest());
             }));
     for (ExtraSource source :

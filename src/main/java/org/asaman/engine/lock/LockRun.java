@@ -180,7 +180,7 @@ public final class LockRun {
         .forEach(entry -> packages.merge(entry.release(), entry, (a, b) -> a.requested() ? a : b));
   }
 
-  /// Runs a step; a problem is told with the place that names what is wanted.
+  /// Runs a step. Its error names the line that asks for the package.
   private <T> ValueOrProblem<T> attempt(
       SdistRequest wanted, String phase, ValueOrProblem.Step<T> step) throws InterruptedException {
     listener.on(new Event.Phase(wanted.subject(), phase));

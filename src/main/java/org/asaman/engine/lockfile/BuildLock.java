@@ -14,6 +14,7 @@ import org.asaman.engine.environment.BuildPin;
 import org.asaman.engine.environment.ToolWheel;
 import org.asaman.engine.index.DistributionFile;
 import org.asaman.engine.python.Interpreter;
+import org.asaman.engine.toolchain.BuildRules;
 import org.asaman.engine.toolchain.PinnedToolchain;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
@@ -124,6 +125,10 @@ public record BuildLock(
   /// What all its builds get, if it is hermetic.
   public Optional<PinnedToolchain> hermetic() {
     return toolchain.filter(pinned -> pinned.spec().isHermetic());
+  }
+
+  public BuildRules rules() {
+    return toolchain.map(pinned -> pinned.spec().rules()).orElse(BuildRules.FIRST);
   }
 
   /// Says so if a lock that is not hermetic was made with another release of this Python.

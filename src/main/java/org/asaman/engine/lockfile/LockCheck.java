@@ -15,6 +15,7 @@ import java.util.stream.Stream;
 import org.asaman.engine.index.DistributionFile;
 import org.asaman.engine.index.PackageIndex;
 import org.asaman.engine.python.Interpreter;
+import org.asaman.engine.toolchain.BuildRules;
 import org.asaman.formats.config.Config;
 import org.asaman.formats.config.InstallerSettings;
 import org.asaman.formats.config.PackageConfig;
@@ -61,13 +62,13 @@ public record LockCheck(
           .ifPresentOrElse(
               locked -> {
                 found.put(line, locked);
-                compare(locked, config, Optional.of(line), changed, changes);
+                compare(locked, config, lock.rules(), Optional.of(line), changed, changes);
               },
               () -> changes.add(whyNot(named, line)));
     }
     for (LockedPackage locked : lock.packages().values()) {
       if (!locked.requested()) {
-        compare(locked, config, Optional.empty(), changed, changes);
+        compare(locked, config, lock.rules(), Optional.empty(), changed, changes);
       } else if (!leftOut.test(locked.release())
           && lines.stream().noneMatch(line -> isAbout(locked, line))) {
         changes.add(locked.release().subject() + " is locked, and no line asks for it");
@@ -127,13 +128,15 @@ public record LockCheck(
   private static void compare(
       LockedPackage locked,
       Config config,
+      BuildRules rules,
       Optional<RequirementLine> line,
       Set<Release> changed,
       List<String> changes) {
     Release release = locked.release();
     List<String> before = locked.settings();
     PackageConfig named = config.of(release.name(), release.version());
-    List<String> now = line.map(named::withLine).orElse(named).facts();
+    List<String> now =
+        rules.defaults().under(line.map(named::withLine).orElse(named), release).facts();
     if (!before.equals(now)) {
       changed.add(release);
       changes.add(release.subject() + " has different settings: " + difference(before, now));

@@ -1,7 +1,9 @@
 package org.asaman.engine.lockfile;
 
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
@@ -16,10 +18,12 @@ import org.asaman.engine.environment.AsOf;
 import org.asaman.engine.environment.ToolWheel;
 import org.asaman.engine.fetch.SourcePackage;
 import org.asaman.engine.index.DistributionFile;
+import org.asaman.engine.toolchain.BuildRules;
 import org.asaman.engine.toolchain.CondaPackage;
 import org.asaman.engine.toolchain.PackagePins;
 import org.asaman.engine.toolchain.PinnedToolchain;
 import org.asaman.engine.toolchain.ToolchainSpec;
+import org.asaman.engine.toolchain.WrapFile;
 import org.asaman.formats.config.InstallerSettings;
 import org.asaman.formats.requirements.ArchiveName;
 import org.asaman.formats.requirements.Hash;
@@ -58,15 +62,29 @@ public record LockReader(Path folder, boolean ofProject) {
 
   private BuildLock read(Table root) {
     String format = root.text("lock-version");
-    if (!format.equals(LockWriter.FORMAT)) {
+    boolean hasTargets = format.equals(LockWriter.WITH_TARGETS);
+    if (!hasTargets && !format.equals(LockWriter.FORMAT)) {
       throw root.refuse(
           "lock-version",
-          "the lock has format " + format + ", and this asaman knows " + LockWriter.FORMAT,
+          "the lock has format "
+              + format
+              + ", and this asaman knows "
+              + LockWriter.FORMAT
+              + " and "
+              + LockWriter.WITH_TARGETS,
           "use the asaman that wrote it, or create it again with asaman lock --upgrade");
     }
+    BuildRules rules =
+        hasTargets
+            ? root.parse(
+                "build-rules",
+                Long.toString(root.numberIfAny("build-rules").orElse(0)),
+                BuildRules::parse)
+            : BuildRules.FIRST;
+    String ofTarget = "interpreter toolchain " + (ofProject ? "project" : "packages only-binary");
     root.allowOnly(
-        "lock-version created-by build-deps interpreter toolchain build-requirements "
-            + (ofProject ? "project" : "packages only-binary"),
+        "lock-version created-by build-deps "
+            + (rules.isFirst() ? "build-requirements " + ofTarget : "build-rules targets"),
         HINT);
     boolean fromSource =
         switch (root.text("build-deps")) {
@@ -75,9 +93,27 @@ public record LockReader(Path folder, boolean ofProject) {
           default ->
               throw root.refuse("build-deps", "'build-deps' is neither source nor binary", HINT);
         };
+    if (!hasTargets) {
+      return target(root, fromSource, rules);
+    }
+    List<Table> targets = root.tables("targets");
+    if (targets.size() != 1) {
+      throw root.refuse(
+          "targets",
+          "the lock is for " + targets.size() + " Pythons, and this asaman knows locks for one",
+          HINT);
+    }
+    targets.getFirst().allowOnly(ofTarget, HINT);
+    return target(targets.getFirst(), fromSource, rules);
+  }
+
+  /// The part for one Python. In the first format that is the whole file.
+  private BuildLock target(Table root, boolean fromSource, BuildRules rules) {
     Table interpreter = root.table("interpreter");
     interpreter.allowOnly("implementation version platform", HINT);
-    Optional<PinnedToolchain> toolchain = root.tableIfAny("toolchain").map(LockReader::toolchain);
+    Optional<PinnedToolchain> toolchain =
+        (rules.isFirst() ? root.tableIfAny("toolchain") : Optional.of(root.table("toolchain")))
+            .map(table -> toolchain(table, rules));
     SortedMap<Release, LockedPackage> packages = new TreeMap<>();
     SortedMap<Release, LockedRequirement> requirements = new TreeMap<>();
     for (Table table : root.tables("build-requirements")) {
@@ -87,7 +123,13 @@ public record LockReader(Path folder, boolean ofProject) {
       }
     }
     for (Table table : ofProject ? List.of(root.table("project")) : root.tables("packages")) {
-      LockedPackage locked = lockedPackage(table, toolchain);
+      LockedPackage locked =
+          lockedPackage(
+              table,
+              toolchain,
+              rules.isFirst()
+                  ? table.parsedAll("build-requirements", Release::parse)
+                  : ownTools(table, requirements));
       if (packages.putIfAbsent(locked.release(), locked) != null) {
         throw table.refuse("name", locked.release() + " is there twice", HINT);
       }
@@ -142,10 +184,11 @@ public record LockReader(Path folder, boolean ofProject) {
     }
   }
 
-  private static PinnedToolchain toolchain(Table table) {
+  private static PinnedToolchain toolchain(Table table, BuildRules rules) {
     table.allowOnly("spec packages", HINT);
     List<CondaPackage> packages = table.parsedAll("packages", CondaPackage::parse);
-    return table.parsed("spec", text -> new PinnedToolchain(ToolchainSpec.parse(text), packages));
+    return table.parsed(
+        "spec", text -> new PinnedToolchain(ToolchainSpec.parse(text).with(rules), packages));
   }
 
   private static Release release(Table table) {
@@ -153,10 +196,28 @@ public record LockReader(Path folder, boolean ofProject) {
         table.parsed("name", ProjectName::of), table.parsed("version", Version::parse));
   }
 
-  private LockedPackage lockedPackage(Table table, Optional<PinnedToolchain> toolchain) {
+  /// Reads the tools that a package lists, and adds their files to those of the whole lock.
+  private List<Release> ownTools(Table entry, Map<Release, LockedRequirement> all) {
+    List<Release> tools = new ArrayList<>();
+    for (Table table : entry.tables("build-requirements")) {
+      LockedRequirement tool = requirement(table);
+      LockedRequirement other = all.getOrDefault(tool.release(), tool);
+      if (other.isSource() != tool.isSource()
+          || !other.binary().equals(tool.binary())
+          || (tool.isSource() && !other.equals(tool))) {
+        throw table.refuse("name", "another package has other files for " + tool.release(), HINT);
+      }
+      all.put(tool.release(), other.with(tool));
+      tools.add(tool.release());
+    }
+    return tools;
+  }
+
+  private LockedPackage lockedPackage(
+      Table table, Optional<PinnedToolchain> toolchain, List<Release> tools) {
     table.allowOnly(
         "name version requested sdist build-backend backend-path requires dynamic-requires"
-            + " as-of as-of-reason undated build-requirements settings crates cargo-locks toolchain switches installer-settings",
+            + " as-of as-of-reason undated build-requirements settings crates cargo-locks toolchain switches wraps installer-settings",
         HINT);
     Release release = ofProject ? SourcePackage.FOLDER : release(table);
     Optional<DistributionFile> sdist =
@@ -176,7 +237,7 @@ public record LockReader(Path folder, boolean ofProject) {
         table.texts("backend-path"),
         table.texts("requires"),
         table.texts("dynamic-requires"),
-        table.parsedAll("build-requirements", Release::parse),
+        tools,
         table.texts("settings"),
         crates(table),
         pins(table, toolchain),
@@ -188,7 +249,12 @@ public record LockReader(Path folder, boolean ofProject) {
     PackagePins pins =
         new PackagePins(
             table.parsedAll("toolchain", CondaPackage::parse),
-            table.parsedAll("switches", PackagePins::checked));
+            table.parsedAll("switches", PackagePins::checked),
+            table.parsedAll("wraps", WrapFile::parse));
+    if (!pins.wraps().isEmpty()
+        && toolchain.map(shared -> shared.spec().rules().isFirst()).orElse(true)) {
+      throw table.refuse("wraps", "this format has no 'wraps'", HINT);
+    }
     if (pins.equals(PackagePins.NONE)) {
       return pins;
     }

@@ -8,14 +8,20 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
 import org.asaman.engine.index.DistributionFile;
+import org.asaman.engine.toolchain.BuildRules;
 import org.asaman.formats.requirements.PortablePath;
 import org.asaman.formats.toml.TomlText;
+import org.asaman.formats.wheel.WheelName;
 
 /// A build lock as text: sorted, one fact a line, so that what changes is what a diff shows.
 ///
 /// Files are described in the words of PEP 751.
 public final class LockWriter {
   static final String FORMAT = "1.0";
+
+  /// The format of hermetic locks. Each Python is a target, and each package lists the files of its
+  /// own tools. So changes to two packages share no line.
+  static final String WITH_TARGETS = "2.0";
 
   private static final String HEADER =
       """
@@ -29,53 +35,64 @@ public final class LockWriter {
   private final StringBuilder text = new StringBuilder();
   private final Optional<Path> folder;
 
-  private LockWriter(Optional<Path> folder) {
+  private final BuildLock lock;
+  private final boolean hasTargets;
+
+  private LockWriter(BuildLock lock, Optional<Path> folder) {
+    this.lock = lock;
     this.folder = folder;
+    this.hasTargets = !lock.rules().isFirst();
   }
 
   /// The text of a lock.
   ///
   /// @param folder where it will lie: files of this machine are named relative to it
   public static String text(BuildLock lock, Path folder) {
-    return new LockWriter(Optional.of(folder.toAbsolutePath().normalize())).write(lock);
+    return new LockWriter(lock, Optional.of(folder.toAbsolutePath().normalize())).write();
   }
 
   /// The text of a lock that may lie anywhere: files of this machine are named without a folder.
   public static String portable(BuildLock lock) {
-    return new LockWriter(Optional.empty()).write(lock);
+    return new LockWriter(lock, Optional.empty()).write();
   }
 
-  private String write(BuildLock lock) {
+  private String write() {
     text.append(
         lock.packages().values().stream().anyMatch(one -> one.source().isEmpty())
             ? PROJECT_HEADER
             : HEADER);
-    string("lock-version", FORMAT);
+    string("lock-version", hasTargets ? WITH_TARGETS : FORMAT);
     string("created-by", "asaman");
     string("build-deps", lock.fromSource() ? "source" : "binary");
+    if (hasTargets) {
+      line("build-rules", lock.rules().toString());
+      text.append("\n[[targets]]\n");
+    }
     if (!lock.published().isEmpty()) {
       lines("only-binary", lock.published(), this::file);
     }
-    text.append("\n[interpreter]\n");
+    header("[%s]", "interpreter");
     string("implementation", lock.interpreter().implementation());
     string("version", lock.interpreter().version());
     string("platform", lock.interpreter().platform());
     lock.toolchain()
         .ifPresent(toolchain -> {
-          text.append("\n[toolchain]\n");
-          string("spec", toolchain.spec());
+          header("[%s]", "toolchain");
+          string("spec", toolchain.spec().with(BuildRules.FIRST));
           lines("packages", toolchain.packages(), TomlText::string);
         });
     lock.packages().values().forEach(this::write);
-    lock.requirements().values().forEach(this::write);
+    if (!hasTargets) {
+      lock.requirements().values().forEach(tool -> write(tool, ""));
+    }
     return text.toString();
   }
 
   private void write(LockedPackage locked) {
     if (locked.source().isEmpty()) {
-      text.append("\n[project]\n");
+      header("[%s]", "project");
     } else {
-      text.append("\n[[packages]]\n");
+      header("[[%s]]", "packages");
       string("name", locked.release().name());
       string("version", locked.release().version());
       line("requested", Boolean.toString(locked.requested()));
@@ -94,7 +111,9 @@ public final class LockWriter {
     if (!locked.undated().isEmpty()) {
       line("undated", TomlText.array(locked.undated()));
     }
-    lines("build-requirements", locked.buildRequirements(), TomlText::string);
+    if (!hasTargets) {
+      lines("build-requirements", locked.buildRequirements(), TomlText::string);
+    }
     if (!locked.crates().crates().isEmpty()) {
       lines("crates", locked.crates().crates(), TomlText::string);
     }
@@ -107,11 +126,24 @@ public final class LockWriter {
     if (!locked.pins().switches().isEmpty()) {
       line("switches", TomlText.array(locked.pins().switches()));
     }
+    if (!locked.pins().wraps().isEmpty()) {
+      lines("wraps", locked.pins().wraps(), TomlText::string);
+    }
     if (!locked.settings().isEmpty()) {
+      lock.rules()
+          .defaults()
+          .reasons(locked.release())
+          .forEach(reason -> text.append("# With asaman's defaults. " + reason + "\n"));
       lines("settings", locked.settings(), TomlText::string);
     }
     if (!locked.installer().all().isEmpty()) {
       lines("installer-settings", locked.installer().all(), TomlText::string);
+    }
+    if (hasTargets) {
+      locked
+          .buildRequirements()
+          .forEach(tool ->
+              write(lock.requirement(tool), locked.source().isEmpty() ? "project." : "packages."));
     }
   }
 
@@ -122,8 +154,8 @@ public final class LockWriter {
     return TomlText.inline(fields);
   }
 
-  private void write(LockedRequirement requirement) {
-    text.append("\n[[build-requirements]]\n");
+  private void write(LockedRequirement requirement, String parent) {
+    header("[[%s]]", parent + "build-requirements");
     string("name", requirement.release().name());
     string("version", requirement.release().version());
     if (requirement.isFromProject()) {
@@ -136,8 +168,21 @@ public final class LockWriter {
         .ifPresent(sdist -> line("sdist", file(sdist)));
     lines(
         "wheels",
-        requirement.files().stream().filter(DistributionFile::isWheel).toList(),
+        requirement.files().stream()
+            .filter(DistributionFile::isWheel)
+            .filter(this::isListed)
+            .toList(),
         this::file);
+  }
+
+  /// A target lists only the wheels for its own platform.
+  private boolean isListed(DistributionFile wheel) {
+    return !hasTargets
+        || WheelName.tryParse(wheel.filename()).filter(lock.interpreter()::mayInstall).isPresent();
+  }
+
+  private void header(String brackets, String table) {
+    text.append("\n" + brackets.formatted((hasTargets ? "targets." : "") + table) + "\n");
   }
 
   private String file(DistributionFile file) {

@@ -1,7 +1,6 @@
 package org.asaman.engine.output;
 
 import java.nio.file.Path;
-import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
@@ -9,7 +8,6 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.asaman.engine.run.Outcome;
 import org.asaman.formats.requirements.ProjectName;
-import org.asaman.formats.requirements.Requirement;
 import org.asaman.formats.wheel.WheelMetadata;
 import org.asaman.formats.wheel.WheelName;
 
@@ -28,7 +26,7 @@ public final class MissingDependencies {
     }
     return built.entrySet().stream()
         .map(wheel ->
-            requirements(wheel.getValue()).stream()
+            WheelMetadata.requirements(wheel.getValue()).stream()
                 .filter(one -> one.appliesTo(python.interpreter().markers(), Set.of()))
                 .map(one -> one.name())
                 .filter(name -> !built.containsKey(name))
@@ -37,13 +35,5 @@ public final class MissingDependencies {
                 .collect(Collectors.joining(", ", wheel.getKey() + " needs ", "")))
         .filter(sentence -> !sentence.endsWith(" needs "))
         .map(sentence -> sentence + ", which you did not list: pip cannot install it");
-  }
-
-  private static List<Requirement> requirements(Path wheel) {
-    try {
-      return WheelMetadata.of(wheel).all("Requires-Dist").stream().map(Requirement::parse).toList();
-    } catch (IllegalArgumentException _) {
-      return List.of(); // pip will say what is wrong with it
-    }
   }
 }

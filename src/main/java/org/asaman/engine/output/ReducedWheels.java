@@ -17,6 +17,7 @@ import org.asaman.engine.index.DistributionFile;
 import org.asaman.engine.index.Once;
 import org.asaman.engine.index.PackageIndex;
 import org.asaman.engine.index.SdistFinder;
+import org.asaman.engine.run.WheelChecks;
 import org.asaman.engine.source.SdistListing;
 import org.asaman.engine.store.Store;
 import org.asaman.engine.system.TargetSystem;
@@ -27,6 +28,7 @@ import org.asaman.formats.problem.Problem;
 import org.asaman.formats.problem.SetupException;
 import org.asaman.formats.problem.Wording;
 import org.asaman.formats.requirements.Hash;
+import org.asaman.formats.wheel.PublishedFiles;
 import org.asaman.formats.wheel.WheelContents;
 
 /// Compares the file names of each wheel with those of the published wheel for this platform. Many
@@ -56,18 +58,17 @@ public final class ReducedWheels {
     this.choice = new WheelChoice(system.python()::tags);
   }
 
-  /// Warns of the files that only the published wheel has, and returns them. Empty if there is
-  /// nothing to compare with.
+  /// Names the files and libraries that only the published wheel has, and returns them.
   ///
   /// @throws AsamanException if the wheel has no content, and the published one has
-  Optional<List<String>> check(BuiltWheel wheel) {
-    List<String> published = published(wheel.source());
-    if (published.isEmpty()) {
-      return Optional.empty();
+  WheelChecks check(BuiltWheel wheel) {
+    PublishedFiles published = published(wheel.source());
+    if (published.paths().isEmpty()) {
+      return new WheelChecks(Optional.empty(), List.of(), wheel.copied(), Optional.empty());
     }
-    WheelContents ours =
-        WheelContents.of(ZipArchive.names(store.path(wheel.digest())).orElseThrow());
-    List<String> lacks = ours.lacks(WheelContents.of(published));
+    List<String> paths = ZipArchive.names(store.path(wheel.digest())).orElseThrow();
+    WheelContents ours = WheelContents.of(paths);
+    List<String> lacks = ours.lacks(WheelContents.of(published.paths()));
     if (!lacks.isEmpty()) {
       String what =
           "lacks "
@@ -85,14 +86,26 @@ public final class ReducedWheels {
       }
       listener.on(new Event.Warning(wheel.subject() + ": " + what + "; " + advice(wheel, lacks)));
     }
-    return Optional.of(lacks);
+    List<String> libraries = published.librariesNotIn(paths);
+    if (!libraries.isEmpty()) {
+      listener.on(
+          new Event.Note(
+              wheel.subject()
+                  + ": only the published wheel bundles "
+                  + Wording.some(libraries, 3 * MOST_SHOWN)
+                  + (system.bundlesLibraries()
+                      ? "; if you miss a feature, set 'libraries' in "
+                          + wheel.source().settingsTable()
+                      : "; this one does without them, or takes them from your system")));
+    }
+    return new WheelChecks(Optional.of(lacks), libraries, wheel.copied(), Optional.empty());
   }
 
   private String advice(BuiltWheel wheel, List<String> lacks) {
     String published = SdistFinder.takeWheel(wheel.name());
     if (lacks.stream().anyMatch(WheelContents::isExtension)) {
       return "its build probably missed a library, a compiler or a switch; "
-          + system.packageNames().moduleHint(wheel.name())
+          + system.packageNames().moduleHint(wheel.source().settingsTable())
           + ", or "
           + published;
     }
@@ -106,11 +119,11 @@ public final class ReducedWheels {
             + published;
   }
 
-  /// The names in the published wheel; none if they are not known.
-  List<String> published(SourcePackage source) {
-    return source.kind() == SourcePackage.Kind.ARCHIVE
-        ? listings.get(source.sdist().digest(), () -> remembered(source))
-        : List.of();
+  PublishedFiles published(SourcePackage source) {
+    return new PublishedFiles(
+        source.kind() == SourcePackage.Kind.ARCHIVE
+            ? listings.get(source.sdist().digest(), () -> remembered(source))
+            : List.of());
   }
 
   /// A release may still get its wheel, so the answer that it has none holds for a day.

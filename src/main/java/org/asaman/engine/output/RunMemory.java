@@ -9,7 +9,9 @@ import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import org.asaman.engine.event.Event;
 import org.asaman.engine.event.Listener;
+import org.asaman.engine.load.LoadResult;
 import org.asaman.engine.run.Outcome;
+import org.asaman.engine.run.WheelChecks;
 import org.asaman.engine.store.Store;
 import org.asaman.formats.digest.Digest;
 import tools.jackson.core.JacksonException;
@@ -35,7 +37,7 @@ public final class RunMemory implements Listener {
     this.unchanged = unchanged;
     this.store = store;
     this.output = output;
-    this.question = Digest.ofUtf8("run 5\n" + output.toAbsolutePath() + "\n" + question);
+    this.question = Digest.ofUtf8("run 6\n" + output.toAbsolutePath() + "\n" + question);
     this.listener = listener;
   }
 
@@ -51,7 +53,7 @@ public final class RunMemory implements Listener {
       String fileName,
       Digest wheel,
       Digest record,
-      Optional<List<String>> lacks) {}
+      WheelChecks checks) {}
 
   private record Answer(List<Line> said, List<Wheel> wheels) {}
 
@@ -95,7 +97,7 @@ public final class RunMemory implements Listener {
                     wheel.record(),
                     true,
                     Duration.ofNanos(System.nanoTime() - began),
-                    wheel.lacks()));
+                    wheel.checks()));
           }
           return outcomes;
         });
@@ -116,12 +118,30 @@ public final class RunMemory implements Listener {
               fileName,
               wheel.digest(),
               wheel.record(),
-              wheel.lacks()));
+              wheel.checks()));
     }
     if (!provisional && unchanged.getAsBoolean()) {
       store.cache(
           question, JsonMapper.shared().writeValueAsBytes(new Answer(List.copyOf(said), wheels)));
     }
+  }
+
+  private static WheelChecks checks(JsonNode node) {
+    return new WheelChecks(
+        Optional.of(node.required("lacks")).filter(JsonNode::isArray).map(RunMemory::texts),
+        texts(node.required("lacksLibraries")),
+        texts(node.required("copied")),
+        Optional.of(node.required("load"))
+            .filter(JsonNode::isObject)
+            .map(load ->
+                new LoadResult(
+                    LoadResult.Status.valueOf(load.required("status").stringValue()),
+                    load.required("reason").stringValue(),
+                    texts(load.required("imported")))));
+  }
+
+  private static List<String> texts(JsonNode array) {
+    return array.valueStream().map(JsonNode::stringValue).toList();
   }
 
   private static Digest digest(JsonNode node) {
@@ -146,9 +166,7 @@ public final class RunMemory implements Listener {
                 wheel.required("fileName").stringValue(),
                 digest(wheel.required("wheel")),
                 digest(wheel.required("record")),
-                Optional.of(wheel.required("lacks"))
-                    .filter(JsonNode::isArray)
-                    .map(paths -> paths.valueStream().map(JsonNode::stringValue).toList())));
+                checks(wheel.required("checks"))));
       }
       return Optional.of(new Answer(lines, wheels));
     } catch (JacksonException | IllegalArgumentException _) {

@@ -2,34 +2,37 @@ package org.asaman.engine.output;
 
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.asaman.engine.builder.BuiltWheel;
 import org.asaman.engine.builder.PublishedWheels;
 import org.asaman.engine.builder.WheelBuilder;
-import org.asaman.engine.environment.AsOf;
 import org.asaman.engine.event.Event;
 import org.asaman.engine.event.Listener;
 import org.asaman.engine.fetch.SourcePackage;
 import org.asaman.engine.index.DistributionFile;
-import org.asaman.engine.index.PackageIndex;
+import org.asaman.engine.load.LoadResult;
+import org.asaman.engine.load.LoadTest;
+import org.asaman.engine.load.RunWheels;
 import org.asaman.engine.plan.PublishedPlan;
 import org.asaman.engine.process.Parallel;
 import org.asaman.engine.request.OutputLayout;
 import org.asaman.engine.run.Outcome;
+import org.asaman.engine.run.WheelChecks;
 import org.asaman.engine.run.WheelHandler;
 import org.asaman.engine.store.Store;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.Problem;
 import org.asaman.formats.wheel.Tag;
 import org.asaman.formats.wheel.WheelName;
 
-/// Brings wheels that were made into the output folder, each with its record.
+/// Tries the wheels of a run, and brings them into the output folder, each with its record.
 ///
-/// @param locked whether a lock pins the tools of all packages
 /// @param tags those that the run's Python supports
 public record WheelOutput(
     Store store,
@@ -38,19 +41,24 @@ public record WheelOutput(
     WheelBuilder builder,
     ReducedWheels reduced,
     PublishedWheels published,
-    PackageIndex index,
+    WheelWarnings warnings,
+    LoadTest loadTest,
+    RunWheels wheels,
     EarlierWheels earlier,
     Supplier<Set<Tag>> tags,
-    boolean locked,
     Listener listener)
-    implements WheelHandler<Outcome> {
+    implements WheelHandler<WheelOutput.Pending> {
+  /// The outcome of a package. Its load test may have to wait for the wheels of its dependencies.
+  public interface Pending {
+    Outcome finish() throws InterruptedException;
+  }
 
   /// Brings each wheel into the output folder, and then hands it to `next`.
-  public <T> WheelHandler<T> before(WheelHandler<T> next) {
+  public <T> WheelHandler<T> before(WheelHandler<T> next, Collection<Pending> pending) {
     return new WheelHandler<>() {
       @Override
       public T wheel(BuiltWheel wheel) throws InterruptedException {
-        Outcome _ = WheelOutput.this.wheel(wheel);
+        pending.add(WheelOutput.this.wheel(wheel));
         return next.wheel(wheel);
       }
 
@@ -61,8 +69,15 @@ public record WheelOutput(
     };
   }
 
-  /// Brings published wheels into the output folder.
-  public List<Outcome> place(List<PublishedPlan> wanted) throws InterruptedException {
+  /// Adds the published wheels, and then runs the load tests that had to wait.
+  public List<Outcome> finish(List<Pending> built, List<PublishedPlan> wanted, int jobs)
+      throws InterruptedException {
+    List<Outcome> taken = place(wanted);
+    return Stream.concat(Parallel.build(jobs, built, Pending::finish).stream(), taken.stream())
+        .toList();
+  }
+
+  private List<Outcome> place(List<PublishedPlan> wanted) throws InterruptedException {
     return Parallel.fetch(
         wanted,
         one -> {
@@ -70,6 +85,7 @@ public record WheelOutput(
           try {
             DistributionFile wheel = published.fetch(one);
             Digest content = wheel.content().orElseThrow();
+            wheels.add(WheelName.parse(wheel.filename()).release(), content);
             output.replacing(wheel.filename(), content).ifPresent(listener::on);
             return new Outcome.Published(
                 WheelName.parse(wheel.filename()).release(),
@@ -84,26 +100,28 @@ public record WheelOutput(
   }
 
   @Override
-  public Outcome failed(Outcome.Failed why) {
-    return why;
+  public Pending failed(Outcome.Failed why) {
+    return () -> why;
   }
 
   @Override
-  public Optional<Outcome> known(SourcePackage source) {
+  public Optional<Pending> known(SourcePackage source) {
     return earlier
         .find(source, tags)
         .map(wheel -> {
           listener.on(
               new Event.Finished(source.subject(), Event.Outcome.CACHED, wheel.file().toString()));
-          return new Outcome.Wheel(
-              wheel.name(),
-              wheel.version(),
-              wheel.file(),
-              wheel.digest(),
-              wheel.record(),
-              true,
-              Duration.ZERO,
-              wheel.lacks());
+          wheels.add(source.release(), wheel.digest());
+          return () ->
+              new Outcome.Wheel(
+                  wheel.name(),
+                  wheel.version(),
+                  wheel.file(),
+                  wheel.digest(),
+                  wheel.record(),
+                  true,
+                  Duration.ZERO,
+                  wheel.checks());
         });
   }
 
@@ -113,10 +131,42 @@ public record WheelOutput(
   }
 
   @Override
-  public Outcome wheel(BuiltWheel made) {
+  public Pending wheel(BuiltWheel made) throws InterruptedException {
+    warnings.show(made);
+    WheelChecks checks = reduced.check(made);
+    wheels.add(made.release(), made.digest());
+    boolean tried = LoadTest.covers(made, reduced.published(made.source()));
+    if (tried && !wheels.of(made).absent().isEmpty()) {
+      long spent = System.nanoTime() - made.began();
+      listener.on(new Event.Waiting(made.subject()));
+      return () -> tryAndHandOut(made, checks, System.nanoTime() - spent);
+    }
+    Outcome outcome =
+        tried ? tryAndHandOut(made, checks, made.began()) : handOut(made, checks, made.began());
+    return () -> outcome;
+  }
+
+  private Outcome tryAndHandOut(BuiltWheel made, WheelChecks checks, long began)
+      throws InterruptedException {
+    try {
+      LoadTest.Tried tried = loadTest.run(made, wheels.of(made), reduced.published(made.source()));
+      return tried
+          .refusal()
+          .map(problem -> refused(made, problem, began, Optional.of(tried.result())))
+          .orElseGet(() -> handOut(made, checks.with(tried.result()), began));
+    } catch (AsamanException e) {
+      return refused(made, e.problem(), began, Optional.empty());
+    }
+  }
+
+  private Outcome refused(BuiltWheel made, Problem problem, long began, Optional<LoadResult> load) {
+    listener.on(new Event.Finished(made.subject(), Event.Outcome.FAILED, ""));
+    return new Outcome.Failed(
+        made.subject(), problem, Duration.ofNanos(System.nanoTime() - began), load);
+  }
+
+  private Outcome handOut(BuiltWheel made, WheelChecks checks, long began) {
     SourcePackage source = made.source();
-    warn(made);
-    Optional<List<String>> lacks = reduced.check(made);
     Digest record = store.put(builder.record(made).toBytes());
     output.replacing(made.fileName(), made.digest()).ifPresent(listener::on);
     Path file = output.place(made.fileName(), made.digest(), record);
@@ -133,8 +183,8 @@ public record WheelOutput(
             made.digest(),
             record,
             made.cached(),
-            Duration.ofNanos(System.nanoTime() - made.began()),
-            lacks);
+            Duration.ofNanos(System.nanoTime() - began),
+            checks);
     earlier.add(source, wheel);
     return wheel;
   }
@@ -147,33 +197,5 @@ public record WheelOutput(
                   + " had different content and is replaced; build all wheels of a release in one run, with --python for each Python"));
     }
     Path _ = output.place(sdist.fileName(), sdist.digest());
-  }
-
-  private void warn(BuiltWheel made) {
-    List<String> warnings = new ArrayList<>();
-    made.attempt()
-        .requirements()
-        .asOf()
-        .filter(asOf -> !locked && asOf.reason() == AsOf.Reason.TODAY)
-        .filter(_ -> made.source().kind() == SourcePackage.Kind.ARCHIVE)
-        .ifPresent(asOf ->
-            warnings.add(
-                (made.source().sdist().uploadTime().isEmpty()
-                        ? "its upload date is not known"
-                        : "your settings fit no earlier date")
-                    + ", so it uses the build tools of "
-                    + asOf.instant().toString().substring(0, 10)
-                    + (made.source().sdist().url().isPresent()
-                        ? "; asaman lock pins them"
-                        : "; choose a date with --exclude-newer")));
-    if (!locked) {
-      warnings.addAll(made.attempt().requirements().dateWarnings(index));
-    }
-    if (made.source().config().network()) {
-      warnings.add(
-          "was built with network access (allow-network): nobody checked what it downloaded");
-    }
-    warnings.addAll(made.remarks());
-    warnings.forEach(warning -> listener.on(new Event.Warning(made.subject() + ": " + warning)));
   }
 }

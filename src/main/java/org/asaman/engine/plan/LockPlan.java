@@ -68,14 +68,14 @@ public record LockPlan(
   static LockPlan ofRequirements(BuildPlan plan, InputFiles.Lock beside, LockChoice choice) {
     RequirementsInput input = plan.inputs().getFirst();
     Interpreter interpreter = plan.python();
-    Optional<BuildLock> there = choice.anew() ? beside.readable() : beside.content().get();
+    Optional<BuildLock> there = choice.upgradeAll() ? beside.readable() : beside.content().get();
     boolean fromSource =
         choice
             .from()
             .map(BuildDeps.SOURCE::equals)
             .or(() -> there.map(BuildLock::fromSource))
             .orElseGet(() -> LockFile.saysFromSource(input.path()));
-    Optional<BuildLock> old = there.filter(_ -> !choice.anew());
+    Optional<BuildLock> old = there.filter(_ -> !choice.upgradeAll());
     Config config = input.config().with(choice.seeds(), choice.binaries());
     Map<RequirementLine, LockedPackage> found = Map.of();
     SortedMap<Release, LockedPackage> kept = new TreeMap<>();

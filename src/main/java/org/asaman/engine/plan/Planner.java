@@ -7,6 +7,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.asaman.engine.event.Event;
 import org.asaman.engine.event.Listener;
 import org.asaman.engine.exec.SandboxChoice;
@@ -21,6 +22,7 @@ import org.asaman.engine.request.BuildRequest;
 import org.asaman.engine.request.LockChoice;
 import org.asaman.engine.system.BuildHost;
 import org.asaman.engine.system.TargetSystem;
+import org.asaman.engine.toolchain.BuildRules;
 import org.asaman.formats.otherlocks.InputReader;
 import org.asaman.formats.otherlocks.Selection;
 import org.asaman.formats.problem.AsamanException;
@@ -219,6 +221,16 @@ public record Planner(BuildHost host, InputFiles files, Systems systems, Listene
     TargetSystem here = systems.forCondaClient(request);
     List<InputReader.Parsed> parsed = request.requirements().stream().map(files::parsed).toList();
     files.requireSound(request);
+    if (wanted.spec().rules() != BuildRules.NEWEST) {
+      listener.on(
+          new Event.Note(
+              "this lock keeps its wheels by asaman's older build rules; for hardened wheels with their licences and asaman's defaults, run asaman lock "
+                  + Stream.concat(request.requirements().stream(), request.projects().stream())
+                      .findFirst()
+                      .map(path -> path + " ")
+                      .orElse("")
+                  + "--upgrade"));
+    }
     IndexOptions index =
         index(
             request,

@@ -14,6 +14,7 @@ import org.asaman.engine.python.Interpreter;
 import org.asaman.engine.request.BuildRequest;
 import org.asaman.engine.request.LockChoice;
 import org.asaman.engine.request.ToolchainOptions;
+import org.asaman.engine.toolchain.BuildRules;
 import org.asaman.engine.toolchain.PinnedToolchain;
 import org.asaman.engine.toolchain.ToolchainSpec;
 import org.asaman.engine.toolchain.ToolchainSpec.Component;
@@ -110,7 +111,7 @@ record ToolchainPlanner(BuildRequest request, List<InputFiles.Lock> locks, Other
   }
 
   /// The toolchain of a new lock. It keeps that of the old one, unless another is asked for. An
-  /// upgrade keeps only its spec.
+  /// upgrade keeps only its spec, and a full one takes the newest build rules.
   Optional<Wanted> toLock(LockChoice choice) {
     ToolchainOptions asked = request.settings().toolchain();
     InputFiles.Lock before = locks.getFirst();
@@ -120,7 +121,7 @@ record ToolchainPlanner(BuildRequest request, List<InputFiles.Lock> locks, Other
           .readable()
           .flatMap(BuildLock::toolchain)
           .filter(old -> asked.allows(Optional.of(old)))
-          .map(old -> choice.anew() ? Wanted.of(old.spec()) : Wanted.exactly(old))
+          .map(old -> choice.upgradeAll() ? Wanted.of(old.spec()) : Wanted.exactly(old))
           .or(() -> asked.spec().map(Wanted::of));
     }
     Optional<PinnedToolchain> old = choice.keptToolchain(before.readable());
@@ -130,7 +131,14 @@ record ToolchainPlanner(BuildRequest request, List<InputFiles.Lock> locks, Other
             .map(ToolchainSpec::python)
             .orElseGet(() -> pythons().getFirst());
     ToolchainSpec spec =
-        spec(asked.spec().or(() -> stated).or(() -> old.map(PinnedToolchain::spec)), python);
+        spec(asked.spec().or(() -> stated).or(() -> old.map(PinnedToolchain::spec)), python)
+            .with(
+                before
+                    .readable()
+                    .filter(_ -> !choice.upgradeAll())
+                    .flatMap(BuildLock::hermetic)
+                    .map(pinned -> pinned.spec().rules())
+                    .orElse(BuildRules.NEWEST));
     return Optional.of(new Wanted(spec, old.filter(pinned -> pinned.spec().equals(spec))));
   }
 
@@ -166,6 +174,6 @@ record ToolchainPlanner(BuildRequest request, List<InputFiles.Lock> locks, Other
         compilers.versions().containsKey(Component.CLANG),
         "hermetic builds use GCC",
         "leave clang out of --toolchain, or name it in the setting 'libraries' of a package");
-    return compilers.with(Component.PYTHON, python);
+    return compilers.with(Component.PYTHON, python).with(BuildRules.NEWEST);
   }
 }

@@ -152,9 +152,10 @@ public record ProjectBuild(
   private void warnOfSettings(SourcePackage source) {
     if (!source.environment().isEmpty()
         || !source.configSettings().isEmpty()
+        || !source.config().wheel().facts().isEmpty()
         || !source.installer().extraRequires().isEmpty()) {
       warn(
-          "asaman verify does not apply your build variables, config-settings or extra build dependencies, so this release may not match; move them into the build backend's own settings");
+          "asaman verify does not apply your build variables, config-settings, include, system-libraries, build-tag or extra build dependencies, so this release may not match; move them into the build backend's own settings");
     }
   }
 

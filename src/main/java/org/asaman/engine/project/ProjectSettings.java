@@ -12,6 +12,7 @@ import org.asaman.engine.frontend.BuildVariables;
 import org.asaman.engine.store.Owners;
 import org.asaman.formats.config.Config;
 import org.asaman.formats.config.PackageConfig;
+import org.asaman.formats.config.WheelSettings;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.toml.Table;
 
@@ -24,13 +25,16 @@ public final class ProjectSettings {
     Path file = project.resolve("pyproject.toml");
     Config config = Owners.settings(file);
     PackageConfig own =
-        config.entries().isEmpty() || !Files.isRegularFile(file)
-            ? PackageConfig.NONE
-            : Table.read(file, 1L << 20, "")
-                .tableOrEmpty("project")
-                .parsedIfAny("name", ProjectName::of)
-                .map(name -> config.of(name, SourcePackage.FOLDER.version()))
-                .orElse(PackageConfig.NONE);
+        config.of(
+            Optional.of(file)
+                .filter(_ -> !config.entries().isEmpty())
+                .filter(Files::isRegularFile)
+                .flatMap(_ ->
+                    Table.read(file, 1L << 20, "")
+                        .tableOrEmpty("project")
+                        .parsedIfAny("name", ProjectName::of))
+                .orElse(SourcePackage.FOLDER.name()),
+            SourcePackage.FOLDER.version());
     SortedMap<String, String> variables = new TreeMap<>(caller);
     variables
         .keySet()
@@ -47,6 +51,8 @@ public final class ProjectSettings {
         directory,
         own.timeout(),
         own.network(),
-        own.libraries());
+        own.libraries(),
+        WheelSettings.NONE,
+        own.file());
   }
 }

@@ -48,6 +48,7 @@ public record SdistMaker(
         true,
         List.of(),
         List.of(),
+        List.of(),
         attempt.withToolchain(),
         attempt.cached(),
         attempt,

@@ -33,6 +33,8 @@ import org.asaman.engine.frontend.Frontend;
 import org.asaman.engine.frontend.PackageCrates;
 import org.asaman.engine.frontend.RequirementSource;
 import org.asaman.engine.git.CommitTree;
+import org.asaman.engine.hermetic.MesonWraps;
+import org.asaman.engine.hermetic.SourceNeeds;
 import org.asaman.engine.plan.BuildPlan;
 import org.asaman.engine.plan.Systems;
 import org.asaman.engine.project.SdistMaker;
@@ -47,6 +49,7 @@ import org.asaman.engine.toolchain.CondaForge;
 import org.asaman.engine.toolchain.PinnedToolchain;
 import org.asaman.formats.buildrecord.BuildRecord;
 import org.asaman.formats.config.PackageConfig;
+import org.asaman.formats.config.WheelSettings;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.requirements.Release;
 
@@ -225,7 +228,13 @@ public record RecipeBuilds(
   /// Builds and repairs as `asaman build` does.
   public Made release(SourcePackage source, Tools tools, Repair repair)
       throws InterruptedException {
-    SourcePackage pinned = with(source, tools);
+    SourcePackage pinned =
+        new MesonWraps(sources, with(source, tools))
+            .fetch(
+                new SourceNeeds(source, store())
+                    .lock()
+                    .map(lock -> lock.project().pins().wraps())
+                    .orElse(List.of()));
     BuiltWheel wheel =
         host.alone(source.tree(), () -> builder.build(pinned, requirements(pinned, tools), repair));
     return made(
@@ -281,7 +290,9 @@ public record RecipeBuilds(
             own.directory(),
             own.timeout(),
             own.network(),
-            own.libraries());
+            own.libraries(),
+            WheelSettings.NONE,
+            own.file());
     return source.with(config);
   }
 

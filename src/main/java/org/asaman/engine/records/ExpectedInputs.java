@@ -11,7 +11,9 @@ import org.asaman.engine.lockfile.LockFile;
 import org.asaman.engine.lockfile.LockedPackage;
 import org.asaman.engine.lockfile.LockedSettings;
 import org.asaman.engine.plan.Pins;
+import org.asaman.engine.toolchain.BuildRules;
 import org.asaman.engine.toolchain.PackagePins;
+import org.asaman.engine.toolchain.ToolchainSpec;
 import org.asaman.formats.buildrecord.BuildRecord;
 import org.asaman.formats.config.InstallerSettings;
 import org.asaman.formats.config.PackageConfig;
@@ -134,9 +136,27 @@ public record ExpectedInputs(
     return line.isPresent() || locked.isPresent();
   }
 
-  PackageConfig config() {
+  /// The user's settings over asaman's defaults. Without a lock, the record names the build rules.
+  PackageConfig config(BuildRecord.Inputs recorded) {
     PackageConfig named = installer.config().of(wheel.name(), wheel.version());
-    return line.map(named::withLine).orElse(named);
+    return isOfProject()
+        ? named
+        : locked
+            .map(one -> one.lock().rules())
+            .orElseGet(() -> rules(recorded))
+            .defaults()
+            .under(line.map(named::withLine).orElse(named), wheel.release());
+  }
+
+  static BuildRules rules(BuildRecord.Inputs recorded) {
+    try {
+      return recorded
+          .pinnedToolchain()
+          .map(pinned -> ToolchainSpec.parse(pinned.spec()).rules())
+          .orElse(BuildRules.FIRST);
+    } catch (IllegalArgumentException _) {
+      return BuildRules.FIRST; // a rebuild refuses such a record
+    }
   }
 
   /// The installer's settings. The lock decides, if there is one.
@@ -144,8 +164,8 @@ public record ExpectedInputs(
     return locked.map(one -> one.entry().installer()).orElseGet(() -> installer.of(wheel.name()));
   }
 
-  SortedMap<String, String> variables() {
-    return PackageConfig.merged(settings().variables(), config().environment());
+  SortedMap<String, String> variables(BuildRecord.Inputs recorded) {
+    return PackageConfig.merged(settings().variables(), config(recorded).environment());
   }
 
   /// The switches of a hermetic build. Without a lock the record names them, and its rebuild checks
@@ -158,7 +178,7 @@ public record ExpectedInputs(
                 .filter(name ->
                     RecordComparison.isHermetic(recorded)
                         && name.matches(PackagePins.SWITCH)
-                        && !variables().containsKey(name))
+                        && !variables(recorded).containsKey(name))
                 .toList());
   }
 

@@ -79,6 +79,8 @@ public final class RecordComparison {
         .locked()
         .ifPresent(locked -> {
           tools(locked.lock(), locked.entry());
+          compareLists(
+              "wrap", recorded.wraps().orElse(List.of()), locked.entry().pins().wrapLines());
           toolchain(locked.lock().toolchain().map(shared -> shared.with(locked.entry().pins())));
           locked.entry().source().ifPresent(_ -> dependency(locked.entry()));
         });
@@ -237,7 +239,7 @@ public final class RecordComparison {
   /// Settings that only limit the choice of tools often come from the builder's own configuration.
   private void settings() {
     BuildRecord.BuildSystem system = recorded.buildSystem();
-    PackageConfig config = expected.config();
+    PackageConfig config = expected.config(recorded);
     compareLists(
         "setting",
         system.settings().stream()
@@ -320,7 +322,7 @@ public final class RecordComparison {
                 release,
                 GitSource.isArchive(recorded.sdist().filename()),
                 expected.switches(recorded),
-                expected.variables(),
+                expected.variables(recorded),
                 BuildVariant.NONE);
     variables.remove("PATH");
     compareMaps("variable", recorded.environment(), variables);

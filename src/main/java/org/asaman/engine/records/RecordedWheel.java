@@ -26,6 +26,7 @@ import org.asaman.engine.request.Settings;
 import org.asaman.engine.system.Repair;
 import org.asaman.engine.toolchain.PackagePins;
 import org.asaman.engine.toolchain.PinnedToolchain;
+import org.asaman.engine.toolchain.WrapFile;
 import org.asaman.formats.buildrecord.BuildRecord;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
@@ -163,7 +164,16 @@ public record RecordedWheel(Path wheel, Digest digest, BuildRecord record, boole
             inputs
                 .pinnedToolchain()
                 .map(pinned -> PinnedToolchain.parse(pinned.spec(), pinned.packages())),
-            new PackagePins(List.of(), expected.switches(inputs)));
+            new PackagePins(
+                List.of(),
+                expected.switches(inputs),
+                inputs
+                    .wraps()
+                    .filter(_ -> !ExpectedInputs.rules(inputs).isFirst())
+                    .orElse(List.of())
+                    .stream()
+                    .map(WrapFile::parse)
+                    .toList()));
     return new PackagePlan(
         new SdistRequest.Line(line, installer.config(), sdist),
         locked.isPresent() ? locked.get() : recorded,

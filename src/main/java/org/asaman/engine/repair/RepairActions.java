@@ -85,15 +85,22 @@ public record RepairActions(
     Map<String, Object> request = new TreeMap<>(asked);
     request.put("wheel", wheel.fileName());
     request.put("umask", variant.umask());
+    if (!system.rules().isFirst()) {
+      request.put("include", source.config().wheel().included());
+      request.put("system-libraries", system.leftToSystem(source));
+    }
     byte[] json = JSON.writeValueAsString(request).getBytes(StandardCharsets.UTF_8);
     String work = BuildVariables.workingDirectory(source, variant);
     Tree root = new Tree();
     system.compilers().ifPresent(tools -> tools.get().addTo(root, work));
     root.file(work + "/" + wheel.fileName(), wheel.wheel(), false);
-    root.file(work + "/repair.py", store.put(script("repair.py")), false);
-    if (system.bundlesLibraries()) {
-      root.file(work + "/portable.py", store.put(script("portable.py")), false);
-    }
+    List<String> scripts =
+        !system.rules().isFirst()
+            ? List.of("shipping.py", "repair.py", "portable.py", "certificates.c")
+            : system.bundlesLibraries()
+                ? List.of("repair.py", "portable.py")
+                : List.of("repair.py");
+    scripts.forEach(name -> root.file(work + "/" + name, store.put(script(name)), false));
     root.file(work + "/request.json", store.put(json), false);
     root.directory(work + "/env", environment.directory());
     SortedMap<String, String> variables = actions.fixed().usual(source.release(), variant);
@@ -101,7 +108,7 @@ public record RepairActions(
     variant.applyTo(variables);
     Command command =
         new Command(
-            List.of("/" + work + "/env/bin/python", "repair.py"),
+            List.of("/" + work + "/env/bin/python", scripts.getFirst()),
             system.python().libraryPath().addTo(variables),
             work,
             List.of(BuildActions.OUTPUT));

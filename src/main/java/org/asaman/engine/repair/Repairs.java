@@ -15,7 +15,6 @@ import org.asaman.engine.fetch.SourcePackage;
 import org.asaman.engine.frontend.Backend;
 import org.asaman.engine.frontend.BuildActions;
 import org.asaman.engine.frontend.BuildVariant;
-import org.asaman.engine.process.Site;
 import org.asaman.engine.store.Store;
 import org.asaman.engine.system.Repair;
 import org.asaman.engine.system.TargetSystem;
@@ -63,12 +62,20 @@ public record Repairs(
   /// @param asked the tag to ask for, as auditwheel spells it; empty if there is nothing to repair
   private record Look(Optional<String> asked, List<Library> libraries, boolean cached) {}
 
-  /// Repairs a platform wheel, if the user or the target system asks for that.
+  /// Repairs a platform wheel, if the user or the target system asks for that. The first rules go
+  /// by its tag, and later ones also by its content.
   public Optional<Repaired> ifNeeded(
-      SourcePackage source, Backend.Built wheel, Repair asked, BuildVariant variant, boolean fresh)
+      SourcePackage source,
+      Backend.Built wheel,
+      boolean compiled,
+      Repair asked,
+      BuildVariant variant,
+      boolean fresh)
       throws InterruptedException {
     Repair repair = target.bundlesLibraries() ? asked.grafting() : asked;
-    return repair.isNone() || wheel.isForAnyPlatform()
+    boolean byContent =
+        !target.rules().isFirst() && (compiled || !source.config().wheel().included().isEmpty());
+    return repair.isNone() || (wheel.isForAnyPlatform() && !byContent)
         ? Optional.empty()
         : Optional.of(of(source, wheel, repair, variant, fresh));
   }
@@ -79,7 +86,7 @@ public record Repairs(
   /// @param variant how this differs from an ordinary repair
   /// @throws AsamanException when the wheel cannot be repaired: it says why
   private Repaired of(
-      SourcePackage source, Backend.Built wheel, Repair repair, BuildVariant variant, boolean anew)
+      SourcePackage source, Backend.Built wheel, Repair repair, BuildVariant variant, boolean fresh)
       throws InterruptedException {
     listener.on(new Event.Phase(source.subject(), "repair"));
     boolean grafts = repair.platform().isPresent();
@@ -96,7 +103,7 @@ public record Repairs(
     request.put("strip", repair.strip());
     request.put("libraries", look.libraries().stream().map(Library::request).toList());
     RepairActions.Given given =
-        actions.evaluate(source, wheel, request, "result.json", environment, variant, _ -> !anew);
+        actions.evaluate(source, wheel, request, "result.json", environment, variant, _ -> !fresh);
     String name = given.answer().path("wheel").asString("");
     Digest made =
         given
@@ -105,13 +112,30 @@ public record Repairs(
             .filter(_ -> name.endsWith(".whl"))
             .map(ActionResult.OutputFile::digest)
             .orElseThrow(() -> actions.failed(source, "left no wheel", given.result()));
+    List<Repaired.Bundled> bundled =
+        given
+            .answer()
+            .path("packages")
+            .valueStream()
+            .map(one ->
+                new Repaired.Bundled(
+                    new BuildRecord.Owner(
+                        "conda",
+                        "conda-forge",
+                        one.path("name").asString(""),
+                        one.path("version").asString(""),
+                        Optional.of(one.path("license").asString(""))
+                            .filter(text -> !text.isEmpty())),
+                    one.path("text").asBoolean(false)))
+            .toList();
     return new Repaired(
         repair,
         wheel.fileName(),
         new Backend.Built(name, made),
         environment.wheels(),
         texts(given.answer().path("stripped")),
-        grafted(given.answer().path("grafted"), look.libraries()),
+        grafted(source, given.answer(), look.libraries(), bundled),
+        bundled,
         given.cached() && look.cached());
   }
 
@@ -122,8 +146,7 @@ public record Repairs(
       Environments.PreparedEnvironment environment)
       throws InterruptedException {
     String platform = repair.platform().orElseThrow();
-    SystemLibraries system =
-        new SystemLibraries(target.root(source.pins()).<Site>map(root -> root).orElse(Site.HOST));
+    SystemLibraries system = target.libraries(source.pins());
     RepairActions.Given given =
         actions.evaluate(
             source,
@@ -158,7 +181,11 @@ public record Repairs(
                   .owner(path)
                   .map(owner ->
                       new BuildRecord.Owner(
-                          owner.type(), owner.distribution(), owner.name(), owner.version()))));
+                          owner.type(),
+                          owner.distribution(),
+                          owner.name(),
+                          owner.version(),
+                          Optional.empty()))));
     }
     return new Look(
         Optional.of(answer.path("asked").asString("")).filter(tag -> !tag.isEmpty()),
@@ -184,11 +211,18 @@ public record Repairs(
         .allMatch(digest -> digest.isPresent() && digest.get().hash().equals(sha256));
   }
 
-  private static List<BuildRecord.Graft> grafted(JsonNode answer, List<Library> libraries) {
+  /// The libraries that auditwheel bundled, and then the machine code of the setting `include`.
+  private List<BuildRecord.Graft> grafted(
+      SourcePackage source,
+      JsonNode answer,
+      List<Library> libraries,
+      List<Repaired.Bundled> bundled) {
+    Map<String, BuildRecord.Owner> licensed = new HashMap<>();
+    bundled.forEach(one -> licensed.put(one.owner().name(), one.owner()));
     Map<String, Library> byPath = new HashMap<>();
     libraries.forEach(library -> byPath.put(library.path(), library));
     List<BuildRecord.Graft> grafted = new ArrayList<>();
-    for (JsonNode graft : answer) {
+    for (JsonNode graft : answer.path("grafted")) {
       Library library = byPath.get(graft.path("path").asString(""));
       if (library != null) {
         grafted.add(
@@ -197,8 +231,22 @@ public record Repairs(
                 library.sonames(),
                 library.path(),
                 library.sha256(),
-                library.from()));
+                library.from().map(owner -> licensed.getOrDefault(owner.name(), owner))));
       }
+    }
+    for (JsonNode file : answer.path("included")) {
+      String path = file.path("path").asString("");
+      target
+          .libraries(source.pins())
+          .digest(path)
+          .ifPresent(content ->
+              grafted.add(
+                  new BuildRecord.Graft(
+                      file.path("file").asString(""),
+                      List.of(),
+                      path,
+                      content.hash(),
+                      Optional.ofNullable(licensed.get(file.path("package").asString(""))))));
     }
     return List.copyOf(grafted);
   }

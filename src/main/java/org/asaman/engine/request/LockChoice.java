@@ -13,12 +13,12 @@ import org.asaman.formats.requirements.Release;
 ///
 /// @param seeds break cycles of a chain from source
 /// @param binaries are taken as wheels in a chain from source
-/// @param upgrades what is locked anew, with all that needs it
+/// @param upgrades what is locked again, with all that needs it
 public record LockChoice(
     Optional<BuildDeps> from,
     Set<ProjectName> seeds,
     Set<ProjectName> binaries,
-    boolean anew,
+    boolean upgradeAll,
     Set<ProjectName> upgrades) {
 
   /// What `asaman lock` does without options.
@@ -26,14 +26,14 @@ public record LockChoice(
       new LockChoice(Optional.empty(), Set.of(), Set.of(), false, Set.of());
 
   public boolean isUpgrade() {
-    return anew || !upgrades.isEmpty();
+    return upgradeAll || !upgrades.isEmpty();
   }
 
   /// The toolchain of the old lock, unless an upgrade names one of its packages. A name that is
   /// also a project of the lock, such as tzdata, means that project.
   public Optional<PinnedToolchain> keptToolchain(Optional<BuildLock> there) {
     return there
-        .filter(_ -> !anew)
+        .filter(_ -> !upgradeAll)
         .flatMap(lock -> {
           Set<ProjectName> libraries = new HashSet<>(upgrades);
           Stream.concat(lock.packages().keySet().stream(), lock.requirements().keySet().stream())

@@ -2,8 +2,8 @@ package org.asaman.engine.run;
 
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.List;
 import java.util.Optional;
+import org.asaman.engine.load.LoadResult;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.requirements.Release;
@@ -17,8 +17,6 @@ public sealed interface Outcome {
   Duration time();
 
   /// The wheel is in the output folder; `cached` if nothing had to be built for it.
-  ///
-  /// @param lacks the files that only the published wheel has; absent if none was compared
   record Wheel(
       String name,
       String version,
@@ -27,7 +25,7 @@ public sealed interface Outcome {
       Digest record,
       boolean cached,
       Duration time,
-      Optional<List<String>> lacks)
+      WheelChecks checks)
       implements Outcome {
     @Override
     public String subject() {
@@ -53,5 +51,12 @@ public sealed interface Outcome {
   }
 
   /// There is no wheel, and why.
-  record Failed(String subject, Problem problem, Duration time) implements Outcome {}
+  ///
+  /// @param load the load test, if that refused the wheel
+  record Failed(String subject, Problem problem, Duration time, Optional<LoadResult> load)
+      implements Outcome {
+    public Failed(String subject, Problem problem, Duration time) {
+      this(subject, problem, time, Optional.empty());
+    }
+  }
 }

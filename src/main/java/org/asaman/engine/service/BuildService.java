@@ -11,10 +11,10 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiFunction;
 import java.util.function.Function;
-import java.util.stream.Stream;
 import org.asaman.engine.bundle.Bundle;
 import org.asaman.engine.event.Event;
 import org.asaman.engine.event.Listener;
@@ -162,9 +162,8 @@ public final class BuildService implements AutoCloseable {
       }
       Wiring wiring = new Wiring(host, plan, server, false, listener);
       WheelOutput output = wiring.output(earlier);
-      List<Outcome> outcomes =
-          new ArrayList<>(wiring.run(sdists.get(results.size()), atOnce, output));
-      outcomes.addAll(output.place(plan.published()));
+      List<WheelOutput.Pending> pending = wiring.run(sdists.get(results.size()), atOnce, output);
+      List<Outcome> outcomes = output.finish(pending, plan.published(), atOnce);
       results.add(new BuildResult.Python(plan.python(), outcomes));
     }
     return results;
@@ -204,7 +203,7 @@ public final class BuildService implements AutoCloseable {
   public <T> List<T> rebuild(
       BuildRequest request,
       boolean place,
-      boolean anew,
+      boolean fresh,
       BiFunction<Rebuilds, List<Cluster>, WheelHandler<T>> finish,
       Listener shown)
       throws InterruptedException {
@@ -233,19 +232,20 @@ public final class BuildService implements AutoCloseable {
       }
       Wiring wiring =
           new Wiring(host, plan, servers.one().filter(_ -> machines.size() > 1), false, listener);
-      WheelHandler<T> handler = finish.apply(wiring.rebuilds(sdists, anew), servers.all());
-      if (place) {
-        WheelOutput output = wiring.output(new EarlierWheels());
-        AsamanException.throwIfAny(
-            output.place(plan.published()).stream()
-                .flatMap(one ->
-                    one instanceof Outcome.Failed failed
-                        ? Stream.of(failed.problem())
-                        : Stream.empty())
-                .toList());
-        handler = output.before(handler);
+      WheelHandler<T> handler = finish.apply(wiring.rebuilds(sdists, fresh), servers.all());
+      int jobs = request.settings().jobs();
+      if (!place) {
+        return wiring.run(sdists, jobs, handler);
       }
-      return wiring.run(sdists, request.settings().jobs(), handler);
+      WheelOutput output = wiring.output(new EarlierWheels());
+      List<WheelOutput.Pending> pending = new CopyOnWriteArrayList<>();
+      List<T> results = new ArrayList<>(wiring.run(sdists, jobs, output.before(handler, pending)));
+      for (Outcome outcome : output.finish(pending, plan.published(), jobs)) {
+        if (outcome instanceof Outcome.Failed failed) {
+          results.add(handler.failed(failed));
+        }
+      }
+      return results;
     }
   }
 

@@ -34,6 +34,9 @@ import org.asaman.engine.frontend.PinnedTools;
 import org.asaman.engine.index.Lazy;
 import org.asaman.engine.index.PinnedFiles;
 import org.asaman.engine.installer.InstallerConfig;
+import org.asaman.engine.load.LoadAction;
+import org.asaman.engine.load.LoadTest;
+import org.asaman.engine.load.RunWheels;
 import org.asaman.engine.lock.BundleRun;
 import org.asaman.engine.lock.LockEntries;
 import org.asaman.engine.lock.LockRun;
@@ -43,6 +46,7 @@ import org.asaman.engine.output.EarlierWheels;
 import org.asaman.engine.output.OutputFolder;
 import org.asaman.engine.output.ReducedWheels;
 import org.asaman.engine.output.WheelOutput;
+import org.asaman.engine.output.WheelWarnings;
 import org.asaman.engine.plan.BuildPlan;
 import org.asaman.engine.plan.Indexes;
 import org.asaman.engine.plan.LockPlan;
@@ -64,7 +68,6 @@ import org.asaman.engine.run.Preparation;
 import org.asaman.engine.run.WheelHandler;
 import org.asaman.engine.store.Store;
 import org.asaman.engine.system.BuildHost;
-import org.asaman.engine.system.Repair;
 import org.asaman.engine.system.TargetSystem;
 import org.asaman.formats.requirements.Version;
 
@@ -178,7 +181,7 @@ final class Wiring {
   private final class ToolBuilder implements SourceTools.Builder {
     @Override
     public BuiltWheel build(PackagePlan tool) throws InterruptedException {
-      return builder.build(tool, Repair.NONE);
+      return builder.build(tool);
     }
 
     @Override
@@ -255,10 +258,11 @@ final class Wiring {
         builder,
         new ReducedWheels(store, indexes.sdists(), system, listener),
         published,
-        indexes.sdists(),
+        new WheelWarnings(indexes.sdists(), system.rules(), plan.isLocked(), listener),
+        new LoadTest(store, system, new LoadAction(store, system, actions), runner, logs, listener),
+        new RunWheels(store, plan.python().markers()),
         earlier,
         new Lazy<>(() -> Set.copyOf(plan.python().tags())),
-        plan.isLocked(),
         listener);
   }
 

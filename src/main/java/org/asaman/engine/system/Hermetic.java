@@ -10,6 +10,7 @@ import org.asaman.engine.hermetic.PinCheck;
 import org.asaman.engine.hermetic.PinChooser;
 import org.asaman.engine.index.Once;
 import org.asaman.engine.index.PackageIndex;
+import org.asaman.engine.platform.SystemPackages;
 import org.asaman.engine.python.Interpreter;
 import org.asaman.engine.store.Store;
 import org.asaman.engine.toolchain.CondaForge;
@@ -54,10 +55,19 @@ final class Hermetic implements TargetSystem {
 
   @Override
   public SourcePackage withPins(
-      SourcePackage source, Optional<PackagePins> locked, PackageIndex index, boolean refresh) {
+      SourcePackage plain,
+      Optional<PackagePins> locked,
+      PackageIndex index,
+      boolean refresh,
+      Listener listener) {
+    SourcePackage source =
+        plain.isOwnProject()
+            ? plain
+            : plain.with(rules().defaults().under(plain.config(), plain.release()));
     return source.with(
         locked.orElseGet(() ->
-            new PinChooser(store, channel, shared, index, python.markers(), refresh).of(source)));
+            new PinChooser(store, channel, shared, index, python.markers(), refresh, listener)
+                .of(source)));
   }
 
   @Override

@@ -12,14 +12,18 @@ import org.asaman.engine.exec.LocalExecutor;
 import org.asaman.engine.exec.RootFolder;
 import org.asaman.engine.exec.RootSystem;
 import org.asaman.engine.exec.SandboxChoice;
+import org.asaman.engine.exec.SystemLibraries;
 import org.asaman.engine.exec.Toolchains;
 import org.asaman.engine.fetch.SourcePackage;
 import org.asaman.engine.hermetic.PinCheck;
 import org.asaman.engine.index.Lazy;
 import org.asaman.engine.index.PackageIndex;
+import org.asaman.engine.platform.SystemPackages;
+import org.asaman.engine.process.Site;
 import org.asaman.engine.python.Interpreter;
 import org.asaman.engine.remote.Cluster;
 import org.asaman.engine.store.Store;
+import org.asaman.engine.toolchain.BuildRules;
 import org.asaman.engine.toolchain.CondaForge;
 import org.asaman.engine.toolchain.InstalledToolchain;
 import org.asaman.engine.toolchain.PackagePins;
@@ -60,10 +64,18 @@ public sealed interface TargetSystem permits Host, Image, PinnedCompilers, Herme
     return Optional.empty();
   }
 
+  default BuildRules rules() {
+    return toolchain().map(pinned -> pinned.spec().rules()).orElse(BuildRules.FIRST);
+  }
+
   /// The source with the compilers and libraries that only its build gets: those `locked`, or else
   /// new ones.
   default SourcePackage withPins(
-      SourcePackage source, Optional<PackagePins> locked, PackageIndex index, boolean refresh) {
+      SourcePackage source,
+      Optional<PackagePins> locked,
+      PackageIndex index,
+      boolean refresh,
+      Listener listener) {
     return source;
   }
 
@@ -132,6 +144,25 @@ public sealed interface TargetSystem permits Host, Image, PinnedCompilers, Herme
   /// platform wheel is repaired.
   default boolean bundlesLibraries() {
     return false;
+  }
+
+  /// Patterns for the names of the libraries that a wheel takes from its user's system: those of
+  /// its settings, and NVIDIA's driver.
+  default List<String> leftToSystem(SourcePackage source) {
+    return Stream.concat(
+            Stream.of("libcuda", "libnvidia-*"),
+            source.config().wheel().systemLibraries().orElse(List.of()).stream()
+                .flatMap(name ->
+                    Stream.concat(
+                        Stream.of(name), libraries(source.pins()).ofCondaPackage(name).stream())))
+        .map(name -> name.replaceFirst("\\.so\\b.*", "") + ".so*")
+        .distinct()
+        .toList();
+  }
+
+  /// The libraries that a build with these pins sees.
+  default SystemLibraries libraries(PackagePins pins) {
+    return new SystemLibraries(root(pins).<Site>map(root -> root).orElse(Site.HOST));
   }
 
   /// What a build record says of the root.

@@ -6,6 +6,8 @@ import java.time.LocalDate;
 import java.time.ZoneOffset;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
 import java.util.Deque;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -24,7 +26,9 @@ import org.asaman.engine.event.Listener;
 import org.asaman.engine.exec.RootFolder;
 import org.asaman.engine.index.Once;
 import org.asaman.engine.platform.Platform;
+import org.asaman.engine.store.CachedJson;
 import org.asaman.engine.store.Store;
+import org.asaman.formats.config.PackageConfig;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
@@ -87,35 +91,65 @@ public final class CondaForge {
 
   /// The same; with `refresh` it ignores an earlier choice.
   public PinnedToolchain resolve(ToolchainSpec spec, boolean refresh) {
-    return solve(spec, spec.requirements(), refresh);
-  }
-
-  /// What one hermetic build needs beside the packages of all, with the same Python and glibc.
-  public List<CondaPackage> resolve(
-      PinnedToolchain shared, List<String> requirements, boolean refresh) {
-    List<String> all = new ArrayList<>(shared.spec().requirements());
-    shared.packages().stream()
-        .filter(one ->
-            shared.spec().shared().stream().anyMatch(part -> part.packageName.equals(one.name())))
-        .forEach(one -> all.add(one.requirement()));
-    all.addAll(requirements);
-    return solve(shared.spec(), all, refresh).packages().stream()
-        .filter(one -> !shared.packages().contains(one))
-        .toList();
-  }
-
-  /// Libraries get security fixes, so a choice that includes them holds for a day.
-  private PinnedToolchain solve(ToolchainSpec spec, List<String> requirements, boolean refresh) {
-    List<String> items = new ArrayList<>(requirements);
-    if (spec.isHermetic()) {
-      items.add("__glibc " + spec.versions().get(ToolchainSpec.Component.SYSROOT));
-    }
     return ask(
         Rattler.Task.SOLVE,
-        items,
+        withGlibc(spec),
         spec.isHermetic() ? today() : "",
         refresh,
         lines -> new PinnedToolchain(spec, lines.stream().map(CondaPackage::parse).toList()));
+  }
+
+  /// Chooses all packages of one hermetic build, with the Python and glibc that all builds share.
+  /// Libraries get security fixes, so a choice holds for a day.
+  public Solution resolve(
+      PinnedToolchain shared, Collection<CondaRequest> requests, boolean refresh) {
+    Stream<String> exact =
+        shared.packages().stream()
+            .filter(one ->
+                shared.spec().shared().stream()
+                    .anyMatch(part -> part.packageName.equals(one.name())))
+            .map(CondaPackage::requirement);
+    return ask(
+        Rattler.Task.CHOOSE,
+        Stream.concat(
+                Stream.concat(withGlibc(shared.spec()).stream(), exact)
+                    .map(CondaRequest.Kind.SHARED::of),
+                requests.stream())
+            .map(CondaRequest::toString)
+            .toList(),
+        today(),
+        refresh,
+        lines -> Solution.parse(shared.spec(), lines));
+  }
+
+  private static List<String> withGlibc(ToolchainSpec spec) {
+    List<String> items = new ArrayList<>(spec.requirements());
+    if (spec.isHermetic()) {
+      items.add("__glibc " + spec.versions().get(ToolchainSpec.Component.SYSROOT));
+    }
+    return items;
+  }
+
+  /// The libraries and pkg-config files of each package. It downloads those that it has never seen.
+  public SequencedMap<CondaPackage, PackageContents> contents(PinnedToolchain toolchain) {
+    Function<CondaPackage, Digest> key =
+        one -> Digest.ofUtf8(String.join("\n", "conda contents 1", origin(), one.toString()));
+    Map<CondaPackage, PackageContents> known = new HashMap<>();
+    toolchain
+        .packages()
+        .forEach(one ->
+            CachedJson.find(store, key.apply(one), PackageContents.class)
+                .ifPresent(found -> known.put(one, found)));
+    Map<CondaPackage, Digest> trees =
+        unpacked(
+            toolchain.spec(),
+            toolchain.packages().stream().filter(one -> !known.containsKey(one)).toList());
+    trees.forEach((one, tree) ->
+        known.put(one, CachedJson.keep(store, key.apply(one), PackageContents.of(tree, store))));
+    SequencedMap<CondaPackage, PackageContents> all =
+        new TreeMap<>(Comparator.comparing(CondaPackage::path));
+    all.putAll(known);
+    return all;
   }
 
   /// The libraries that conda-forge's own build of a release needs, as requirements. It takes the
@@ -124,7 +158,7 @@ public final class CondaForge {
     return ask(
         Rattler.Task.LIBRARIES,
         List.of(release.name().value(), release.version().toString()),
-        today(),
+        today() + " without headers",
         false,
         lines -> lines);
   }
@@ -156,7 +190,7 @@ public final class CondaForge {
     Deque<String> open = new ArrayDeque<>(toolchain.spec().requirements());
     open.addAll(requirements);
     while (!open.isEmpty()) {
-      String name = CondaPackage.nameIn(open.remove());
+      String name = PackageConfig.libraryName(open.remove());
       if (needed.add(name)) {
         open.addAll(dependencies.getOrDefault(name, List.of()));
       }
@@ -182,7 +216,9 @@ public final class CondaForge {
         toolchain,
         () ->
             new InstalledToolchain(
-                store, new ToolchainLayout(store).of(List.copyOf(unpacked(toolchain).values()))));
+                store,
+                new ToolchainLayout(store)
+                    .of(List.copyOf(unpacked(toolchain.spec(), toolchain.packages()).values()))));
   }
 
   /// The digest of the root that hermetic packages make. The cache keeps it without the packages.
@@ -204,7 +240,9 @@ public final class CondaForge {
                 .orElseGet(() -> {
                   RootLayout layout = new RootLayout(store);
                   RootFolder root =
-                      layout.write(layout.of(unpacked(toolchain), toolchain.spec().python()));
+                      layout.write(
+                          layout.of(
+                              unpacked(toolchain.spec(), toolchain.packages()), toolchain.spec()));
                   store.cache(rootKey(toolchain), root.digest());
                   return root;
                 }));
@@ -212,7 +250,12 @@ public final class CondaForge {
 
   private Digest rootKey(PinnedToolchain toolchain) {
     return Digest.ofUtf8(
-        String.join("\n", "pinned root 1", RootFolder.listings(), origin(), toolchain.toString()));
+        String.join(
+            "\n",
+            "pinned root 1",
+            RootLayout.additions(toolchain.spec().rules()),
+            origin(),
+            toolchain.toString()));
   }
 
   private String origin() {
@@ -220,15 +263,14 @@ public final class CondaForge {
   }
 
   /// One build at a time, as most of their packages are the same.
-  private synchronized SequencedMap<CondaPackage, Digest> unpacked(PinnedToolchain toolchain) {
-    ToolchainSpec spec = toolchain.spec();
+  private synchronized SequencedMap<CondaPackage, Digest> unpacked(
+      ToolchainSpec spec, List<CondaPackage> packages) {
     PackageTrees trees = new PackageTrees(store, client, spec.isHermetic());
     Map<CondaPackage, Digest> ready = new HashMap<>();
-    toolchain.packages().stream()
+    packages.stream()
         .filter(one -> isFromChannel(one))
         .forEach(one -> trees.cached(one).ifPresent(tree -> ready.put(one, tree)));
-    List<CondaPackage> packed =
-        toolchain.packages().stream().filter(one -> !ready.containsKey(one)).toList();
+    List<CondaPackage> packed = packages.stream().filter(one -> !ready.containsKey(one)).toList();
     download(spec, packed);
     if (!packed.isEmpty()) {
       listener.on(
@@ -239,9 +281,7 @@ public final class CondaForge {
     }
     UnpackedSize size = new UnpackedSize();
     SequencedMap<CondaPackage, Digest> all = new LinkedHashMap<>();
-    toolchain
-        .packages()
-        .forEach(one -> all.put(one, ready.computeIfAbsent(one, _ -> trees.unpack(one, size))));
+    packages.forEach(one -> all.put(one, ready.computeIfAbsent(one, _ -> trees.unpack(one, size))));
     return all;
   }
 

@@ -32,11 +32,6 @@ public record CondaPackage(String path, Digest content) {
         parts.group(1), new Digest(parts.group(3), Long.parseLong(parts.group(2))));
   }
 
-  /// The name in a requirement such as `libpq=17` or `!libavif`.
-  public static String nameIn(String requirement) {
-    return requirement.replaceFirst("^!?([a-z0-9_.+-]+).*", "$1");
-  }
-
   public String fileName() {
     return path.substring(path.indexOf('/') + 1);
   }

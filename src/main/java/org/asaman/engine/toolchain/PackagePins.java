@@ -10,7 +10,9 @@ import org.asaman.formats.requirements.ProjectName;
 ///
 /// @param packages its compilers and libraries
 /// @param switches variables that are 1, by which its build script is asked for speed-ups
-public record PackagePins(List<CondaPackage> packages, List<String> switches) {
+/// @param wraps what Meson would download for it
+public record PackagePins(
+    List<CondaPackage> packages, List<String> switches, List<WrapFile> wraps) {
   /// How build scripts name a variable that asks for extension modules.
   public static final String SWITCH =
       "(?!(?:[A-Z0-9_]*_)?(?:NO|DISABLE|SKIP|WITHOUT|PURE)_)[A-Z][A-Z0-9_]*(?:MYPYC|CYTHON|EXTENSION|SPEEDUP)[A-Z0-9_]*"
@@ -22,6 +24,14 @@ public record PackagePins(List<CondaPackage> packages, List<String> switches) {
   public PackagePins {
     packages = packages.stream().sorted(Comparator.comparing(CondaPackage::path)).toList();
     switches = switches.stream().map(PackagePins::checked).sorted().toList();
+  }
+
+  public PackagePins(List<CondaPackage> packages, List<String> switches) {
+    this(packages, switches, List.of());
+  }
+
+  public List<String> wrapLines() {
+    return wraps.stream().map(WrapFile::toString).toList();
   }
 
   public static String checked(String name) {

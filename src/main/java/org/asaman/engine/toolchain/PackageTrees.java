@@ -26,10 +26,11 @@ record PackageTrees(Store store, Rattler client, boolean forRoot) {
       Pattern.compile(
           "(info|share|etc|man)/.*|.*/sysroot/usr/(share|lib64/(locale|gconv))/.*|lib/gcc/.*/plugin/.*|.*/cc1obj(plus)?");
 
-  /// A root needs the data of its programs, and the locale C.UTF-8.
+  /// A root needs the data of its programs, the locale C.UTF-8, and the licence and file list of
+  /// each package.
   private static final Pattern UNUSED_IN_ROOT =
       Pattern.compile(
-          "(info|man|share/(doc|gtk-doc|info|locale|man))/.*|.*/sysroot/usr/(share/.*|lib64/locale/locale-archive.*)|lib/gcc/.*/plugin/.*|.*/cc1obj(plus)?");
+          "info/(?!licenses/|LICENSE\\.txt|index\\.json|files$|paths\\.json).*|(man|share/(doc|gtk-doc|info|locale|man))/.*|.*/sysroot/usr/(share/.*|lib64/locale/locale-archive.*)|lib/gcc/.*/plugin/.*|.*/cc1obj(plus)?");
 
   private static final Pattern BYTECODE =
       Pattern.compile("(.*/)__pycache__/([^/.]+)\\.[^/]+\\.pyc");
@@ -120,6 +121,6 @@ record PackageTrees(Store store, Rattler client, boolean forRoot) {
 
   private Digest key(CondaPackage one) {
     return Digest.ofUtf8(
-        (forRoot ? "conda package in a root 1\n" : "conda package 1\n") + one.content());
+        (forRoot ? "conda package in a root 2\n" : "conda package 1\n") + one.content());
   }
 }

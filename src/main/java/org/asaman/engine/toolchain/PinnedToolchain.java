@@ -47,6 +47,11 @@ public record PinnedToolchain(ToolchainSpec spec, List<CondaPackage> packages) {
             .toList());
   }
 
+  public PinnedToolchain without(List<CondaPackage> others) {
+    return new PinnedToolchain(
+        spec, packages.stream().filter(one -> !others.contains(one)).toList());
+  }
+
   public static PinnedToolchain parse(String spec, List<String> lines) {
     return new PinnedToolchain(
         ToolchainSpec.parse(spec), lines.stream().map(CondaPackage::parse).toList());

@@ -42,6 +42,7 @@ public final class Rattler {
   private static final String CHANNEL = "conda-forge";
   private static final int OLDEST_PYTHON = 10;
   private static final int NO_SOLUTION = 3;
+  private static final int WITHDRAWN = 4;
   private static final Duration LIMIT = Duration.ofMinutes(30);
   private final Store store;
   private final PackageIndex index;
@@ -57,6 +58,7 @@ public final class Rattler {
   enum Task {
     VERSIONS,
     SOLVE,
+    CHOOSE,
     LIBRARIES,
     DEPENDENCIES,
     DOWNLOAD,
@@ -173,13 +175,24 @@ public final class Rattler {
     if (task == Task.UNPACK) {
       return new Problem.BadArchive(items.getFirst(), "", "cannot be unpacked" + why);
     }
+    if (ended.exitCode() == WITHDRAWN) {
+      return new Problem.BadFile(
+          source(),
+          "no longer lists a package that your lock pins" + why,
+          "run asaman lock --upgrade");
+    }
     return ended.exitCode() == NO_SOLUTION
         ? new Problem.NotFound(
             "a toolchain with these versions",
             "in " + source() + why,
             "choose other versions, or another --toolchain-mirror")
         : new Problem.IndexFailed(
-            source(), "cannot be read" + why, "check your network and --toolchain-mirror");
+            source(),
+            "cannot be read" + why,
+            "check your network and --toolchain-mirror"
+                + (task == Task.DOWNLOAD
+                    ? "; if the channel has deleted the file, run asaman lock --upgrade"
+                    : ""));
   }
 
   private List<String> command() {

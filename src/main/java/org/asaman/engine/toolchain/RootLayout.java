@@ -5,16 +5,19 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SequencedMap;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import org.asaman.engine.exec.Directory;
 import org.asaman.engine.exec.Directory.Node;
 import org.asaman.engine.exec.Folders;
 import org.asaman.engine.exec.RootFolder;
 import org.asaman.engine.exec.Tree;
 import org.asaman.engine.platform.Platform;
+import org.asaman.engine.store.Resource;
 import org.asaman.engine.store.Store;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
@@ -43,9 +46,28 @@ record RootLayout(Store store) {
           Map.entry("usr/" + SYSROOT + "/usr/local/include", "../../../../include"),
           Map.entry("usr/" + SYSROOT + "/usr/local/lib", "../../../../lib"));
 
-  /// @param packages the unpacked files of each, in the order in which they cover each other
-  Digest of(SequencedMap<CondaPackage, Digest> packages, String python) {
+  /// Changes with each file that asaman adds to a root.
+  static String additions(BuildRules rules) {
+    return RootFolder.listings()
+        + (rules.isFirst() ? "" : text("hardening.specs") + text("rustc.sh"));
+  }
+
+  private static String text(String name) {
+    return Resource.text(RootLayout.class, name);
+  }
+
+  /// @param unpacked the files of each package, in the order in which they cover each other
+  Digest of(SequencedMap<CondaPackage, Digest> unpacked, ToolchainSpec spec) {
     Folders folders = new Folders(store);
+    Tree added = new Tree();
+    SequencedMap<CondaPackage, Digest> packages = new LinkedHashMap<>();
+    unpacked.forEach((one, files) -> {
+      SortedMap<String, Node> top = folders.read(files);
+      if (top.remove("info") instanceof Node.Folder(Digest info) && !spec.rules().isFirst()) {
+        added.directory("usr/conda-info/" + one.name(), info);
+      }
+      packages.put(one, store.put(new Directory(top).toBytes()));
+    });
     Digest merged = packages.values().stream().reduce(folders::merge).orElseThrow();
     Tree names = new Tree();
     if (folders.read(merged).get("bin") instanceof Node.Folder(Digest bin)) {
@@ -55,11 +77,38 @@ record RootLayout(Store store) {
     }
     Tree root = new Tree();
     root.directory("usr", folders.merge(names.store(store), merged));
-    Tree added = new Tree();
+    if (!spec.rules().isFirst()) {
+      configureCompilers(merged, added);
+    }
     LINKS.forEach(added::symlink);
-    added.file("usr/lib/python" + python + "/sitecustomize.py", put(RootFolder.listings()), false);
+    added.file(
+        "usr/lib/python" + spec.python() + "/sitecustomize.py", put(RootFolder.listings()), false);
     added.file(RootFolder.LIBRARIES, put(libraries(packages)), false);
     return folders.merge(root.store(store), added.store(store));
+  }
+
+  /// Builds often ignore CFLAGS, so the compilers themselves get the hardening and the fixed
+  /// processor.
+  private void configureCompilers(Digest usr, Tree added) {
+    Folders folders = new Folders(store);
+    for (String path : folders.files(usr, "lib/gcc")) {
+      if (path.endsWith("/specs")) {
+        String specs =
+            new String(
+                store.read(folders.file(usr, "lib/gcc/" + path).orElseThrow()),
+                StandardCharsets.UTF_8);
+        added.file(
+            "usr/lib/gcc/" + path,
+            put(specs.stripTrailing() + "\n\n" + text("hardening.specs")),
+            false);
+      }
+    }
+    folders
+        .file(usr, "bin/rustc")
+        .ifPresent(rustc -> {
+          added.file("usr/bin/rustc.real", rustc, true);
+          added.file("usr/bin/rustc", put(text("rustc.sh")), true);
+        });
   }
 
   private String libraries(SequencedMap<CondaPackage, Digest> packages) {

@@ -18,15 +18,19 @@ import org.asaman.engine.platform.Platform;
 ///
 /// Every toolchain has GCC for C and C++, a linker and a sysroot. A version is a prefix: `14`
 /// allows 14.2.0. With a Python it is hermetic: builds then see its packages and nothing else.
-public record ToolchainSpec(SortedMap<Component, String> versions) {
+public record ToolchainSpec(SortedMap<Component, String> versions, BuildRules rules) {
   private static final Pattern VERSION = Pattern.compile("[0-9]{1,4}(\\.[0-9]{1,4}){0,2}");
+
+  private static final String RULES = ",rules=";
 
   /// What sandboxes and `asaman stress` need in a root, and what scripts take for granted.
   private static final List<String> SHELL =
       List.of("bash", "coreutils", "findutils", "grep", "libfaketime", "sed", "tar");
 
   public static final ToolchainSpec DEFAULT =
-      new ToolchainSpec(new TreeMap<>(Map.of(Component.GCC, "14.2", Component.SYSROOT, "2.28")));
+      new ToolchainSpec(
+          new TreeMap<>(Map.of(Component.GCC, "14.2", Component.SYSROOT, "2.28")),
+          BuildRules.FIRST);
 
   /// A part of a toolchain whose version can be chosen.
   public enum Component {
@@ -53,6 +57,9 @@ public record ToolchainSpec(SortedMap<Component, String> versions) {
   /// @throws IllegalArgumentException if a version is malformed
   public ToolchainSpec {
     versions = Collections.unmodifiableSortedMap(new TreeMap<>(versions));
+    if (!rules.isFirst() && !versions.containsKey(Component.PYTHON)) {
+      throw new IllegalArgumentException("only hermetic builds have build rules");
+    }
     versions.forEach((component, version) -> {
       if (!isVersion(version)) {
         throw new IllegalArgumentException(
@@ -75,6 +82,10 @@ public record ToolchainSpec(SortedMap<Component, String> versions) {
 
   /// Reads the value of `--toolchain`. What it leaves out comes from [#DEFAULT].
   public static ToolchainSpec parse(String text) {
+    String[] revision = text.split(RULES, 2);
+    if (revision.length == 2) {
+      return parse(revision[0]).with(BuildRules.parse(revision[1]));
+    }
     ToolchainSpec spec = DEFAULT;
     Set<Component> named = new HashSet<>();
     for (String item : text.split(",", -1)) {
@@ -99,7 +110,11 @@ public record ToolchainSpec(SortedMap<Component, String> versions) {
   public ToolchainSpec with(Component component, String version) {
     SortedMap<Component, String> all = new TreeMap<>(versions);
     all.put(component, version);
-    return new ToolchainSpec(all);
+    return new ToolchainSpec(all, rules);
+  }
+
+  public ToolchainSpec with(BuildRules other) {
+    return new ToolchainSpec(versions, other);
   }
 
   public boolean hasRust() {
@@ -119,7 +134,7 @@ public record ToolchainSpec(SortedMap<Component, String> versions) {
   public ToolchainSpec withoutPython() {
     SortedMap<Component, String> all = new TreeMap<>(versions);
     all.remove(Component.PYTHON);
-    return new ToolchainSpec(all);
+    return new ToolchainSpec(all, BuildRules.FIRST);
   }
 
   /// What every build gets. In a hermetic toolchain, only some packages get compilers.
@@ -136,6 +151,9 @@ public record ToolchainSpec(SortedMap<Component, String> versions) {
       all.add("python_abi * *_cp" + python().replace(".", "")); // neither PyPy nor free-threaded
       all.addAll(SHELL);
     }
+    if (!rules.isFirst()) {
+      all.add("libstdcxx"); // every Linux has it, so the load test must too
+    }
     return all;
   }
 
@@ -147,7 +165,8 @@ public record ToolchainSpec(SortedMap<Component, String> versions) {
   @Override
   public String toString() {
     return versions.entrySet().stream()
-        .map(one -> one.getKey() + "=" + one.getValue())
-        .collect(Collectors.joining(","));
+            .map(one -> one.getKey() + "=" + one.getValue())
+            .collect(Collectors.joining(","))
+        + (rules.isFirst() ? "" : RULES + rules);
   }
 }

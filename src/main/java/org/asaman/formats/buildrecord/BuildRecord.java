@@ -57,6 +57,7 @@ public record BuildRecord(String schema, WheelFile wheel, Inputs inputs, Run run
   ///   and none for a pure wheel
   /// @param network whether the build could use the network: then nothing proves what it fetched
   /// @param environment all variables but PATH
+  /// @param wraps the archives that Meson got, as `FILE SIZE sha256:HASH`
   public record Inputs(
       String name,
       String version,
@@ -72,7 +73,8 @@ public record BuildRecord(String schema, WheelFile wheel, Inputs inputs, Run run
       boolean network,
       long sourceDateEpoch,
       SortedMap<String, String> environment,
-      Optional<Repair> repair) {}
+      Optional<Repair> repair,
+      Optional<List<String>> wraps) {}
 
   /// The toolchain from conda-forge.
   ///
@@ -114,7 +116,8 @@ public record BuildRecord(String schema, WheelFile wheel, Inputs inputs, Run run
   public record Graft(
       String file, List<String> sonames, String path, String sha256, Optional<Owner> owner) {}
 
-  public record Owner(String type, String distribution, String name, String version) {}
+  public record Owner(
+      String type, String distribution, String name, String version, Optional<String> license) {}
 
   /// What another builder of the same wheel may have otherwise.
   ///

@@ -2,6 +2,7 @@ package org.asaman.formats.config;
 
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
@@ -27,27 +28,39 @@ public record Config(
     List<String> options,
     Optional<RemoteConfig> remote) {
 
-  public static final Config NONE =
-      new Config(
-          "",
-          List.of(),
-          Set.of(),
-          Set.of(),
-          Set.of(),
-          VerifyConfig.NONE,
-          Optional.empty(),
-          List.of(),
-          Optional.empty());
+  public static final Config NONE = empty("");
+
+  /// No settings, with the file where they would go.
+  static Config empty(String file) {
+    return new Config(
+        file,
+        List.of(),
+        Set.of(),
+        Set.of(),
+        Set.of(),
+        VerifyConfig.NONE,
+        Optional.empty(),
+        List.of(),
+        Optional.empty());
+  }
 
   /// The settings of one table, and the versions of the project that they are for.
-  public record Entry(ProjectName name, SpecifierSet versions, PackageConfig settings) {}
+  public record Entry(ProjectName name, SpecifierSet versions, PackageConfig settings) {
+    boolean appliesTo(ProjectName project, Version version) {
+      return name.equals(project) && versions.contains(version);
+    }
+  }
 
   /// All settings that count for this version of the project, later tables over earlier ones.
   public PackageConfig of(ProjectName name, Version version) {
     return entries.stream()
-        .filter(e -> e.name().equals(name) && e.versions().contains(version))
+        .filter(e -> e.appliesTo(name, version))
         .map(Entry::settings)
-        .reduce(PackageConfig.NONE, PackageConfig::with);
+        .reduce(
+            file.isEmpty()
+                ? PackageConfig.NONE
+                : PackageConfig.of(Map.of(), "", new SettingsFile(file, false)),
+            PackageConfig::with);
   }
 
   /// The value that the settings give to an option such as `--output`. That of a switch is empty

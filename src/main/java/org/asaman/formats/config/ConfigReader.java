@@ -35,8 +35,8 @@ import org.asaman.formats.toml.Table;
 /// Reads the settings beside a requirements file: `asaman.toml`, or `[tool.asaman]` of a
 /// pyproject.toml.
 public record ConfigReader(Path folder) {
-  private static final String FILE = "asaman.toml";
-  private static final String PYPROJECT = "pyproject.toml";
+  static final String FILE = "asaman.toml";
+  static final String PYPROJECT = "pyproject.toml";
   private static final long LIMIT = 4L << 20;
   private static final long PATCH_LIMIT = 16L << 20;
   private static final long LONGEST_TIMEOUT = 31_536_000;
@@ -57,6 +57,11 @@ public record ConfigReader(Path folder) {
           TEXTS,
           PATHS,
           SWITCHES);
+
+  private static final String PACKAGE_KEYS =
+      "build-requires extra-build-requires environment config-settings patches sources directory"
+          + " timeout allow-network libraries "
+          + WheelSettings.KEYS;
 
   /// What `[tool.asaman]` of a pyproject.toml may hold for the build backend `asaman.backend`.
   private static final List<String> BACKEND_KEYS = List.of("backend", "backend-path");
@@ -91,7 +96,7 @@ public record ConfigReader(Path folder) {
     if (!Files.exists(own, LinkOption.NOFOLLOW_LINKS)) {
       return tool.map(table ->
               new ConfigReader(folder).read(table, KEYS + " " + String.join(" ", BACKEND_KEYS)))
-          .orElse(Config.NONE);
+          .orElseGet(() -> Config.empty(pyproject.toString()));
     }
     if (tool.isPresent()) {
       throw new AsamanException(
@@ -129,7 +134,7 @@ public record ConfigReader(Path folder) {
     Table packages = table.tableOrEmpty("packages");
     return new Config(
         table.file(),
-        packages.keys().stream().map(key -> entry(packages, key)).toList(),
+        packages.keys().stream().map(key -> entry(packages, key, PACKAGE_KEYS)).toList(),
         new TreeSet<>(table.parsedAll("seed", ProjectName::of)),
         new TreeSet<>(table.parsedAll("allow-binary", ProjectName::of)),
         new TreeSet<>(table.parsedAll("only-binary", ProjectName::of)),
@@ -281,7 +286,8 @@ public record ConfigReader(Path folder) {
     return texts;
   }
 
-  private Config.Entry entry(Table packages, String key) {
+  /// Reads the table of one package, which may have only these keys.
+  Config.Entry entry(Table packages, String key, String keys) {
     Requirement which;
     try {
       which = Requirement.parse(key);
@@ -294,10 +300,7 @@ public record ConfigReader(Path folder) {
           key, "'" + key + "' has more than a name and versions", "write [packages.\"NAME==1.0\"]");
     }
     Table table = packages.table(key);
-    table.allowOnly(
-        "build-requires extra-build-requires environment config-settings patches sources directory"
-            + " timeout allow-network libraries",
-        "");
+    table.allowOnly(keys, "");
     return new Config.Entry(which.name(), which.specifier(), settings(table));
   }
 
@@ -316,7 +319,9 @@ public record ConfigReader(Path folder) {
         table.isTrue("allow-network"),
         table.has("libraries")
             ? Optional.of(table.parsedAll("libraries", ConfigReader::library))
-            : Optional.empty());
+            : Optional.empty(),
+        WheelSettings.read(table),
+        new SettingsFile(table.file(), true));
   }
 
   /// A name with versions, and no more: conda's syntax could also name a channel or an address.
@@ -410,14 +415,17 @@ public record ConfigReader(Path folder) {
     return folder.resolve(text).toAbsolutePath().normalize();
   }
 
-  /// A relative path that stays where it starts.
   private static String inside(Table table, String key) {
     String text = table.text(key);
-    boolean leaves =
-        Stream.of(text.split("/", -1)).anyMatch(part -> Set.of("", ".", "..").contains(part));
-    if (leaves || text.chars().anyMatch(c -> c < 0x20 || c == '\\')) {
+    if (!isPlainPath(text)) {
       throw table.refuse(key, "'" + text + "' is not a plain path inside the source", "");
     }
     return text;
+  }
+
+  /// A relative path that stays where it starts.
+  static boolean isPlainPath(String text) {
+    return Stream.of(text.split("/", -1)).noneMatch(Set.of("", ".", "..")::contains)
+        && text.chars().noneMatch(c -> c < 0x20 || c == '\\');
   }
 }

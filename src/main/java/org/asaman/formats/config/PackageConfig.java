@@ -22,8 +22,8 @@ import org.asaman.formats.requirements.RequirementLine;
 import org.asaman.formats.requirements.Target;
 import org.asaman.formats.toml.TomlText;
 
-/// What the user's settings change in the build of one package; all of it but the time limit is an
-/// input of the build's action.
+/// What the user's settings change in the build of one package; [#facts] lists all of it that can
+/// change the wheel.
 ///
 /// @param buildRequires in place of all that the source and its backend ask for
 /// @param extraBuildRequires beside that
@@ -41,7 +41,9 @@ public record PackageConfig(
     String directory,
     Optional<Duration> timeout,
     boolean network,
-    Optional<List<String>> libraries) {
+    Optional<List<String>> libraries,
+    WheelSettings wheel,
+    SettingsFile file) {
 
   /// A unified diff that is applied to a source before it is built.
   ///
@@ -64,13 +66,10 @@ public record PackageConfig(
   /// @param unpack whether it is an archive whose top folder becomes the folder `to`
   public record ExtraSource(String to, URI url, List<Hash> hashes, boolean unpack) {}
 
-  /// How the fact of the setting `libraries` begins.
-  public static final String LIBRARIES = "libraries ";
-
   /// Nothing changed.
-  public static final PackageConfig NONE = of(Map.of(), "");
+  public static final PackageConfig NONE = of(Map.of(), "", SettingsFile.USUAL);
 
-  private static PackageConfig of(Map<String, List<String>> settings, String directory) {
+  static PackageConfig of(Map<String, List<String>> settings, String directory, SettingsFile file) {
     return new PackageConfig(
         Optional.empty(),
         List.of(),
@@ -81,7 +80,9 @@ public record PackageConfig(
         directory,
         Optional.empty(),
         false,
-        Optional.empty());
+        Optional.empty(),
+        WheelSettings.NONE,
+        file);
   }
 
   /// These settings with later ones over them: lists and tables grow, single values are replaced.
@@ -99,7 +100,34 @@ public record PackageConfig(
         later
             .libraries
             .map(more -> more.isEmpty() ? more : joined(libraries.orElse(List.of()), more))
-            .or(() -> libraries));
+            .or(() -> libraries),
+        wheel.with(later.wheel),
+        later.file);
+  }
+
+  /// These defaults without the libraries that the user names.
+  PackageConfig withoutLibrariesOf(PackageConfig user) {
+    List<String> named =
+        user.libraries.orElse(List.of()).stream().map(PackageConfig::libraryName).toList();
+    return new PackageConfig(
+        buildRequires,
+        extraBuildRequires,
+        environment,
+        configSettings,
+        patches,
+        sources,
+        directory,
+        timeout,
+        network,
+        libraries.map(
+            all -> all.stream().filter(text -> !named.contains(libraryName(text))).toList()),
+        wheel,
+        file);
+  }
+
+  /// The name in a requirement of conda's, such as `libpq=17` or `!libavif`.
+  public static String libraryName(String requirement) {
+    return requirement.replaceFirst("^!?([a-z0-9_.+-]+).*", "$1");
   }
 
   /// These settings with those of a requirements line over them.
@@ -107,7 +135,8 @@ public record PackageConfig(
     return with(
         of(
             line.configSettings(),
-            line.target() instanceof Target.Git git ? git.source().directory() : ""));
+            line.target() instanceof Target.Git git ? git.source().directory() : "",
+            file));
   }
 
   /// Whether the source itself is another one than the sdist's.
@@ -144,11 +173,12 @@ public record PackageConfig(
       facts.add("allow-network");
     }
     facts.addAll(libraryFacts());
+    facts.addAll(wheel.facts());
     return facts;
   }
 
   public List<String> libraryFacts() {
-    return libraries.stream().map(names -> LIBRARIES + TomlText.array(names)).toList();
+    return libraries.stream().map(names -> "libraries " + TomlText.array(names)).toList();
   }
 
   private static <T> List<T> joined(List<T> first, List<T> second) {

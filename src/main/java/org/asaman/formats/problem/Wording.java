@@ -104,8 +104,7 @@ public final class Wording {
         List<String> hint = p.hint().lines().toList();
         yield Stream.of(
                 Stream.of(p.subject() + ": " + p.what() + hint(hint.isEmpty() ? "" : hint.get(0))),
-                Stream.of("  add to pyproject.toml:").filter(_ -> hint.size() > 1),
-                hint.stream().skip(1).map(line -> "    " + line),
+                hint.stream().skip(1).map(line -> "  " + line),
                 p.lines().stream().map(line -> "  | " + line),
                 Stream.of("  log: " + p.log()).filter(_ -> !p.log().isEmpty()))
             .flatMap(lines -> lines);

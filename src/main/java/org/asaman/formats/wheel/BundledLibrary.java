@@ -30,4 +30,11 @@ public record BundledLibrary(String project, String stem) {
     Matcher parts = FILE.matcher(name);
     return parts.matches() ? parts.group(1) + parts.group(2) : name;
   }
+
+  /// The name of any library without its folder, hash and version: `libssl` for
+  /// `demo.libs/libssl-1a2b3c4d.so.3`.
+  public static String stemOf(String path) {
+    return originalName(path.substring(path.lastIndexOf('/') + 1))
+        .replaceFirst("(-r?\\d[\\w.]*)?\\.so\\b.*", "");
+  }
 }

@@ -1,5 +1,7 @@
 package org.asaman.formats.wheel;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -7,7 +9,9 @@ import java.nio.file.StandardCopyOption;
 import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
@@ -31,16 +35,34 @@ public record CanonicalWheel(Path file, Digest digest, List<Change> changes) {
   ///
   /// @param epochSecond the time of every file; ZIP knows none before 1980
   public static CanonicalWheel write(Wheel wheel, Path folder, long epochSecond) {
-    Path file = folder.resolve(wheel.name().fileName());
+    return write(wheel, folder, epochSecond, Optional.empty());
+  }
+
+  /// The same with another build tag, in its name and in its WHEEL file.
+  public static CanonicalWheel write(
+      Wheel wheel, Path folder, long epochSecond, Optional<BuildTag> tag) {
+    Path file = folder.resolve(tag.map(wheel.name()::with).orElse(wheel.name()).fileName());
     try {
       Files.createDirectories(folder);
       Path temporary = Files.createTempFile(folder, ".wheel-", ".tmp");
       try {
         SortedMap<String, Sbom> sboms = Sbom.rewritten(wheel, epochSecond);
         SortedMap<String, Digest> files = new TreeMap<>(wheel.files());
-        sboms.forEach((path, sbom) -> files.put(path, Digest.of(sbom.content())));
+        Map<String, byte[]> replaced = new HashMap<>();
+        sboms.forEach((path, sbom) -> replaced.put(path, sbom.content()));
+        tag.ifPresent(build ->
+            replaced.put(
+                wheel.distInfo() + "/WHEEL",
+                (new String(wheel.info("WHEEL"), UTF_8)
+                            .replaceAll("(?im)^Build:.*\\R?", "")
+                            .stripTrailing()
+                        + "\nBuild: "
+                        + build
+                        + "\n")
+                    .getBytes(UTF_8)));
+        replaced.forEach((path, content) -> files.put(path, Digest.of(content)));
         byte[] recordFile = RecordFile.canonical(wheel.distInfo(), files);
-        CanonicalZip.write(temporary, items(wheel, sboms, recordFile), epochSecond);
+        CanonicalZip.write(temporary, items(wheel, replaced, recordFile), epochSecond);
         Digest digest = Digest.ofFile(temporary);
         List<Change> changes = Changes.between(wheel, temporary, sboms, recordFile);
         Files.move(temporary, file, StandardCopyOption.ATOMIC_MOVE);
@@ -56,7 +78,7 @@ public record CanonicalWheel(Path file, Digest digest, List<Change> changes) {
   /// The files in canonical order: by name, `.dist-info` last, RECORD the last of all. Signatures
   /// of RECORD are left out: what they sign is gone.
   private static List<CanonicalZip.Item> items(
-      Wheel wheel, SortedMap<String, Sbom> sboms, byte[] recordFile) {
+      Wheel wheel, Map<String, byte[]> replaced, byte[] recordFile) {
     Set<String> withoutHash = RecordFile.withoutHash(wheel.distInfo());
     Comparator<String> order =
         Comparator.comparing((String path) -> path.startsWith(wheel.distInfo() + "/"))
@@ -66,9 +88,9 @@ public record CanonicalWheel(Path file, Digest digest, List<Change> changes) {
         .filter(member -> member.regular() && !withoutHash.contains(member.name()))
         .sorted(Comparator.comparing(ZipMember::name, order))
         .forEach(member -> {
-          Sbom sbom = sboms.get(member.name());
+          byte[] other = replaced.get(member.name());
           CanonicalZip.Content content =
-              sbom == null ? () -> wheel.read(member) : CanonicalZip.Content.of(sbom.content());
+              other == null ? () -> wheel.read(member) : CanonicalZip.Content.of(other);
           items.add(new CanonicalZip.Item(member.name(), member.executable(), content));
         });
     items.add(

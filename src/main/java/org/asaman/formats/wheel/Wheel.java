@@ -267,13 +267,11 @@ public final class Wheel implements AutoCloseable {
     return rootIsPurelib && name.tags().stream().allMatch(Tag::isAnyPlatform);
   }
 
-  /// The first file with machine code, by its name or its first bytes.
-  private Optional<String> machineCode() {
-    return members().stream()
-        .filter(member -> !member.directory())
-        .map(ZipMember::name)
-        .filter(path -> hasNativeName(path) || elfFiles.contains(path))
-        .min(RecordFile.BYTEWISE);
+  /// The files with machine code, by their names or their first bytes.
+  public SortedMap<String, Digest> machineCode() {
+    SortedMap<String, Digest> found = new TreeMap<>(files);
+    found.keySet().removeIf(path -> !hasNativeName(path) && !elfFiles.contains(path));
+    return found;
   }
 
   private static boolean hasNativeName(String path) {
@@ -285,7 +283,8 @@ public final class Wheel implements AutoCloseable {
 
   /// What is odd, but no reason to refuse: sentences for the user.
   public List<String> remarks() {
-    Optional<String> binary = callsItselfPure() ? machineCode() : Optional.empty();
+    Optional<String> binary =
+        callsItselfPure() ? machineCode().keySet().stream().findFirst() : Optional.empty();
     return Stream.concat(
             binary.stream()
                 .map(path -> "is tagged as pure Python, but contains machine code: " + path),

@@ -8,11 +8,13 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.asaman.formats.archive.Limits;
 import org.asaman.formats.archive.ZipArchive;
 import org.asaman.formats.archive.ZipMember;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.requirements.MetadataHeaders;
+import org.asaman.formats.requirements.Requirement;
 
 /// Reads `.dist-info` of a wheel that need not agree with itself.
 public final class WheelMetadata {
@@ -24,6 +26,19 @@ public final class WheelMetadata {
   /// The fields; none if the wheel has no METADATA.
   public static MetadataHeaders of(Path wheel) {
     return MetadataHeaders.parse(content(wheel, LIMIT).orElse(new byte[0]));
+  }
+
+  /// Its `Requires-Dist` lines, without those that installers cannot read either.
+  public static List<Requirement> requirements(Path wheel) {
+    return of(wheel).all("Requires-Dist").stream()
+        .flatMap(text -> {
+          try {
+            return Stream.of(Requirement.parse(text));
+          } catch (IllegalArgumentException _) {
+            return Stream.empty();
+          }
+        })
+        .toList();
   }
 
   /// The first bytes of METADATA, if the wheel has one.

@@ -1,5 +1,6 @@
 package org.asaman.formats.wheel;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedSet;
@@ -49,6 +50,19 @@ public record WheelName(
         parts.size() == 6 ? Optional.of(BuildTag.parse(parts.get(2))) : Optional.empty(),
         Tag.parseSet(String.join("-", parts.subList(tagsFrom, parts.size()))),
         fileName);
+  }
+
+  /// The name that indexes expect: the project in lower case with underscores, and the version in
+  /// its normal form.
+  public WheelName normalized() {
+    return parse(name.value().replace('-', '_') + "-" + version + "-" + fileName.split("-", 3)[2]);
+  }
+
+  WheelName with(BuildTag other) {
+    List<String> parts = new ArrayList<>(List.of(fileName.split("-", -1)));
+    parts.subList(2, parts.size() - 3).clear();
+    parts.add(2, other.toString());
+    return parse(String.join("-", parts));
   }
 
   public Release release() {

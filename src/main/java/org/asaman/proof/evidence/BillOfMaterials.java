@@ -7,7 +7,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.DigestOutputStream;
 import java.security.MessageDigest;
-import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -73,7 +72,7 @@ final class BillOfMaterials {
     wheel.repository().ifPresent(outcome -> repository(component, outcome));
     wheel
         .file()
-        .map(EmbeddedLibrary::in)
+        .map(file -> EmbeddedLibrary.in(file, bundled))
         .orElse(List.of())
         .forEach(library -> embedded(component, library, bundled));
     wheels.put(wheel, wheel.file().map(BillOfMaterials::requirements).orElse(List.of()));
@@ -120,8 +119,17 @@ final class BillOfMaterials {
     bundled.stream()
         .filter(graft -> graft.file().equals(library.path()))
         .flatMap(graft -> graft.owner().stream())
-        .forEach(
-            owner -> component.put("version", owner.version()).put("purl", Provenance.purl(owner)));
+        .forEach(owner -> {
+          component.put("version", owner.version()).put("purl", Provenance.purl(owner));
+          owner
+              .license()
+              .ifPresent(name ->
+                  component
+                      .putArray("licenses")
+                      .addObject()
+                      .putObject("license")
+                      .put("name", name));
+        });
     library.sha256().ifPresent(hex -> hash(component.putArray("hashes"), "SHA-256", hex));
     component
         .putObject("evidence")
@@ -172,18 +180,9 @@ final class BillOfMaterials {
 
   /// What a wheel requires on any platform, without its extras.
   private static List<Requirement> requirements(Path wheel) {
-    List<Requirement> requirements = new ArrayList<>();
-    for (String text : WheelMetadata.of(wheel).all("Requires-Dist")) {
-      try {
-        Requirement one = Requirement.parse(text);
-        if (one.marker().filter(marker -> marker.toString().contains("extra")).isEmpty()) {
-          requirements.add(one);
-        }
-      } catch (IllegalArgumentException _) {
-        // pip cannot read it either.
-      }
-    }
-    return requirements;
+    return WheelMetadata.requirements(wheel).stream()
+        .filter(one -> one.marker().filter(marker -> marker.toString().contains("extra")).isEmpty())
+        .toList();
   }
 
   private static ObjectNode component(ArrayNode list, Part part) {

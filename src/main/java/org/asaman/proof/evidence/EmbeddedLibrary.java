@@ -12,6 +12,7 @@ import java.util.regex.Pattern;
 import org.asaman.formats.archive.Limits;
 import org.asaman.formats.archive.ZipArchive;
 import org.asaman.formats.archive.ZipMember;
+import org.asaman.formats.buildrecord.BuildRecord;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.wheel.BundledLibrary;
@@ -28,17 +29,24 @@ record EmbeddedLibrary(
   private static final Pattern VERSIONED = Pattern.compile("(.+) (\\d\\S*)");
 
   /// Modules larger than 64 MiB are not searched.
-  static List<EmbeddedLibrary> in(Path wheel) {
+  static List<EmbeddedLibrary> in(Path wheel, List<BuildRecord.Graft> grafted) {
     List<EmbeddedLibrary> found = new ArrayList<>();
     try (ZipArchive archive = ZipArchive.open(wheel, Limits.DEFAULT)) {
       for (ZipMember member : archive.members()) {
         String path = member.name();
-        Optional<BundledLibrary> bundled = BundledLibrary.at(path);
+        Optional<String> bundled =
+            BundledLibrary.at(path)
+                .map(BundledLibrary::stem)
+                .or(() ->
+                    grafted.stream()
+                        .filter(graft -> graft.file().equals(path))
+                        .map(_ -> path.replaceAll(".*/|\\.so.*", ""))
+                        .findFirst());
         if (bundled.isPresent()) {
           try (InputStream in = archive.read(member)) {
             found.add(
                 new EmbeddedLibrary(
-                    bundled.get().stem(),
+                    bundled.get(),
                     Optional.empty(),
                     path,
                     Optional.of(Digest.copy(in, OutputStream.nullOutputStream()).hash())));

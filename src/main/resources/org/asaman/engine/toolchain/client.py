@@ -17,43 +17,57 @@ from urllib.parse import unquote, urlsplit
 PLATFORMS = [sys.argv[2], "noarch"]
 # The oldest system that asaman builds on. The answer must not depend on this machine.
 SYSTEM = {"__glibc": "2.17", "__linux": "4.18", "__unix": "0"}
+NOT_BUNDLED = re.compile(r"_.*|.*_linux-.*|cmake|perl|python|tk")
 LARGEST_FILE = 1 << 30
 NO_SOLUTION = 3
+WITHDRAWN = 4
 
 sys.path.insert(0, sys.argv[1])
 rattler: Any = importlib.import_module("rattler")
+errors: Any = importlib.import_module("rattler.exceptions")
 archives: Any = importlib.import_module("rattler.package_streaming")
 
 
+class Withdrawn(Exception):
+    """The channel no longer has what all builds of a lock share."""
+
+
+def name_in(requirement: str) -> str:
+    return re.split(r"[^\w.+-]", requirement)[0]
+
+
+def is_for_python(one: Any) -> bool:
+    return any(name_in(needed) == "python" for needed in one.depends)
+
+
+def line(one: Any) -> str:
+    return f"{one.subdir}/{one.file_name} {one.size} sha256:{(one.sha256 or b'').hex()}"
+
+
+async def builds(channel: Any, gateway: Any, *names: str) -> list[Any]:
+    return [one for part in await gateway.query([channel], PLATFORMS, list(names), recursive=False) for one in part] if names else []
+
+
 async def versions(channel: Any, gateway: Any, names: list[str]) -> set[str]:
-    found = await gateway.query([channel], PLATFORMS, names, recursive=False)
-    return {f"{one.name.normalized} {one.version}" for part in found for one in part}
+    return {f"{one.name.normalized} {one.version}" for one in await builds(channel, gateway, *names)}
 
 
 async def dependencies(channel: Any, gateway: Any, names: list[str]) -> set[str]:
     """Pairs of a package and one of the others that any build of it depends on."""
-    found = await gateway.query([channel], PLATFORMS, names, recursive=False)
-    needs = {(one.name.normalized, needed) for part in found for one in part for needed in one.depends}
-    pairs = {(name, re.split(r"[^\w.+-]", needed)[0]) for name, needed in needs}
+    needs = {(one.name.normalized, needed) for one in await builds(channel, gateway, *names) for needed in one.depends}
+    pairs = {(name, name_in(needed)) for name, needed in needs}
     return {f"{name} {needed}" for name, needed in pairs if needed in names}
 
 
 async def libraries(channel: Any, gateway: Any, release: list[str]) -> set[str]:
-    """What the channel's build of a project depends on, without Python packages. It adds packages that hold the headers.
+    """What the channel's build of a project depends on, without Python packages.
 
     Without a version, every build of the project counts.
     """
-
-    async def builds(*names: str) -> list[Any]:
-        return [one for part in await gateway.query([channel], PLATFORMS, list(names), recursive=False) for one in part] if names else []
-
-    def is_for_python(one: Any) -> bool:
-        return any(needed.split()[0] == "python" for needed in one.depends)
-
     name = release[0]
     plain = name.removesuffix("-binary")
     for spelling in (name, name.replace("-", "_"), name.replace("-", "."), plain, f"python-{plain}", f"{plain}-python"):
-        found = sorted((one for one in await builds(spelling) if is_for_python(one)), key=lambda one: (one.version, one.build_number))
+        found = sorted(filter(is_for_python, await builds(channel, gateway, spelling)), key=lambda one: (one.version, one.build_number))
         if compiled := [one for one in found if one.subdir != "noarch"]:
             break
     else:
@@ -63,12 +77,12 @@ async def libraries(channel: Any, gateway: Any, release: list[str]) -> set[str]:
         compiled = ([one for one in compiled if one.version <= version] or compiled[:1])[-1:]
     needs = {needed for one in compiled for needed in one.depends if not needed.startswith("_")}
     names = {needed.split()[0] for needed in needs}
-    others = await builds(*names, *(f"{one}-devel" for one in names))
+    others = await builds(channel, gateway, *names)
     known = {one.name.normalized for one in others} - {one.name.normalized for one in others if is_for_python(one)}
-    return {needed for needed in needs if needed.split()[0] in known} | {f"{one}-devel" for one in names & known if f"{one}-devel" in known}
+    return {needed for needed in needs if needed.split()[0] in known}
 
 
-async def solve(channel: Any, gateway: Any, specs: list[str]) -> set[str]:
+async def solution(channel: Any, gateway: Any, specs: list[str]) -> dict[str, Any]:
     """A requirement of a virtual package, such as `__glibc 2.28`, states what the system has."""
     stated = dict(spec.split() for spec in specs if spec.startswith("__"))
     # The channel's own packages have requirements such as `cmdstan 2.37.0`, which the strict reader refuses.
@@ -78,7 +92,72 @@ async def solve(channel: Any, gateway: Any, specs: list[str]) -> set[str]:
         for name, version in (SYSTEM | stated).items()
     ]
     found = await rattler.solve([channel], specs, gateway=gateway, platforms=PLATFORMS, virtual_packages=system)
-    return {f"{one.subdir}/{one.file_name} {one.size} sha256:{(one.sha256 or b'').hex()}" for one in found}
+    return {one.name.normalized: one for one in found}
+
+
+async def solve(channel: Any, gateway: Any, specs: list[str]) -> set[str]:
+    return set(map(line, (await solution(channel, gateway, specs)).values()))
+
+
+async def choose(channel: Any, gateway: Any, requests: list[str]) -> set[str]:
+    """Solves for one build. `CondaRequest` explains the kinds of requests, and `Solution` those of the answer."""
+    shared, tools, named, found, guessed = (
+        [text.removeprefix(kind) for text in requests if text.startswith(kind)] for kind in ("shared ", "tool ", "named ", "found ", "guessed ")
+    )
+    specs: list[str] = []
+    chosen: dict[str, Any] = {}
+    answer = set()
+
+    async def add(*more: str) -> bool:
+        """Keeps these requirements if they fit those so far."""
+        nonlocal chosen
+        try:
+            chosen = await solution(channel, gateway, [*specs, *more])
+        except errors.SolverError:
+            return False
+        specs.extend(more)
+        return True
+
+    if not await add(*shared, *tools, *named, *found):
+        if not await add(*shared):
+            raise Withdrawn(", ".join(spec for spec in shared if "==" in spec))
+        specs += [*tools, *named]
+        chosen = await solution(channel, gateway, specs)
+        answer |= {f"dropped {name}" for name in dict.fromkeys(map(name_in, found)) if not await add(name)}
+        answer |= {f"relaxed {spec}" for spec in found if spec not in specs and name_in(spec) in specs and not await add(spec)}
+    for names in guessed:
+        for name in names.split("|"):
+            offered = await builds(channel, gateway, name)
+            if offered and not is_for_python(max(offered, key=lambda one: one.version)) and await add(name):
+                found.append(name)
+                break
+    wanted = [name for name in dict.fromkeys(map(name_in, named + found)) if name in chosen]
+    for name in wanted:
+        if await builds(channel, gateway, f"{name}-devel") and not await add(f"{name}-devel =={chosen[name].version}"):
+            await add(f"{name}-devel {chosen[name].version.segments()[0][0]}.*")
+    for name, newest, _, bound in await held_back(channel, gateway, wanted, specs, chosen):
+        if not bound:  # the solver may only have preferred something else
+            await add(f"{name} =={newest}")
+    answer |= {"behind " + ";".join(one) for one in await held_back(channel, gateway, wanted, specs, chosen)}
+    return answer | {f"package {line(one)}" for one in chosen.values()}
+
+
+async def held_back(channel: Any, gateway: Any, wanted: list[str], specs: list[str], chosen: dict[str, Any]) -> list[tuple[str, ...]]:
+    """Those of the wanted libraries and their dependencies that are a major version, or two minor ones, behind the newest."""
+    names, left = set(), list(wanted)
+    while left:
+        if (name := left.pop()) in chosen and name not in names and not NOT_BUNDLED.fullmatch(name):
+            names.add(name)
+            left += map(name_in, chosen[name].depends)
+    bounds = [("", spec) for spec in specs] + [(name, spec) for name, one in sorted(chosen.items()) for spec in (*one.depends, *one.constrains)]
+    behind: list[tuple[str, ...]] = []
+    for name in sorted(names):
+        newest = max(await builds(channel, gateway, name), key=lambda one: one.version)
+        major, minor = chosen[name].version.as_major_minor() or (sys.maxsize, 0)
+        if (newest.version.as_major_minor() or (0, 0)) >= (major, minor + 2):
+            holders = (bound for bound in bounds if name_in(bound[1]) == name and not rattler.MatchSpec(bound[1], strict=False).matches(newest))
+            behind.append((name, str(newest.version), *next(holders, ("", ""))))
+    return behind
 
 
 async def download(client: Any, url: str, target: str) -> None:
@@ -98,7 +177,7 @@ async def answer(task: str, items: list[str], source: str, cache: str) -> set[st
         await asyncio.gather(*(download(client, channel.base_url + path, str(n)) for n, path in enumerate(items)))
         return set()
     gateway = rattler.Gateway(cache_dir=cache, client=client)
-    tasks = {"solve": solve, "versions": versions, "libraries": libraries, "dependencies": dependencies}
+    tasks = {"solve": solve, "choose": choose, "versions": versions, "libraries": libraries, "dependencies": dependencies}
     return await tasks[task](channel, gateway, items)
 
 
@@ -109,7 +188,7 @@ def main() -> int:
         lines = asyncio.new_event_loop().run_until_complete(answer(**request))
     except Exception as error:
         print(re.sub(r"(?<=://)[^\s/]*@|/t/[^\s/]+", "", str(error)), file=sys.stderr, flush=True)
-        return NO_SOLUTION if type(error).__name__ == "SolverError" else 1
+        return {"SolverError": NO_SOLUTION, "Withdrawn": WITHDRAWN}.get(type(error).__name__, 1)
     print("\n".join(sorted(lines)), flush=True)
     return 0
 

@@ -2,18 +2,22 @@ package org.asaman.engine.frontend;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.function.UnaryOperator;
 import org.asaman.engine.frontend.LogCause.Tools;
-import org.asaman.engine.system.SystemPackages;
+import org.asaman.engine.platform.SystemPackages;
+import org.asaman.formats.config.SettingsFile;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 final class LogExplanationTest {
+  private static final UnaryOperator<String> ADVICE =
+      setting -> new SettingsFile("pyproject.toml", false).advice("PACKAGE", setting);
   private static final SystemPackages DEBIAN =
       SystemPackages.of("PRETTY_NAME=\"x\"\nID=debian\nVERSION_ID=\"12\"\n");
 
   private static String hint(String log) {
-    return LogExplanation.of(log, DEBIAN, Tools.PACKAGE).hint();
+    return LogExplanation.of(log, DEBIAN, Tools.PACKAGE, ADVICE).hint();
   }
 
   @Test
@@ -22,7 +26,8 @@ final class LogExplanationTest {
         LogExplanation.of(
             "gcc -c x.c\nx.c:1:10: fatal error: zlib.h: No such file or directory\n",
             DEBIAN,
-            Tools.PACKAGE);
+            Tools.PACKAGE,
+            ADVICE);
     assertThat(explanation.lines()).last().asString().contains("zlib.h");
     assertThat(explanation.hint())
         .isEqualTo(
@@ -45,7 +50,7 @@ final class LogExplanationTest {
     SystemPackages system = SystemPackages.of(osRelease.replace("\\n", "\n"));
     assertThat(
             LogExplanation.of(
-                    "fatal error: ffi.h: No such file or directory", system, Tools.PACKAGE)
+                    "fatal error: ffi.h: No such file or directory", system, Tools.PACKAGE, ADVICE)
                 .hint())
         .isEqualTo(
             "it needs the header ffi.h; get it with asaman lock --hermetic, or run: " + command);
@@ -57,7 +62,8 @@ final class LogExplanationTest {
             LogExplanation.of(
                     "fatal error: ffi.h: No such file or directory",
                     SystemPackages.of("ID=nixos"),
-                    Tools.PACKAGE)
+                    Tools.PACKAGE,
+                    ADVICE)
                 .hint())
         .startsWith("install the development package that has the header ffi.h");
     assertThat(hint("fatal error: nobody/has/this.h: No such file or directory"))
@@ -127,7 +133,8 @@ final class LogExplanationTest {
             LogExplanation.of(
                     "RuntimeError: The 'apxs' command appears not to be installed or is not executable.",
                     SystemPackages.of("ID=debian"),
-                    LogCause.Tools.PACKAGE)
+                    LogCause.Tools.PACKAGE,
+                    ADVICE)
                 .hint())
         .endsWith("apt install apache2-dev");
   }
@@ -143,7 +150,7 @@ final class LogExplanationTest {
     assertThat(hint(log))
         .startsWith("it needs Rust 1.82 or newer, and 1.63.0 is installed: ")
         .contains("apt install rustc-web cargo-web");
-    assertThat(LogExplanation.of(log, SystemPackages.of("ID=fedora"), Tools.PACKAGE).hint())
+    assertThat(LogExplanation.of(log, SystemPackages.of("ID=fedora"), Tools.PACKAGE, ADVICE).hint())
         .doesNotContain("apt");
     assertThat(
             hint(
@@ -178,18 +185,19 @@ final class LogExplanationTest {
   @Test
   void aMissingBuildToolIsForWhoeverNamesTheTools() {
     String log = "ModuleNotFoundError: No module named 'numpy'";
-    assertThat(LogExplanation.of(log, DEBIAN, Tools.PACKAGE).hint())
-        .contains("the package does not declare\n[tool.asaman.packages.PACKAGE]\n");
-    assertThat(LogExplanation.of(log, DEBIAN, Tools.PROJECT).hint())
+    assertThat(LogExplanation.of(log, DEBIAN, Tools.PACKAGE, ADVICE).hint())
+        .contains(
+            "the package does not declare\nadd to pyproject.toml:\n  [tool.asaman.packages.PACKAGE]\n");
+    assertThat(LogExplanation.of(log, DEBIAN, Tools.PROJECT, ADVICE).hint())
         .endsWith("the project does not declare: add it to 'requires' in [build-system]");
-    assertThat(LogExplanation.of(log, DEBIAN, Tools.INTERPRETER).hint())
+    assertThat(LogExplanation.of(log, DEBIAN, Tools.INTERPRETER, ADVICE).hint())
         .endsWith("--no-isolation installs no build tools; install it, or leave that option out");
   }
 
   @Test
   void linesWithoutEndAreCutBeforeTheyAreLookedAt() {
     LogExplanation explanation =
-        LogExplanation.of("cargo".repeat(10_000_000), DEBIAN, Tools.PACKAGE);
+        LogExplanation.of("cargo".repeat(10_000_000), DEBIAN, Tools.PACKAGE, ADVICE);
     assertThat(explanation.lines()).singleElement().asString().hasSize(1000);
     assertThat(explanation.hint()).isEmpty();
   }
@@ -197,5 +205,25 @@ final class LogExplanationTest {
   @Test
   void damagedBytecodeNamesTheRepair() {
     assertThat(hint("EOFError: marshal data too short")).endsWith("run asaman cache --repair");
+  }
+
+  @Test
+  void namesTheInnermostMissingPackage() {
+    assertThat(
+            hint(
+                "ERROR: Dependency lookup for cairo with method 'pkgconfig' failed\nPackage 'xproto', required by 'xau', not found"))
+        .endsWith("apt install x11proto-dev");
+  }
+
+  @Test
+  void namesTheWayPastTheStricterErrorsOfGcc14() {
+    assertThat(
+            hint(
+                "a.c:3:5: error: implicit declaration of function 'f' [-Wimplicit-function-declaration]"))
+        .contains("-fpermissive");
+    assertThat(
+            hint(
+                "a.c:3:5: warning: implicit declaration of function 'f' [-Wimplicit-function-declaration]"))
+        .isEmpty();
   }
 }

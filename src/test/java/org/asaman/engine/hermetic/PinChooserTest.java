@@ -1,15 +1,20 @@
 package org.asaman.engine.hermetic;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import org.apache.commons.compress.archivers.tar.TarArchiveEntry;
+import org.apache.commons.compress.archivers.tar.TarArchiveOutputStream;
+import org.apache.commons.compress.compressors.bzip2.BZip2CompressorOutputStream;
 import org.asaman.engine.fetch.SdistRequest;
 import org.asaman.engine.fetch.SourcePackage;
 import org.asaman.engine.fetch.Sources;
@@ -23,10 +28,13 @@ import org.asaman.engine.store.Store;
 import org.asaman.engine.system.BuildHost;
 import org.asaman.engine.toolchain.CondaForge;
 import org.asaman.engine.toolchain.CondaPackage;
+import org.asaman.engine.toolchain.PackagePins;
+import org.asaman.engine.toolchain.PinnedToolchain;
 import org.asaman.engine.toolchain.Rattler;
 import org.asaman.engine.toolchain.ToolchainSpec;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.otherlocks.Selection;
+import org.asaman.formats.problem.PinFile;
 import org.asaman.formats.requirements.Version;
 import org.asaman.testing.Needed;
 import org.asaman.testing.SdistBuilder;
@@ -37,7 +45,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import tools.jackson.databind.json.JsonMapper;
 
-/// Runs conda's solver on a small channel that lists packages and holds none.
+/// Runs conda's solver on a small channel of tiny packages.
 final class PinChooserTest {
   private static final Interpreter PYTHON = Interpreter.probe("python3", System.getenv());
   private static final String WITH_COMPILER =
@@ -46,25 +54,55 @@ final class PinChooserTest {
   @TempDir static Path scratch;
   @TempDir Path folder;
 
+  private final List<String> said = new ArrayList<>();
+
+  /// Name, version, requirements, and one file with its text.
+  private static final String LIBRARIES =
+      """
+      python|3.11||
+      gxx_impl_linux-64|14.2||
+      sysroot_linux-64|2.28||
+      bound|1.0|python;libone|
+      dated|1.0|python;libone <1;libxml <2|
+      libxml|1.0||lib/libxml.so=1
+      libxml|2.0||lib/libxml.so=2
+      libxml-devel|2.0|libxml 2.0|
+      libdraw|1.0||lib/pkgconfig/draw.pc=Requires.private: font >= 1
+      font|1.0||share/pkgconfig/font.pc=Requires: xproto
+      xorg-xorgproto|1.0||lib/pkgconfig/xproto.pc=
+      maps|1.0|store;libstore|
+      store|1.0|libtwo|lib/libstore.so=old
+      libstore|2.0||lib/libstore.so=new
+      """;
+
   @BeforeAll
   static void writeChannel() throws IOException {
+    Path linux = Files.createDirectories(scratch.resolve("channel/linux-64"));
+    String empty =
+        WITH_COMPILER.replace(" gxx_impl_linux-64", "")
+            + " python_abi libstdcxx bash coreutils findutils grep libfaketime sed tar gfortran_impl_linux-64 libone libtwo ";
     Map<String, Object> packages = new TreeMap<>();
-    Map<String, String> versions =
-        Map.of("python", "3.11", "gxx_impl_linux-64", "14.2", "sysroot_linux-64", "2.28");
-    Map<String, List<String>> depends =
-        Map.of("bound", List.of("python", "libone"), "dated", List.of("python", "libone <1"));
-    for (String name :
-        (WITH_COMPILER
-                + " python python_abi sysroot_linux-64 bash coreutils findutils grep libfaketime sed tar gfortran_impl_linux-64 libone libtwo bound dated")
-            .split(" ", -1)) {
-      String version = versions.getOrDefault(name, "1.0");
+    for (String line : (LIBRARIES + empty.replace(" ", "|1.0||\n")).lines().toList()) {
+      String[] row = line.split("\\|", -1);
+      String[] file = (row[3].isEmpty() ? "nothing=" : row[3]).split("=", 2);
+      Path archive = linux.resolve(row[0] + "-" + row[1] + "-0_cp311.tar.bz2");
+      try (var tar =
+          new TarArchiveOutputStream(
+              new BZip2CompressorOutputStream(Files.newOutputStream(archive)))) {
+        TarArchiveEntry entry = new TarArchiveEntry(file[0]);
+        entry.setSize(file[1].length());
+        entry.setModTime(0);
+        tar.putArchiveEntry(entry);
+        tar.write(file[1].getBytes(UTF_8));
+        tar.closeArchiveEntry();
+      }
       packages.put(
-          name + "-" + version + "-0_cp311.conda",
+          archive.getFileName().toString(),
           Map.of(
               "name",
-              name,
+              row[0],
               "version",
-              version,
+              row[1],
               "build",
               "0_cp311",
               "build_number",
@@ -72,24 +110,25 @@ final class PinChooserTest {
               "subdir",
               "linux-64",
               "size",
-              1,
+              Files.size(archive),
               "sha256",
-              Digest.ofUtf8(name).hash(),
+              Digest.ofFile(archive).hash(),
               "depends",
-              depends.getOrDefault(name, List.of())));
+              row[2].isEmpty() ? List.of() : List.of(row[2].split(";", -1))));
     }
-    for (String part : List.of("linux-64", "noarch")) {
-      JsonMapper.shared()
-          .writeValue(
-              Files.createDirectories(scratch.resolve("channel/" + part)).resolve("repodata.json"),
-              Map.of("packages.conda", part.equals("noarch") ? Map.of() : packages));
-    }
+    JsonMapper.shared().writeValue(linux.resolve("repodata.json"), Map.of("packages", packages));
+    Files.writeString(
+        Files.createDirectories(linux.resolveSibling("noarch")).resolve("repodata.json"), "{}");
   }
 
-  /// What a source with one more file gets, if its release has a wheel for this platform.
+  /// What a source with one more file gets, if its release has a wheel for this platform. The check
+  /// of a lock must accept that.
   private List<String> pins(String name, String file, String platform, String settings)
       throws IOException {
-    Path sdist = new SdistBuilder(name, "1.0").file(file, "").write(folder);
+    Path sdist =
+        new SdistBuilder(name, "1.0")
+            .file(file, "libraries = ['draw', 'bound', 'absent']")
+            .write(folder);
     if (!platform.isEmpty()) {
       Files.createFile(folder.resolve(name + "-1.0-py3-none-" + platform + ".whl"));
     }
@@ -111,14 +150,24 @@ final class PinChooserTest {
       SourcePackage source =
           new Sources(store, index, _ -> false, Version.parse("3.11"))
               .get(new SdistRequest.File(sdist, Owners.settings(folder.resolve("r.txt"))));
-      return new PinChooser(
-              store,
-              channel,
-              channel.resolve(ToolchainSpec.parse("python=3.11")),
-              index,
-              PYTHON.markers(),
-              false)
-          .of(source).packages().stream().map(CondaPackage::name).toList();
+      PinnedToolchain shared = channel.resolve(ToolchainSpec.parse("python=3.11,rules=2"));
+      PackagePins pins =
+          new PinChooser(
+                  store,
+                  channel,
+                  shared,
+                  index,
+                  PYTHON.markers(),
+                  false,
+                  event -> said.add(event.toString()))
+              .of(source);
+      new PinCheck(store, channel, PYTHON.markers())
+          .require(
+              new PinFile(sdist, PinFile.Kind.REQUIREMENTS_LOCK, true),
+              source.with(pins),
+              shared.with(pins),
+              _ -> {});
+      return pins.packages().stream().map(CondaPackage::name).toList();
     }
   }
 
@@ -146,7 +195,9 @@ final class PinChooserTest {
           plain | a.py  | linux_x86_64 | ''                      | ''
           plain | a.f90 | ''           | ''                      | gfortran_impl_linux-64
           bound | a.c   | ''           | ''                      | libone
-          dated | a.c   | ''           | ''                      | libone
+          plain | setup.py | linux_x86_64 | ''                   | libdraw font xorg-xorgproto
+          plain | a.c   | ''           | libraries = ["libxml"]  | libxml libxml-devel
+          plain | a.c   | ''           | libraries = ["maps"]    | maps libstore
           bound | a.c   | ''           | libraries = ["libtwo"]  | libone libtwo
           bound | a.c   | ''           | libraries = ["!libone"] | ''
           bound | a.c   | ''           | libraries = []          | ''
@@ -161,5 +212,26 @@ final class PinChooserTest {
   void anUnknownLibraryNamesTheSetting() {
     assertThatThrownBy(() -> pins("plain", "a.c", "", "libraries = ['none']"))
         .hasMessageContaining("correct the setting 'libraries'");
+  }
+
+  @Test
+  void dropsOnlyTheBoundThatNothingFitsAndSaysWhatItDid() throws IOException {
+    assertThat(pins("dated", "a.c", "", "libraries = ['!bash']"))
+        .contains("libone", "libxml")
+        .doesNotContain("libxml-devel");
+    assertThat(said)
+        .satisfiesExactly(
+            text -> assertThat(text).contains("nothing fits the bound 'libone <1'"),
+            text ->
+                assertThat(text)
+                    .contains(
+                        "libxml 1.0 is held behind 2.0, as conda-forge's build of this project requires libxml <2"),
+            text -> assertThat(text).contains("\"!bash\" has no effect"));
+  }
+
+  @Test
+  void refusesTwoPackagesWithOneLibrary() {
+    assertThatThrownBy(() -> pins("plain", "a.c", "", "libraries = ['store', 'libstore']"))
+        .hasMessageContaining("store 1.0 and libstore 2.0 of conda-forge both have libstore.so");
   }
 }

@@ -9,15 +9,20 @@ import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.asaman.engine.fetch.Sources;
 import org.asaman.engine.index.PackageIndex;
 import org.asaman.engine.source.SourceTree;
 import org.asaman.engine.store.Store;
+import org.asaman.engine.toolchain.CondaRequest;
 import org.asaman.formats.config.PackageConfig;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.requirements.Version;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class SourceNeedsTest {
   @TempDir Path folder;
@@ -73,7 +78,51 @@ class SourceNeedsTest {
       assertThat(
               needs(store, Map.of("pyproject.toml", table))
                   .external(Map.of("sys_platform", "linux")))
-          .contains(List.of("fortran", "c", "libffi"));
+          .contains(List.of("fortran", "c", "libffi >=3", "b"));
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = ';',
+      quoteCharacter = '`',
+      textBlock =
+          """
+          a.c            ; #include <yaml.h>                                    ; yaml
+          a.c            ; #ifndef A_H~# include "openssl/ssl.h"~#endif         ; openssl
+          a.c            ; #ifdef WITH_YAML~#include <yaml.h>~#endif            ; ``
+          a.c            ; #if A~#endif~#include <gmp.h>~#include <lz4.h>       ; gmp
+          a.pyx          ; cdef extern from "leveldb/db.h":                     ; leveldb
+          vendor/x/a.c   ; #include <yaml.h>                                    ; ``
+          setup.py       ; libraries=["snappy", "m", "lz4", "foo"]              ; snappy libfoo|foo
+          setup.py       ; run(["pg_config"]), run("foo-config --libs")         ; libpq libfoo|foo
+          setup.py       ; os.popen("pkg-config --libs libfoo-1.0")             ; libfoo|foo
+          setup.py       ; NAME = "libsodium"~pkgconfig.parse(NAME)             ; libsodium
+          x/ffi_build.py ; set_source("x", "#include <zbar.h>")                 ; zbar
+          meson.build    ; dependency('cairo')~dependency('gsl', required: no)  ; cairo
+          meson.build    ; dependency('threads')~dependency('xsimd')            ; ``
+          CMakeLists.txt ; find_package(ZLIB REQUIRED)~find_package(MPI)        ; zlib
+          CMakeLists.txt ; pkg_check_modules(UV REQUIRED libuv>=1)              ; libuv
+          """)
+  void findsTheLibrariesThatASourceAsksForAndDoesNotBring(
+      String path, String lines, String packages) {
+    try (Store store = Store.open(folder.resolve("store"))) {
+      SourceScan scan =
+          needs(
+                  store,
+                  Map.of(
+                      path,
+                      lines.replace('~', '\n'),
+                      "src/lz4.h",
+                      "",
+                      "subprojects/xsimd-14/a.hpp",
+                      ""))
+              .scan();
+      assertThat(
+              Stream.concat(scan.byHeaders().stream(), scan.byScripts().stream())
+                  .map(CondaRequest::requirement)
+                  .collect(Collectors.joining(" ")))
+          .isEqualTo(packages);
     }
   }
 }

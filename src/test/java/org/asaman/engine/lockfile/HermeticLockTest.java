@@ -4,8 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.util.Map;
+import org.asaman.engine.toolchain.BuildRules;
 import org.asaman.engine.toolchain.CondaPackage;
 import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.requirements.Release;
 import org.junit.jupiter.api.Test;
 
 public class HermeticLockTest {
@@ -53,5 +55,36 @@ public class HermeticLockTest {
             assertThatThrownBy(() -> read(text))
                 .isInstanceOf(AsamanException.class)
                 .hasMessageContaining(why));
+  }
+
+  @Test
+  void theSecondFormatHasItsRulesAndTheToolsOfEachPackage() {
+    String text =
+        LOCK.replace("\"1.0\"", "\"2.0\"")
+                .replace("\n[", "\n[targets.")
+                .replace("\"binary\"", "\"binary\"\nbuild-rules = 2\n[[targets]]")
+            + """
+            wraps = ["a.zip @"]
+            [[targets.project.build-requirements]]
+            name = "tool"
+            version = "1"
+            from-project = true
+            """;
+    BuildLock lock = read(text);
+    assertThat(lock.rules()).isEqualTo(BuildRules.SECOND);
+    assertThat(lock.project().buildRequirements()).containsExactly(Release.parse("tool==1"));
+    assertThat(LockReader.readProject(LockWriter.portable(lock))).isEqualTo(lock);
+    Map.of(
+            text.replace("rules = 2", "rules = 3"),
+            "not 3; upgrade asaman",
+            text.replace("a.zip", "../a.zip"),
+            "must have the form",
+            text + "[[targets]]",
+            "for 2 Pythons",
+            text.replace(",python=3.11", ""),
+            "only hermetic builds",
+            LOCK + "wraps = [\"a.zip @\"]",
+            "has no 'wraps'")
+        .forEach((wrong, why) -> assertThatThrownBy(() -> read(wrong)).hasMessageContaining(why));
   }
 }

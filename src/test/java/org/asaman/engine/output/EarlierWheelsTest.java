@@ -10,6 +10,7 @@ import java.util.Set;
 import java.util.function.Supplier;
 import org.asaman.engine.fetch.SourcePackage;
 import org.asaman.engine.run.Outcome;
+import org.asaman.engine.run.WheelChecks;
 import org.asaman.engine.source.BuildSystem;
 import org.asaman.engine.source.CargoFiles;
 import org.asaman.engine.toolchain.PackagePins;
@@ -50,7 +51,7 @@ final class EarlierWheelsTest {
         Digest.ofUtf8(tags),
         false,
         Duration.ZERO,
-        Optional.empty());
+        WheelChecks.NONE);
   }
 
   private static Supplier<Set<Tag>> tags(String... tags) {

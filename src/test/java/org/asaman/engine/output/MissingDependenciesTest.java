@@ -7,9 +7,9 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.Optional;
 import org.asaman.engine.python.Interpreter;
 import org.asaman.engine.run.Outcome;
+import org.asaman.engine.run.WheelChecks;
 import org.asaman.formats.archive.CanonicalZip;
 import org.asaman.formats.digest.Digest;
 import org.junit.jupiter.api.Test;
@@ -33,7 +33,7 @@ final class MissingDependenciesTest {
         1_600_000_000);
     Digest digest = Digest.ofFile(file);
     return new Outcome.Wheel(
-        name, "1.0", file, digest, digest, false, Duration.ZERO, Optional.empty());
+        name, "1.0", file, digest, digest, false, Duration.ZERO, WheelChecks.NONE);
   }
 
   @Test

@@ -46,7 +46,7 @@ final class ConfigReaderTest {
   @Test
   void aStrangersPyprojectWithoutSettingsIsNoMatter() throws IOException {
     OtherUser.owns(Files.writeString(folder.resolve("pyproject.toml"), "[project]\n"));
-    assertThat(settings()).isEqualTo(Config.NONE);
+    assertThat(settings()).isEqualTo(Config.empty(folder.resolve("pyproject.toml").toString()));
   }
 
   @Test

@@ -7,7 +7,9 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.stream.Stream;
+import org.asaman.engine.load.LoadResult;
 import org.asaman.engine.output.BuildResult;
 import org.asaman.engine.run.Outcome;
 import org.asaman.formats.digest.Digest;
@@ -63,7 +65,7 @@ public record BuildReport(Console console, boolean quiet, Optional<Path> json) {
   }
 
   private static Optional<List<String>> lacks(Outcome.Wheel wheel) {
-    return wheel.lacks().filter(paths -> !paths.isEmpty());
+    return wheel.checks().lacks().filter(paths -> !paths.isEmpty());
   }
 
   /// The interpreters are named where there are several.
@@ -92,6 +94,16 @@ public record BuildReport(Console console, boolean quiet, Optional<Path> json) {
               (wheel.cached() ? "cached" : "built")
                   + lacks(wheel)
                       .map(paths -> ", lacks " + Wording.count(paths.size(), "file"))
+                      .orElse("")
+                  + wheel
+                      .checks()
+                      .load()
+                      .map(load ->
+                          switch (load.status()) {
+                            case LOADS -> "";
+                            case NOT_TRIED -> ", not tried";
+                            case FAILS -> ", does not load";
+                          })
                       .orElse(""));
       case Outcome.Published(Release release, Path file, Digest digest, Duration time) ->
           List.of(
@@ -135,7 +147,10 @@ public record BuildReport(Console console, boolean quiet, Optional<Path> json) {
         entry.put("version", wheel.version());
         entry.put("result", wheel.cached() ? "cached" : "built");
         describe(entry, wheel.file(), wheel.digest());
-        wheel.lacks().ifPresent(paths -> entry.put("lacks", paths));
+        wheel.checks().lacks().ifPresent(paths -> entry.put("lacks", paths));
+        entry.put("lacks-libraries", wheel.checks().lacksLibraries());
+        entry.put("copied", wheel.checks().copied());
+        wheel.checks().load().ifPresent(load -> describe(entry, load));
       }
       case Outcome.Published wheel -> {
         entry.put("name", wheel.release().name().value());
@@ -147,6 +162,7 @@ public record BuildReport(Console console, boolean quiet, Optional<Path> json) {
         entry.put("subject", failed.subject());
         entry.put("result", "failed");
         entry.put("problem", Wording.lines(failed.problem()));
+        failed.load().ifPresent(load -> describe(entry, load));
       }
     }
     entry.put("python", run.interpreter().version());
@@ -158,5 +174,18 @@ public record BuildReport(Console console, boolean quiet, Optional<Path> json) {
     entry.put("filename", String.valueOf(wheel.getFileName()));
     entry.put("sha256", digest.hash());
     entry.put("size", digest.size());
+  }
+
+  private static void describe(Map<String, Object> entry, LoadResult load) {
+    entry.put(
+        "load",
+        new TreeMap<>(
+            Map.of(
+                "result",
+                load.status().word(),
+                "reason",
+                load.reason(),
+                "imported",
+                load.imported())));
   }
 }

@@ -13,6 +13,7 @@ import org.asaman.engine.frontend.BuildVariant;
 import org.asaman.engine.rebuild.RecipeBuilds;
 import org.asaman.formats.config.Config;
 import org.asaman.formats.config.PackageConfig;
+import org.asaman.formats.config.WheelSettings;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Wording;
@@ -106,7 +107,9 @@ record CommitBuild(
         FilePaths.normal(folder),
         own.timeout(),
         own.network(),
-        own.libraries());
+        own.libraries(),
+        WheelSettings.NONE,
+        own.file());
   }
 
   private void compare(ReleaseFiles made) {

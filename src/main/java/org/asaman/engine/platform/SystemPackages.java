@@ -1,15 +1,21 @@
-package org.asaman.engine.system;
+package org.asaman.engine.platform;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.asaman.engine.index.Lazy;
 import org.asaman.engine.store.Resource;
 
 /// The names that a distribution gives to the packages that have what builds ask the system for.
@@ -24,8 +30,11 @@ public record SystemPackages(Optional<Distribution> distribution) {
   private static final Pattern ID =
       Pattern.compile("^(?:ID|ID_LIKE)=[\"']?([^\"'\n]*)", Pattern.MULTILINE);
 
+  private static final Supplier<Map<String, List<String>>> ROWS =
+      new Lazy<>(SystemPackages::byName);
+
   /// The names for hermetic builds.
-  static final SystemPackages CONDA_FORGE =
+  public static final SystemPackages CONDA_FORGE =
       new SystemPackages(Optional.of(Distribution.CONDA_FORGE));
 
   /// What a build may miss; its names are in a column of the table.
@@ -41,6 +50,10 @@ public record SystemPackages(Optional<Distribution> distribution) {
     Kind(String words, int column) {
       this.words = words;
       this.column = column;
+    }
+
+    private String key(String name) {
+      return column + (this == DEPENDENCY ? name.toLowerCase(Locale.ROOT) : name);
     }
   }
 
@@ -78,7 +91,7 @@ public record SystemPackages(Optional<Distribution> distribution) {
   /// The names of the distribution of the system that builds see.
   ///
   /// @param at where a path of that system is on this machine
-  static SystemPackages in(Function<String, Path> at) {
+  public static SystemPackages in(Function<String, Path> at) {
     for (Path file : OS_RELEASE.stream().map(at).toList()) {
       try {
         if (Files.isRegularFile(file) && Files.size(file) <= MOST) {
@@ -104,24 +117,21 @@ public record SystemPackages(Optional<Distribution> distribution) {
   }
 
   /// What to do if a build left out an extension module.
-  public String moduleHint(String project) {
+  public String moduleHint(String table) {
     return equals(CONDA_FORGE)
-        ? "set libraries or environment in [tool.asaman.packages." + project + "]"
+        ? "set libraries or environment in " + table
         : "run asaman lock --hermetic and build again";
   }
 
-  /// The lines of a settings file that help, below what is wrong.
-  public static String setting(String line) {
-    return "\n[tool.asaman.packages.PACKAGE]\n" + line;
-  }
-
   /// What to do where something is missing.
-  public String hint(Kind kind, String name) {
+  ///
+  /// @param advice shows a setting in the user's file
+  public String hint(Kind kind, String name, UnaryOperator<String> advice) {
     String what = kind.words + name;
     if (equals(CONDA_FORGE)) {
       return "it needs "
           + what
-          + setting(
+          + advice.apply(
               find(Distribution.CONDA_FORGE, kind, name)
                   .map(found -> "libraries = [\"" + found + "\"]")
                   .orElse(
@@ -148,13 +158,15 @@ public record SystemPackages(Optional<Distribution> distribution) {
                         : ""));
   }
 
+  /// The package of conda-forge that has a header, a library or a program.
+  public static Optional<String> inCondaForge(Kind kind, String name) {
+    return find(Distribution.CONDA_FORGE, kind, name);
+  }
+
   /// The package that has it; of a header below several folders, the innermost that is listed.
   private static Optional<String> find(Distribution system, Kind kind, String name) {
     Optional<String> found =
-        rows().stream()
-            .filter(row ->
-                Stream.of(row.get(kind.column).split(" ", -1))
-                    .anyMatch(kind == Kind.DEPENDENCY ? name::equalsIgnoreCase : name::equals))
+        Stream.ofNullable(ROWS.get().get(kind.key(name)))
             .map(row -> row.get(system.column))
             .filter(listed -> !listed.equals("-"))
             .findFirst();
@@ -171,5 +183,17 @@ public record SystemPackages(Optional<Distribution> distribution) {
         .filter(line -> !line.startsWith("#"))
         .map(line -> List.of(line.split("\t", -1)))
         .toList();
+  }
+
+  private static Map<String, List<String>> byName() {
+    Map<String, List<String>> found = new HashMap<>();
+    for (List<String> row : rows()) {
+      for (Kind kind : Kind.values()) {
+        Stream.of(row.get(kind.column).split(" ", -1))
+            .filter(name -> !name.equals("-"))
+            .forEach(name -> found.put(kind.key(name), row));
+      }
+    }
+    return found;
   }
 }

@@ -1,4 +1,4 @@
-package org.asaman.engine.system;
+package org.asaman.engine.platform;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

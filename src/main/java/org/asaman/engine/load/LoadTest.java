@@ -1,0 +1,211 @@
+package org.asaman.engine.load;
+
+import java.util.List;
+import java.util.Optional;
+import org.asaman.engine.builder.BuiltWheel;
+import org.asaman.engine.event.Event;
+import org.asaman.engine.event.Listener;
+import org.asaman.engine.exec.Action;
+import org.asaman.engine.exec.ActionResult;
+import org.asaman.engine.fetch.SourcePackage;
+import org.asaman.engine.frontend.ActionRunner;
+import org.asaman.engine.frontend.Backend;
+import org.asaman.engine.frontend.BuildLogs;
+import org.asaman.engine.index.SdistFinder;
+import org.asaman.engine.platform.SystemPackages;
+import org.asaman.engine.process.OperatingSystem;
+import org.asaman.engine.store.Store;
+import org.asaman.engine.system.TargetSystem;
+import org.asaman.engine.toolchain.BuildRules;
+import org.asaman.engine.toolchain.PackagePins;
+import org.asaman.formats.problem.Problem;
+import org.asaman.formats.problem.Wording;
+import org.asaman.formats.requirements.ProjectName;
+import org.asaman.formats.toml.TomlText;
+import org.asaman.formats.wheel.BundledLibrary;
+import org.asaman.formats.wheel.PublishedFiles;
+import tools.jackson.databind.JsonNode;
+
+/// Tries a wheel before it is handed out, and decides whether a failure is the wheel's own fault.
+public record LoadTest(
+    Store store,
+    TargetSystem system,
+    LoadAction actions,
+    ActionRunner runner,
+    BuildLogs logs,
+    Listener listener) {
+  /// The result, with the error of a wheel that must not be handed out.
+  public record Tried(LoadResult result, Optional<Problem> refusal) {}
+
+  /// Whether this wheel or the published one has machine code. Only Linux has the test.
+  public static boolean covers(BuiltWheel wheel, PublishedFiles published) {
+    return OperatingSystem.current() == OperatingSystem.LINUX
+        && (!wheel.pure()
+            || published.hasMachineCode()
+            || wheel.source().config().wheel().imports().isPresent());
+  }
+
+  public Tried run(BuiltWheel wheel, RunWheels.Dependencies dependencies, PublishedFiles published)
+      throws InterruptedException {
+    SourcePackage source = wheel.source();
+    Optional<List<String>> imports =
+        BuildRules.NEWEST.defaults().under(source.config(), source.release()).wheel().imports();
+    Action action = actions.of(wheel, dependencies, imports, runner.toolchains());
+    Optional<ActionResult> cached = runner.cache().get(action);
+    ActionResult result =
+        cached.isPresent()
+            ? cached.get()
+            : runner.execute(source.with(PackagePins.NONE), "load", action, Optional.empty());
+    JsonNode answer = Backend.json(result, LoadAction.ANSWER, store).orElse(null);
+    if (answer == null) {
+      listener.on(new Event.Provisional());
+      return notTried(
+          source,
+          "the test itself ended with the exit code "
+              + result.exitCode()
+              + "; see "
+              + logs.keep(source, result),
+          List.of(),
+          false);
+    }
+    List<String> imported =
+        answer.path("imported").valueStream().map(name -> name.asString("")).toList();
+    List<LoadFinding> findings =
+        answer.path("findings").valueStream().map(LoadFinding::read).toList();
+    // A busy machine may be faster next time, and the user may install a library that this one
+    // lacks.
+    if (findings.stream()
+        .anyMatch(one ->
+            one.kind() == LoadFinding.Kind.TIMEOUT
+                || (system.root().isEmpty() && one.kind().isOfLibrary()))) {
+      listener.on(new Event.Provisional());
+    } else if (cached.isEmpty()) {
+      runner.cache().put(action, result);
+    }
+    boolean complete =
+        dependencies.absent().isEmpty()
+            && findings.stream().noneMatch(one -> one.kind() == LoadFinding.Kind.SYSTEM_LIBRARY);
+    boolean switchedOff = imports.filter(List::isEmpty).isPresent();
+    Optional<LoadFinding> fault =
+        findings.stream().filter(one -> isFault(one, complete, source, published)).findFirst();
+    if (fault.isPresent()) {
+      LoadResult fails = new LoadResult(LoadResult.Status.FAILS, fault.get().toString(), imported);
+      String what = "does not load: " + fault.get();
+      if (!system.rules().isFirst() && !switchedOff) {
+        return new Tried(
+            fails,
+            Optional.of(
+                new Problem.BuildFailed(
+                    source.subject(),
+                    what,
+                    List.of(),
+                    result.log().size() == 0 ? "" : logs.keep(source, result).toString(),
+                    wayForward(fault.get(), source))));
+      }
+      listener.on(
+          new Event.Warning(
+              source.subject()
+                  + ": "
+                  + what
+                  + (switchedOff
+                      ? ""
+                      : "; try asaman lock --hermetic --upgrade, or "
+                          + SdistFinder.takeWheel(wheel.name()))));
+      return new Tried(fails, Optional.empty());
+    }
+    if (findings.isEmpty()) {
+      return switchedOff
+          ? notTried(source, "the setting 'imports' names no module", imported, true)
+          : new Tried(new LoadResult(LoadResult.Status.LOADS, "", imported), Optional.empty());
+    }
+    LoadFinding first = findings.getFirst();
+    String absent =
+        dependencies.absent().isEmpty()
+            ? ""
+            : " (this run has no "
+                + Wording.some(dependencies.absent().stream().map(ProjectName::value).toList(), 5)
+                + ")";
+    return notTried(
+        source,
+        first + absent,
+        imported,
+        first.kind() == LoadFinding.Kind.SYSTEM_LIBRARY
+            || (first.kind() == LoadFinding.Kind.DEPENDENCY && !complete));
+  }
+
+  /// @param expected whether the user's own input explains it
+  private Tried notTried(
+      SourcePackage source, String reason, List<String> imported, boolean expected) {
+    String text = source.subject() + ": not tried, as " + reason;
+    listener.on(
+        expected
+            ? new Event.Note(text)
+            : new Event.Warning(
+                text
+                    + "; check that it works for you"
+                    + system.rules().defaults().reasons(source.release()).stream()
+                        .findFirst()
+                        .map(". "::concat)
+                        .orElse("")));
+    return new Tried(
+        new LoadResult(LoadResult.Status.NOT_TRIED, reason, imported), Optional.empty());
+  }
+
+  /// @param complete whether the test had all dependencies and system libraries
+  private boolean isFault(
+      LoadFinding finding, boolean complete, SourcePackage source, PublishedFiles published) {
+    return switch (finding.kind()) {
+      case CRASH, EMBEDS_PYTHON, SYMBOL -> true;
+      // The repair of a hermetic wheel found each library, so no dependency brings one.
+      case LIBRARY -> complete || system.bundlesLibraries();
+      case SHARED_SYMBOL, LOADER -> complete;
+      case OPENED_LIBRARY ->
+          published.hasLibrary(finding.what()) || pinned(finding, source).isPresent();
+      case DEPENDENCY ->
+          published.hasModule(finding.what()) || finding.what().equals(finding.where());
+      case SYSTEM_LIBRARY, TIMEOUT, ERROR -> false;
+    };
+  }
+
+  /// The file of the missing library, if the build had it.
+  private Optional<String> pinned(LoadFinding finding, SourcePackage source) {
+    return system.libraries(source.pins()).pinned().keySet().stream()
+        .filter(path -> BundledLibrary.stemOf(path).equals(BundledLibrary.stemOf(finding.what())))
+        .map(path -> path.replaceFirst("^/\\w+/", ""))
+        .findFirst();
+  }
+
+  private String wayForward(LoadFinding fault, SourcePackage source) {
+    String published =
+        source.isOwnProject() ? "correct its build" : SdistFinder.takeWheel(source.name().value());
+    return switch (fault.kind()) {
+      case EMBEDS_PYTHON ->
+          "no wheel can bring Python, so take the shared libpython of the system that runs it"
+              + source.advice("system-libraries = [\"libpython3*\"]");
+      case LIBRARY, OPENED_LIBRARY ->
+          "copy it to where the package looks for it, or leave it to the system"
+              + source.advice(
+                  (pinned(fault, source).isPresent()
+                          ? ""
+                          : "libraries = ["
+                              + TomlText.string(
+                                  SystemPackages.inCondaForge(
+                                          SystemPackages.Kind.LIBRARY,
+                                          BundledLibrary.stemOf(fault.what())
+                                              .replaceFirst("^lib", ""))
+                                      .orElse("..."))
+                              + "]  # the package of conda-forge that has it\n")
+                      + "include = { %s = %s }\n# Or else: system-libraries = [%s]"
+                          .formatted(
+                              TomlText.string(pinned(fault, source).orElse("lib/" + fault.what())),
+                              TomlText.string(
+                                  fault.where().replaceFirst("[./].*", "") + "/" + fault.what()),
+                              TomlText.string(BundledLibrary.stemOf(fault.what()))));
+      default ->
+          published
+              + ", or set libraries, environment or patches in "
+              + source.settingsTable()
+              + "; if the wheel works for you, set imports = [] there";
+    };
+  }
+}

@@ -1,0 +1,38 @@
+package org.asaman.engine.toolchain;
+
+import java.util.Locale;
+import java.util.stream.Stream;
+import org.asaman.formats.config.PackageConfig;
+
+/// A requirement for conda's solver, and how firm it is.
+public record CondaRequest(Kind kind, String requirement) {
+  /// Every kind of library also gets its package of headers.
+  public enum Kind {
+    /// What all builds of a lock have.
+    SHARED,
+    /// A compiler or another program.
+    TOOL,
+    /// A library that the settings name.
+    NAMED,
+    /// A library that asaman found. If nothing fits, the solver drops its bounds, or all of it.
+    FOUND,
+    /// Names with `|` between them. The first that the channel has counts, unless it is a Python
+    /// package.
+    GUESSED;
+
+    public CondaRequest of(String requirement) {
+      return new CondaRequest(this, requirement);
+    }
+  }
+
+  /// The names of the packages that can meet it.
+  public Stream<String> names() {
+    return (kind == Kind.GUESSED ? Stream.of(requirement.split("\\|")) : Stream.of(requirement))
+        .map(PackageConfig::libraryName);
+  }
+
+  @Override
+  public String toString() {
+    return kind.name().toLowerCase(Locale.ROOT) + " " + requirement;
+  }
+}

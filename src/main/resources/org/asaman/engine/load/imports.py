@@ -1,0 +1,131 @@
+"""Imports the modules that its arguments name. It writes each event at once, so that `load.py` can explain a crash."""
+
+from __future__ import annotations
+
+import ctypes
+import ctypes.util
+import fnmatch
+import glob
+import importlib
+import importlib.machinery
+import json
+import os
+import re
+import sys
+import traceback
+from pathlib import Path
+from typing import Any
+
+WORK = Path(__file__).resolve().parent
+REQUEST = json.loads((WORK / "request.json").read_text(encoding="utf-8"))
+OWN = set(json.loads((WORK / "tmp/own.json").read_text()))
+open_library, find_library = vars(ctypes)["_dlopen"], ctypes.util.find_library
+not_found: list[str] = []
+
+
+def write(kind: str, module: str, what: str = "") -> None:
+    with open(WORK / "tmp/events", "a") as file:
+        print(json.dumps([kind, module, what]), file=file)
+
+
+def is_of_dependency(file: str | None) -> bool:
+    return file is not None and file.startswith(sys.prefix) and file not in OWN
+
+
+def is_of_system(library: str) -> bool:
+    return any(fnmatch.fnmatchcase(os.path.basename(library), pattern) for pattern in REQUEST["system-libraries"])
+
+
+def is_visible(library: str) -> bool:
+    """A hermetic root has Python's own libraries, such as OpenSSL, which the user's system may lack."""
+    return bool(re.fullmatch(REQUEST["every-linux"] or ".*", os.path.basename(library))) or is_of_system(library)
+
+
+def watched_open(name: Any, *more: Any) -> Any:
+    path = os.path.normpath(os.path.join("/usr/lib", os.fsdecode(name or "/")))
+    try:
+        if path.startswith(("/usr/lib", "/lib")) and os.path.exists(path) and not is_visible(path):
+            raise OSError(f"{name}: cannot open shared object file: No such file or directory")
+        return open_library(name, *more)
+    except OSError as error:
+        inner = str(error).partition(": cannot open shared")[0]  # the library that this one needs
+        not_found.append(inner if is_of_system(inner) else os.fsdecode(name))
+        raise
+
+
+def watched_find(name: str) -> str | None:
+    if REQUEST["every-linux"]:  # this root has no ldconfig
+        files = sorted(glob.glob(f"/lib*/lib{name}.so.*"))
+        found = next((os.path.basename(file) for file in files if is_visible(file)), None)
+    else:
+        found = find_library(name)
+    if not found:
+        not_found.append(f"lib{name}.so")
+    return found
+
+
+class Watcher:
+    """Notes which other packages an import uses or misses."""
+
+    @staticmethod
+    def find_spec(name: str, path: Any = None, target: Any = None) -> None:
+        found = importlib.machinery.PathFinder.find_spec(name, path)
+        if found is None and name not in sys.builtin_module_names:
+            write("misses", "", name)
+        elif found and is_of_dependency(found.origin) and (path is None or str(found.origin).endswith(".so")):
+            write("uses", "", name)
+        elif found and found.origin in OWN:
+            write("begins", name)
+
+
+def explain(error: BaseException) -> tuple[str, str]:
+    """Packages often wrap an error in their own, so its causes count too."""
+    text = " ".join(f"{type(error).__name__}: {error}".split())
+    causes = [error]
+    while len(causes) < 10 and causes[-1].__context__:
+        causes.append(causes[-1].__context__)
+    frames = [frame for cause in causes for frame in traceback.extract_tb(cause.__traceback__)]
+    if any(frame.name == "<module>" and is_of_dependency(frame.filename) for frame in frames):
+        return "error", text
+    for cause in causes:
+        if isinstance(cause, ModuleNotFoundError):
+            return "dependency", str(cause.name)
+        if isinstance(cause, ImportError) and cause.path in OWN and str(cause.path).endswith(".so"):
+            try:
+                open_library(cause.path, os.RTLD_NOW)
+            except OSError as reason:
+                return "loader", str(reason).rpartition("site-packages/")[2]
+    if not_found and any(map(is_of_system, not_found)):
+        return "system_library", next(filter(is_of_system, not_found))
+    if not_found and any(isinstance(cause, (OSError, ImportError, RuntimeError, AttributeError)) for cause in causes):
+        own = [path for path in not_found if path.startswith(sys.prefix)]
+        return ("library", os.path.basename(own[0])) if own and isinstance(error, OSError) else ("opened_library", os.path.basename(not_found[-1]))
+    return "error", text
+
+
+def main() -> None:
+    modules, sys.argv[1:] = sys.argv[1:], []
+    vars(ctypes).update(_dlopen=watched_open)
+    vars(ctypes.util).update(find_library=watched_find)
+    sys.meta_path.insert(0, Watcher)
+    failed: tuple[str, ...] = ()
+    for module in modules:
+        write("begins", module)
+        not_found.clear()
+        try:
+            if module.startswith(failed):
+                write("error", module, "its package does not import")
+            else:
+                importlib.import_module(module)
+                write("imported", module)
+        except BaseException as error:
+            traceback.print_exc()
+            kind, what = explain(error)
+            write(kind, module, what)
+            failed += (f"{module}.",)
+    sys.stderr.flush()
+    os._exit(0)  # without waiting for threads
+
+
+if __name__ == "__main__":
+    main()

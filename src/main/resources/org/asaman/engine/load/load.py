@@ -1,0 +1,191 @@
+"""Installs a wheel with its dependencies, and finds out whether it loads. `LoadFinding` explains the answer, and `LoadTest` judges it.
+
+It runs on every Python that asaman builds for. `imports.py` does the imports, in a process that may crash.
+"""
+
+from __future__ import annotations
+
+import ctypes
+import fnmatch
+import functools
+import importlib.machinery
+import json
+import mmap
+import os
+import re
+import shutil
+import signal
+import struct
+import subprocess
+import sys
+import venv
+import zipfile
+from pathlib import Path
+from typing import Any
+
+WORK = Path(__file__).resolve().parent
+ENVIRONMENT = WORK / "tmp/venv"
+REQUEST = json.loads((WORK / "request.json").read_text(encoding="utf-8"))
+NO_MODULE = re.compile(r"tests?|testing|docs?|examples?|bench(marks?)?|setup|conftest|__\w+__")
+CRASHES = (signal.SIGSEGV, signal.SIGABRT, signal.SIGBUS, signal.SIGFPE, signal.SIGILL, signal.SIGTRAP)
+PT_DYNAMIC, PT_INTERP, SHT_DYNSYM = 2, 3, 11
+findings: list[dict[str, str]] = []
+
+
+def report(kind: str, where: str, what: str) -> None:
+    findings.append({"kind": kind, "where": where[:200], "what": what[:300]})
+
+
+class Elf:
+    """A 64-bit library or program."""
+
+    def __init__(self, path: Path) -> None:
+        self.loader, self.dynamic = "", False
+        self.defined: set[str] = set()
+        with open(path, "rb") as file, mmap.mmap(file.fileno(), 0, prot=mmap.PROT_READ) as data:
+            self.machine, segments, sections, segment_count, section_count = struct.unpack_from("=18xH12xQQ8xH2xH", data)
+            for kind, start, size in struct.iter_unpack("=I4xQ16xQ16x", data[segments : segments + 56 * segment_count]):
+                self.dynamic |= kind == PT_DYNAMIC and size > 0
+                if kind == PT_INTERP:
+                    self.loader = os.fsdecode(data[start : start + size].partition(b"\0")[0])
+            table = list(struct.iter_unpack("=4xI16xQQI20x", data[sections : sections + 64 * section_count]))
+            for start, size, names in ((start, size, table[link][1]) for kind, start, size, link in table if kind == SHT_DYNSYM):
+                starts = (names + name for name, section in struct.iter_unpack("=I2xH16x", data[start : start + size]) if section)
+                self.defined = {os.fsdecode(data[at : data.find(b"\0", at)]) for at in starts}
+
+
+@functools.lru_cache(maxsize=None)
+def elf(path: Path) -> Elf | None:
+    try:
+        with open(path, "rb") as file:
+            return Elf(path) if file.read(5) == b"\x7fELF\x02" else None
+    except (struct.error, IndexError, OverflowError):
+        return None
+
+
+def install(wheel: Path, site: Path) -> dict[Path, str]:
+    """Unpacks a wheel as an installer does, and returns the name of each file in it."""
+    places = {"purelib": site, "platlib": site, "scripts": ENVIRONMENT / "bin", "headers": ENVIRONMENT / "include", "data": ENVIRONMENT}
+    files = {}
+    with zipfile.ZipFile(wheel) as archive:
+        for member in (member for member in archive.infolist() if not member.is_dir()):
+            data = re.fullmatch(r"[^/]+\.data/(\w+)/(.+)", member.filename)
+            file = places[data[1]] / data[2] if data else site / member.filename
+            file.parent.mkdir(parents=True, exist_ok=True)
+            with archive.open(member) as source, open(file, "wb") as target:
+                shutil.copyfileobj(source, target)
+            file.chmod(0o755)
+            files[file] = member.filename
+    return files
+
+
+def is_of_system(library: str) -> bool:
+    return any(fnmatch.fnmatchcase(library, pattern) for pattern in REQUEST["system-libraries"])
+
+
+def check_links(file: Path, name: str, is_program: bool, loader: str, installed: list[Path]) -> None:
+    """Asks the loader, as `ldd -r` does. What any installed file has counts as found: a package may load that one first."""
+    variables = {**os.environ, "LD_TRACE_LOADED_OBJECTS": "1", "LD_WARN": "1", "LD_BIND_NOW": "1"}
+    folders = sorted({str(other.parent) for other in installed if other.name.startswith("lib") and ".so" in other.name})
+    variables["LD_LIBRARY_PATH"] = ":".join(filter(None, [*folders, os.environ.get("LD_LIBRARY_PATH")]))
+    text = subprocess.run([loader, str(file)], env=variables, stdout=subprocess.PIPE, stderr=subprocess.STDOUT).stdout.decode(errors="replace")
+    libraries = dict(re.findall(r"(?m)^\t(\S+) => (not found|\S+)", text))
+    missing = [library for library, path in libraries.items() if path == "not found"]
+    if REQUEST["every-linux"] and not any(map(is_of_system, libraries)):  # this root also has Python's own libraries
+        outside = (library for library, path in libraries.items() if path.startswith(("/usr/", "/lib")))
+        missing += [library for library in outside if not re.fullmatch(REQUEST["every-linux"], os.path.basename(library))]
+    for library in missing:
+        report("system_library" if is_of_system(library) else "library", name, library)
+    for symbol in [] if missing else re.findall(r"(?:undefined symbol: |(?<!weak )version `)([^\s,']+)", text):
+        if is_program and symbol.startswith(("Py", "_Py")):
+            return report("embeds_python", name, symbol)
+        if is_program or not (hasattr(ctypes.pythonapi, symbol) or any(symbol in code.defined for code in map(elf, installed) if code)):
+            return report("symbol" if is_program or symbol.startswith(("Py", "_Py")) else "shared_symbol", name, symbol)
+    return None
+
+
+def module_name(file: Path, site: Path) -> str:
+    for suffix in (*importlib.machinery.EXTENSION_SUFFIXES, ".py"):
+        parts = os.path.relpath(file, site)[: -len(suffix)].split("/")
+        parts = parts[:-1] if parts[-1] == "__init__" else parts
+        if file.name.endswith(suffix) and all(part.isidentifier() and not NO_MODULE.fullmatch(part) for part in parts):
+            return ".".join(parts)
+    return ""
+
+
+def run_imports(modules: list[str]) -> tuple[int | None, list[Any]]:
+    """The exit code, or None after the time limit, and the events until then."""
+    events = WORK / "tmp/events"
+    events.write_text("")
+    words = [str(ENVIRONMENT / "bin/python"), "-I", "-B", str(WORK / "imports.py"), *modules]
+    try:
+        code = subprocess.run(words, cwd=os.environ["HOME"], stdin=subprocess.DEVNULL, timeout=REQUEST["seconds"]).returncode
+    except subprocess.TimeoutExpired:
+        code = None
+    return code, [json.loads(line) for line in events.read_text().splitlines()]
+
+
+def explain_end(code: int | None, module: str, events: list[Any], required: bool) -> None:
+    """Python ended during an import. That may be the fault of a dependency, or of a module for newer processors."""
+    others = list(dict.fromkeys(what for kind, _, what in events if kind == "uses"))
+    if code is None:
+        report("timeout", module, str(REQUEST["seconds"]))
+    elif -code not in CRASHES or (-code == signal.SIGILL and not required):
+        report("error", module, f"Python ends with the exit code {code}")
+    elif others and run_imports(others)[0] == code:
+        report("error", module, "its dependencies crash without it: " + ", ".join(others))
+    elif events[-1][0] == "misses" and REQUEST["lacks-dependencies"]:
+        report("dependency", module, events[-1][2])
+    else:
+        report("crash", module, signal.Signals(-code).name)
+
+
+def import_all(required: list[str], extensions: list[str]) -> list[str]:
+    """Extension modules may be optional, or exclude each other. So they get a second try alone, and one of them is enough."""
+    imported: list[str] = []
+    left, errors = list(dict.fromkeys(required + extensions)), []
+    while left:
+        code, events = run_imports(left)
+        ends = {module: (kind, what) for kind, module, what in events if kind not in ("begins", "uses", "misses")}
+        imported += [module for module, (kind, _) in ends.items() if kind == "imported"]
+        errors += [(kind, module, what) for module, (kind, what) in ends.items() if kind != "imported"]
+        if not ends or code is None:
+            explain_end(code, left[min(len(ends), len(left) - 1)], events, left[0] in required)
+            break
+        left = [module for module in left if module not in ends]
+    for kind, module, what in errors:
+        if module in required:
+            report(kind, module, what)
+        elif kind == "loader" or not set(imported) & set(extensions):
+            report(kind if kind == "dependency" else "error", module, what)
+    return imported
+
+
+def main() -> None:
+    for folder in (os.environ["HOME"], WORK / "tmp", WORK / "out"):
+        os.makedirs(folder, exist_ok=True)
+    venv.create(ENVIRONMENT, symlinks=True)
+    site = next(ENVIRONMENT.glob("lib/*/site-packages"))
+    installed = [file for wheel in sorted(WORK.glob("dependencies/*")) for file in install(wheel, site)]
+    own = install(WORK / "own.whl", site)
+    (WORK / "tmp/own.json").write_text(json.dumps(list(map(str, own))))
+    python, extensions = Elf(Path(sys.executable)), []
+    for file, name in own.items():
+        code = elf(file)
+        # Bundled libraries are checked with their users. What an sdist brings ready-made may be for other systems.
+        if code and code.dynamic and code.machine == python.machine and name not in REQUEST["copied"] and not re.match(r"[^/]+\.libs/", name):
+            if "musl" not in python.loader and (code.loader or ".so" in file.name):
+                check_links(file, name, bool(code.loader), python.loader, [*own, *installed])
+            if any(symbol.startswith(("PyInit", "PyModExport")) for symbol in code.defined):
+                extensions.append(module_name(file, site))
+    modules = {module_name(file, site) for file in own if file.suffix == ".py"}.union(extensions) - {""}
+    outermost = [name for name in modules if not any(name[: dot.start()] in modules for dot in re.finditer(r"\.", name))]
+    # A folder without __init__.py may hold scripts. It counts only where it leads to an extension module, or where nothing else does.
+    public = [name for name in outermost if not name.startswith("_")] or outermost
+    top = sorted([name for name in public if "." not in name or any(f"{one}.".startswith(f"{name}.") for one in extensions)] or public)
+    imported = import_all(top, list(filter(None, extensions))) if REQUEST["imports"] is None else import_all(REQUEST["imports"], [])
+    (WORK / "out/load.json").write_text(json.dumps({"imported": imported[:1000], "findings": findings[:1000]}))
+
+
+if __name__ == "__main__":
+    main()

@@ -1,0 +1,80 @@
+package org.asaman.engine.toolchain;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import org.asaman.engine.store.Owners;
+import org.asaman.engine.store.Resource;
+import org.asaman.formats.config.PackageConfig;
+import org.asaman.formats.digest.Digest;
+import org.asaman.formats.requirements.Release;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+final class BuildRulesTest {
+  @TempDir Path folder;
+
+  private PackageConfig settings(BuildRules rules, String text, String own) throws IOException {
+    Release release = Release.parse(text);
+    Files.writeString(folder.resolve("asaman.toml"), "[packages." + release.name() + "]\n" + own);
+    return rules
+        .defaults()
+        .under(
+            Owners.settings(folder.resolve("r.txt")).of(release.name(), release.version()),
+            release);
+  }
+
+  @Test
+  void theDefaultsOfARevisionNeverChange() throws IOException {
+    String values =
+        Resource.text(BuildRules.class, "defaults.toml")
+            .replaceAll("(?m)^(#.*|reason.*|imports.*|)\n", "");
+    assertThat(Digest.ofUtf8(values).hash())
+        .as("users' locks rely on these; add a revision")
+        .startsWith("0c3cd3a4b30dc3c6");
+    assertThat(settings(BuildRules.FIRST, "pyodbc==5", "").facts()).isEmpty();
+  }
+
+  @Test
+  void theSettingsOfTheUserWin() throws IOException {
+    assertThat(settings(BuildRules.SECOND, "pyodbc==5", "").facts())
+        .containsExactly("system-libraries [\"libodbc\"]");
+    assertThat(
+            settings(BuildRules.SECOND, "pyodbc==5", "system-libraries = []")
+                .wheel()
+                .systemLibraries())
+        .contains(List.of());
+    assertThat(settings(BuildRules.SECOND, "rtree==1", "include = {}\nlibraries = []").facts())
+        .containsExactly("libraries []");
+    assertThat(settings(BuildRules.SECOND, "lxml==6", "libraries = ['libxml2=2.15']").libraries())
+        .contains(List.of("libxslt", "libxml2=2.15"));
+  }
+
+  @Test
+  void adviceNamesTheFileOfTheUser() throws IOException {
+    assertThat(settings(BuildRules.SECOND, "lxml==6", "").file().advice("lxml", "a = 1"))
+        .contains("asaman.toml, merged with")
+        .endsWith("\n  [packages.lxml]\n  a = 1");
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "include = { '../etc' = 'a' }",
+        "include = { a = '/b' }",
+        "build-tag = 'a1'",
+        "build-tag = '1-2'",
+        "imports = ['a; b']",
+        "system-libraries = ['/lib']"
+      })
+  void refusesAWrongSettingWithItsPlace(String line) {
+    assertThatThrownBy(() -> settings(BuildRules.SECOND, "a==1", line))
+        .hasMessageContaining("asaman.toml:2");
+  }
+}
