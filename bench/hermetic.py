@@ -2,7 +2,8 @@
 """Measures `--hermetic`. It needs root, and prints tables for docs/survey.md.
 
     hermetic.py systems FOLDER    builds hermetic.txt from one lock, here and on a bare Debian 13, and uses each wheel
-    hermetic.py survey FOLDER     builds each release of hermetic-fresh.txt with no setting
+    hermetic.py survey FOLDER     builds each entry of hermetic-fresh.toml with no setting, and runs its job in a bare Debian 12
+    hermetic.py known FOLDER      the same for hermetic-known.toml; this takes more than an hour
     hermetic.py cost FOLDER       times a first and a second run for four small releases, beside uv
 
 FOLDER keeps what was built, so you can stop at any time.
@@ -10,12 +11,14 @@ FOLDER keeps what was built, so you can stop at any time.
 
 import argparse
 import hashlib
+import json
 import os
 import re
 import socket
 import subprocess
 import tempfile
 import time
+import tomllib
 import zipfile
 from pathlib import Path
 
@@ -82,16 +85,38 @@ def systems(asaman: Path, folder: Path) -> None:
         print(f"| {wheel.name} | {' and '.join(hashes)} | {lacking(wheel, folder / 'published')} |")
 
 
-def survey(asaman: Path, folder: Path) -> None:
-    print("| release | result | modules that it lacks |\n| --- | --- | --- |")
-    for release in re.findall(r"(?m)^\w\S+", (HERE / "hermetic-fresh.txt").read_text()):
-        own = project(folder / release, release)
-        if not (own / "log").exists():
-            (own / "log").write_text(run(asaman, "build", "--hermetic", "--python", "3.11", "--no-hash", cwd=own, check=False))
-        for wheel in own.glob("wheels/*.whl"):
-            print(f"| {release} | {wheel.stem.split('-')[-1]} | {lacking(wheel, folder / 'published')} |", flush=True)
-        for error in re.findall(r"(?m)^error: .*", (own / "log").read_text())[:1]:
-            print(f"| {release} | {error} | |", flush=True)
+def bare_debian(folder: Path, packages: list[str]) -> Path:
+    root = folder / "-".join(["debian", *packages])
+    if not root.exists():
+        run(HERE.parent / "tools/make-root.sh", folder / "root.tar", "python3", "libstdc++6", "ca-certificates", *packages)
+        root.mkdir()
+        run("tar", "-xf", folder / "root.tar", "-C", root)
+    return root
+
+
+def survey(asaman: Path, folder: Path, sample: str, only: str) -> None:
+    """The dependencies of an entry are published wheels."""
+    uv = next(HERE.parent.glob(".tools/uv-*/uv"))
+    print("| releases | build | load test | job |\n| --- | --- | --- | --- |")
+    for releases, entry in tomllib.loads((HERE / f"hermetic-{sample}.toml").read_text()).items():
+        if not re.search(only, releases):
+            continue
+        others = entry.get("published", [])
+        own = project(folder / releases, "\n".join([*releases.split(), *others]))
+        if not (own / "result.json").exists():
+            options = [f"--only-binary={release.partition('=')[0]}" for release in others]
+            log = run(asaman, "build", "--hermetic", "--python", "3.11", "--no-hash", "--json", "result.json", *options, cwd=own, check=False)
+            (own / "log").write_text(log)
+        wheel = json.loads((own / "result.json").read_text())["wheels"][0]
+        load = " ".join(wheel.get("load", {}).get(key, "") for key in ("result", "reason")).strip()
+        if wheel["result"] == "failed":
+            print(f"| {releases} | {wheel['problem'][0]} | {load} | |", flush=True)
+            continue
+        run(uv, "pip", "install", "--python", "/usr/bin/python3", "--reinstall", "--no-deps", "--target", own / "site", *own.glob("wheels/*.whl"))
+        root = ("--ro-bind", bare_debian(folder, entry.get("debian", [])), "/", "--ro-bind", own / "site", "/opt")
+        box = "--unshare-all --clearenv --dev /dev --proc /proc --tmpfs /tmp --chdir /tmp --setenv HOME /tmp --setenv PYTHONPATH /opt".split()
+        printed = run("bwrap", *root, *box, *entry.get("mounts", []), "/usr/bin/python3", "-c", entry["job"] + "\nprint('works')", check=False)
+        print(f"| {releases} | built | {load} | {(printed.splitlines() or ['crashes'])[-1]} |", flush=True)
 
 
 def cost(asaman: Path, folder: Path) -> None:
@@ -109,10 +134,14 @@ def cost(asaman: Path, folder: Path) -> None:
 
 
 if __name__ == "__main__":
-    parts = {"systems": systems, "survey": survey, "cost": cost}
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawTextHelpFormatter)
-    parser.add_argument("part", choices=parts)
+    parser.add_argument("part", choices=("systems", "survey", "known", "cost"))
     parser.add_argument("folder", type=Path)
     parser.add_argument("--asaman", type=Path, default=HERE.parent / "asaman")
+    parser.add_argument("--only", default="", help="a pattern for the entries of a survey")
     options = parser.parse_args()
-    parts[options.part](options.asaman.resolve(), options.folder.resolve())
+    places = options.asaman.resolve(), options.folder.resolve()
+    if options.part in ("survey", "known"):
+        survey(*places, options.part.replace("survey", "fresh"), options.only)
+    else:
+        (systems if options.part == "systems" else cost)(*places)

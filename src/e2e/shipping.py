@@ -61,11 +61,11 @@ def sdist(name, script, files):
             entry.size = len(text)
             archive.addfile(entry, io.BytesIO(text.encode()))
     with open("requirements.txt", "a") as requirements:
-        print(f"./{name}-1.0.tar.gz", file=requirements)
+        print(f"./{name}-1.0.tar.gz --hash=sha256:{hashlib.sha256(Path(archive.name).read_bytes()).hexdigest()}", file=requirements)
 
 
 def asaman(*words):
-    line = [os.environ.get("ASAMAN", CHECKOUT / "asaman"), *words, "--no-hash", "--cache-dir", sys.argv[1]]
+    line = [os.environ.get("ASAMAN", CHECKOUT / "asaman"), *words, "--cache-dir", sys.argv[1]]
     return subprocess.run(line, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True)
 
 

@@ -54,8 +54,8 @@ public record PackageSources(
 
   public SourcePackage withPins(PackagePlan plan, SourcePackage source) {
     return switch (plan.pins()) {
-      case Pins.None _ -> pinned(source, Optional.empty());
-      case Pins.Project project -> pinned(source, Optional.of(project.own()));
+      case Pins.None _ -> withNewPins(source);
+      case Pins.Project project -> pinned(project.plan().pinFile(), source, project.own());
       case Pins.Recorded record ->
           checked(record.file(), listed(record.file(), plan.wanted(), source), record.own());
       case Pins.Locked(PinFile file, _, LockedPackage entry) ->
@@ -69,7 +69,7 @@ public record PackageSources(
     SourcePackage source = folder.with(plan.settings());
     return plan.lock()
         .map(lock -> locked(plan.pinFile(), lock.project(), plan.currentSettings(), source))
-        .orElseGet(() -> pinned(source, Optional.empty()));
+        .orElseGet(() -> withNewPins(source));
   }
 
   private SourcePackage locked(
@@ -79,19 +79,18 @@ public record PackageSources(
   }
 
   private SourcePackage checked(PinFile file, SourcePackage source, PackagePins pins) {
-    SourcePackage pinned = pinned(source, Optional.of(pins));
+    SourcePackage pinned = pinned(file, source, pins);
     system.checkPins(file, pinned, listener);
     return pinned;
   }
 
-  private SourcePackage pinned(SourcePackage source, Optional<PackagePins> locked) {
-    SourcePackage pinned = system.withPins(source, locked, sources.index(), refresh, listener);
-    MesonWraps wraps = new MesonWraps(sources, pinned);
-    if (system.rules().isFirst()) {
-      return pinned;
-    }
-    return locked.isPresent() ? wraps.fetch(locked.get().wraps()) : wraps.choose(listener);
-  }
+private SourcePackage pinned(PinFile file, SourcePackage source, PackagePins pins) {
+SourcePackage pinned = system.withPins(source, Optional.of(pins), sources.index(), refresh, listener);
+return new MesonWraps(sources, pinned, true).fetch(file, pins.wraps()); }
+
+private SourcePackage withNewPins(SourcePackage source) {
+SourcePackage pinned = system.withPins(source, Optional.empty(), sources.index(), refresh, listener);
+return system.rules().isFirst() ? pinned : new MesonWraps(sources, pinned, true).choose(listener); }
 
   /// Checks a pinned sdist with the index, unless the user's own line identifies it.
   private SourcePackage listed(PinFile from, SdistRequest wanted, SourcePackage source) {

@@ -45,7 +45,10 @@ record LogCause(String kind, Pattern line, String names) {
   /// The first Rust that reads the edition 2024 and version 4 of Cargo.lock.
   private static final String MODERN_RUST = "1.85";
 
-  /// Who says which build tools there are: a package, the user's project, or the interpreter's own.
+  /// With setuptools, CFLAGS replaces these options of Python.
+private static final String USUAL_FLAGS = "-O2 -fwrapv -DNDEBUG ";
+
+/// Who says which build tools there are: a package, the user's project, or the interpreter's own.
   enum Tools {
     PACKAGE,
     PROJECT,
@@ -81,8 +84,10 @@ record LogCause(String kind, Pattern line, String names) {
           "since version 14, GCC refuses this old C code ("
               + named
               + ")"
-              + advice.apply("environment = { CFLAGS = \"-O2 -fwrapv -DNDEBUG -fpermissive\" }");
-      case "rust" -> newerRust(log, system);
+              + advice.apply("environment = { CFLAGS = \"" + USUAL_FLAGS + "-fpermissive\" }");
+      case "wrap" -> download(advice, named) + "\n  # Or else run asaman lock --hermetic --upgrade, which pins what Meson's .wrap files name.";
+case "flag" -> "the build needs the compiler option " + named + advice.apply("environment = { CFLAGS = \"%1$s\", CXXFLAGS = \"%1$s\" }".formatted(USUAL_FLAGS + named));
+case "rust" -> newerRust(log, system);
       default -> system.hint(Kind.valueOf(kind.toUpperCase(Locale.ROOT)), named, advice);
     };
   }

@@ -19,10 +19,10 @@ record BuildScript(String text) {
   private static final String NAME = "([A-Za-z][\\w.+-]{0,60}+)";
   private static final String QUOTED = "['\"]" + NAME + "(?:['\"]| ?[<>=])";
 
-  /// Parts of the C library, of compilers, and of toolkits that are too large to take on a guess.
+  /// Parts of the C library, of compilers, of other systems, and of toolkits that are too large to take on a guess.
   private static final Pattern NEVER_GUESSED =
       Pattern.compile(
-          "(lib)?(.|dl|rt|util|p?threads?|gcc.*|iconv|intl|python.*|pkg.*|cu(da|blas|dnn|fft|rand|solver|sparse).*|nv.*|nccl|mkl.*|torch.*|tensorflow.*)");
+          "(lib)?(.|dl|rt|util|p?threads?|gcc.*|iconv|intl|python.*|pkg.*|cu(da|blas|dnn|fft|rand|solver|sparse).*|nv.*|nccl|mkl.*|torch.*|tensorflow.*|\\w+32|socket|iphlpapi|shlwapi|winmm|bcrypt|psapi|ntdll|pdh|powrprof|userenv|version|msvcrt|kvm|devstat|kstat|perfstat|execinfo)");
 
   static boolean isAt(String path) {
     return PATH.matcher(path).matches();

@@ -67,12 +67,9 @@ record CondaRequirements(SourcePackage source, SourceNeeds needs, Map<String, St
   /// The libraries that the source declares, or else those of conda-forge's own build of it. The
   /// source's files add to them.
   ///
-  /// @param all whether build scripts also count for a source whose libraries are known
+  /// @param all whether the source's files also count where the channel names libraries. The check of a lock needs that, as the channel changes
   List<CondaRequest> found(Function<Release, List<String>> channel, boolean all) {
-    Optional<Release> release =
-        source.isFolder()
-            ? needs.declaredName().map(name -> new Release(name, Version.parse("9999")))
-            : Optional.of(source.release());
+    Optional<Release> release = release();
     Optional<List<String>> declared = needs.external(markers);
     List<CondaRequest> known =
         declared
@@ -91,7 +88,7 @@ record CondaRequirements(SourcePackage source, SourceNeeds needs, Map<String, St
         Stream.concat(
                 needs.scan().byHeaders().stream(),
                 needs.scan().byScripts().stream()
-                    .filter(_ -> all || (known.isEmpty() && declared.isEmpty())))
+                    .filter(_ -> declared.isEmpty() && (all || known.isEmpty())))
             .flatMap(CondaRequirements::mapped)
             .filter(one ->
                 all || one.names().map(PinnedLibraries::family).noneMatch(families::contains));
@@ -99,7 +96,7 @@ record CondaRequirements(SourcePackage source, SourceNeeds needs, Map<String, St
         Stream.of(
                 // Locks with the first rules have no defaults, but may have these libraries.
                 release.flatMap(
-                    one -> BuildRules.NEWEST.defaults().under(PackageConfig.NONE, one).libraries()),
+                    one -> BuildRules.SECOND.defaults().of(one).libraries()),
                 KnownNeeds.CRATE.of(needs::locksCrate),
                 KnownNeeds.WORD.of(needs::calls))
             .flatMap(Optional::stream)
@@ -116,15 +113,19 @@ record CondaRequirements(SourcePackage source, SourceNeeds needs, Map<String, St
             .flatMap(CondaRequirements::mapped));
   }
 
-  private static Release inChannel(Release release) {
+  /// The libraries under the names that the source or the channel gives them. Locks with the first rules may have these.
+List<CondaRequest> unmapped(Function<Release, List<String>> channel) {
+return undecided(needs.external(markers).or(() -> release().map(channel)).orElse(List.of()).stream().map(CondaRequest.Kind.FOUND::of)); }
+
+private Optional<Release> release() { return source.isFolder() ? needs.declaredName().map(name -> new Release(name, Version.parse("9999"))) : Optional.of(source.release()); }
+
+private static Release inChannel(Release release) {
     return KnownNeeds.PROJECT
         .of(release.name().value()::equals)
         .map(names -> new Release(ProjectName.of(names.getFirst()), release.version()))
         .orElse(release);
   }
 
-  /// A package of headers that replaces a library has its versions, so it keeps the library's
-  /// bounds.
   private static Stream<CondaRequest> mapped(CondaRequest request) {
     String name = PackageConfig.libraryName(request.requirement());
     String bounds =
@@ -136,7 +137,7 @@ record CondaRequirements(SourcePackage source, SourceNeeds needs, Map<String, St
         .map(others ->
             others.stream()
                 .map(other ->
-                    CondaRequest.Kind.FOUND.of(name.contains(other) ? other + bounds : other)))
+                    CondaRequest.Kind.FOUND.of(other.replace(" BOUNDS", bounds))))
         .orElseGet(() -> Stream.of(request));
   }
 
@@ -146,8 +147,7 @@ record CondaRequirements(SourcePackage source, SourceNeeds needs, Map<String, St
     Set<String> decided = setting().map(PackageConfig::libraryName).collect(Collectors.toSet());
     return source.config().libraries().filter(List::isEmpty).isPresent()
         ? List.of()
-        : requests
-            .filter(one ->
+        : requests.filter(one -> one.names().allMatch(name -> name.matches("[a-z0-9][a-z0-9_.-]*"))).filter(one ->
                 one.names()
                     .noneMatch(name ->
                         decided.contains(name)

@@ -1,5 +1,7 @@
 package org.asaman.engine.hermetic;
 
+import org.asaman.engine.git.CodeHosts;
+import org.asaman.formats.problem.PinFile;
 import java.net.URI;
 import java.net.URISyntaxException;
 import java.util.ArrayList;
@@ -28,9 +30,12 @@ import org.asaman.formats.requirements.Hash;
 
 /// Fetches the archives that the `.wrap` files of a source name, as Meson has no network in a
 /// build.
-public record MesonWraps(Sources sources, SourcePackage source) {
+///
+/// @param anyHost false for a stranger's release, which may only name the public hosts of Meson's WrapDB and of code
+public record MesonWraps(Sources sources, SourcePackage source, boolean anyHost) {
   private static final int MOST = 50;
-  private static final String FOLDER = "subprojects/";
+  private static final String WRAP_DB = "https://wrapdb.mesonbuild.com/";
+private static final String FOLDER = "subprojects/";
   public static final String CACHE = FOLDER + "packagecache/";
 
   /// One archive, with its addresses in the order that Meson tries them.
@@ -39,7 +44,7 @@ public record MesonWraps(Sources sources, SourcePackage source) {
   /// Pins all that it can get. A wrap is often only a fallback, so a missing one is no error.
   public SourcePackage choose(Listener listener) {
     List<WrapFile> found = new ArrayList<>();
-    for (Download download : declared()) {
+    for (Download download : declared(false)) {
       try {
         found.add(fetch(download));
       } catch (AsamanException e) {
@@ -53,26 +58,21 @@ public record MesonWraps(Sources sources, SourcePackage source) {
                     + download.name()
                     + " is not pinned ("
                     + Wording.oneLine(e.problem())
-                    + "); if the build needs it, run asaman lock --upgrade "
-                    + source.name()
-                    + " where that address answers"));
+                    + "); if the build needs it, run asaman lock --upgrade " + (source.isFolder() ? "." : source.name()) + " where that address answers"));
       }
     }
     return with(found);
   }
 
   /// Fetches those of a lock or a record. The source must name each with that hash.
-  public SourcePackage fetch(List<WrapFile> pinned) {
-    List<Download> declared = pinned.isEmpty() ? List.of() : declared();
+  public SourcePackage fetch(PinFile file, List<WrapFile> pinned) {
+    List<Download> declared = pinned.isEmpty() ? List.of() : declared(true);
     for (WrapFile wrap : pinned) {
       if (declared.stream()
           .filter(one -> one.name().equals(wrap.name()))
           .map(this::fetch)
           .noneMatch(wrap::equals)) {
-        throw AsamanException.badFile(
-            source.subject(),
-            "has no .wrap file that names the pinned " + wrap,
-            "run asaman lock --upgrade " + source.name());
+        throw file.refuse(source.subject() + " has no .wrap file that names " + wrap);
       }
     }
     return with(pinned);
@@ -87,7 +87,7 @@ public record MesonWraps(Sources sources, SourcePackage source) {
 
   private WrapFile fetch(Download download) {
     AsamanException failure =
-        AsamanException.badFile(download.name(), "has no http or https address", "");
+        AsamanException.badFile(download.name(), anyHost ? "has no http or https address" : "has no address on WrapDB or a public code host", "");
     for (String url : download.urls()) {
       try {
         return new WrapFile(
@@ -99,7 +99,7 @@ public record MesonWraps(Sources sources, SourcePackage source) {
                     List.of(new Hash("sha256", download.sha256())),
                     false)));
       } catch (AsamanException e) {
-        failure = e;
+        failure = failure.problem() instanceof Problem.HashMismatch ? failure : e;
       } catch (URISyntaxException _) {
         // The next address may be sound.
       }
@@ -107,7 +107,8 @@ public record MesonWraps(Sources sources, SourcePackage source) {
     throw failure;
   }
 
-  private List<Download> declared() {
+  /// @param all whether those count too that the source has. The sdist of a project may have what its folder lacks
+private List<Download> declared(boolean all) {
     if (new Folders(sources.store()).file(source.tree(), source.inProject("meson.build")).isEmpty()
         || source
             .configSettings()
@@ -137,7 +138,7 @@ public record MesonWraps(Sources sources, SourcePackage source) {
       String folder =
           value(text, "directory").map(FOLDER::concat).orElse(path.replaceFirst("\\.wrap$", ""))
               + "/";
-      if (paths.stream().noneMatch(other -> other.startsWith(folder))) {
+      if (all || paths.stream().noneMatch(other -> other.startsWith(folder))) {
         Stream.of("source", "patch")
             .flatMap(part -> download(text, part).stream())
             .filter(one -> paths.add(CACHE + one.name()))
@@ -147,11 +148,11 @@ public record MesonWraps(Sources sources, SourcePackage source) {
     return downloads;
   }
 
-  private static Optional<Download> download(String wrap, String part) {
+  private Optional<Download> download(String wrap, String part) {
     List<String> urls =
         Stream.of("_url", "_fallback_url")
             .flatMap(key -> value(wrap, part + key).stream())
-            .filter(url -> url.matches("https?://[^/].*"))
+            .filter(url -> anyHost ? url.matches("https?://[^/].*") : url.startsWith(WRAP_DB) || (url.startsWith("https://") && new CodeHosts(List.of()).repository(url).isPresent()))
             .toList();
     return value(wrap, part + "_filename")
         .filter(name -> name.matches(WrapFile.NAME) && value(wrap, part + "_url").isPresent())

@@ -1,5 +1,9 @@
 package org.asaman.engine.hermetic;
 
+import java.util.function.Function;
+import java.util.HashSet;
+import org.asaman.formats.requirements.Release;
+import java.util.Set;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -81,8 +85,7 @@ public final class PinCheck {
   private List<CondaPackage> unneeded(
       PinFile file, CondaRequirements wanted, PinnedToolchain pinned, boolean refresh) {
     // A record does not say whether its sdist came from a project folder.
-    List<String> all =
-        new ArrayList<>(
+    Set<String> all = new HashSet<>(
             file.kind() == PinFile.Kind.RECORD_OR_RECIPE && pinned.spec().isHermetic()
                 ? List.of("git")
                 : wanted.git());
@@ -94,16 +97,14 @@ public final class PinCheck {
     List<CondaRequest> libraries = new ArrayList<>(wanted.added());
     all.addAll(names(libraries));
     if (!channel.unneeded(pinned, all, false).isEmpty()) {
-      libraries.addAll(
-          wanted.found(release -> channel.librariesOfAnyRelease(release.name(), refresh), true));
-      all.addAll(names(libraries));
-    }
-    if (!channel.unneeded(pinned, all, false).isEmpty()) {
-      all.addAll(
-          names(
-              wanted.providers(new PinnedLibraries(channel.contents(pinned)).required(libraries))));
-    }
-    return channel.unneeded(pinned, all, false);
+      Function<Release, List<String>> ofChannel = release -> channel.librariesOfAnyRelease(release.name(), refresh);
+libraries.addAll(wanted.found(ofChannel, true));
+all.addAll(names(libraries));
+if (pinned.spec().rules().isFirst()) { all.addAll(names(wanted.unmapped(ofChannel))); } }
+// Only the pkg-config files of explained packages count, or a package could ask for itself.
+do { left = channel.unneeded(pinned, all, false); }
+while (!left.isEmpty() && all.addAll(names(wanted.providers(new PinnedLibraries(channel.contents(pinned.without(left))).required(libraries)))));
+return left;
   }
 
   /// The packages that these requests can bring, with those of their headers.

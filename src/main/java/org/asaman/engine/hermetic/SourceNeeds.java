@@ -40,7 +40,7 @@ public final class SourceNeeds {
   /// A dependency of PEP 725, such as `dep:generic/libffi@>=3` or `virtual:compiler/c`.
   private static final Pattern EXTERNAL =
       Pattern.compile(
-          "(?:(?:dep|pkg):(?:generic|github/[\\w.-]+)|(?:dep:virtual/|virtual:)(?:compiler|interface))/(\\w[\\w.+-]*)(?:@([^;]*))?\\s*(?:;(.*))?");
+          "(?:(?:dep|pkg):(?:generic|github/[\\w.-]+)|(?:dep:virtual/|virtual:)(?:compiler|interface))/(\\w[\\w.+-]*)(?:@([^;]*+))?\\s*+(?:;(.*))?");
 
   private final SourcePackage source;
   private final Store store;

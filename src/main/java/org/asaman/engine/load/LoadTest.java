@@ -1,5 +1,6 @@
 package org.asaman.engine.load;
 
+import java.util.Map;
 import java.util.List;
 import java.util.Optional;
 import org.asaman.engine.builder.BuiltWheel;
@@ -49,7 +50,7 @@ public record LoadTest(
       throws InterruptedException {
     SourcePackage source = wheel.source();
     Optional<List<String>> imports =
-        BuildRules.NEWEST.defaults().under(source.config(), source.release()).wheel().imports();
+        BuildRules.NEWEST.defaults().under(source.config(), source.installer(), source.release()).wheel().imports();
     Action action = actions.of(wheel, dependencies, imports, runner.toolchains());
     Optional<ActionResult> cached = runner.cache().get(action);
     ActionResult result =
@@ -163,7 +164,8 @@ public record LoadTest(
           published.hasLibrary(finding.what()) || pinned(finding, source).isPresent();
       case DEPENDENCY ->
           published.hasModule(finding.what()) || finding.what().equals(finding.where());
-      case SYSTEM_LIBRARY, TIMEOUT, ERROR -> false;
+      case OWN_MODULE -> published.paths().isEmpty() ? complete : published.hasModule(finding.what());
+case SYSTEM_LIBRARY, NEEDS_HOST, TIMEOUT, ERROR -> false;
     };
   }
 
@@ -178,34 +180,24 @@ public record LoadTest(
   private String wayForward(LoadFinding fault, SourcePackage source) {
     String published =
         source.isOwnProject() ? "correct its build" : SdistFinder.takeWheel(source.name().value());
-    return switch (fault.kind()) {
+    String leave = "system-libraries = " + TomlText.array(List.of(fault.what()));
+return switch (fault.kind()) {
       case EMBEDS_PYTHON ->
           "no wheel can bring Python, so take the shared libpython of the system that runs it"
               + source.advice("system-libraries = [\"libpython3*\"]");
-      case LIBRARY, OPENED_LIBRARY ->
-          "copy it to where the package looks for it, or leave it to the system"
-              + source.advice(
-                  (pinned(fault, source).isPresent()
-                          ? ""
-                          : "libraries = ["
-                              + TomlText.string(
-                                  SystemPackages.inCondaForge(
-                                          SystemPackages.Kind.LIBRARY,
-                                          BundledLibrary.stemOf(fault.what())
-                                              .replaceFirst("^lib", ""))
-                                      .orElse("..."))
-                              + "]  # the package of conda-forge that has it\n")
-                      + "include = { %s = %s }\n# Or else: system-libraries = [%s]"
-                          .formatted(
-                              TomlText.string(pinned(fault, source).orElse("lib/" + fault.what())),
-                              TomlText.string(
-                                  fault.where().replaceFirst("[./].*", "") + "/" + fault.what()),
-                              TomlText.string(BundledLibrary.stemOf(fault.what()))));
-      default ->
+      case LIBRARY -> "copy it to where the package looks for it" + source.advice(include(fault, source) + "\n# Or else leave it to the system: " + leave);
+case OPENED_LIBRARY -> "take it from the system that runs the wheel" + source.advice(leave + ("\nOr else, if the package also looks in a folder of its own:\n" + include(fault, source)).replace("\n", "\n# "));
+default ->
           published
               + ", or set libraries, environment or patches in "
               + source.settingsTable()
               + "; if the wheel works for you, set imports = [] there";
     };
   }
+
+private String include(LoadFinding fault, SourcePackage source) {
+Optional<String> file = pinned(fault, source);
+String owner = SystemPackages.inCondaForge(SystemPackages.Kind.LIBRARY, BundledLibrary.stemOf(fault.what()).replaceFirst("^lib", "")).orElse("the package of conda-forge that has it");
+return (file.isPresent() ? "" : "libraries = " + TomlText.array(List.of(owner)) + "\n")
+ + "include = " + TomlText.inline(Map.of(file.orElse("lib/" + fault.what()), TomlText.string(fault.where().replaceFirst("[./].*", "") + "/" + fault.what()))); }
 }

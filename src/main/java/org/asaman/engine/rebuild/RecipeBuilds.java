@@ -1,5 +1,7 @@
 package org.asaman.engine.rebuild;
 
+import org.asaman.engine.lockfile.LockFile;
+import org.asaman.formats.problem.PinFile;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
@@ -229,8 +231,7 @@ public record RecipeBuilds(
   public Made release(SourcePackage source, Tools tools, Repair repair)
       throws InterruptedException {
     SourcePackage pinned =
-        new MesonWraps(sources, with(source, tools))
-            .fetch(
+        new MesonWraps(sources, with(source, tools), false).fetch(new PinFile(Path.of(LockFile.OF_PROJECT), PinFile.Kind.RECORD_OR_RECIPE), 
                 new SourceNeeds(source, store())
                     .lock()
                     .map(lock -> lock.project().pins().wraps())

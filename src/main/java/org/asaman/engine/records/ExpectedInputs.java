@@ -145,7 +145,7 @@ public record ExpectedInputs(
             .map(one -> one.lock().rules())
             .orElseGet(() -> rules(recorded))
             .defaults()
-            .under(line.map(named::withLine).orElse(named), wheel.release());
+            .under(line.map(named::withLine).orElse(named), settings(), wheel.release());
   }
 
   static BuildRules rules(BuildRecord.Inputs recorded) {

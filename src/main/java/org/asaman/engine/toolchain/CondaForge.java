@@ -158,7 +158,7 @@ public final class CondaForge {
     return ask(
         Rattler.Task.LIBRARIES,
         List.of(release.name().value(), release.version().toString()),
-        today() + " without headers",
+        today(),
         false,
         lines -> lines);
   }
@@ -172,7 +172,7 @@ public final class CondaForge {
   /// The packages of a toolchain that neither its spec nor these requirements lead to. conda-forge
   /// corrects the dependencies of published builds, so those of any build of a package count.
   public List<CondaPackage> unneeded(
-      PinnedToolchain toolchain, List<String> requirements, boolean refresh) {
+      PinnedToolchain toolchain, Collection<String> requirements, boolean refresh) {
     Map<String, List<String>> dependencies =
         ask(
             Rattler.Task.DEPENDENCIES,
@@ -354,7 +354,7 @@ public final class CondaForge {
       Function<List<String>, T> reader) {
     Digest key =
         Digest.ofUtf8(
-            String.join("\n", "conda 1", client.source(), task.name(), items.toString(), day));
+            String.join("\n", day.isEmpty() ? "conda 1" : "conda of a day 1", client.source(), task.name(), items.toString(), day));
     Optional<byte[]> known = refresh ? Optional.empty() : store.cached(key);
     if (known.isPresent()) {
       return reader.apply(new String(known.get(), StandardCharsets.UTF_8).lines().toList());

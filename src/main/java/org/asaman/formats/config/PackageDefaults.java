@@ -24,14 +24,10 @@ public final class PackageDefaults {
     }
   }
 
-  /// The defaults of a release, with the user's settings over them.
-  public PackageConfig under(PackageConfig user, Release release) {
-    return entries(release)
-        .map(Config.Entry::settings)
-        .reduce(PackageConfig::with)
-        .map(defaults -> defaults.withoutLibrariesOf(user).with(user))
-        .orElse(user);
-  }
+public PackageConfig of(Release release) { return entries(release).map(Config.Entry::settings).reduce(PackageConfig.NONE, PackageConfig::with); }
+
+/// The defaults of a release, with the user's settings over them.
+public PackageConfig under(PackageConfig user, InstallerSettings installer, Release release) { return of(release).without(user, installer).with(user); }
 
   public List<String> reasons(Release release) {
     return entries(release).map(reasons::get).toList();

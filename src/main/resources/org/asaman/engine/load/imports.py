@@ -11,6 +11,7 @@ import importlib.machinery
 import json
 import os
 import re
+import signal
 import sys
 import traceback
 from pathlib import Path
@@ -20,7 +21,9 @@ WORK = Path(__file__).resolve().parent
 REQUEST = json.loads((WORK / "request.json").read_text(encoding="utf-8"))
 OWN = set(json.loads((WORK / "tmp/own.json").read_text()))
 open_library, find_library = vars(ctypes)["_dlopen"], ctypes.util.find_library
-not_found: list[str] = []
+not_found: dict[str, OSError | None] = {}
+missed: list[str] = []
+own_modules: set[str] = set()
 
 
 def write(kind: str, module: str, what: str = "") -> None:
@@ -49,7 +52,7 @@ def watched_open(name: Any, *more: Any) -> Any:
         return open_library(name, *more)
     except OSError as error:
         inner = str(error).partition(": cannot open shared")[0]  # the library that this one needs
-        not_found.append(inner if is_of_system(inner) else os.fsdecode(name))
+        not_found[inner if is_of_system(inner) else os.fsdecode(name)] = error
         raise
 
 
@@ -60,7 +63,7 @@ def watched_find(name: str) -> str | None:
     else:
         found = find_library(name)
     if not found:
-        not_found.append(f"lib{name}.so")
+        not_found[f"lib{name}.so"] = None
     return found
 
 
@@ -72,10 +75,12 @@ class Watcher:
         found = importlib.machinery.PathFinder.find_spec(name, path)
         if found is None and name not in sys.builtin_module_names:
             write("misses", "", name)
+            missed.append(name)
         elif found and is_of_dependency(found.origin) and (path is None or str(found.origin).endswith(".so")):
             write("uses", "", name)
         elif found and found.origin in OWN:
             write("begins", name)
+            own_modules.add(name)
 
 
 def explain(error: BaseException) -> tuple[str, str]:
@@ -88,19 +93,33 @@ def explain(error: BaseException) -> tuple[str, str]:
     if any(frame.name == "<module>" and is_of_dependency(frame.filename) for frame in frames):
         return "error", text
     for cause in causes:
-        if isinstance(cause, ModuleNotFoundError):
-            return "dependency", str(cause.name)
-        if isinstance(cause, ImportError) and cause.path in OWN and str(cause.path).endswith(".so"):
-            try:
-                open_library(cause.path, os.RTLD_NOW)
-            except OSError as reason:
-                return "loader", str(reason).rpartition("site-packages/")[2]
-    if not_found and any(map(is_of_system, not_found)):
-        return "system_library", next(filter(is_of_system, not_found))
-    if not_found and any(isinstance(cause, (OSError, ImportError, RuntimeError, AttributeError)) for cause in causes):
-        own = [path for path in not_found if path.startswith(sys.prefix)]
-        return ("library", os.path.basename(own[0])) if own and isinstance(error, OSError) else ("opened_library", os.path.basename(not_found[-1]))
+        if found := explain_import(cause):
+            return found
+    # A package may look for a library that it can do without. So one counts only if the error comes from that search, or names it.
+    for path, failure in not_found.items():
+        library = os.path.basename(path)
+        if failure in causes or re.sub(r"^lib|(-[\d.]+)?\.so.*", "", library).lower() in text.lower():
+            return "system_library" if is_of_system(library) else "library" if path.startswith(sys.prefix) else "opened_library", library
     return "error", text
+
+
+def explain_import(error: BaseException) -> tuple[str, str] | None:
+    """Recognizes a missing module, and a file of the wheel that the loader refuses."""
+    text = str(error).rpartition("site-packages/")[2]
+    if isinstance(error, (AttributeError, OSError)) and str(error).partition(": undefined symbol")[0] in OWN:
+        return "loader", text
+    if not isinstance(error, ImportError):
+        return None
+    # `from . import name` gives a plain ImportError.
+    name = error.name if isinstance(error, ModuleNotFoundError) else next((one for one in missed[-1:] if one.rpartition(".")[0] == error.name), None)
+    if name:
+        return "own_module" if name.rpartition(".")[0] in own_modules else "dependency", name
+    if error.path in OWN and str(error.path).endswith(".so"):
+        try:
+            ctypes.CDLL(error.path)["PyInit_" + os.path.basename(str(error.path)).partition(".")[0]]
+        except (OSError, AttributeError):
+            return "loader", text
+    return None
 
 
 def main() -> None:
@@ -108,23 +127,19 @@ def main() -> None:
     vars(ctypes).update(_dlopen=watched_open)
     vars(ctypes.util).update(find_library=watched_find)
     sys.meta_path.insert(0, Watcher)
-    failed: tuple[str, ...] = ()
+    failed: dict[str, tuple[str, str]] = {}
     for module in modules:
         write("begins", module)
         not_found.clear()
         try:
-            if module.startswith(failed):
-                write("error", module, "its package does not import")
-            else:
+            kind, what = failed.get(module.partition(".")[0], ("imported", ""))
+            if kind == "imported":
                 importlib.import_module(module)
-                write("imported", module)
         except BaseException as error:
             traceback.print_exc()
-            kind, what = explain(error)
-            write(kind, module, what)
-            failed += (f"{module}.",)
-    sys.stderr.flush()
-    os._exit(0)  # without waiting for threads
+            kind, what = failed[module] = explain(error)
+        write(kind, module, what)
+    signal.alarm(10)  # a thread may keep Python from ending
 
 
 if __name__ == "__main__":

@@ -53,6 +53,9 @@ class Elf:
                 starts = (names + name for name, section in struct.iter_unpack("=I2xH16x", data[start : start + size]) if section)
                 self.defined = {os.fsdecode(data[at : data.find(b"\0", at)]) for at in starts}
 
+    def is_extension(self) -> bool:
+        return any(symbol.startswith(("PyInit", "PyModExport")) for symbol in self.defined)
+
 
 @functools.lru_cache(maxsize=None)
 def elf(path: Path) -> Elf | None:
@@ -83,11 +86,12 @@ def is_of_system(library: str) -> bool:
     return any(fnmatch.fnmatchcase(library, pattern) for pattern in REQUEST["system-libraries"])
 
 
-def check_links(file: Path, name: str, is_program: bool, loader: str, installed: list[Path]) -> None:
-    """Asks the loader, as `ldd -r` does. What any installed file has counts as found: a package may load that one first."""
+def check_links(file: Path, name: str, code: Elf, loader: str, installed: list[Path]) -> None:
+    """Asks the loader, as `ldd -r` does. A library may use what any installed file has, as its package can load that one first."""
     variables = {**os.environ, "LD_TRACE_LOADED_OBJECTS": "1", "LD_WARN": "1", "LD_BIND_NOW": "1"}
-    folders = sorted({str(other.parent) for other in installed if other.name.startswith("lib") and ".so" in other.name})
-    variables["LD_LIBRARY_PATH"] = ":".join(filter(None, [*folders, os.environ.get("LD_LIBRARY_PATH")]))
+    folders = {other.name.partition(".so")[0]: str(other.parent) for other in installed if other.name.startswith("lib") and ".so" in other.name}
+    if not code.loader:
+        variables["LD_LIBRARY_PATH"] = ":".join(filter(None, [*sorted(set(folders.values())), os.environ.get("LD_LIBRARY_PATH")]))
     text = subprocess.run([loader, str(file)], env=variables, stdout=subprocess.PIPE, stderr=subprocess.STDOUT).stdout.decode(errors="replace")
     libraries = dict(re.findall(r"(?m)^\t(\S+) => (not found|\S+)", text))
     missing = [library for library, path in libraries.items() if path == "not found"]
@@ -95,12 +99,18 @@ def check_links(file: Path, name: str, is_program: bool, loader: str, installed:
         outside = (library for library, path in libraries.items() if path.startswith(("/usr/", "/lib")))
         missing += [library for library in outside if not re.fullmatch(REQUEST["every-linux"], os.path.basename(library))]
     for library in missing:
-        report("system_library" if is_of_system(library) else "library", name, library)
+        if library.partition(".so")[0] not in folders:
+            report("system_library" if is_of_system(library) else "library", name, library)
+        elif code.loader:
+            report("needs_host", name, library)
     for symbol in [] if missing else re.findall(r"(?:undefined symbol: |(?<!weak )version `)([^\s,']+)", text):
-        if is_program and symbol.startswith(("Py", "_Py")):
-            return report("embeds_python", name, symbol)
-        if is_program or not (hasattr(ctypes.pythonapi, symbol) or any(symbol in code.defined for code in map(elf, installed) if code)):
-            return report("symbol" if is_program or symbol.startswith(("Py", "_Py")) else "shared_symbol", name, symbol)
+        of_python = symbol.startswith(("Py", "_Py"))
+        if code.loader:
+            return report("embeds_python" if of_python else "symbol", name, symbol)
+        if not hasattr(ctypes.pythonapi, symbol) and not any(symbol in other.defined for other in map(elf, installed) if other):
+            stem = os.fsencode(file.name.partition(".")[0])
+            for_python = code.is_extension() or any(stem in other.read_bytes() for other in installed if other.suffix == ".py")
+            return report("symbol" if of_python else "shared_symbol" if for_python else "needs_host", name, symbol)
     return None
 
 
@@ -140,25 +150,43 @@ def explain_end(code: int | None, module: str, events: list[Any], required: bool
         report("crash", module, signal.Signals(-code).name)
 
 
+def ends_of(events: list[Any]) -> dict[str, tuple[str, str]]:
+    return {module: (kind, what) for kind, module, what in events if kind not in ("begins", "uses", "misses")}
+
+
 def import_all(required: list[str], extensions: list[str]) -> list[str]:
-    """Extension modules may be optional, or exclude each other. So they get a second try alone, and one of them is enough."""
-    imported: list[str] = []
-    left, errors = list(dict.fromkeys(required + extensions)), []
+    """Extension modules may be optional, or exclude each other. So one that fails among the others gets a second try alone."""
+    ends: dict[str, tuple[str, str]] = {}
+    left = list(dict.fromkeys(required + extensions))
     while left:
         code, events = run_imports(left)
-        ends = {module: (kind, what) for kind, module, what in events if kind not in ("begins", "uses", "misses")}
-        imported += [module for module, (kind, _) in ends.items() if kind == "imported"]
-        errors += [(kind, module, what) for module, (kind, what) in ends.items() if kind != "imported"]
-        if not ends or code is None:
-            explain_end(code, left[min(len(ends), len(left) - 1)], events, left[0] in required)
-            break
+        ends.update(ends_of(events))
         left = [module for module in left if module not in ends]
-    for kind, module, what in errors:
-        if module in required:
+        if left and (code is None or not ends_of(events)):
+            explain_end(code, left[0], events, left[0] in required)
+            break
+        if not left and required and code and -code in CRASHES and run_imports(required)[0] == code:  # as Python exits
+            explain_end(code, required[0], events, True)
+    imported = [module for module, (kind, _) in ends.items() if kind == "imported"]
+    one_loads = bool(set(imported) & set(extensions))
+    for module, (kind, what) in ends.items():
+        if kind == "imported":
+            continue
+        if module in required or not one_loads:
             report(kind, module, what)
-        elif kind == "loader" or not set(imported) & set(extensions):
-            report(kind if kind == "dependency" else "error", module, what)
+        elif kind != "dependency" and not findings and ends_of(run_imports([module])[1]).get(module) != ("imported", ""):
+            report("error", module, what)
     return imported
+
+
+def top_modules(own: list[Path], extensions: list[str], site: Path) -> list[str]:
+    """What a user would import first."""
+    modules = {module_name(file, site) for file in own if file.suffix == ".py"}.union(extensions) - {""}
+    modules = modules or {module_name(file, site) for file in own if file.name.endswith(importlib.machinery.EXTENSION_SUFFIXES[0])} - {""}
+    outermost = [name for name in modules if not any(name[: dot.start()] in modules for dot in re.finditer(r"\.", name))]
+    public = [name for name in outermost if not name.startswith("_")] or outermost
+    # A folder without __init__.py may hold scripts. It counts only where it leads to an extension module, or where nothing else does.
+    return sorted([name for name in public if "." not in name or any(f"{one}.".startswith(f"{name}.") for one in extensions)] or public)
 
 
 def main() -> None:
@@ -175,15 +203,15 @@ def main() -> None:
         # Bundled libraries are checked with their users. What an sdist brings ready-made may be for other systems.
         if code and code.dynamic and code.machine == python.machine and name not in REQUEST["copied"] and not re.match(r"[^/]+\.libs/", name):
             if "musl" not in python.loader and (code.loader or ".so" in file.name):
-                check_links(file, name, bool(code.loader), python.loader, [*own, *installed])
-            if any(symbol.startswith(("PyInit", "PyModExport")) for symbol in code.defined):
+                check_links(file, name, code, python.loader, [*own, *installed])
+            if code.is_extension() and module_name(file, site):
                 extensions.append(module_name(file, site))
-    modules = {module_name(file, site) for file in own if file.suffix == ".py"}.union(extensions) - {""}
-    outermost = [name for name in modules if not any(name[: dot.start()] in modules for dot in re.finditer(r"\.", name))]
-    # A folder without __init__.py may hold scripts. It counts only where it leads to an extension module, or where nothing else does.
-    public = [name for name in outermost if not name.startswith("_")] or outermost
-    top = sorted([name for name in public if "." not in name or any(f"{one}.".startswith(f"{name}.") for one in extensions)] or public)
-    imported = import_all(top, list(filter(None, extensions))) if REQUEST["imports"] is None else import_all(REQUEST["imports"], [])
+            elif code.is_extension() and ".cpython-" in file.name and not file.name.endswith(importlib.machinery.EXTENSION_SUFFIXES[0]):
+                report("loader", name, "its name is for another Python")
+    if REQUEST["imports"] is None:
+        imported = import_all(top_modules(list(own), extensions, site), extensions)
+    else:
+        imported = import_all(REQUEST["imports"], [])
     (WORK / "out/load.json").write_text(json.dumps({"imported": imported[:1000], "findings": findings[:1000]}))
 
 

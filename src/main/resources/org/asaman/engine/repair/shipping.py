@@ -37,6 +37,7 @@ DEBIAN_CERTIFICATES = b"/etc/ssl/certs/ca-certificates.crt\0"
 # `certificates.c` has a replacement for each.
 READ_CERTIFICATES = ("X509_STORE_load_file", "fopen")
 plain_look, plain_repair, plain_check, refuse_planted = base.look, base.repair, base.check, base.refuse_planted
+keep_relative_paths = portable.keep_relative_paths
 
 
 @functools.cache
@@ -109,6 +110,23 @@ def tag_for_platform(wheel: Path) -> Path:
     kept = re.sub(r"(?im)^(Tag|Root-Is-Purelib):.*\n?", "", file.read_text()).rstrip()
     file.write_text(f"{kept}\nRoot-Is-Purelib: false\n" + "".join(f"Tag: {one}-{abi}-linux_x86_64\n" for one in python.split(".")))
     return wheel.with_name(f"{start}-{python}-{abi}-linux_x86_64.whl")
+
+
+def find_own_libraries(module: Path) -> None:
+    """Adds a search path for each library of the wheel that a module does not find. Its package may load that library first."""
+    keep_relative_paths(module)
+    top = next(folder for folder in reversed(module.parents) if any(folder.glob("*.dist-info")))
+    for name in portable.elfutils.elf_read_dt_needed(module):
+        own = libraries_in(top).get(name)
+        library = own and portable.lddtree.ldd(module).libraries.get(name)
+        # Installers move the files of .data.
+        if own and library and not library.realpath and not any(file.relative_to(top).parts[0].endswith(".data") for file in (own, module)):
+            subprocess.run(["patchelf", "--force-rpath", "--add-rpath", f"$ORIGIN/{os.path.relpath(own.parent, module.parent)}", module], check=True)
+
+
+@functools.cache
+def libraries_in(folder: Path) -> dict[str, Path]:
+    return {file.name: file for file in sorted(folder.rglob("*.so*"))}
 
 
 def stage(request: Any) -> dict[Path, Path]:
@@ -220,4 +238,5 @@ def repair(request: Any, out: str) -> Any:
 
 if __name__ == "__main__":
     vars(base).update(look=look, repair=repair, check=check, prepared=portable.prepare)
+    portable.keep_relative_paths = find_own_libraries
     base.main()

@@ -101,9 +101,8 @@ async def solve(channel: Any, gateway: Any, specs: list[str]) -> set[str]:
 
 async def choose(channel: Any, gateway: Any, requests: list[str]) -> set[str]:
     """Solves for one build. `CondaRequest` explains the kinds of requests, and `Solution` those of the answer."""
-    shared, tools, named, found, guessed = (
-        [text.removeprefix(kind) for text in requests if text.startswith(kind)] for kind in ("shared ", "tool ", "named ", "found ", "guessed ")
-    )
+    kinds = "shared ", "tool ", "named ", "found ", "bound ", "guessed "
+    shared, tools, named, found, bounds, guessed = ([text.removeprefix(kind) for text in requests if text.startswith(kind)] for kind in kinds)
     specs: list[str] = []
     chosen: dict[str, Any] = {}
     answer = set()
@@ -131,6 +130,8 @@ async def choose(channel: Any, gateway: Any, requests: list[str]) -> set[str]:
             if offered and not is_for_python(max(offered, key=lambda one: one.version)) and await add(name):
                 found.append(name)
                 break
+    for bound in bounds:
+        await add(bound)
     wanted = [name for name in dict.fromkeys(map(name_in, named + found)) if name in chosen]
     for name in wanted:
         if await builds(channel, gateway, f"{name}-devel") and not await add(f"{name}-devel =={chosen[name].version}"):

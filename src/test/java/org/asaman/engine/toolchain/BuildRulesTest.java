@@ -1,5 +1,6 @@
 package org.asaman.engine.toolchain;
 
+import org.asaman.formats.config.InstallerSettings;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -26,7 +27,7 @@ final class BuildRulesTest {
     return rules
         .defaults()
         .under(
-            Owners.settings(folder.resolve("r.txt")).of(release.name(), release.version()),
+            Owners.settings(folder.resolve("r.txt")).of(release.name(), release.version()), InstallerSettings.NONE,
             release);
   }
 
@@ -34,7 +35,7 @@ final class BuildRulesTest {
   void theDefaultsOfARevisionNeverChange() throws IOException {
     String values =
         Resource.text(BuildRules.class, "defaults.toml")
-            .replaceAll("(?m)^(#.*|reason.*|imports.*|)\n", "");
+            .replaceAll("(?m)^(#.*|)\n", "");
     assertThat(Digest.ofUtf8(values).hash())
         .as("users' locks rely on these; add a revision")
         .startsWith("0c3cd3a4b30dc3c6");
