@@ -114,7 +114,8 @@ def survey(asaman: Path, folder: Path, sample: str, only: str) -> None:
             continue
         run(uv, "pip", "install", "--python", "/usr/bin/python3", "--reinstall", "--no-deps", "--target", own / "site", *own.glob("wheels/*.whl"))
         root = ("--ro-bind", bare_debian(folder, entry.get("debian", [])), "/", "--ro-bind", own / "site", "/opt")
-        box = "--unshare-all --clearenv --dev /dev --proc /proc --tmpfs /tmp --chdir /tmp --setenv HOME /tmp --setenv PYTHONPATH /opt".split()
+        box = "--unshare-all --as-pid-1 --clearenv --dev /dev --proc /proc --tmpfs /tmp --chdir /tmp".split()
+        box += "--setenv HOME /tmp --setenv PYTHONPATH /opt".split()
         printed = run("bwrap", *root, *box, *entry.get("mounts", []), "/usr/bin/python3", "-c", entry["job"] + "\nprint('works')", check=False)
         print(f"| {releases} | built | {load} | {(printed.splitlines() or ['crashes'])[-1]} |", flush=True)
 

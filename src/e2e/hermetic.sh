@@ -136,6 +136,9 @@ done
 sed '/^toolchain = /i switches = ["USE_EXTENSIONS"]' honest.toml > requirements.build.toml
 check 'a switch that the source lacks is refused' refused 'no switch USE_EXTENSIONS' asaman build
 check 'a released hermetic release still matches' asaman verify release/*.whl --find-links release --require match --strict
+cp "$checkout/src/test/frozen/second-rules.toml" requirements.build.toml
+step 'a lock with the second build rules is built' asaman build --locked
+check 'to the bytes that these rules give' sha256sum -c "$checkout/src/test/frozen/second-rules.sha256"
 cd ..
 
 # One word of the module changes, and the wheel loses its canonical form.
@@ -166,9 +169,10 @@ step 'a bundle is made' asaman bundle app/requirements.txt -o bundle.tar
 mkdir second && cp -r app bundle.tar second
 step 'a bare Debian 13 is made' "$checkout/tools/bare-debian.sh" "$scratch/debian" "$scratch/second" --version
 check 'it builds the bundle as an ordinary user, without namespaces or a network' \
-  unshare --net "$checkout/tools/bare-debian.sh" "$scratch/debian" "$scratch/second" build app/requirements.txt --bundle bundle.tar
+  unshare --net "$checkout/tools/bare-debian.sh" "$scratch/debian" "$scratch/second" build app/requirements.txt --bundle bundle.tar --json result.json
 check 'with the same bytes' same here second/wheels
 check 'in Landlock' grep '"sandbox" : "landlock"' second/wheels/asaman_demo*.json
+check 'which also tries the wheel' grep '"result" : "loads"' second/result.json
 
 step 'the programs of buildbox are fetched' buildbox_install "$checkout/.tools/buildbox"
 port=$(free_port)

@@ -9,6 +9,7 @@ Never change a stored sample. New options, routes and fields need no change here
 
 import argparse
 import contextlib
+import functools
 import hashlib
 import http.server
 import json
@@ -301,13 +302,19 @@ def reports_keep_their_fields(release):
             assert new[name]["wheels"][0][field] == old[name]["wheels"][0][field]
 
 
+@functools.cache
+def refusal(line):
+    """Most commands have the same options in several releases."""
+    return run(line, code=2)
+
+
 def options_are_accepted(_):
     for command, names in read("options.json").items():
         values = {**VALUES, "--format": "json"} if command in ("verify", "evidence") else VALUES
         # Some options may be given only once, so short and long names go apart.
         for form in (r"(?<!\S)(-\w)(=?)", r"(--[a-z-]+)(=?)"):
             if words := [f"{name}={values.get(name, 1)}" if takes else name for name, takes in re.findall(form, names)]:
-                said = run(" ".join([command, ARGUMENTS.get(command, ""), *words, "--the-last"]), code=2)
+                said = refusal(" ".join([command, ARGUMENTS.get(command, ""), *words, "--the-last"]))
                 assert "unknown option '--the-last'" in said, f"{command}: {said}"
 
 

@@ -5,7 +5,6 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.SortedMap;
 import java.util.stream.Collectors;
 import org.asaman.engine.fetch.SourcePackage;
 import org.asaman.engine.frontend.Backend;
@@ -72,7 +71,7 @@ public record CanonicalForms(Store store, long epoch) {
         CanonicalWheel canonical =
             CanonicalWheel.write(
                 wheel, folder.resolve("canonical"), epoch, source.config().wheel().buildTag());
-        SortedMap<String, Digest> code = wheel.machineCode();
+        Map<String, Digest> code = wheel.machineCode();
         Set<String> given =
             code.isEmpty() || source.isFolder()
                 ? Set.of()

@@ -84,13 +84,19 @@ public record PackageSources(
     return pinned;
   }
 
-private SourcePackage pinned(PinFile file, SourcePackage source, PackagePins pins) {
-SourcePackage pinned = system.withPins(source, Optional.of(pins), sources.index(), refresh, listener);
-return new MesonWraps(sources, pinned, true).fetch(file, pins.wraps()); }
+  private SourcePackage pinned(PinFile file, SourcePackage source, PackagePins pins) {
+    SourcePackage pinned =
+        system.withPins(source, Optional.of(pins), sources.index(), refresh, listener);
+    return new MesonWraps(sources, pinned, true).fetch(file, pins.wraps());
+  }
 
-private SourcePackage withNewPins(SourcePackage source) {
-SourcePackage pinned = system.withPins(source, Optional.empty(), sources.index(), refresh, listener);
-return system.rules().isFirst() ? pinned : new MesonWraps(sources, pinned, true).choose(listener); }
+  private SourcePackage withNewPins(SourcePackage source) {
+    SourcePackage pinned =
+        system.withPins(source, Optional.empty(), sources.index(), refresh, listener);
+    return system.rules().isFirst()
+        ? pinned
+        : new MesonWraps(sources, pinned, true).choose(listener);
+  }
 
   /// Checks a pinned sdist with the index, unless the user's own line identifies it.
   private SourcePackage listed(PinFile from, SdistRequest wanted, SourcePackage source) {

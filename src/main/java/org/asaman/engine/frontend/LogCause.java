@@ -46,9 +46,9 @@ record LogCause(String kind, Pattern line, String names) {
   private static final String MODERN_RUST = "1.85";
 
   /// With setuptools, CFLAGS replaces these options of Python.
-private static final String USUAL_FLAGS = "-O2 -fwrapv -DNDEBUG ";
+  private static final String USUAL_FLAGS = "-O2 -fwrapv -DNDEBUG ";
 
-/// Who says which build tools there are: a package, the user's project, or the interpreter's own.
+  /// Who says which build tools there are: a package, the user's project, or the interpreter's own.
   enum Tools {
     PACKAGE,
     PROJECT,
@@ -85,9 +85,16 @@ private static final String USUAL_FLAGS = "-O2 -fwrapv -DNDEBUG ";
               + named
               + ")"
               + advice.apply("environment = { CFLAGS = \"" + USUAL_FLAGS + "-fpermissive\" }");
-      case "wrap" -> download(advice, named) + "\n  # Or else run asaman lock --hermetic --upgrade, which pins what Meson's .wrap files name.";
-case "flag" -> "the build needs the compiler option " + named + advice.apply("environment = { CFLAGS = \"%1$s\", CXXFLAGS = \"%1$s\" }".formatted(USUAL_FLAGS + named));
-case "rust" -> newerRust(log, system);
+      case "wrap" ->
+          download(advice, named)
+              + "\n  # Or else run asaman lock --hermetic --upgrade, which pins what Meson's .wrap files name.";
+      case "flag" ->
+          "the build needs the compiler option "
+              + named
+              + advice.apply(
+                  "environment = { CFLAGS = \"%1$s\", CXXFLAGS = \"%1$s\" }"
+                      .formatted(USUAL_FLAGS + named));
+      case "rust" -> newerRust(log, system);
       default -> system.hint(Kind.valueOf(kind.toUpperCase(Locale.ROOT)), named, advice);
     };
   }

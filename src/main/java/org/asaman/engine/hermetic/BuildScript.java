@@ -19,7 +19,8 @@ record BuildScript(String text) {
   private static final String NAME = "([A-Za-z][\\w.+-]{0,60}+)";
   private static final String QUOTED = "['\"]" + NAME + "(?:['\"]| ?[<>=])";
 
-  /// Parts of the C library, of compilers, of other systems, and of toolkits that are too large to take on a guess.
+  /// Parts of the C library, of compilers, of other systems, and of toolkits that are too large to
+  /// take on a guess.
   private static final Pattern NEVER_GUESSED =
       Pattern.compile(
           "(lib)?(.|dl|rt|util|p?threads?|gcc.*|iconv|intl|python.*|pkg.*|cu(da|blas|dnn|fft|rand|solver|sparse).*|nv.*|nccl|mkl.*|torch.*|tensorflow.*|\\w+32|socket|iphlpapi|shlwapi|winmm|bcrypt|psapi|ntdll|pdh|powrprof|userenv|version|msvcrt|kvm|devstat|kstat|perfstat|execinfo)");
@@ -52,9 +53,10 @@ record BuildScript(String text) {
                     text))
             .flatMap(Function.identity());
     Stream<String> words =
-        Stream.concat(
-            all("(?i)find_package ?\\(" + NAME + "[^)]{0,200}REQUIRED", text),
-            all("(?i)(pkg[-_]?config)", text).limit(1).flatMap(_ -> all(QUOTED, text)));
+        Stream.of(all("(?i)find_package ?\\(" + NAME + "[^)]{0,200}REQUIRED", text),
+// CMake would download these, unless it finds them.
+all("(?i)FetchContent_Declare ?\\(\\s*+" + NAME, text),
+all("(?i)(pkg[-_]?config)", text).limit(1).flatMap(_ -> all(QUOTED, text))).flatMap(Function.identity());
     return Stream.of(
             libraries.map(name -> provider(Kind.LIBRARY, name)),
             dependencies.map(name -> provider(Kind.DEPENDENCY, name)),

@@ -67,7 +67,8 @@ record CondaRequirements(SourcePackage source, SourceNeeds needs, Map<String, St
   /// The libraries that the source declares, or else those of conda-forge's own build of it. The
   /// source's files add to them.
   ///
-  /// @param all whether the source's files also count where the channel names libraries. The check of a lock needs that, as the channel changes
+  /// @param all whether the source's files also count where the channel names libraries. The check
+  ///   of a lock needs that, as the channel changes
   List<CondaRequest> found(Function<Release, List<String>> channel, boolean all) {
     Optional<Release> release = release();
     Optional<List<String>> declared = needs.external(markers);
@@ -95,8 +96,7 @@ record CondaRequirements(SourcePackage source, SourceNeeds needs, Map<String, St
     Stream<CondaRequest> listed =
         Stream.of(
                 // Locks with the first rules have no defaults, but may have these libraries.
-                release.flatMap(
-                    one -> BuildRules.SECOND.defaults().of(one).libraries()),
+                release.flatMap(one -> BuildRules.SECOND.defaults().of(one).libraries()),
                 KnownNeeds.CRATE.of(needs::locksCrate),
                 KnownNeeds.WORD.of(needs::calls))
             .flatMap(Optional::stream)
@@ -113,13 +113,21 @@ record CondaRequirements(SourcePackage source, SourceNeeds needs, Map<String, St
             .flatMap(CondaRequirements::mapped));
   }
 
-  /// The libraries under the names that the source or the channel gives them. Locks with the first rules may have these.
-List<CondaRequest> unmapped(Function<Release, List<String>> channel) {
-return undecided(needs.external(markers).or(() -> release().map(channel)).orElse(List.of()).stream().map(CondaRequest.Kind.FOUND::of)); }
+  /// The libraries under the names that the source or the channel gives them. Locks with the first
+  /// rules may have these.
+  List<CondaRequest> unmapped(Function<Release, List<String>> channel) {
+    return undecided(
+        needs.external(markers).or(() -> release().map(channel)).orElse(List.of()).stream()
+            .map(CondaRequest.Kind.FOUND::of));
+  }
 
-private Optional<Release> release() { return source.isFolder() ? needs.declaredName().map(name -> new Release(name, Version.parse("9999"))) : Optional.of(source.release()); }
+  private Optional<Release> release() {
+    return source.isFolder()
+        ? needs.declaredName().map(name -> new Release(name, Version.parse("9999")))
+        : Optional.of(source.release());
+  }
 
-private static Release inChannel(Release release) {
+  private static Release inChannel(Release release) {
     return KnownNeeds.PROJECT
         .of(release.name().value()::equals)
         .map(names -> new Release(ProjectName.of(names.getFirst()), release.version()))
@@ -136,8 +144,7 @@ private static Release inChannel(Release release) {
         .of(row -> request.names().anyMatch(row::equals))
         .map(others ->
             others.stream()
-                .map(other ->
-                    CondaRequest.Kind.FOUND.of(other.replace(" BOUNDS", bounds))))
+                .map(other -> CondaRequest.Kind.FOUND.of(other.replace(" BOUNDS", bounds))))
         .orElseGet(() -> Stream.of(request));
   }
 
@@ -147,7 +154,9 @@ private static Release inChannel(Release release) {
     Set<String> decided = setting().map(PackageConfig::libraryName).collect(Collectors.toSet());
     return source.config().libraries().filter(List::isEmpty).isPresent()
         ? List.of()
-        : requests.filter(one -> one.names().allMatch(name -> name.matches("[a-z0-9][a-z0-9_.-]*"))).filter(one ->
+        : requests
+            .filter(one -> one.names().allMatch(name -> name.matches("[a-z0-9][a-z0-9_.-]*")))
+            .filter(one ->
                 one.names()
                     .noneMatch(name ->
                         decided.contains(name)

@@ -1,16 +1,14 @@
 package org.asaman.engine.hermetic;
 
-import org.asaman.engine.git.CodeHosts;
-import org.asaman.formats.problem.PinFile;
 import java.net.URI;
 import java.net.URISyntaxException;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -19,11 +17,13 @@ import org.asaman.engine.event.Listener;
 import org.asaman.engine.exec.Folders;
 import org.asaman.engine.fetch.SourcePackage;
 import org.asaman.engine.fetch.Sources;
+import org.asaman.engine.git.CodeHosts;
 import org.asaman.engine.source.SourceTexts;
 import org.asaman.engine.toolchain.PackagePins;
 import org.asaman.engine.toolchain.WrapFile;
 import org.asaman.formats.config.PackageConfig;
 import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.PinFile;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.problem.Wording;
 import org.asaman.formats.requirements.Hash;
@@ -31,11 +31,12 @@ import org.asaman.formats.requirements.Hash;
 /// Fetches the archives that the `.wrap` files of a source name, as Meson has no network in a
 /// build.
 ///
-/// @param anyHost false for a stranger's release, which may only name the public hosts of Meson's WrapDB and of code
+/// @param anyHost false for a stranger's release, which may only name the public hosts of Meson's
+///   WrapDB and of code
 public record MesonWraps(Sources sources, SourcePackage source, boolean anyHost) {
   private static final int MOST = 50;
   private static final String WRAP_DB = "https://wrapdb.mesonbuild.com/";
-private static final String FOLDER = "subprojects/";
+  private static final String FOLDER = "subprojects/";
   public static final String CACHE = FOLDER + "packagecache/";
 
   /// One archive, with its addresses in the order that Meson tries them.
@@ -58,7 +59,9 @@ private static final String FOLDER = "subprojects/";
                     + download.name()
                     + " is not pinned ("
                     + Wording.oneLine(e.problem())
-                    + "); if the build needs it, run asaman lock --upgrade " + (source.isFolder() ? "." : source.name()) + " where that address answers"));
+                    + "); if the build needs it, run asaman lock --upgrade "
+                    + (source.isFolder() ? "." : source.name())
+                    + " where that address answers"));
       }
     }
     return with(found);
@@ -87,7 +90,12 @@ private static final String FOLDER = "subprojects/";
 
   private WrapFile fetch(Download download) {
     AsamanException failure =
-        AsamanException.badFile(download.name(), anyHost ? "has no http or https address" : "has no address on WrapDB or a public code host", "");
+        AsamanException.badFile(
+            download.name(),
+            anyHost
+                ? "has no http or https address"
+                : "has no address on WrapDB or a public code host",
+            "");
     for (String url : download.urls()) {
       try {
         return new WrapFile(
@@ -107,8 +115,9 @@ private static final String FOLDER = "subprojects/";
     throw failure;
   }
 
-  /// @param all whether those count too that the source has. The sdist of a project may have what its folder lacks
-private List<Download> declared(boolean all) {
+  /// @param all whether those count too that the source has. The sdist of a project may have what
+  ///   its folder lacks
+  private List<Download> declared(boolean all) {
     if (new Folders(sources.store()).file(source.tree(), source.inProject("meson.build")).isEmpty()
         || source
             .configSettings()
@@ -117,7 +126,7 @@ private List<Download> declared(boolean all) {
       return List.of();
     }
     Set<String> paths = new HashSet<>();
-    SortedMap<String, String> wraps = new TreeMap<>();
+    Map<String, String> wraps = new TreeMap<>();
     source.read(
         new SourceTexts(
             path ->
@@ -152,7 +161,12 @@ private List<Download> declared(boolean all) {
     List<String> urls =
         Stream.of("_url", "_fallback_url")
             .flatMap(key -> value(wrap, part + key).stream())
-            .filter(url -> anyHost ? url.matches("https?://[^/].*") : url.startsWith(WRAP_DB) || (url.startsWith("https://") && new CodeHosts(List.of()).repository(url).isPresent()))
+            .filter(url ->
+                anyHost
+                    ? url.matches("https?://[^/].*")
+                    : url.startsWith(WRAP_DB)
+                        || (url.startsWith("https://")
+                            && new CodeHosts(List.of()).repository(url).isPresent()))
             .toList();
     return value(wrap, part + "_filename")
         .filter(name -> name.matches(WrapFile.NAME) && value(wrap, part + "_url").isPresent())

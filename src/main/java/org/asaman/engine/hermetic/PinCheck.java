@@ -1,13 +1,12 @@
 package org.asaman.engine.hermetic;
 
-import java.util.function.Function;
-import java.util.HashSet;
-import org.asaman.formats.requirements.Release;
-import java.util.Set;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import org.asaman.engine.event.Event;
 import org.asaman.engine.event.Listener;
@@ -21,6 +20,7 @@ import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.PinFile;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.problem.Wording;
+import org.asaman.formats.requirements.Release;
 
 /// Refuses switches and packages of conda-forge that are pinned for a source, and that neither it
 /// nor the user's settings ask for.
@@ -85,7 +85,8 @@ public final class PinCheck {
   private List<CondaPackage> unneeded(
       PinFile file, CondaRequirements wanted, PinnedToolchain pinned, boolean refresh) {
     // A record does not say whether its sdist came from a project folder.
-    Set<String> all = new HashSet<>(
+    Set<String> all =
+        new HashSet<>(
             file.kind() == PinFile.Kind.RECORD_OR_RECIPE && pinned.spec().isHermetic()
                 ? List.of("git")
                 : wanted.git());
@@ -97,14 +98,24 @@ public final class PinCheck {
     List<CondaRequest> libraries = new ArrayList<>(wanted.added());
     all.addAll(names(libraries));
     if (!channel.unneeded(pinned, all, false).isEmpty()) {
-      Function<Release, List<String>> ofChannel = release -> channel.librariesOfAnyRelease(release.name(), refresh);
-libraries.addAll(wanted.found(ofChannel, true));
-all.addAll(names(libraries));
-if (pinned.spec().rules().isFirst()) { all.addAll(names(wanted.unmapped(ofChannel))); } }
-// Only the pkg-config files of explained packages count, or a package could ask for itself.
-do { left = channel.unneeded(pinned, all, false); }
-while (!left.isEmpty() && all.addAll(names(wanted.providers(new PinnedLibraries(channel.contents(pinned.without(left))).required(libraries)))));
-return left;
+      Function<Release, List<String>> ofChannel =
+          release -> channel.librariesOfAnyRelease(release.name(), refresh);
+      libraries.addAll(wanted.found(ofChannel, true));
+      all.addAll(names(libraries));
+      if (pinned.spec().rules().isFirst()) {
+        all.addAll(names(wanted.unmapped(ofChannel)));
+      }
+    }
+    // Only the pkg-config files of explained packages count, or a package could ask for itself.
+    do {
+      left = channel.unneeded(pinned, all, false);
+    } while (!left.isEmpty()
+        && all.addAll(
+            names(
+                wanted.providers(
+                    new PinnedLibraries(channel.contents(pinned.without(left)))
+                        .required(libraries)))));
+    return left;
   }
 
   /// The packages that these requests can bring, with those of their headers.

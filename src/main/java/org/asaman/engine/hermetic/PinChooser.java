@@ -180,10 +180,23 @@ public record PinChooser(
             warn(
                 source,
                 "conda-forge has no " + name + " that fits, so asaman leaves it out" + setting));
-    libraries.stream().filter(one -> one.kind() == CondaRequest.Kind.GUESSED)
-.flatMap(one -> one.names().filter(name -> found.packages().keySet().stream().anyMatch(pin -> pin.name().equals(name) && !shared.packages().contains(pin))).limit(1))
-.forEach(name -> listener.on(new Event.Note(source.subject() + ": takes conda-forge's " + name + ", as its build names such a library")));
-List<String> missing = found.missing(libraries);
+    libraries.stream()
+        .filter(one -> one.kind() == CondaRequest.Kind.GUESSED)
+        .flatMap(one ->
+            one.names()
+                .filter(name ->
+                    found.packages().keySet().stream()
+                        .anyMatch(
+                            pin -> pin.name().equals(name) && !shared.packages().contains(pin)))
+                .limit(1))
+        .forEach(name ->
+            listener.on(
+                new Event.Note(
+                    source.subject()
+                        + ": takes conda-forge's "
+                        + name
+                        + ", as its build names such a library")));
+    List<String> missing = found.missing(libraries);
     if (!missing.isEmpty()) {
       listener.on(
           new Event.Note(

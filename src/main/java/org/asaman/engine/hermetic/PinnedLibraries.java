@@ -61,7 +61,7 @@ record PinnedLibraries(SequencedMap<CondaPackage, PackageContents> packages) {
   /// conda-forge splits a project into packages such as `libxml2`, `libxml2-16` and
   /// `libxml2-devel`.
   static String family(String name) {
-    return name.replaceAll("^lib|-(devel|core|base|\\d+)$", "");
+    return name.replaceAll("^lib|-(devel|core|base|global|\\d+)$", "");
   }
 
   Optional<Clash> clash() {

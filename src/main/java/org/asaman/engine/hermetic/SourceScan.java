@@ -1,12 +1,13 @@
 package org.asaman.engine.hermetic;
 
+import org.asaman.formats.requirements.Requirement;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
+import java.util.NavigableSet;
 import java.util.Set;
-import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -50,14 +51,15 @@ record SourceScan(
           "(?m)(?:^|['\"])[ \\t]*+(?:#[ \\t]*+(ifndef|if|el|endif)|(?:#[ \\t]*+include|cdef extern from)[ \\t]*+[<\"']{1,2}([\\w./+-]{1,100}))");
 
   static SourceScan of(SourcePackage source, Store store) {
-    Digest key = Digest.ofUtf8("source scan 2\n" + source.tree() + source.config().directory());
+    // The number goes up when the scan or its table changes.
+Digest key = Digest.ofUtf8("source scan 3\n" + source.tree() + source.config().directory());
     return CachedJson.get(store, key, SourceScan.class, () -> read(source, store));
   }
 
   private static SourceScan read(SourcePackage source, Store store) {
     List<String> paths = new ArrayList<>();
-    SortedSet<String> headers = new TreeSet<>();
-    SortedSet<CondaRequest> named = new TreeSet<>(Comparator.comparing(CondaRequest::toString));
+    NavigableSet<String> headers = new TreeSet<>();
+    NavigableSet<CondaRequest> named = new TreeSet<>(Comparator.comparing(CondaRequest::toString));
     source.read(
         new SourceTexts(
             path ->
@@ -86,7 +88,9 @@ record SourceScan(
             .map(found -> PinnedLibraries.family(found.group(1).toLowerCase(Locale.ROOT)))
             .collect(Collectors.toSet());
     named.removeIf(one -> one.names().map(PinnedLibraries::family).anyMatch(copies::contains));
-    return new SourceScan(
+    // Its build requirements bring libraries such as numpy and pybind11.
+source.buildSystem().requires().stream().map(text -> Requirement.parse(text).name().value()).forEach(tool -> named.removeIf(one -> one.names().map(PinnedLibraries::family).anyMatch(tool::equals)));
+return new SourceScan(
         paths.stream().anyMatch(NATIVE.asMatchPredicate()),
         paths.stream().anyMatch(FORTRAN.asMatchPredicate()),
         packages(
@@ -97,7 +101,7 @@ record SourceScan(
         List.copyOf(named));
   }
 
-  private static <T> void addFirstOnes(SortedSet<T> all, T one, int most) {
+  private static <T> void addFirstOnes(NavigableSet<T> all, T one, int most) {
     if (all.add(one) && all.size() > most) {
       all.removeLast();
     }

@@ -25,10 +25,10 @@ record LoadFinding(Kind kind, String where, String what) {
     OPENED_LIBRARY("import %s does not find the library %s"),
     DEPENDENCY("import %s does not find the module %s"),
     /// It would be part of one of the wheel's own packages.
-OWN_MODULE("import %s does not find its own module %s"),
-/// A plug-in, or a program that a script may start.
-NEEDS_HOST("%s does not find %s by itself"),
-TIMEOUT("import %s takes more than %s s"),
+    OWN_MODULE("import %s does not find its own module %s"),
+    /// A plug-in, or a program that a script may start.
+    NEEDS_HOST("%s does not find %s by itself"),
+    TIMEOUT("import %s takes more than %s s"),
     ERROR("import %s fails: %s");
 
     private final String sentence;

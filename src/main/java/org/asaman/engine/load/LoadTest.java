@@ -1,7 +1,7 @@
 package org.asaman.engine.load;
 
-import java.util.Map;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import org.asaman.engine.builder.BuiltWheel;
 import org.asaman.engine.event.Event;
@@ -50,7 +50,11 @@ public record LoadTest(
       throws InterruptedException {
     SourcePackage source = wheel.source();
     Optional<List<String>> imports =
-        BuildRules.NEWEST.defaults().under(source.config(), source.installer(), source.release()).wheel().imports();
+        BuildRules.NEWEST
+            .defaults()
+            .under(source.config(), source.installer(), source.release())
+            .wheel()
+            .imports();
     Action action = actions.of(wheel, dependencies, imports, runner.toolchains());
     Optional<ActionResult> cached = runner.cache().get(action);
     ActionResult result =
@@ -164,8 +168,9 @@ public record LoadTest(
           published.hasLibrary(finding.what()) || pinned(finding, source).isPresent();
       case DEPENDENCY ->
           published.hasModule(finding.what()) || finding.what().equals(finding.where());
-      case OWN_MODULE -> published.paths().isEmpty() ? complete : published.hasModule(finding.what());
-case SYSTEM_LIBRARY, NEEDS_HOST, TIMEOUT, ERROR -> false;
+      case OWN_MODULE ->
+          published.paths().isEmpty() ? complete : published.hasModule(finding.what());
+      case SYSTEM_LIBRARY, NEEDS_HOST, TIMEOUT, ERROR -> false;
     };
   }
 
@@ -181,13 +186,22 @@ case SYSTEM_LIBRARY, NEEDS_HOST, TIMEOUT, ERROR -> false;
     String published =
         source.isOwnProject() ? "correct its build" : SdistFinder.takeWheel(source.name().value());
     String leave = "system-libraries = " + TomlText.array(List.of(fault.what()));
-return switch (fault.kind()) {
+    return switch (fault.kind()) {
       case EMBEDS_PYTHON ->
           "no wheel can bring Python, so take the shared libpython of the system that runs it"
               + source.advice("system-libraries = [\"libpython3*\"]");
-      case LIBRARY -> "copy it to where the package looks for it" + source.advice(include(fault, source) + "\n# Or else leave it to the system: " + leave);
-case OPENED_LIBRARY -> "take it from the system that runs the wheel" + source.advice(leave + ("\nOr else, if the package also looks in a folder of its own:\n" + include(fault, source)).replace("\n", "\n# "));
-default ->
+      case LIBRARY ->
+          "copy it to where the package looks for it"
+              + source.advice(
+                  include(fault, source) + "\n# Or else leave it to the system: " + leave);
+      case OPENED_LIBRARY ->
+          "take it from the system that runs the wheel"
+              + source.advice(
+                  leave
+                      + ("\nOr else, if the package also looks in a folder of its own:\n"
+                              + include(fault, source))
+                          .replace("\n", "\n# "));
+      default ->
           published
               + ", or set libraries, environment or patches in "
               + source.settingsTable()
@@ -195,9 +209,18 @@ default ->
     };
   }
 
-private String include(LoadFinding fault, SourcePackage source) {
-Optional<String> file = pinned(fault, source);
-String owner = SystemPackages.inCondaForge(SystemPackages.Kind.LIBRARY, BundledLibrary.stemOf(fault.what()).replaceFirst("^lib", "")).orElse("the package of conda-forge that has it");
-return (file.isPresent() ? "" : "libraries = " + TomlText.array(List.of(owner)) + "\n")
- + "include = " + TomlText.inline(Map.of(file.orElse("lib/" + fault.what()), TomlText.string(fault.where().replaceFirst("[./].*", "") + "/" + fault.what()))); }
+  private String include(LoadFinding fault, SourcePackage source) {
+    Optional<String> file = pinned(fault, source);
+    String owner =
+        SystemPackages.inCondaForge(
+                SystemPackages.Kind.LIBRARY,
+                BundledLibrary.stemOf(fault.what()).replaceFirst("^lib", ""))
+            .orElse("the package of conda-forge that has it");
+    return (file.isPresent() ? "" : "libraries = " + TomlText.array(List.of(owner)) + "\n")
+        + "include = "
+        + TomlText.inline(
+            Map.of(
+                file.orElse("lib/" + fault.what()),
+                TomlText.string(fault.where().replaceFirst("[./].*", "") + "/" + fault.what())));
+  }
 }

@@ -136,7 +136,10 @@ public record LockCheck(
     List<String> before = locked.settings();
     PackageConfig named = config.of(release.name(), release.version());
     List<String> now =
-        rules.defaults().under(line.map(named::withLine).orElse(named), locked.installer(), release).facts();
+        rules
+            .defaults()
+            .under(line.map(named::withLine).orElse(named), locked.installer(), release)
+            .facts();
     if (!before.equals(now)) {
       changed.add(release);
       changes.add(release.subject() + " has different settings: " + difference(before, now));

@@ -81,8 +81,10 @@ public record LockReader(Path folder, boolean ofProject) {
                 Long.toString(root.numberIfAny("build-rules").orElse(0)),
                 BuildRules::parse)
             : BuildRules.FIRST;
-    if (hasTargets && rules.isFirst()) { throw root.refuse("build-rules", "the first build rules have no lock in this format", HINT); }
-String ofTarget = "interpreter toolchain " + (ofProject ? "project" : "packages only-binary");
+    if (hasTargets && rules.isFirst()) {
+      throw root.refuse("build-rules", "the first build rules have no lock in this format", HINT);
+    }
+    String ofTarget = "interpreter toolchain " + (ofProject ? "project" : "packages only-binary");
     root.allowOnly(
         "lock-version created-by build-deps "
             + (hasTargets ? "build-rules targets" : "build-requirements " + ofTarget),

@@ -140,7 +140,14 @@ public final class LockWriter {
       lines("installer-settings", locked.installer().all(), TomlText::string);
     }
     if (hasTargets) {
-      lock.pins(locked).forEach(pin -> write(new LockedRequirement(pin.release(), lock.files(pin).orElseThrow(), lock.requirement(pin.release()).binary()), locked.source().isEmpty() ? "project." : "packages."));
+      lock.pins(locked)
+          .forEach(pin ->
+              write(
+                  new LockedRequirement(
+                      pin.release(),
+                      lock.files(pin).orElseThrow(),
+                      lock.requirement(pin.release()).binary()),
+                  locked.source().isEmpty() ? "project." : "packages."));
     }
   }
 

@@ -166,10 +166,9 @@ public record SystemPackages(Optional<Distribution> distribution) {
   /// The package that has it; of a header below several folders, the innermost that is listed.
   private static Optional<String> find(Distribution system, Kind kind, String name) {
     Optional<String> found =
-        Stream.ofNullable(ROWS.get().get(kind.key(name)))
+        Optional.ofNullable(ROWS.get().get(kind.key(name)))
             .map(row -> row.get(system.column))
-            .filter(listed -> !listed.equals("-"))
-            .findFirst();
+            .filter(listed -> !listed.equals("-"));
     int slash = name.lastIndexOf('/', name.length() - 2);
     return found.isEmpty() && kind == Kind.HEADER && slash > 0
         ? find(system, kind, name.substring(0, slash + 1))

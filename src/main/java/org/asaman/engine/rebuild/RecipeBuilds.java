@@ -1,7 +1,5 @@
 package org.asaman.engine.rebuild;
 
-import org.asaman.engine.lockfile.LockFile;
-import org.asaman.formats.problem.PinFile;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
@@ -37,6 +35,7 @@ import org.asaman.engine.frontend.RequirementSource;
 import org.asaman.engine.git.CommitTree;
 import org.asaman.engine.hermetic.MesonWraps;
 import org.asaman.engine.hermetic.SourceNeeds;
+import org.asaman.engine.lockfile.LockFile;
 import org.asaman.engine.plan.BuildPlan;
 import org.asaman.engine.plan.Systems;
 import org.asaman.engine.project.SdistMaker;
@@ -53,6 +52,7 @@ import org.asaman.formats.buildrecord.BuildRecord;
 import org.asaman.formats.config.PackageConfig;
 import org.asaman.formats.config.WheelSettings;
 import org.asaman.formats.digest.Digest;
+import org.asaman.formats.problem.PinFile;
 import org.asaman.formats.requirements.Release;
 
 /// Rebuilds published wheels from recipes, with one Python. They keep the bytes that the backend
@@ -95,7 +95,8 @@ public record RecipeBuilds(
       List<ToolWheel> installed,
       Digest action,
       List<String> crates,
-      List<BuildRecord.Graft> libraries) {}
+      List<BuildRecord.Graft> libraries) {
+public Made named(String other) { return new Made(other, wheel, installed, action, crates, libraries); } }
 
   public Interpreter interpreter() {
     return plan.python();
@@ -231,7 +232,9 @@ public record RecipeBuilds(
   public Made release(SourcePackage source, Tools tools, Repair repair)
       throws InterruptedException {
     SourcePackage pinned =
-        new MesonWraps(sources, with(source, tools), false).fetch(new PinFile(Path.of(LockFile.OF_PROJECT), PinFile.Kind.RECORD_OR_RECIPE), 
+        new MesonWraps(sources, with(source, tools), false)
+            .fetch(
+                new PinFile(Path.of(LockFile.OF_PROJECT), PinFile.Kind.RECORD_OR_RECIPE),
                 new SourceNeeds(source, store())
                     .lock()
                     .map(lock -> lock.project().pins().wraps())

@@ -63,7 +63,8 @@ final class Hermetic implements TargetSystem {
     SourcePackage source =
         plain.isOwnProject()
             ? plain
-            : plain.with(rules().defaults().under(plain.config(), plain.installer(), plain.release()));
+            : plain.with(
+                rules().defaults().under(plain.config(), plain.installer(), plain.release()));
     return source.with(
         locked.orElseGet(() ->
             new PinChooser(store, channel, shared, index, python.markers(), refresh, listener)

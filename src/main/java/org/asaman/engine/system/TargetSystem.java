@@ -155,7 +155,8 @@ public sealed interface TargetSystem permits Host, Image, PinnedCompilers, Herme
                 .flatMap(name ->
                     Stream.concat(
                         Stream.of(name), libraries(source.pins()).ofCondaPackage(name).stream())))
-        .map(name -> name.replaceFirst("\\.so\\b.*", "")).flatMap(stem -> Stream.of(stem + ".so*", stem + "-[0-9]*.so*"))
+        .map(name -> name.replaceFirst("\\.so\\b.*", ""))
+        .flatMap(stem -> Stream.of(stem + ".so*", stem + "-[0-9]*.so*"))
         .distinct()
         .toList();
   }

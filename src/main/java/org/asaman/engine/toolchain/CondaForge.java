@@ -354,7 +354,13 @@ public final class CondaForge {
       Function<List<String>, T> reader) {
     Digest key =
         Digest.ofUtf8(
-            String.join("\n", day.isEmpty() ? "conda 1" : "conda of a day 1", client.source(), task.name(), items.toString(), day));
+            String.join(
+                "\n",
+                day.isEmpty() ? "conda 1" : "conda of a day 1",
+                client.source(),
+                task.name(),
+                items.toString(),
+                day));
     Optional<byte[]> known = refresh ? Optional.empty() : store.cached(key);
     if (known.isPresent()) {
       return reader.apply(new String(known.get(), StandardCharsets.UTF_8).lines().toList());

@@ -17,8 +17,8 @@ public record CondaRequest(Kind kind, String requirement) {
     /// A library that asaman found. If nothing fits, the solver drops its bounds, or all of it.
     FOUND,
     /// A bound for a package that is already chosen. The solver drops it if nothing fits.
-BOUND,
-/// Names with `|` between them. The first that the channel has counts, unless it is a Python
+    BOUND,
+    /// Names with `|` between them. The first that the channel has counts, unless it is a Python
     /// package.
     GUESSED;
 

@@ -105,16 +105,20 @@ public record PackageConfig(
         later.file);
   }
 
-  /// These defaults without the libraries that the user names, and without what the installer's settings give.
-PackageConfig without(PackageConfig user, InstallerSettings installer) {
-SortedMap<String, String> variables = new TreeMap<>(environment);
-variables.keySet().removeAll(installer.variables().keySet());
-SortedMap<String, List<String>> settings = new TreeMap<>(configSettings);
-settings.keySet().removeAll(installer.configSettings().keySet());
+  /// These defaults without the libraries that the user names, and without what the installer's
+  /// settings give.
+  PackageConfig without(PackageConfig user, InstallerSettings installer) {
+    SortedMap<String, String> variables = new TreeMap<>(environment);
+    variables.keySet().removeAll(installer.variables().keySet());
+    SortedMap<String, List<String>> settings = new TreeMap<>(configSettings);
+    settings.keySet().removeAll(installer.configSettings().keySet());
     List<String> named =
         user.libraries.orElse(List.of()).stream().map(PackageConfig::libraryName).toList();
     return new PackageConfig(
-        buildRequires, extraBuildRequires, variables, settings,
+        buildRequires,
+        extraBuildRequires,
+        variables,
+        settings,
         patches,
         sources,
         directory,

@@ -24,10 +24,16 @@ public final class PackageDefaults {
     }
   }
 
-public PackageConfig of(Release release) { return entries(release).map(Config.Entry::settings).reduce(PackageConfig.NONE, PackageConfig::with); }
+  public PackageConfig of(Release release) {
+    return entries(release)
+        .map(Config.Entry::settings)
+        .reduce(PackageConfig.NONE, PackageConfig::with);
+  }
 
-/// The defaults of a release, with the user's settings over them.
-public PackageConfig under(PackageConfig user, InstallerSettings installer, Release release) { return of(release).without(user, installer).with(user); }
+  /// The defaults of a release, with the user's settings over them.
+  public PackageConfig under(PackageConfig user, InstallerSettings installer, Release release) {
+    return of(release).without(user, installer).with(user);
+  }
 
   public List<String> reasons(Release release) {
     return entries(release).map(reasons::get).toList();

@@ -1,6 +1,7 @@
 package org.asaman.formats.wheel;
 
 import java.util.List;
+import java.util.Set;
 import java.util.stream.Stream;
 
 /// The paths in the published wheel of a release; none if that is not known.
@@ -11,9 +12,10 @@ public record PublishedFiles(List<String> paths) {
   }
 
   public boolean hasModule(String name) {
+    Set<String> files = WheelContents.of(paths).files().keySet();
     return Stream.of(".so", ".py", "/__init__.py")
         .map(name.replace('.', '/')::concat)
-        .anyMatch(WheelContents.of(paths).files()::containsKey);
+        .anyMatch(files::contains);
   }
 
   public boolean hasLibrary(String file) {

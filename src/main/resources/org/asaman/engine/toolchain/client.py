@@ -17,7 +17,7 @@ from urllib.parse import unquote, urlsplit
 PLATFORMS = [sys.argv[2], "noarch"]
 # The oldest system that asaman builds on. The answer must not depend on this machine.
 SYSTEM = {"__glibc": "2.17", "__linux": "4.18", "__unix": "0"}
-NOT_BUNDLED = re.compile(r"_.*|.*_linux-.*|cmake|perl|python|tk")
+NOT_BUNDLED = re.compile(r"_.*|.*_linux-.*|cmake|perl|python|swig|tk")
 LARGEST_FILE = 1 << 30
 NO_SOLUTION = 3
 WITHDRAWN = 4

@@ -50,9 +50,16 @@ final class LoadingWheelsTest {
         "not-tried .*libnvidia-none.so.1 from your system");
     expected.put(
         module("unset", "", "raise ValueError(chr(27))", ""), "not-tried .*ValueError: .u001b");
-    expected.put(module("late", crash.replace("constructor", "destructor"), "", ""), "fails .*SIGABRT");
-expected.put(module("probes", "", "import ctypes.util; ctypes.util.find_library(\"gone\"); raise OSError(1)", ""), "not-tried .*OSError: 1");
-expected.put(module("chosen", crash, "", ""), "loads ");
+    expected.put(
+        module("late", crash.replace("constructor", "destructor"), "", ""), "fails .*SIGABRT");
+    expected.put(
+        module(
+            "probes",
+            "",
+            "import ctypes.util; ctypes.util.find_library(\"gone\"); raise OSError(1)",
+            ""),
+        "not-tried .*OSError: 1");
+    expected.put(module("chosen", crash, "", ""), "loads ");
     expected.put(module("skipped", crash, "", ""), "not-tried .*names no module");
     expected.put(
         new NativeSdist(

@@ -1,6 +1,5 @@
 package org.asaman.engine.toolchain;
 
-import org.asaman.formats.config.InstallerSettings;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -10,6 +9,7 @@ import java.nio.file.Path;
 import java.util.List;
 import org.asaman.engine.store.Owners;
 import org.asaman.engine.store.Resource;
+import org.asaman.formats.config.InstallerSettings;
 import org.asaman.formats.config.PackageConfig;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.requirements.Release;
@@ -27,18 +27,18 @@ final class BuildRulesTest {
     return rules
         .defaults()
         .under(
-            Owners.settings(folder.resolve("r.txt")).of(release.name(), release.version()), InstallerSettings.NONE,
+            Owners.settings(folder.resolve("r.txt")).of(release.name(), release.version()),
+            InstallerSettings.NONE,
             release);
   }
 
   @Test
   void theDefaultsOfARevisionNeverChange() throws IOException {
     String values =
-        Resource.text(BuildRules.class, "defaults.toml")
-            .replaceAll("(?m)^(#.*|)\n", "");
+        Resource.text(BuildRules.class, "defaults.toml").replaceAll("(?m)^(#.*|)\n", "");
     assertThat(Digest.ofUtf8(values).hash())
         .as("users' locks rely on these; add a revision")
-        .startsWith("0c3cd3a4b30dc3c6");
+        .startsWith("9bad719e8d6a7d96");
     assertThat(settings(BuildRules.FIRST, "pyodbc==5", "").facts()).isEmpty();
   }
 

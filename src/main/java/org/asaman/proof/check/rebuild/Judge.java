@@ -1,5 +1,6 @@
 package org.asaman.proof.check.rebuild;
 
+import org.asaman.formats.wheel.WheelName;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -55,8 +56,10 @@ record Judge(Store store, HostedWheel hosted, SdistContent sdist, Supplier<Proje
     }
   }
 
-  private Judged judge(RecipeBuilds.Made result, Path file, WheelPair wheels, boolean proves)
-      throws IOException {
+  private Judged judge(RecipeBuilds.Made built, Path file, WheelPair wheels, boolean proves) throws IOException {
+// A hermetic release has the normalized name, whatever its backend called the wheel.
+RecipeBuilds.Made result = WheelName.tryParse(built.fileName()).map(name -> name.normalized().fileName())
+ .filter(name -> name.equals(hosted.name().fileName()) && built.wheel().equals(hosted.digest())).map(built::named).orElse(built);
     boolean identical = result.wheel().equals(hosted.digest());
     boolean sameButTimes =
         identical
