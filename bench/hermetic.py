@@ -18,9 +18,10 @@ import socket
 import subprocess
 import tempfile
 import time
-import tomllib
 import zipfile
 from pathlib import Path
+
+import tomllib
 
 HERE = Path(__file__).resolve().parent
 SMALL = "cffi==2.1.1\nmarkupsafe==3.0.4\npsycopg2==2.9.13\npycparser==3.12\n"
@@ -108,7 +109,7 @@ def survey(asaman: Path, folder: Path, sample: str, only: str) -> None:
             log = run(asaman, "build", "--hermetic", "--python", "3.11", "--no-hash", "--json", "result.json", *options, cwd=own, check=False)
             (own / "log").write_text(log)
         wheel = json.loads((own / "result.json").read_text())["wheels"][0]
-        load = " ".join(wheel.get("load", {}).get(key, "") for key in ("result", "reason")).strip()
+        load = " ".join(wheel.get("load", {}).get(key, "") for key in ("status", "reason")).strip()
         if wheel["result"] == "failed":
             print(f"| {releases} | {wheel['problem'][0]} | {load} | |", flush=True)
             continue

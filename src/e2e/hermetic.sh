@@ -172,7 +172,7 @@ check 'it builds the bundle as an ordinary user, without namespaces or a network
   unshare --net "$checkout/tools/bare-debian.sh" "$scratch/debian" "$scratch/second" build app/requirements.txt --bundle bundle.tar --json result.json
 check 'with the same bytes' same here second/wheels
 check 'in Landlock' grep '"sandbox" : "landlock"' second/wheels/asaman_demo*.json
-check 'which also tries the wheel' grep '"result" : "loads"' second/result.json
+check 'which also tries the wheel' grep '"status" : "loads"' second/result.json
 
 step 'the programs of buildbox are fetched' buildbox_install "$checkout/.tools/buildbox"
 port=$(free_port)

@@ -95,7 +95,8 @@ def main(port):
     wraps = {f"subprojects/{name}.wrap": wrap(name, port) for name in ("part", "spare")}
     sdist("wraps", "cp -r subprojects/packagecache out", {"meson.build": "", **wraps})
     settings, lock = Path("asaman.toml"), Path("requirements.build.toml")
-    settings.write_text("[packages.good-one]\nbuild-tag = '7'\n" + "".join(f"[packages.{one}]\nimports = ['{one}']\n" for one in ("borrows", "opens")))
+    imports = "".join(f"[packages.{name}]\nimports = ['{name}']\n" for name in ("borrows", "opens"))
+    settings.write_text("[packages.good-one]\nbuild-tag = '7'\n" + imports)
 
     log = asaman("build", "--hermetic", "--python", "3.11").stdout
     wheels = " ".join(sorted(wheel.name for wheel in Path("wheels").glob("*.whl")))

@@ -57,10 +57,11 @@ public record LoadTest(
             .imports();
     Action action = actions.of(wheel, dependencies, imports, runner.toolchains());
     Optional<ActionResult> cached = runner.cache().get(action);
-    ActionResult result =
-        cached.isPresent()
-            ? cached.get()
-            : runner.execute(source.with(PackagePins.NONE), "load", action, Optional.empty());
+    ActionResult result;
+try { result = cached.isPresent() ? cached.get() : runner.execute(source.with(PackagePins.NONE), "load", action, Optional.empty());
+} catch (SetupException _) {
+// A run that takes all wheels from a server's cache needs no sandbox.
+return notTried(source, "this machine has no sandbox", List.of(), true); }
     JsonNode answer = Backend.json(result, LoadAction.ANSWER, store).orElse(null);
     if (answer == null) {
       listener.on(new Event.Provisional());

@@ -107,7 +107,7 @@ public record SystemPackages(Optional<Distribution> distribution) {
   /// How to get a newer Rust.
   public String rustHint(String version) {
     return equals(CONDA_FORGE)
-        ? "pin it with asaman lock --upgrade"
+        ? "pin it with asaman lock --upgrade; if conda-forge or your mirror has no newer one, take an older release of this package"
         : "add --toolchain rust="
             + version
             + " to asaman build or asaman lock, "

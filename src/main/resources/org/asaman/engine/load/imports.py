@@ -92,9 +92,8 @@ def explain(error: BaseException) -> tuple[str, str]:
     frames = [frame for cause in causes for frame in traceback.extract_tb(cause.__traceback__)]
     if any(frame.name == "<module>" and is_of_dependency(frame.filename) for frame in frames):
         return "error", text
-    for cause in causes:
-        if found := explain_import(cause):
-            return found
+    for found in filter(None, map(explain_import, causes)):
+        return found
     # A package may look for a library that it can do without. So one counts only if the error comes from that search, or names it.
     for path, failure in not_found.items():
         library = os.path.basename(path)

@@ -1,6 +1,6 @@
 """Installs a wheel with its dependencies, and finds out whether it loads. `LoadFinding` explains the answer, and `LoadTest` judges it.
 
-It runs on every Python that asaman builds for. `imports.py` does the imports, in a process that may crash.
+It needs Python 3.7. `imports.py` does the imports, in a process that may crash.
 """
 
 from __future__ import annotations

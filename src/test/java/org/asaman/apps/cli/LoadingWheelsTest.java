@@ -88,7 +88,7 @@ final class LoadingWheelsTest {
                     .path("wheels")
                     .valueStream()
                     .map(wheel ->
-                        wheel.at("/load/result").asString()
+                        wheel.at("/load/status").asString()
                             + " "
                             + wheel.at("/load/reason").asString()))
             .zipSatisfy(expected.values(), (found, pattern) -> assertThat(found).matches(pattern));

@@ -181,8 +181,7 @@ public record BuildReport(Console console, boolean quiet, Optional<Path> json) {
         "load",
         new TreeMap<>(
             Map.of(
-                "result",
-                load.status().word(),
+                "status", load.status().word(),
                 "reason",
                 load.reason(),
                 "imported",
