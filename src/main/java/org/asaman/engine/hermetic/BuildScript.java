@@ -53,10 +53,12 @@ record BuildScript(String text) {
                     text))
             .flatMap(Function.identity());
     Stream<String> words =
-        Stream.of(all("(?i)find_package ?\\(" + NAME + "[^)]{0,200}REQUIRED", text),
-// CMake would download these, unless it finds them.
-all("(?i)FetchContent_Declare ?\\(\\s*+" + NAME, text),
-all("(?i)(pkg[-_]?config)", text).limit(1).flatMap(_ -> all(QUOTED, text))).flatMap(Function.identity());
+        Stream.of(
+                all("(?i)find_package ?\\(" + NAME + "[^)]{0,200}REQUIRED", text),
+                // CMake would download these, unless it finds them.
+                all("(?i)FetchContent_Declare ?\\(\\s*+" + NAME, text),
+                all("(?i)(pkg[-_]?config)", text).limit(1).flatMap(_ -> all(QUOTED, text)))
+            .flatMap(Function.identity());
     return Stream.of(
             libraries.map(name -> provider(Kind.LIBRARY, name)),
             dependencies.map(name -> provider(Kind.DEPENDENCY, name)),

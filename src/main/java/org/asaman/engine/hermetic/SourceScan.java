@@ -1,6 +1,5 @@
 package org.asaman.engine.hermetic;
 
-import org.asaman.formats.requirements.Requirement;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.Comparator;
@@ -20,6 +19,7 @@ import org.asaman.engine.store.CachedJson;
 import org.asaman.engine.store.Store;
 import org.asaman.engine.toolchain.CondaRequest;
 import org.asaman.formats.digest.Digest;
+import org.asaman.formats.requirements.Requirement;
 
 /// The languages of a source, and the libraries that its files ask the system for.
 ///
@@ -52,7 +52,7 @@ record SourceScan(
 
   static SourceScan of(SourcePackage source, Store store) {
     // The number goes up when the scan or its table changes.
-Digest key = Digest.ofUtf8("source scan 3\n" + source.tree() + source.config().directory());
+    Digest key = Digest.ofUtf8("source scan 3\n" + source.tree() + source.config().directory());
     return CachedJson.get(store, key, SourceScan.class, () -> read(source, store));
   }
 
@@ -89,8 +89,11 @@ Digest key = Digest.ofUtf8("source scan 3\n" + source.tree() + source.config().d
             .collect(Collectors.toSet());
     named.removeIf(one -> one.names().map(PinnedLibraries::family).anyMatch(copies::contains));
     // Its build requirements bring libraries such as numpy and pybind11.
-source.buildSystem().requires().stream().map(text -> Requirement.parse(text).name().value()).forEach(tool -> named.removeIf(one -> one.names().map(PinnedLibraries::family).anyMatch(tool::equals)));
-return new SourceScan(
+    source.buildSystem().requires().stream()
+        .map(text -> Requirement.parse(text).name().value())
+        .forEach(tool ->
+            named.removeIf(one -> one.names().map(PinnedLibraries::family).anyMatch(tool::equals)));
+    return new SourceScan(
         paths.stream().anyMatch(NATIVE.asMatchPredicate()),
         paths.stream().anyMatch(FORTRAN.asMatchPredicate()),
         packages(

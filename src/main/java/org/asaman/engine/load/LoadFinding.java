@@ -29,6 +29,7 @@ record LoadFinding(Kind kind, String where, String what) {
     /// A plug-in, or a program that a script may start.
     NEEDS_HOST("%s does not find %s by itself"),
     TIMEOUT("import %s takes more than %s s"),
+    IMPORT_ERROR("import %s fails: %s"),
     ERROR("import %s fails: %s");
 
     private final String sentence;

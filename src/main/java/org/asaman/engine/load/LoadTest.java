@@ -20,6 +20,7 @@ import org.asaman.engine.system.TargetSystem;
 import org.asaman.engine.toolchain.BuildRules;
 import org.asaman.engine.toolchain.PackagePins;
 import org.asaman.formats.problem.Problem;
+import org.asaman.formats.problem.SetupException;
 import org.asaman.formats.problem.Wording;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.toml.TomlText;
@@ -58,10 +59,15 @@ public record LoadTest(
     Action action = actions.of(wheel, dependencies, imports, runner.toolchains());
     Optional<ActionResult> cached = runner.cache().get(action);
     ActionResult result;
-try { result = cached.isPresent() ? cached.get() : runner.execute(source.with(PackagePins.NONE), "load", action, Optional.empty());
-} catch (SetupException _) {
-// A run that takes all wheels from a server's cache needs no sandbox.
-return notTried(source, "this machine has no sandbox", List.of(), true); }
+    try {
+      result =
+          cached.isPresent()
+              ? cached.get()
+              : runner.execute(source.with(PackagePins.NONE), "load", action, Optional.empty());
+    } catch (SetupException _) {
+      // A run that takes all wheels from a server's cache needs no sandbox.
+      return notTried(source, "this machine has no sandbox", List.of(), true);
+    }
     JsonNode answer = Backend.json(result, LoadAction.ANSWER, store).orElse(null);
     if (answer == null) {
       listener.on(new Event.Provisional());
@@ -171,7 +177,7 @@ return notTried(source, "this machine has no sandbox", List.of(), true); }
           published.hasModule(finding.what()) || finding.what().equals(finding.where());
       case OWN_MODULE ->
           published.paths().isEmpty() ? complete : published.hasModule(finding.what());
-      case SYSTEM_LIBRARY, NEEDS_HOST, TIMEOUT, ERROR -> false;
+      case SYSTEM_LIBRARY, NEEDS_HOST, TIMEOUT, IMPORT_ERROR, ERROR -> false;
     };
   }
 

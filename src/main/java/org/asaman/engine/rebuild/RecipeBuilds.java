@@ -96,7 +96,10 @@ public record RecipeBuilds(
       Digest action,
       List<String> crates,
       List<BuildRecord.Graft> libraries) {
-public Made named(String other) { return new Made(other, wheel, installed, action, crates, libraries); } }
+    public Made named(String other) {
+      return new Made(other, wheel, installed, action, crates, libraries);
+    }
+  }
 
   public Interpreter interpreter() {
     return plan.python();

@@ -99,7 +99,7 @@ def explain(error: BaseException) -> tuple[str, str]:
         library = os.path.basename(path)
         if failure in causes or re.sub(r"^lib|(-[\d.]+)?\.so.*", "", library).lower() in text.lower():
             return "system_library" if is_of_system(library) else "library" if path.startswith(sys.prefix) else "opened_library", library
-    return "error", text
+    return "import_error" if isinstance(error, ImportError) else "error", text
 
 
 def explain_import(error: BaseException) -> tuple[str, str] | None:

@@ -169,12 +169,14 @@ def import_all(required: list[str], extensions: list[str]) -> list[str]:
             explain_end(code, required[0], events, True)
     imported = [module for module, (kind, _) in ends.items() if kind == "imported"]
     one_loads = bool(set(imported) & set(extensions))
+    one_works = one_loads and bool(set(imported) & set(required)) and not REQUEST["lacks-dependencies"]
     for module, (kind, what) in ends.items():
-        if kind == "imported":
+        if kind == "imported" or (kind == "dependency" and one_works):  # it belongs to an extra
             continue
         if module in required or not one_loads:
             report(kind, module, what)
-        elif kind != "dependency" and not findings and ends_of(run_imports([module])[1]).get(module) != ("imported", ""):
+        # An ImportError means that it needs an optional package, or another order of imports.
+        elif kind not in ("dependency", "import_error") and not findings and ["imported", module, ""] not in run_imports([module])[1]:
             report("error", module, what)
     return imported
 

@@ -181,7 +181,8 @@ public record BuildReport(Console console, boolean quiet, Optional<Path> json) {
         "load",
         new TreeMap<>(
             Map.of(
-                "status", load.status().word(),
+                "status",
+                load.status().word(),
                 "reason",
                 load.reason(),
                 "imported",

@@ -1,6 +1,5 @@
 package org.asaman.proof.check.rebuild;
 
-import org.asaman.formats.wheel.WheelName;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -10,6 +9,7 @@ import java.util.stream.Collectors;
 import org.asaman.engine.rebuild.RecipeBuilds;
 import org.asaman.engine.store.Store;
 import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.wheel.WheelName;
 import org.asaman.proof.compare.Comparer;
 import org.asaman.proof.model.Cause;
 import org.asaman.proof.model.Concern;
@@ -56,10 +56,16 @@ record Judge(Store store, HostedWheel hosted, SdistContent sdist, Supplier<Proje
     }
   }
 
-  private Judged judge(RecipeBuilds.Made built, Path file, WheelPair wheels, boolean proves) throws IOException {
-// A hermetic release has the normalized name, whatever its backend called the wheel.
-RecipeBuilds.Made result = WheelName.tryParse(built.fileName()).map(name -> name.normalized().fileName())
- .filter(name -> name.equals(hosted.name().fileName()) && built.wheel().equals(hosted.digest())).map(built::named).orElse(built);
+  private Judged judge(RecipeBuilds.Made built, Path file, WheelPair wheels, boolean proves)
+      throws IOException {
+    // A hermetic release has the normalized name, whatever its backend called the wheel.
+    RecipeBuilds.Made result =
+        WheelName.tryParse(built.fileName())
+            .map(name -> name.normalized().fileName())
+            .filter(name ->
+                name.equals(hosted.name().fileName()) && built.wheel().equals(hosted.digest()))
+            .map(built::named)
+            .orElse(built);
     boolean identical = result.wheel().equals(hosted.digest());
     boolean sameButTimes =
         identical
