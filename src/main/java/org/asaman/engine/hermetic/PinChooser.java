@@ -213,7 +213,7 @@ public record PinChooser(
               : (held.holder().isEmpty()
                       ? libraries.contains(CondaRequest.Kind.NAMED.of(held.requirement()))
                           ? "the setting 'libraries'"
-                          : "conda-forge's build of this project"
+                          : "its source, or conda-forge's build of it,"
                       : held.holder())
                   + " requires "
                   + held.requirement();

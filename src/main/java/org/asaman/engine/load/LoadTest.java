@@ -64,7 +64,10 @@ public record LoadTest(
           cached.isPresent()
               ? cached.get()
               : runner.execute(source.with(PackagePins.NONE), "load", action, Optional.empty());
-    } catch (SetupException _) {
+    } catch (SetupException e) {
+      if (!(e.fault().problem() instanceof Problem.NoSandbox)) {
+        throw e;
+      }
       // A run that takes all wheels from a server's cache needs no sandbox.
       return notTried(source, "this machine has no sandbox", List.of(), true);
     }

@@ -11,6 +11,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.asaman.engine.store.Owners;
 import org.asaman.engine.store.WholeFile;
+import org.asaman.engine.toolchain.BuildRules;
 import org.asaman.engine.toolchain.ToolchainSpec;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.project.ProjectFiles;
@@ -80,13 +81,20 @@ public final class LockFile {
   /// damaged.
   public static Optional<ToolchainSpec> saysHermetic(Path file) {
     try {
-      return Files.isRegularFile(file) && Files.size(file) <= LockReader.LIMIT
-          ? HERMETIC
-              .matcher(Files.readString(file, StandardCharsets.ISO_8859_1))
-              .results()
+      String text =
+          Files.isRegularFile(file) && Files.size(file) <= LockReader.LIMIT
+              ? Files.readString(file, StandardCharsets.ISO_8859_1)
+              : "";
+      BuildRules rules =
+          Stream.of(BuildRules.values())
+              .filter(one -> text.contains("\nbuild-rules = " + one))
               .findFirst()
-              .map(line -> ToolchainSpec.parse(line.group(1)))
-          : Optional.empty();
+              .orElse(BuildRules.FIRST);
+      return HERMETIC
+          .matcher(text)
+          .results()
+          .findFirst()
+          .map(line -> ToolchainSpec.parse(line.group(1)).with(rules));
     } catch (IOException | IllegalArgumentException _) {
       return Optional.empty(); // reading the whole lock says what is wrong
     }

@@ -135,9 +135,11 @@ record ToolchainPlanner(BuildRequest request, List<InputFiles.Lock> locks, Other
             .with(
                 before
                     .readable()
-                    .filter(_ -> !choice.upgradeAll())
                     .flatMap(BuildLock::hermetic)
-                    .map(pinned -> pinned.spec().rules())
+                    .map(PinnedToolchain::spec)
+                    .or(() -> stated)
+                    .filter(_ -> !choice.upgradeAll())
+                    .map(ToolchainSpec::rules)
                     .orElse(BuildRules.NEWEST));
     return Optional.of(new Wanted(spec, old.filter(pinned -> pinned.spec().equals(spec))));
   }

@@ -225,7 +225,7 @@ final class PinChooserTest {
             text ->
                 assertThat(text)
                     .contains(
-                        "libxml 1.0 is held behind 2.0, as conda-forge's build of this project requires libxml <2"),
+                        "libxml 1.0 is held behind 2.0, as its source, or conda-forge's build of it, requires libxml <2"),
             text -> assertThat(text).contains("\"!bash\" has no effect"));
   }
 
