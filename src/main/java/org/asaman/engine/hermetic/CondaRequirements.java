@@ -80,11 +80,7 @@ record CondaRequirements(SourcePackage source, SourceNeeds needs, Map<String, St
             .map(CondaRequest.Kind.FOUND::of)
             .flatMap(CondaRequirements::mapped)
             .toList();
-    Set<String> families =
-        known.stream()
-            .flatMap(CondaRequest::names)
-            .map(PinnedLibraries::family)
-            .collect(Collectors.toSet());
+    Set<String> families = PinnedLibraries.families(known);
     Stream<CondaRequest> scanned =
         Stream.concat(
                 needs.scan().byHeaders().stream(),

@@ -207,16 +207,7 @@ public record PinChooser(
                   + setting));
     }
     for (Solution.HeldBack held : solution.heldBack()) {
-      String cause =
-          held.requirement().isEmpty()
-              ? "no newer one fits the other libraries"
-              : (held.holder().isEmpty()
-                      ? libraries.contains(CondaRequest.Kind.NAMED.of(held.requirement()))
-                          ? "the setting 'libraries'"
-                          : "its source, or conda-forge's build of it,"
-                      : held.holder())
-                  + " requires "
-                  + held.requirement();
+      String cause = cause(held, libraries);
       found.packages().keySet().stream()
           .filter(one ->
               one.name().equals(held.name())
@@ -228,6 +219,19 @@ public record PinChooser(
                       "%s: its library %s is held behind %s, as %s"
                           .formatted(source.subject(), one.subject(), held.newest(), cause))));
     }
+  }
+
+  private static String cause(Solution.HeldBack held, List<CondaRequest> libraries) {
+    if (held.requirement().isEmpty()) {
+      return "no newer one fits the other libraries";
+    }
+    String requires = " requires " + held.requirement();
+    if (!held.holder().isEmpty()) {
+      return held.holder() + requires;
+    }
+    return libraries.contains(CondaRequest.Kind.NAMED.of(held.requirement()))
+        ? "the setting 'libraries'" + requires
+        : "its source, or conda-forge's build of it," + requires;
   }
 
   private void warn(SourcePackage source, String text) {

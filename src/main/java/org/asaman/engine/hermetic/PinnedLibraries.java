@@ -27,11 +27,7 @@ record PinnedLibraries(SequencedMap<CondaPackage, PackageContents> packages) {
 
   /// All that the pkg-config files of these libraries require, directly or not.
   SortedSet<String> required(Collection<CondaRequest> libraries) {
-    Set<String> families =
-        libraries.stream()
-            .flatMap(CondaRequest::names)
-            .map(PinnedLibraries::family)
-            .collect(Collectors.toSet());
+    Set<String> families = families(libraries);
     Map<String, List<String>> requires = new HashMap<>();
     Deque<String> open = new ArrayDeque<>();
     packages.forEach((one, contents) -> {
@@ -62,6 +58,13 @@ record PinnedLibraries(SequencedMap<CondaPackage, PackageContents> packages) {
   /// `libxml2-devel`.
   static String family(String name) {
     return name.replaceAll("^lib|-(devel|core|base|global|\\d+)$", "");
+  }
+
+  static Set<String> families(Collection<CondaRequest> requests) {
+    return requests.stream()
+        .flatMap(CondaRequest::names)
+        .map(PinnedLibraries::family)
+        .collect(Collectors.toSet());
   }
 
   Optional<Clash> clash() {

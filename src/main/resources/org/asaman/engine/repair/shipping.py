@@ -53,6 +53,7 @@ def owners() -> dict[Path, str]:
     return found
 
 
+@functools.cache
 def about(package: str) -> Any:
     return json.loads((INFO / package / "index.json").read_text())
 
