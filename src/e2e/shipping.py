@@ -87,7 +87,8 @@ def wrap(name, port):
 def main(port):
     load = "import ctypes; library = ctypes.CDLL({})"
     files = {"a.c": HARDENED, "out/good/__init__.py": load.format("__path__[0] + '/libown.so'")}
-    sdist("Good.One", "cc -O2 -march=native -shared -fPIC a.c -o out/good/libown.so -lyaml -Wl,--no-as-needed -lreadline", files)
+    static = "echo 'void _start(void) {}' | cc -static -nostdlib -xc - -o out/good/static\n"
+    sdist("Good.One", static + "cc -O2 -march=native -shared -fPIC a.c -o out/good/libown.so -lyaml -Wl,--no-as-needed -lreadline", files)
     sdist("opens", "", {"a.c": "#include <yaml.h>", "out/opens/__init__.py": load.format("__path__[0] + '/libyaml-0.so.2'")})
     sdist("borrows", "", {"out/borrows.py": load.format("'libssl.so.3'")})
     program = "#include <yaml.h>\nvoid Py_Initialize(void); int main(void) { Py_Initialize(); }"

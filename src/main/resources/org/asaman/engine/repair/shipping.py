@@ -117,7 +117,11 @@ def find_own_libraries(module: Path) -> None:
     """Adds a search path for each library of the wheel that a module does not find. Its package may load that library first."""
     keep_relative_paths(module)
     top = next(folder for folder in reversed(module.parents) if any(folder.glob("*.dist-info")))
-    for name in portable.elfutils.elf_read_dt_needed(module):
+    try:
+        needed = portable.elfutils.elf_read_dt_needed(module)
+    except ValueError:  # it is linked statically
+        return
+    for name in needed:
         own = libraries_in(top).get(name)
         library = own and portable.lddtree.ldd(module).libraries.get(name)
         # Installers move the files of .data.
