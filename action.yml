@@ -2,7 +2,7 @@ name: asaman
 description: Verifies that Python wheels match their source, or builds reproducible ones
 inputs:
   mode:
-    description: Either "verify" or "build"
+    description: Either "sync", "verify" or "build"
     default: build
   targets:
     description: The lock or requirements files to verify, one a line; by default the project's
@@ -17,8 +17,8 @@ inputs:
     description: Verify only what is new since this commit, branch or tag; if empty, verify everything
     default: ${{ github.event.pull_request.base.sha }}
   requirements:
-    description: The requirements file to build, pinned and with hashes
-    default: requirements.txt
+    description: The lock or requirements file to sync or build; by default the project's, and to build requirements.txt first
+    default: ""
   output:
     description: The folder that the wheels go to
     default: wheels
@@ -29,7 +29,7 @@ inputs:
     description: The old name of stress
     default: "false"
   check:
-    description: With "true" the verified file beside the requirements must list the hashes of these very wheels
+    description: With "true" the verified file must list the hashes of these very wheels; in sync mode this is --locked
     default: "false"
   arguments:
     description: More arguments for asaman, one a line
@@ -51,7 +51,7 @@ outputs:
     description: The folder of wheels, as an absolute path
     value: ${{ steps.build.outputs.wheels }}
   json:
-    description: The file with the outcome as JSON
+    description: The file with the outcome as JSON; there is none in sync mode
     value: ${{ steps.build.outputs.json || steps.verify.outputs.json }}
 runs:
   using: composite
@@ -89,10 +89,11 @@ runs:
         key: ${{ steps.install.outputs.key }}
 
     - name: Build wheels
-      if: inputs.mode == 'build'
+      if: inputs.mode != 'verify'
       id: build
       shell: bash
       env:
+        MODE: ${{ inputs.mode }}
         REQUIREMENTS: ${{ inputs.requirements }}
         OUTPUT: ${{ inputs.output }}
         STRESS: ${{ inputs.stress }}
@@ -104,11 +105,21 @@ runs:
         json=$RUNNER_TEMP/asaman.json
         {
           echo "wheels=$(python3 -I -c 'import os, sys; print(os.path.realpath(sys.argv[1]))' "$OUTPUT" | tr -d '\n')"
-          echo "json=$json"
+          [ "$MODE" = sync ] || echo "json=$json"
         } >> "$GITHUB_OUTPUT"
 
-        arguments=(-r "$REQUIREMENTS" -o "$OUTPUT" --json "$json")
+        if [ "$MODE" = sync ]; then
+          arguments=(sync ${REQUIREMENTS:+"--requirement=$REQUIREMENTS"})
+          [ "$OUTPUT" = wheels ] || arguments+=(-o "$OUTPUT")
+          [ "$CHECK" != true ] || arguments+=(--locked)
+        else
+          if [ -z "$REQUIREMENTS" ] && [ -f requirements.txt ]; then
+            REQUIREMENTS=requirements.txt
+          fi
+          arguments=(${REQUIREMENTS:+-r "$REQUIREMENTS"} -o "$OUTPUT" --json "$json")
+        fi
         if [ "$STRESS" = true ] || [ "$VERIFY" = true ]; then
+          [ "$MODE" != sync ] || { echo 'error: the input "stress" is for the mode build' >&2; exit 2; }
           arguments+=(--check)
         fi
         while IFS= read -r argument; do
@@ -126,8 +137,8 @@ runs:
             (size += length($0) + 5) > 1000000 { print "\nThe log of this job has the rest."; exit }
             { print "    " $0 }' "$RUNNER_TEMP/asaman.txt"
         } >> "$GITHUB_STEP_SUMMARY"
-        if [ "$status" = 0 ] && [ "$CHECK" = true ]; then
-          "$bin/asaman-generate" --check -w "$OUTPUT" "$REQUIREMENTS"
+        if [ "$status" = 0 ] && [ "$CHECK" = true ] && [ "$MODE" != sync ]; then
+          "$bin/asaman-generate" --check -w "$OUTPUT" ${REQUIREMENTS:+"$REQUIREMENTS"}
         fi
         exit "$status"
 

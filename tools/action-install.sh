@@ -65,7 +65,7 @@ link_checkout() {
 }
 
 [ "${RUNNER_OS-}" != Windows ] || refuse 'this action does not run on Windows; use a Linux runner, or install a wheel of asaman with pip'
-[[ $MODE =~ ^(verify|build)$ ]] || refuse 'the input "mode" must be verify or build'
+[[ $MODE =~ ^(sync|verify|build)$ ]] || refuse 'the input "mode" must be sync, verify or build'
 [[ ${CACHE:-auto} =~ ^(auto|true|false)$ ]] || refuse 'the input "cache" must be auto, true or false'
 [[ $VERSION =~ ^\ *([\<\>=~!]|$) ]] || VERSION="==$VERSION"
 rm -rf "$target" "$offered"
@@ -75,7 +75,7 @@ if [ -n "${WHEEL-}" ]; then
   [[ $WHEEL =~ ^[a-z]+://[^\ #]+\.whl#sha256=[0-9a-f]{64}$ ]] \
     || refuse 'the input "wheel" must be an address that ends with .whl#sha256=HASH'
   venv_python -m pip install --quiet "asaman @ $WHEEL"
-elif { [ -n "$VERSION" ] || { [ "$MODE" = build ] && { [ -n "${PIP_FIND_LINKS-}" ] || ! has_build_tools; }; }; } \
+elif { [ -n "$VERSION" ] || { [ "$MODE" != verify ] && { [ -n "${PIP_FIND_LINKS-}" ] || ! has_build_tools; }; }; } \
   && take_offered "${VERSION:->=1}"; then
   venv_python -m pip install --quiet "$offered"/*.whl
 elif [ -z "$VERSION" ] || checkout_fits "$VERSION"; then

@@ -21,6 +21,7 @@ import zipfile
 from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
+import team
 from locktools import CHECKOUT, Tools
 
 # A build backend whose wheel says how it was built. The tests also make the published wheels with it.
@@ -49,6 +50,9 @@ def build_wheel(folder, config_settings=None, metadata_directory=None):
     seen = tools, os.environ.get("MODE"), sorted((config_settings or {}).items()), tracked
     files = {name + ".py": f"ORIGIN = 'ours'\\nSEEN = {seen}\\n", f"{name}-{version}.data/scripts/{name}": "#!python\\npass\\n"}
     return wheel(folder, name, version, files)
+
+def build_editable(folder, config_settings=None, metadata_directory=None):
+    return wheel(folder, *release(), {"own.pth": os.getcwd()})
 
 def build_sdist(folder, config_settings=None):
     name, version = release()
@@ -226,6 +230,9 @@ def git_gives_its_locked_commit(app):
     assert "cloned 3" in app.module("of-uv.lock/user*.whl")
     app.run("asaman lock; asaman bundle --cache-dir second")
     app.run("asaman verify of-uv.lock --cache-dir second", "inputs of 2 wheels: from your lock")
+    app.run("asaman sync -o of-uv.lock", " + cloned==3")
+    assert "cloned" not in app.run("uv sync; poetry install --no-root")
+    app.run("uv venv --clear")
     shutil.rmtree(repository)
     app.run(install_commands(app.run("asaman build --bundle bundle.tar --cache-dir third", "--no-sync")), "+ cloned==3")
 
@@ -261,6 +268,7 @@ def no_binary_counts_where_every_installer_obeys(app):
 
 
 TESTS = [
+    *team.TESTS,
     git_gives_its_locked_commit, pip_keeps_our_wheels, uv_keeps_our_wheels, poetry_keeps_our_wheels, pdm_keeps_our_wheels,
     uvs_settings_give_uvs_build, groups_are_built_on_request, a_member_never_comes_from_the_index, no_binary_counts_where_every_installer_obeys,
 ]
@@ -269,7 +277,7 @@ TESTS = [
 def main(scratch):
     tools, url = Tools(scratch), serve(scratch / "simple")
     (scratch / "bin").mkdir()
-    for name in ("uv", "poetry", "pdm"):
+    for name in ("uv", "poetry", "pdm", "pipenv"):
         (scratch / "bin" / name).symlink_to(tools.programs[name])
     environment = tools.environment | dict.fromkeys(["UV_DEFAULT_INDEX", "PIP_INDEX_URL", "PDM_PYPI_URL"], url)
     environment["PATH"] = f"{scratch}/bin:{CHECKOUT}:{os.environ['PATH']}"

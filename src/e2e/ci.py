@@ -13,11 +13,13 @@ import sys
 import tempfile
 import zipfile
 
+import publish
+
 CHECKOUT = pathlib.Path(__file__).resolve().parents[2]
 EXAMPLES = CHECKOUT / "examples/ci"
 HOOKS = CHECKOUT / ".pre-commit-hooks.yaml"
 WHEEL = next(CHECKOUT.glob("dist/asaman-*linux*.whl"), None)
-TOOLS = ("PyYAML==6.0.5", "yamllint==1.38.0", "pre-commit==4.7.0")
+TOOLS = ("PyYAML==6.0.5", "yamllint==1.38.0", "pre-commit==4.7.0", "pypiserver==2.4.3")
 LINT = "{extends: default, rules: {line-length: {max: 130}, document-start: disable, truthy: {check-keys: false}}}"
 
 SIX = "six==1.16.0 --hash=sha256:1e61c37477a1626458e36f7b1d82aa5c9b094fa4802892072e49de9c60c4c926\n"
@@ -284,6 +286,59 @@ def check_action(world):
     report(status == 0 and len(summary.encode()) < 1 << 20 and "has the rest" in summary, "a long table is cut to fit the job's page")
 
 
+def run_recipe(action, name, steps):
+    """The test's own clones stand in for actions/checkout, and a folder for the artifact."""
+    status, told = 0, ""
+    for step in steps:
+        if "run" in step:
+            status, told, _ = action.step(step)
+        elif "OWNER/asaman" in step["uses"]:
+            status, told, _, _ = action.build(**step["with"])
+        elif "upload-artifact" in step["uses"]:
+            (action.temporary / "synced").mkdir()
+            status, told = action.world.run("cp", "-r", *step["with"]["path"].split(), action.temporary / "synced")
+        if status:
+            break
+    report(status == 0, f"the recipe {name}", told)
+
+
+def check_recipes(world):
+    recipes = []
+    for text in re.findall(r"```yaml\n(.*?)```", (CHECKOUT / "docs/ci-details.md").read_text(), re.DOTALL)[:3]:
+        (world.folder / "recipe.yml").write_text(text)
+        recipes.append(world.yaml(world.folder / "recipe.yml"))
+    bot, nightly, upload = recipes
+    world.project = world.folder / "team"
+    world.project.mkdir()
+    world.environment |= {name: value for name, value in os.environ.items() if name.startswith(("UV_", "SSL_"))}
+    world.environment["PATH"] += f":{next(CHECKOUT.glob('.tools/uv-*/uv')).parent}"
+    action = Action(world)
+    action.environment.update(GITHUB_HEAD_REF="update", PIP_FIND_LINKS="")
+    action.install(mode="sync")
+    world.run("sh", "-ec", f"""
+        uv init --bare --python python3; uv add --no-sync --optional more six==1.16.0
+        '{CHECKOUT}/asaman' lock --extra more; '{CHECKOUT}/asaman' sync --no-install
+        uv add --no-sync idna==3.10; git init -b update; git add -A; git commit -m update
+        git clone --bare . ../origin; git clone ../origin ../writer""", check=True)
+    status, told, _, _ = action.build(mode="sync", check="true")
+    report(status == 1 and "idna" in told, "in sync mode, the check fails a pull request that is not complete", told)
+    run_recipe(action, "builds for a bot", bot["jobs"]["build"]["steps"])
+    world.project = world.folder / "writer"
+    run_recipe(action, "commits for a bot", bot["jobs"]["commit"]["steps"])
+    world.run("git", "clone", "../origin", "../night", check=True)
+    world.project = world.folder / "night"
+    run_recipe(action, "rebuilds that commit", nightly)
+    with publish.index(world.project, {"PYTHONPATH": str(next(world.folder.glob("tools/lib/*/site-packages")))}) as url:
+        action.context |= {"vars.INDEX": url.rstrip("/"), "secrets.INDEX_TOKEN": "test"}
+        run_recipe(action, "uploads, and skips what is there", upload * 2)
+        words = f"-m pip download -d fetched -i {url}simple --require-hashes --no-deps -r verified-uv.txt".split()
+        status, told = world.run(world.tool("python"), *words)
+        report(status == 0 and "idna" in told, "pip takes these wheels from that index", told)
+    (world.project / "uv.lock.build.toml").unlink()
+    status, told, _, _ = action.build(check="true", arguments="--extra=more")
+    report(status == 0, "the action finds the lock, and checks a file with an extra", told)
+
+
 def check_gitlab(world):
     job = world.yaml(EXAMPLES / "gitlab-ci.yml")["wheels"]
     variables = {name: value.replace("$CI_PROJECT_DIR", str(world.project)) for name, value in job["variables"].items()}
@@ -432,6 +487,7 @@ def main():
         check_verify_action(world)
         check_verify_gitlab(world)
         check_verify_hook(world)
+        check_recipes(world)
 
 
 if __name__ == "__main__":

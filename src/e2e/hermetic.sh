@@ -76,7 +76,7 @@ step 'and built without the option' asaman build app/requirements.txt -o pure
 check 'a project without such a lock does not join it unasked' refused 'only some' asaman build app/requirements.txt demo
 check 'a misspelt upgrade is named' sh -c "'$checkout/asaman' lock app/requirements.txt -U opnssl --cache-dir store 2>&1 | grep 'opnssl: .* nothing of this name'"
 cp -r app other && echo 'absent==1 ; python_version == "3.12"' >> other/requirements.txt
-sed -i 's/^version = "3\.11\./version = "3.12./' other/requirements.build.toml
+sed -i 's/^version = "3\.11\./version = "3.12./; s/\(python[=-]3\.\)11/\112/' other/requirements.build.toml
 check "asaman-generate takes the lock's Python" refused 'wheel of absent' "$checkout/asaman-generate" other/requirements.txt -w pure
 cp app/* other && sed -i '/\/tar-/d' other/requirements.build.toml
 check 'a lock without tar is refused' refused 'lock: has no program tar' asaman build other/requirements.txt
@@ -115,6 +115,34 @@ check 'with its licence' grep -r '"name" : "Apache-2.0"' evidence
 check 'its locks, records and actions are unchanged' "$checkout/src/e2e/frozen.py" hermetic --hermetic --python 3.11 --cache-dir "$scratch/store"
 
 "$checkout/src/e2e/shipping.py" "$scratch/store" || not_ok 'the tests of the second build rules ran to their end'
+
+# One lock for two Pythons. This backend compiles nothing, and tags its wheel for the Python that runs it.
+mkdir two && cd two
+cat > pyproject.toml << 'END'
+[build-system]
+requires = ["setuptools==80.9.0"]
+[project]
+name = "two"
+version = "1"
+END
+echo 'import setuptools
+class Native(setuptools.Distribution):
+    def has_ext_modules(self): return True
+setuptools.setup(distclass=Native, py_modules=["two"])' > setup.py
+: > two.py
+step 'a release is built for two Pythons' asaman build . --release --hermetic --python 3.12 --python 3.11 -o ../two-dist
+mkdir ../team && cd ../team && cp ../two-dist/two* .
+check 'and each wheel matches' asaman verify two*cp311*.whl two*cp312*.whl --find-links . --require match --strict
+{ cat ../app/requirements.txt; echo "./two-1.tar.gz --hash=sha256:$(sha256sum < two-1.tar.gz | cut -c-64)"; } > requirements.txt
+echo 3.12 > .python-version
+step "sync locks for the project's Python" asaman sync --no-install
+step 'and takes a second one' asaman sync --no-install --python 3.11 --python 3.12
+check 'without a change to the wheels of the first' grep '3 wheels for Python 3.12, 3.11: 1 [a-z]*, 2 kept' log
+rm .python-version
+check 'a colleague installs them without a network or a cache' unshare --net "$checkout/asaman" sync --locked --cache-dir ../empty
+check 'asaman-generate agrees' "$checkout/asaman-generate" --check
+check 'and all three match the lock' asaman verify wheels --strict
+cd ..
 
 # What 58ef1363 locked and released. Its wheel with libyaml is stored as a hash and a record.
 cp -r "$checkout/src/test/released/58ef1363/hermetic" old

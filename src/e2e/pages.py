@@ -2,7 +2,7 @@
 """Runs the commands of the README and of some pages in docs/, as an ordinary user in an empty folder, and compares their output.
 
 In a `console` block, a line with `$` is a command, and the lines below it are its output. Their order does not count, as packages
-are built in parallel. Nor do times, the version of Python, and what depends on the day of a hermetic lock.
+are built in parallel. Nor do times and the version of Python.
 An ellipsis stands for other lines, but never for a result. An `sh` block is one command, whose output is an ellipsis.
 A command must exit with 0, unless `$ echo $?` follows and shows its exit code.
 
@@ -18,9 +18,9 @@ from dataclasses import dataclass
 from pathlib import Path
 
 CHECKOUT = Path(__file__).resolve().parents[2]
-GUIDE = tuple(f"docs/{name}.md" for name in ("quick-start", "results", "accept", "ci", "build", "release"))
+GUIDE = tuple(f"docs/{name}.md" for name in ("quick-start", "results", "accept", "ci", "release"))
 # The walks of a part share one cache. The pages of a walk share one folder.
-PARTS: dict[str, list[tuple[str, ...]]] = {"guide": [("README.md",), GUIDE], "offline": [("docs/offline.md",)]}
+PARTS: dict[str, list[tuple[str, ...]]] = {"guide": [("README.md",), ("docs/build.md",), GUIDE], "offline": [("docs/offline.md",)]}
 # What that page locks is older than its Python, and so as of that Python's release.
 PYTHON_OF_OFFLINE = (3, 11)
 NOBODY = 65534
@@ -32,10 +32,8 @@ RESULT = re.compile(
 VARYING = {
     r"^for Python [\w.+]+": "for Python VERSION",
     r"\b(\d+m)?\d+(\.\d+)?s\b": "TIME",
-    # A new hermetic lock pins the newest libraries.
-    r"(manylinux\S+\.whl) +[0-9a-f]{12}\b": r"\1 HASH",
     # The README builds the same application as the guide.
-    r"\bcached$": "built",
+    r"\bcached(?=$|[,;])": "built",
 }
 
 

@@ -12,13 +12,14 @@ import picocli.CommandLine.Command;
     customSynopsis = "asaman COMMAND [OPTIONS]",
     header = "Is the Python wheel that you install really built from its source?",
     description =
-        "asaman compares each wheel with its source distribution, and that with its repository. It also builds your own wheels: the same source gives the same bytes.",
+        "asaman sync builds every wheel of your application from source, and asaman verify wheels proves that they came from your lock. asaman also compares published wheels with their source distribution and their repository.",
     exitCodeList = "0:all is well",
     footer = {
-      "asaman verify --quick            compare the wheels that you install with their source",
-      "asaman verify --repository       rebuild them, and compare that source with its repository",
-      "asaman build requirements.txt    build them all yourself, into ./wheels",
-      "asaman stress .                  does your project build the same everywhere?"
+      "asaman sync                  build the wheels of your lock, and install them",
+      "asaman verify wheels         rebuild them, and compare",
+      "asaman verify --quick        compare published wheels with their source",
+      "asaman verify --repository   rebuild those, and check their repositories too",
+      "asaman stress .              does your project build the same everywhere?"
     })
 final class AsamanCommand extends ProgramCommand {
   @Override

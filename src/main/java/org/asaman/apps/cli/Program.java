@@ -30,6 +30,7 @@ import org.asaman.apps.cli.commands.LockCommand;
 import org.asaman.apps.cli.commands.ProgramCommand;
 import org.asaman.apps.cli.commands.ServeCommand;
 import org.asaman.apps.cli.commands.StressCommand;
+import org.asaman.apps.cli.commands.SyncCommand;
 import org.asaman.apps.cli.commands.VerifyCommand;
 import org.asaman.apps.cli.legacy.CurrentProgram;
 import org.asaman.apps.cli.legacy.Legacy;
@@ -60,6 +61,7 @@ public final class Program implements CurrentProgram {
   private static final Map<String, Supplier<ProgramCommand>> SUBCOMMANDS = new LinkedHashMap<>();
 
   static {
+    SUBCOMMANDS.put("sync", SyncCommand::new);
     SUBCOMMANDS.put("verify", VerifyCommand::new);
     SUBCOMMANDS.put("build", BuildCommand::new);
     SUBCOMMANDS.put("stress", StressCommand::new);
@@ -78,7 +80,7 @@ public final class Program implements CurrentProgram {
   /// What people type who know pip, uv or build, and what does that here.
   private static final Map<String, String> MEANT =
       Map.ofEntries(
-          Map.entry("install", "asaman build, then pip install what it made"),
+          Map.entry("install", "asaman sync"),
           Map.entry("wheel", "asaman build"),
           Map.entry("download", "asaman bundle"),
           Map.entry("compile", "asaman lock"),
@@ -182,7 +184,10 @@ public final class Program implements CurrentProgram {
             OptionSpec option = command.findOption(word.replaceFirst("=.*", ""));
             boolean ofOther =
                 (word.startsWith("--output=")
+                        && !(program instanceof SyncCommand)
                         && !(program instanceof BuildCommand build && !build.release))
+                    // That setting is for builds: this command is there to renew the lock.
+                    || (word.equals("--locked") && program instanceof SyncCommand)
                     // The date of the project's own builds says nothing about published wheels.
                     || (word.startsWith("--exclude-newer=") && command.findOption("--sde") == null);
             // A project that is being verified must not choose the compilers that prove it.

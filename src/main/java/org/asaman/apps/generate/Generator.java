@@ -5,7 +5,6 @@ import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableSet;
@@ -17,6 +16,7 @@ import org.asaman.engine.event.Event;
 import org.asaman.engine.event.Listener;
 import org.asaman.engine.index.Hashes;
 import org.asaman.engine.output.WheelFolder;
+import org.asaman.formats.otherlocks.Selection;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.requirements.Hash;
@@ -54,10 +54,7 @@ public record Generator(
   public VerifiedFile generate(RequirementsFile file, Path target) {
     wheels.passedOver().forEach(text -> listener.on(new Event.Warning(text)));
     List<Problem> problems = new ArrayList<>();
-    NavigableSet<VerifiedFile.Line> lines =
-        new TreeSet<>(
-            Comparator.comparing(VerifiedFile.Line::release)
-                .thenComparing(VerifiedFile.Line::toText));
+    NavigableSet<VerifiedFile.Line> lines = new TreeSet<>(VerifiedFile.ORDER);
     for (RequirementLine line : file.lines()) {
       try {
         verified(line, file).ifPresent(lines::add);
@@ -77,7 +74,7 @@ public record Generator(
       }
     }
     AsamanException.throwIfAny(problems.stream().distinct().toList());
-    return new VerifiedFile(options, lines);
+    return new VerifiedFile(options, lines, Selection.TO_BUILD, false);
   }
 
   /// An option line as it is written, if it is kept. `--no-binary` goes, because pip would pass
@@ -124,7 +121,7 @@ public record Generator(
     }
     RequirementLine line = constrained(written, file);
     boolean prereleases = line.target().name().map(file.options()::prereleases).orElse(false);
-    Selection selection = Selection.of(line, wheels, prereleases);
+    ChosenVersion selection = ChosenVersion.of(line, wheels, prereleases);
     ProjectName name = selection.name();
     if (skipped.contains(name)) {
       return Optional.empty();
@@ -172,7 +169,7 @@ public record Generator(
     return file.constrained(line, conditional ? markers.get() : Map.of());
   }
 
-  private Optional<VerifiedFile.Line> missing(RequirementLine line, Selection selection) {
+  private Optional<VerifiedFile.Line> missing(RequirementLine line, ChosenVersion selection) {
     if (line.target().marker().isPresent() && !line.appliesTo(markers.get())) {
       String what = line.origin() + ": '" + selection.wanted() + "'";
       listener.on(

@@ -14,7 +14,7 @@ import org.asaman.formats.requirements.Version;
 import org.asaman.formats.toml.Table;
 
 /// One entry of a generated file, as far as every format has it.
-record ListedProject(Release release, Optional<Marker> marker, Set<Hash> hashes) {
+public record ListedProject(Release release, Optional<Marker> marker, Set<Hash> hashes) {
 
   static List<ListedProject> of(VerifiedFile file) {
     return file.lines().stream()

@@ -50,6 +50,11 @@ public enum OutputFormat {
         .orElse(file);
   }
 
+  /// Where the file of an input lies.
+  public Path beside(Path input) {
+    return input.resolveSibling(nameFor(String.valueOf(input.getFileName())));
+  }
+
   /// The name of the file that is made of an input of this name.
   public String nameFor(String input) {
     if (this == REQUIREMENTS) {
@@ -69,7 +74,7 @@ public enum OutputFormat {
   /// What the text of a file lists.
   ///
   /// @throws AsamanException if it cannot be read as such
-  List<ListedProject> listed(Path file, String text) {
+  public List<ListedProject> listed(Path file, String text) {
     return switch (this) {
       case REQUIREMENTS ->
           new RequirementsReader(Map.of(), Path.of(""), false)

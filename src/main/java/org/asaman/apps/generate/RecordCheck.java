@@ -15,6 +15,7 @@ import org.asaman.engine.installer.InstallerConfig;
 import org.asaman.engine.installer.InstallerReader;
 import org.asaman.engine.lockfile.BuildLock;
 import org.asaman.engine.lockfile.LockFile;
+import org.asaman.engine.lockfile.LockTargets;
 import org.asaman.engine.output.WheelFolder;
 import org.asaman.engine.records.ExpectedInputs;
 import org.asaman.engine.store.Owners;
@@ -32,7 +33,7 @@ import org.asaman.proof.model.Votes;
 /// too few builders signed.
 public final class RecordCheck {
   private final RequirementsFile asked;
-  private final Lazy<Optional<BuildLock>> lock;
+  private final Lazy<Optional<LockTargets>> lock;
   private final Lazy<InstallerConfig> installer;
   private final Listener listener;
 
@@ -73,6 +74,7 @@ public final class RecordCheck {
     return line.published()
         && (installer.get().config().onlyBinary().contains(name)
             || lock.get().stream()
+                .flatMap(targets -> targets.all().stream())
                 .flatMap(all -> all.published().stream())
                 .anyMatch(wheel -> wheel.version(name).isPresent()));
   }
@@ -83,8 +85,17 @@ public final class RecordCheck {
     // Lines for this Python come first.
     List<RequirementLine> lines =
         Stream.concat(installer.get().lines().stream(), asked.lines().stream()).toList();
+    List<Optional<BuildLock>> targets =
+        lock.get()
+            .map(found -> found.all().stream().map(Optional::of).toList())
+            .orElse(List.of(Optional.empty()));
     ExpectedInputs expected =
-        ExpectedInputs.of(WheelName.parse(name), asked.path(), lines, lock.get(), installer.get());
+        targets.stream()
+            .map(target ->
+                ExpectedInputs.of(
+                    WheelName.parse(name), asked.path(), lines, target, installer.get()))
+            .min(ExpectedInputs.bestFor(Optional.of(record)))
+            .orElseThrow();
     if (lock.get().isPresent() && expected.line().isEmpty()) {
       return Optional.of(
           new Problem.BadWheel(

@@ -1,15 +1,19 @@
 package org.asaman.apps.generate;
 
 import java.nio.file.Path;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import java.util.function.IntFunction;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.asaman.engine.output.WheelFolder;
 import org.asaman.formats.otherlocks.InputReader;
+import org.asaman.formats.otherlocks.Selection;
 import org.asaman.formats.requirements.Hash;
 import org.asaman.formats.requirements.Marker;
 import org.asaman.formats.requirements.PortablePath;
@@ -19,7 +23,13 @@ import org.asaman.formats.requirements.SpecifierSet;
 import org.asaman.formats.toml.TomlText;
 
 /// What a generated file says: options first, then the requirements in their order.
-public record VerifiedFile(List<String> options, SortedSet<Line> lines) {
+///
+/// @param namesInputs whether it has the [VerifiedNotes] that `asaman sync` needs
+public record VerifiedFile(
+    List<String> options, SortedSet<Line> lines, Selection selection, boolean namesInputs) {
+  static final Comparator<Line> ORDER =
+      Comparator.comparing(Line::release).thenComparing(Line::toText);
+
   private static final String HEADER =
       InputReader.GENERATED + ": the hashes are those of wheels that were built from source.\n";
 
@@ -48,6 +58,41 @@ public record VerifiedFile(List<String> options, SortedSet<Line> lines) {
     }
   }
 
+  /// One file for several Pythons. A line that only some of them have gets a marker.
+  ///
+  /// @param markers those of the Python of each file
+  public static VerifiedFile join(
+      List<VerifiedFile> files, IntFunction<Map<String, String>> markers, Selection selection) {
+    SortedSet<Line> lines = new TreeSet<>(ORDER);
+    for (Line line : files.stream().flatMap(file -> file.lines.stream()).toList()) {
+      List<Integer> having =
+          IntStream.range(0, files.size())
+              .filter(index -> files.get(index).lines.contains(line))
+              .boxed()
+              .toList();
+      if (having.size() == files.size()) {
+        lines.add(line);
+        continue;
+      }
+      String pythons =
+          having.stream()
+              .map(
+                  index -> "python_version == '" + markers.apply(index).get("python_version") + "'")
+              .collect(Collectors.joining(" or "));
+      Marker marker =
+          Marker.parse(
+              line.marker().map(own -> "(" + own + ") and (" + pythons + ")").orElse(pythons));
+      lines.add(
+          new Line(
+              line.release(), line.extras(), Optional.of(marker), line.wheels(), line.published()));
+    }
+    return new VerifiedFile(files.getFirst().options, lines, selection, false);
+  }
+
+  public VerifiedFile withInputs() {
+    return new VerifiedFile(options, lines, selection, true);
+  }
+
   public List<Release> published() {
     return lines.stream().filter(Line::published).map(Line::release).distinct().toList();
   }
@@ -59,7 +104,9 @@ public record VerifiedFile(List<String> options, SortedSet<Line> lines) {
   }
 
   private String header() {
-    return HEADER + published().stream().map(VerifiedFile::comment).collect(Collectors.joining());
+    return HEADER
+        + VerifiedNotes.of(selection)
+        + published().stream().map(VerifiedFile::comment).collect(Collectors.joining());
   }
 
   /// The number of wheels whose hashes are listed.
@@ -67,10 +114,13 @@ public record VerifiedFile(List<String> options, SortedSet<Line> lines) {
     return lines.stream().flatMap(line -> line.hashes().stream()).distinct().count();
   }
 
-  String toText() {
+  /// An empty line after each note lets git merge changes to neighbouring packages.
+  public String toText() {
     return header()
         + options.stream().map(o -> o + "\n").collect(Collectors.joining())
-        + lines.stream().map(Line::toText).collect(Collectors.joining());
+        + lines.stream()
+            .map(line -> line.toText() + (namesInputs ? VerifiedNotes.of(line) : ""))
+            .collect(Collectors.joining(namesInputs ? "\n" : ""));
   }
 
   /// As a `pylock.toml` (PEP 751), which names nothing but the wheels that were built.

@@ -64,7 +64,7 @@ public record VerifiedFileCheck(Path file, OutputFormat format, String command) 
   /// @throws AsamanException with what is out of date
   public void check(VerifiedFile expected) {
     String text = text();
-    if (!text.equals(format.text(expected, file))) {
+    if (!VerifiedNotes.sameWithout(text, format.text(expected, file))) {
       throw outdated(differences(expected, text));
     }
   }

@@ -22,6 +22,7 @@ import org.asaman.formats.archive.SourceArchive;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
+import org.asaman.formats.toml.Table;
 
 /// A tar archive that holds a lock and the files that it names: all that its builds need.
 ///
@@ -29,7 +30,6 @@ import org.asaman.formats.problem.Problem;
 /// for people: files are found by their hashes.
 public final class Bundle {
   static final String LOCK = "lock.build.toml";
-  private static final long LOCK_LIMIT = 64L << 20;
 
   /// A bundle holds packed files: it may be as large as they are.
   private static final Limits LIMITS = new Limits(64L << 30, 100_000, 1000);
@@ -61,12 +61,13 @@ public final class Bundle {
     String text =
         taking
             .lock
-            .filter(digest -> digest.size() <= LOCK_LIMIT)
+            .filter(digest -> digest.size() <= Table.LOCK_LIMIT)
             .map(digest -> new String(store.read(digest), StandardCharsets.UTF_8))
             .orElseThrow(
                 () -> refuse(bundle, "", "holds no lock: it was not made by asaman bundle"));
     BuildLock lock =
-        LockReader.read(shown, text, bundle.toAbsolutePath().resolveSibling("").normalize());
+        LockReader.read(shown, text, bundle.toAbsolutePath().resolveSibling("").normalize())
+            .first();
     lock.packages()
         .values()
         .forEach(locked -> {

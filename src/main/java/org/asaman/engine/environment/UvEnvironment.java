@@ -61,7 +61,7 @@ record UvEnvironment(IndexConfiguration configuration, Map<String, String> calle
   }
 
   /// uv asks its "default index" last of all, so that is the last of ours.
-  private void indexes(SortedMap<String, String> variables) {
+  void indexes(SortedMap<String, String> variables) {
     if (UvTool.isWithoutIndex(configuration)) {
       return;
     }

@@ -228,4 +228,17 @@ public record UvTool(
   public SortedMap<String, String> networkVariables() {
     return new UvEnvironment(indexes.get(), environment).network();
   }
+
+  /// The same with the user's indexes, for a project whose installer is not uv.
+  public SortedMap<String, String> indexVariables() {
+    UvEnvironment all = new UvEnvironment(indexes.get().withLogins(environment), environment);
+    SortedMap<String, String> variables = all.network();
+    all.indexes(variables);
+    indexes
+        .get()
+        .findLinks()
+        .forEach(link ->
+            variables.merge("UV_FIND_LINKS", link.toString(), (first, next) -> first + "," + next));
+    return variables;
+  }
 }

@@ -6,6 +6,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.asaman.engine.index.DistributionFile;
@@ -48,6 +49,13 @@ public final class WheelChoice {
         .map(Candidate::file);
   }
 
+  /// The one with the best tag among those that can be installed.
+  public <T> Optional<T> best(List<T> wheels, Function<T, WheelName> name) {
+    return wheels.stream()
+        .filter(wheel -> rank(name.apply(wheel)).isPresent())
+        .min(Comparator.comparing(wheel -> rank(name.apply(wheel)).orElseThrow()));
+  }
+
   /// Whether the file is a wheel that the interpreter can install.
   public boolean fits(DistributionFile file) {
     return file.isWheel() && candidate(file).findAny().isPresent();
@@ -60,11 +68,13 @@ public final class WheelChoice {
     } catch (IllegalArgumentException _) {
       return Stream.empty(); // what is no wheel's name cannot be installed
     }
+    return rank(name).map(rank -> new Candidate(file, name, rank)).stream();
+  }
+
+  private Optional<Integer> rank(WheelName name) {
     return name.tags().stream()
         .flatMap(tag -> Optional.ofNullable(ranks.get().get(tag)).stream())
-        .min(Comparator.naturalOrder())
-        .map(rank -> new Candidate(file, name, rank))
-        .stream();
+        .min(Comparator.naturalOrder());
   }
 
   private static Map<Tag, Integer> ranks(List<Tag> tags) {

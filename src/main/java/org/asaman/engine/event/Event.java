@@ -5,12 +5,15 @@ package org.asaman.engine.event;
 /// `subject` is what a row of the display stands for, such as `six 1.16.0`.
 public sealed interface Event {
 
-  /// The work is known to consist of so many subjects.
+  /// A part of the work begins, which has so many subjects.
   record Planned(int subjects) implements Event {}
 
   /// A subject enters a phase, its first one or the next: `fetch`, `resolve`, `environment`, `ask`,
   /// `build`, `check`, `repair`, `load`.
   record Phase(String subject, String phase) implements Event {}
+
+  /// So many bytes of a large file have arrived. [Waiting] follows when it ends.
+  record Download(String subject, long received, long size) implements Event {}
 
   /// A subject leaves its phase and waits for its turn.
   record Waiting(String subject) implements Event {}

@@ -21,6 +21,7 @@ import java.util.stream.Collectors;
 import org.asaman.engine.exec.Box.Bind;
 import org.asaman.engine.process.ChildProcess;
 import org.asaman.engine.process.Site;
+import org.asaman.engine.process.Site.Shown;
 import org.asaman.engine.store.NewFolder;
 import org.asaman.engine.store.Permissions;
 import org.asaman.engine.store.Store;
@@ -85,7 +86,7 @@ public record RootSystem(Store store, RootFolder root, Unprivileged sandbox) imp
         throw AsamanException.badFile(
             name, "is for a different processor", "pass an image for this machine with --root");
       }
-      throw e.problem() instanceof Problem.NoSandbox(String what, _)
+      throw e.problem() instanceof Problem.NoSandbox(String what, _, _)
           ? new AsamanException(new Problem.NoSandbox(name + ": " + what, HINT), e)
           : e;
     }

@@ -69,12 +69,12 @@ record SandboxProbe(
       }
       failures.add(failure.get());
     }
-    String otherwise = trusted ? ", or pass --sandbox none to build without protection" : "";
+
     if (forms.isEmpty()) {
       throw new AsamanException(
           choice == SandboxChoice.LANDLOCK
-              ? new Problem.NoSandbox("python3 is not on PATH", "install it" + otherwise)
-              : new Problem.NoSandbox("bubblewrap (bwrap) is not on PATH", INSTALL + otherwise));
+              ? new Problem.NoSandbox("python3 is not on PATH", "install it", trusted)
+              : new Problem.NoSandbox("bubblewrap (bwrap) is not on PATH", INSTALL, trusted));
     }
     if (failures.equals(Set.of(NO_KILL))) {
       throw new AsamanException(
@@ -91,7 +91,8 @@ record SandboxProbe(
     throw new AsamanException(
         new Problem.NoSandbox(
             "no sandbox works here (" + String.join("; ", failures) + ")",
-            new Restrictions(Path.of("/"), environment).remedy() + otherwise));
+            new Restrictions(Path.of("/"), environment).remedy(),
+            trusted));
   }
 
   private static Optional<String> oldVersion(Bubblewrap bubblewrap) {

@@ -46,8 +46,7 @@ final class SystemCalls {
         default ->
             throw new AsamanException(
                 new Problem.NoSandbox(
-                    "there is no sandbox for processors of the kind " + name,
-                    "pass --sandbox none to build without protection"));
+                    "there is no sandbox for processors of the kind " + name, "", true));
       };
     }
 
@@ -130,7 +129,8 @@ final class SystemCalls {
       throw new AsamanException(
           new Problem.NoSandbox(
               "the kernel does not support seccomp, which the sandbox needs",
-              "install bubblewrap, or pass --sandbox none to build without protection"));
+              "install bubblewrap",
+              true));
     }
     givenUp = true;
   }

@@ -33,7 +33,6 @@ import org.asaman.formats.config.PackageConfig.ExtraSource;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
-import org.asaman.formats.requirements.ArchiveName;
 import org.asaman.formats.requirements.Hash;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
@@ -202,9 +201,7 @@ public record Sources(
   }
 
   private SdistFile get(RequirementLine line) {
-    if (line.target().fileName().filter(ArchiveName::isWheel).isPresent()
-        || (!line.files().isEmpty()
-            && line.files().stream().noneMatch(file -> ArchiveName.isSdist(file.name())))) {
+    if (line.listsOnlyWheels()) {
       throw new AsamanException(
           new Problem.NotFound(
               "source distribution of " + line.target(),

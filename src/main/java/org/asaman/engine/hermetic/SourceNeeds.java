@@ -13,9 +13,9 @@ import java.util.stream.Stream;
 import org.asaman.engine.exec.Folders;
 import org.asaman.engine.fetch.SourcePackage;
 import org.asaman.engine.index.Lazy;
-import org.asaman.engine.lockfile.BuildLock;
 import org.asaman.engine.lockfile.LockFile;
 import org.asaman.engine.lockfile.LockReader;
+import org.asaman.engine.lockfile.LockTargets;
 import org.asaman.engine.store.Store;
 import org.asaman.engine.toolchain.PackagePins;
 import org.asaman.formats.digest.Digest;
@@ -68,7 +68,7 @@ public final class SourceNeeds {
 
   /// The lock of the project's own build tools, if the source has one that can be read. A wrong
   /// hermetic lock is refused: without its pins, machine code would pass more easily.
-  public Optional<BuildLock> lock() {
+  public Optional<LockTargets> lock() {
     if (file(source.inProject(LockFile.OF_PROJECT))
         .filter(file -> file.size() > LONGEST_SCRIPT)
         .isPresent()) {

@@ -14,6 +14,8 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.apache.commons.io.IOUtils;
+import org.asaman.engine.event.Event;
+import org.asaman.engine.event.Listener;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
@@ -28,18 +30,24 @@ final class FileDownload implements Transport.Exchange<Void>, AutoCloseable {
   /// RFC 9110, section 8.8.3, without what cannot be sent back.
   private static final Pattern STRONG_TAG = Pattern.compile("\"[!#-~]*\"");
 
+  /// Progress is shown in such steps, and not for a smaller file.
+  private static final long MEGABYTE = 1_000_000;
+
   private static final String SHA256 = "sha256";
 
   private final DistributionFile file;
   private final List<Hash> expected;
   private final Path target;
   private final Hashes hashes;
+  private final Listener listener;
   private OutputStream out = OutputStream.nullOutputStream();
   private long written;
+  private long size;
   private Optional<String> strongTag = Optional.empty();
   private Optional<Digest> right = Optional.empty();
 
-  FileDownload(DistributionFile file, List<Hash> expected, Path target) {
+  FileDownload(DistributionFile file, List<Hash> expected, Path target, Listener listener) {
+    this.listener = listener;
     this.file = file;
     this.expected = expected;
     this.target = target;
@@ -108,10 +116,22 @@ final class FileDownload implements Transport.Exchange<Void>, AutoCloseable {
   private void append(Transport.Answer answer) throws IOException {
     long most = file.size().orElse(MOST_BYTES);
     byte[] buffer = new byte[1 << 14];
+    size =
+        file.size()
+            .orElse(
+                written
+                    + answer
+                        .header("Content-Length")
+                        .filter(text -> text.matches("[0-9]{1,15}"))
+                        .map(Long::valueOf)
+                        .orElse(0L));
     for (int count; (count = answer.body().read(buffer)) >= 0; ) {
       if (written + count > most) {
         throw Transport.failed(
             answer.url(), "sends more than the " + most + " bytes that are expected", "");
+      }
+      if (size >= MEGABYTE && (written == 0 || written / MEGABYTE < (written + count) / MEGABYTE)) {
+        listener.on(new Event.Download(file.filename(), written == 0 ? 0 : written + count, size));
       }
       write(buffer, count);
     }
@@ -145,6 +165,9 @@ final class FileDownload implements Transport.Exchange<Void>, AutoCloseable {
 
   @Override
   public void close() {
+    if (size >= MEGABYTE) {
+      listener.on(new Event.Waiting(file.filename()));
+    }
     if (right.isEmpty()) {
       IOUtils.closeQuietly(out);
       onDisk(() -> Files.deleteIfExists(target));

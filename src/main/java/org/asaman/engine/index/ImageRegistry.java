@@ -88,7 +88,7 @@ public record ImageRegistry(Transport transport, URI registry, String name, Stri
             List.of(new Hash("sha256", sha256)),
             Optional.empty(),
             OptionalLong.empty());
-    try (FileDownload download = new FileDownload(file, List.of(), target)) {
+    try (FileDownload download = new FileDownload(file, List.of(), target, _ -> {})) {
       transport.get(file.url(), download, authorization());
     }
   }

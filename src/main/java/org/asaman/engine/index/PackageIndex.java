@@ -16,6 +16,7 @@ import java.util.concurrent.ConcurrentMap;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import org.asaman.engine.event.Listener;
 import org.asaman.engine.process.Backoff;
 import org.asaman.engine.store.Store;
 import org.asaman.formats.archive.ZipArchive;
@@ -40,6 +41,7 @@ public final class PackageIndex {
   private final Lazy<Transport> transport;
   private final LinkedFiles findLinks;
   private final boolean noIndex;
+  private volatile Listener downloads = _ -> {};
   private final ConcurrentMap<Index, LinkedFiles> flat = new ConcurrentHashMap<>();
   private final Optional<String> offline;
   private final Map<ProjectName, ReleaseFilter> filters = new ConcurrentHashMap<>();
@@ -97,7 +99,14 @@ public final class PackageIndex {
     this.transport = shared.transport;
     this.findLinks = new LinkedFiles(List.of(), transport);
     this.noIndex = shared.noIndex;
+    this.downloads = shared.downloads;
     this.indexed = shared.indexed;
+  }
+
+  /// Shows the progress of its large downloads.
+  public PackageIndex reportingTo(Listener listener) {
+    downloads = listener;
+    return this;
   }
 
   /// The indexes without `--find-links`. Both clients share their pages and connections.
@@ -250,7 +259,7 @@ public final class PackageIndex {
       throw new AsamanException(
           new Problem.NotFound(file.filename(), offline.get(), "run asaman bundle again"));
     }
-    try (FileDownload download = new FileDownload(file, expected, target)) {
+    try (FileDownload download = new FileDownload(file, expected, target, downloads)) {
       transport.get().get(file.url(), download);
       return download.digest();
     }

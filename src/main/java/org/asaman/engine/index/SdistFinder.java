@@ -12,7 +12,10 @@ import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.requirements.Hash;
 import org.asaman.formats.requirements.ProjectName;
+import org.asaman.formats.requirements.Requirement;
+import org.asaman.formats.requirements.RequirementLine;
 import org.asaman.formats.requirements.SpecifierSet;
+import org.asaman.formats.requirements.Target;
 import org.asaman.formats.requirements.Version;
 
 /// Finds the source distribution that is meant, and fetches it.
@@ -146,9 +149,30 @@ public record SdistFinder(PackageIndex index) {
     }
   }
 
+  /// Whether a line allows a wheel, and no sdist. The index is asked only if the line names no
+  /// files.
+  public boolean hasOnlyWheels(RequirementLine line) {
+    if (!line.files().isEmpty() || !(line.target() instanceof Target.Named(Requirement named))) {
+      return line.listsOnlyWheels();
+    }
+    Predicate<DistributionFile> allowed =
+        file ->
+            file.version(named.name()).filter(line.target()::allows).isPresent()
+                && file.mayHave(line.hashes());
+    if (index.linked(named.name()).stream().filter(allowed).anyMatch(file -> !file.isWheel())) {
+      return false;
+    }
+    List<DistributionFile> files =
+        index.project(named.name()).stream()
+            .flatMap(project -> project.files().stream())
+            .filter(allowed)
+            .toList();
+    return !files.isEmpty() && files.stream().allMatch(DistributionFile::isWheel);
+  }
+
   /// The advice for a package that cannot be built.
   public static String takeWheel(String project) {
-    return "take the published wheel with asaman build --only-binary " + project;
+    return "take the published wheel with --only-binary " + project;
   }
 
   /// Why nothing is taken of a version that has these sdists.

@@ -3,11 +3,13 @@ package org.asaman.engine.installer;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Predicate;
 import org.asaman.engine.index.ToolSettings;
 import org.asaman.engine.index.UvFiles;
 import org.asaman.formats.otherlocks.InputReader;
 import org.asaman.formats.project.InlineScript;
+import org.asaman.formats.project.LocalProjects;
 import org.asaman.formats.requirements.GlobalOptions;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.RequirementsFile;
@@ -46,5 +48,17 @@ public enum Installer {
     return name ->
         !neverBuilt.contains(name)
             && (uv.has("no-binary") ? uv.isTrue("no-binary") : named.contains(name));
+  }
+
+  /// Whether it installs the project in this folder, though its lock does not list it.
+  public boolean installsUnlisted(Path project) {
+    if ((this != POETRY && this != PDM) || LocalProjects.name(project).isEmpty()) {
+      return false;
+    }
+    Table settings = ToolSettings.tool(project, this == POETRY ? "poetry" : "pdm");
+    String key = this == POETRY ? "package-mode" : "distribution";
+    return settings.has(key)
+        ? settings.isTrue(key)
+        : !settings.textIfAny("package-type").equals(Optional.of("application"));
   }
 }

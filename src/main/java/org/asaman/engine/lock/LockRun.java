@@ -83,16 +83,14 @@ public final class LockRun {
   /// Makes the lock, or throws with every problem of every package.
   public BuildLock run() throws InterruptedException {
 
-    listener.on(new Event.Planned(plan.unlocked().packages().size() + plan.requested().size()));
+    listener.on(new Event.Planned(plan.unlocked().packages().size()));
     for (LockedPackage kept : plan.requested()) {
       packages.put(kept.release(), kept.withRequested(true));
-      listener.on(
-          new Event.Finished(kept.release().subject(), Event.Outcome.CACHED, "locked before"));
     }
     List<DistributionFile> published = publishedWheels.fetchAll(plan.unlocked().published());
     lock(plan.unlocked().packages().stream().map(PackagePlan::wanted).toList());
     for (List<SdistRequest> chain = missing(); !chain.isEmpty(); chain = missing()) {
-      listener.on(new Event.Planned(packages.size() + chain.size()));
+      listener.on(new Event.Planned(chain.size()));
       lock(chain);
     }
     SortedMap<Release, LockedRequirement> files = new TreeMap<>(plan.old());

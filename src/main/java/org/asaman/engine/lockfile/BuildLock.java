@@ -6,9 +6,11 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
+import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.asaman.engine.environment.AsOf;
 import org.asaman.engine.environment.BuildPin;
 import org.asaman.engine.environment.ToolWheel;
@@ -20,8 +22,9 @@ import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.RequirementLine;
 import org.asaman.formats.requirements.Target;
+import org.asaman.formats.wheel.WheelName;
 
-/// All inputs of the builds of one requirements file.
+/// All inputs of the builds of one requirements file, for one Python.
 ///
 /// @param fromSource whether every build requirement has a package of its own, to be built from its
 ///   sdist
@@ -143,6 +146,21 @@ public record BuildLock(
   /// that they were chosen for.
   public boolean holdsWith(Optional<PinnedToolchain> other) {
     return hermetic().equals(with(other).hermetic());
+  }
+
+  /// The minor version of its Python.
+  public String python() {
+    return interpreter.minor();
+  }
+
+  /// The releases that it builds or takes as published, without build tools.
+  public SortedSet<Release> releases() {
+    return Stream.concat(
+            requested().stream().map(LockedPackage::release),
+            published.stream()
+                .flatMap(wheel -> WheelName.tryParse(wheel.filename()).stream())
+                .map(WheelName::release))
+        .collect(Collectors.toCollection(TreeSet::new));
   }
 
   public boolean isFor(Interpreter other) {

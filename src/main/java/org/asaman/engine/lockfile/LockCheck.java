@@ -14,14 +14,11 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.asaman.engine.index.DistributionFile;
 import org.asaman.engine.index.PackageIndex;
-import org.asaman.engine.python.Interpreter;
 import org.asaman.engine.toolchain.BuildRules;
 import org.asaman.formats.config.Config;
 import org.asaman.formats.config.InstallerSettings;
 import org.asaman.formats.config.PackageConfig;
 import org.asaman.formats.digest.Digest;
-import org.asaman.formats.problem.PinFile;
-import org.asaman.formats.problem.Problem;
 import org.asaman.formats.problem.Wording;
 import org.asaman.formats.requirements.Hash;
 import org.asaman.formats.requirements.ProjectName;
@@ -32,30 +29,29 @@ import org.asaman.formats.requirements.Target;
 /// Whether a lock is one of these requirements, settings and interpreter.
 ///
 /// @param found the package of each line that has one
-/// @param stale what does not match, a problem each
+/// @param differences what does not match
 public record LockCheck(
-    Map<RequirementLine, LockedPackage> found, Set<Release> changed, List<Problem> stale) {
+    Map<RequirementLine, LockedPackage> found, Set<Release> changed, List<String> differences) {
 
   /// Compares a lock with the lines that apply.
   ///
-  /// @param shown the lock's file, for messages
   /// @param leftOut the releases that the input has, and that this run does not build
   public static LockCheck of(
-      PinFile shown,
       BuildLock lock,
       List<RequirementLine> lines,
       Predicate<Release> leftOut,
       Config config,
-      Interpreter interpreter) {
+      LockedInterpreter here) {
     Map<RequirementLine, LockedPackage> found = new LinkedHashMap<>();
     Set<Release> changed = new TreeSet<>();
     List<String> changes = new ArrayList<>();
-    LockedInterpreter here = LockedInterpreter.of(interpreter);
+
     if (!lock.interpreter().fits(here)) {
       changes.add("it is for " + lock.interpreter() + ", and this is " + here);
     }
+    List<LockedPackage> requested = lock.requested();
     for (RequirementLine line : lines) {
-      List<LockedPackage> named = lock.requested().stream().filter(p -> isAbout(p, line)).toList();
+      List<LockedPackage> named = requested.stream().filter(p -> isAbout(p, line)).toList();
       named.stream()
           .filter(locked -> isMeant(locked, line))
           .findFirst()
@@ -74,10 +70,7 @@ public record LockCheck(
         changes.add(locked.release().subject() + " is locked, and no line asks for it");
       }
     }
-    return new LockCheck(
-        found,
-        changed,
-        changes.stream().<Problem>map(what -> new Problem.StaleLock(shown, what, "")).toList());
+    return new LockCheck(found, changed, changes);
   }
 
   public static boolean isAbout(LockedPackage locked, RequirementLine line) {

@@ -2,6 +2,7 @@ package org.asaman.engine.lockfile;
 
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -25,6 +26,8 @@ import org.asaman.engine.toolchain.PinnedToolchain;
 import org.asaman.engine.toolchain.ToolchainSpec;
 import org.asaman.engine.toolchain.WrapFile;
 import org.asaman.formats.config.InstallerSettings;
+import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.project.MergeConflict;
 import org.asaman.formats.requirements.ArchiveName;
 import org.asaman.formats.requirements.Hash;
 import org.asaman.formats.requirements.ProjectName;
@@ -34,33 +37,31 @@ import org.asaman.formats.requirements.Version;
 import org.asaman.formats.toml.Table;
 
 /// Reads a build lock, which anybody may have edited: nothing is taken that does not fit together.
-public record LockReader(Path folder, boolean ofProject) {
-  private static final String HINT =
+///
+/// @param partial whether it is one side of a merge, which may lack a build tool or have one twice
+public record LockReader(Path folder, boolean ofProject, boolean partial) {
+  static final String HINT =
       "create the lock file again with asaman lock --upgrade, or restore it from your history";
-  static final long LIMIT = 64L << 20;
-
-  public static BuildLock read(Path file) {
-    return read(file, false);
-  }
 
   /// Reads the text of a project's lock.
-  public static BuildLock readProject(String text) {
-    return new LockReader(Path.of("").toAbsolutePath(), true)
-        .read(Table.parse(LockFile.OF_PROJECT, text, HINT));
-  }
-
-  static BuildLock read(Path file, boolean ofProject) {
-    return new LockReader(
-            Optional.ofNullable(file.toAbsolutePath().getParent()).orElseThrow(), ofProject)
-        .read(Table.read(file, LIMIT, HINT));
+  public static LockTargets readProject(String text) {
+    return new LockReader(Path.of("").toAbsolutePath(), true, false)
+        .read(LockFile.OF_PROJECT, text);
   }
 
   /// Reads the text of a lock that is shown as `file`.
-  public static BuildLock read(String file, String text, Path folder) {
-    return new LockReader(folder, false).read(Table.parse(file, text, HINT));
+  public static LockTargets read(String file, String text, Path folder) {
+    return new LockReader(folder, false, false).read(file, text);
   }
 
-  private BuildLock read(Table root) {
+  LockTargets read(String file, String text) {
+    if (MergeConflict.isIn(text)) {
+      throw AsamanException.badFile(
+          file,
+          "has a merge conflict",
+          "to resolve it, run " + (ofProject ? "asaman lock ." : "asaman sync or asaman lock"));
+    }
+    Table root = Table.parse(file, text, HINT);
     String format = root.text("lock-version");
     boolean hasTargets = format.equals(LockWriter.WITH_TARGETS);
     if (!hasTargets && !format.equals(LockWriter.FORMAT)) {
@@ -87,7 +88,7 @@ public record LockReader(Path folder, boolean ofProject) {
     String ofTarget = "interpreter toolchain " + (ofProject ? "project" : "packages only-binary");
     root.allowOnly(
         "lock-version created-by build-deps "
-            + (hasTargets ? "build-rules targets" : "build-requirements " + ofTarget),
+            + (hasTargets ? "build-rules options targets" : "build-requirements " + ofTarget),
         HINT);
     boolean fromSource =
         switch (root.text("build-deps")) {
@@ -97,17 +98,26 @@ public record LockReader(Path folder, boolean ofProject) {
               throw root.refuse("build-deps", "'build-deps' is neither source nor binary", HINT);
         };
     if (!hasTargets) {
-      return target(root, fromSource, rules);
+      return new LockTargets(List.of(target(root, fromSource, rules)));
     }
-    List<Table> targets = root.tables("targets");
-    if (targets.size() != 1) {
-      throw root.refuse(
-          "targets",
-          "the lock is for " + targets.size() + " Pythons, and this asaman knows locks for one",
-          HINT);
+    List<Table> tables = root.tables("targets");
+    if (tables.isEmpty() || tables.size() > LockTargets.MOST) {
+      throw root.refuse("targets", "a lock is for 1 to " + LockTargets.MOST + " Pythons", HINT);
     }
-    targets.getFirst().allowOnly(ofTarget, HINT);
-    return target(targets.getFirst(), fromSource, rules);
+    Map<String, BuildLock> targets = new LinkedHashMap<>();
+    for (Table table : tables) {
+      table.allowOnly(ofTarget, HINT);
+      BuildLock target = target(table, fromSource, rules);
+      if (!target
+          .interpreter()
+          .fits(LockedInterpreter.hermetic(target.hermetic().orElseThrow().spec().python()))) {
+        throw table.refuse("interpreter", "the interpreter is not that of its toolchain", HINT);
+      }
+      if (targets.put(target.python(), target) != null) {
+        throw table.refuse("interpreter", "Python " + target.python() + " is there twice", HINT);
+      }
+    }
+    return new LockTargets(List.copyOf(targets.values()));
   }
 
   /// The part for one Python. In the first format that is the whole file.
@@ -121,7 +131,7 @@ public record LockReader(Path folder, boolean ofProject) {
     SortedMap<Release, LockedRequirement> requirements = new TreeMap<>();
     for (Table table : root.tables("build-requirements")) {
       LockedRequirement requirement = requirement(table);
-      if (requirements.putIfAbsent(requirement.release(), requirement) != null) {
+      if (requirements.putIfAbsent(requirement.release(), requirement) != null && !partial) {
         throw table.refuse("name", requirement.release() + " is there twice", HINT);
       }
     }
@@ -144,7 +154,7 @@ public record LockReader(Path folder, boolean ofProject) {
               locked.release().subject() + " needs " + release.name() + " twice",
               HINT);
         }
-        if (!requirements.containsKey(release)) {
+        if (!requirements.containsKey(release) && !partial) {
           throw table.refuse(
               "build-requirements",
               locked.release().subject() + " needs " + release + ", which the lock has no files of",
@@ -163,7 +173,7 @@ public record LockReader(Path folder, boolean ofProject) {
             requirements,
             toolchain,
             root.tables("only-binary").stream().map(one -> file(one, true)).toList());
-    if (fromSource) {
+    if (fromSource && !partial) {
       requireChain(root, lock);
     }
     return lock;

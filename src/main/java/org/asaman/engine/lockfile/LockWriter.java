@@ -4,9 +4,11 @@ import java.net.URI;
 import java.nio.file.Path;
 import java.util.Collection;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 import org.asaman.engine.index.DistributionFile;
 import org.asaman.engine.toolchain.BuildRules;
 import org.asaman.formats.requirements.PortablePath;
@@ -22,6 +24,8 @@ public final class LockWriter {
   /// The format of hermetic locks. Each Python is a target, and each package lists the files of its
   /// own tools. So changes to two packages share no line.
   static final String WITH_TARGETS = "2.0";
+
+  static final String SYNC = "asaman sync";
 
   private static final String HEADER =
       """
@@ -47,25 +51,42 @@ public final class LockWriter {
   /// The text of a lock.
   ///
   /// @param folder where it will lie: files of this machine are named relative to it
-  public static String text(BuildLock lock, Path folder) {
-    return new LockWriter(lock, Optional.of(folder.toAbsolutePath().normalize())).write();
+  public static String text(LockTargets lock, PackageChoice choice, Path folder) {
+    return text(lock, choice, Optional.of(folder.toAbsolutePath().normalize()));
   }
 
   /// The text of a lock that may lie anywhere: files of this machine are named without a folder.
   public static String portable(BuildLock lock) {
-    return new LockWriter(lock, Optional.empty()).write();
+    return text(new LockTargets(List.of(lock)), PackageChoice.DEFAULT, Optional.empty());
   }
 
-  private String write() {
+  private static String text(LockTargets lock, PackageChoice choice, Optional<Path> folder) {
+    return new LockWriter(lock.first(), folder).start(choice)
+        + lock.all().stream()
+            .map(one -> new LockWriter(one, folder).target())
+            .collect(Collectors.joining());
+  }
+
+  private String start(PackageChoice choice) {
     text.append(
         lock.packages().values().stream().anyMatch(one -> one.source().isEmpty())
             ? PROJECT_HEADER
             : HEADER);
     string("lock-version", hasTargets ? WITH_TARGETS : FORMAT);
-    string("created-by", "asaman");
+    string("created-by", choice.synced() ? SYNC : "asaman");
     string("build-deps", lock.fromSource() ? "source" : "binary");
     if (hasTargets) {
       line("build-rules", lock.rules().toString());
+    }
+    if (!choice.options().isEmpty()) {
+      // Earlier versions of asaman read the first format, and refuse a key that they do not know.
+      line(hasTargets ? "options" : "# options", TomlText.array(choice.options()));
+    }
+    return text.toString();
+  }
+
+  private String target() {
+    if (hasTargets) {
       text.append("\n[[targets]]\n");
     }
     if (!lock.published().isEmpty()) {

@@ -1,9 +1,13 @@
 package org.asaman.engine.lockfile;
 
 import java.util.Map;
+import java.util.Optional;
+import java.util.function.Supplier;
 import java.util.regex.Pattern;
+import org.asaman.engine.platform.Platform;
 import org.asaman.engine.python.Interpreter;
 import org.asaman.formats.config.PackageConfig;
+import org.asaman.formats.requirements.Version;
 import org.asaman.formats.wheel.WheelName;
 
 /// The interpreter that a lock was made for, in the words of environment markers.
@@ -12,23 +16,79 @@ import org.asaman.formats.wheel.WheelName;
 /// @param platform `sysconfig.get_platform()`, such as `linux-x86_64`
 public record LockedInterpreter(String implementation, String version, String platform) {
 
-  static LockedInterpreter of(Interpreter interpreter) {
+  public static LockedInterpreter of(Interpreter interpreter) {
     return new LockedInterpreter(
         interpreter.implementation(), interpreter.version(), interpreter.platform());
   }
 
   /// Whether what was resolved for this interpreter holds for the other: releases of one minor
   /// version differ in no marker that build requirements use.
-  boolean fits(LockedInterpreter other) {
+  public boolean fits(LockedInterpreter other) {
     return implementation.equals(other.implementation)
         && platform.equals(other.platform)
         && minor(version).equals(minor(other.version));
   }
 
-  /// The environment markers of this machine, with this interpreter's version.
-  public Map<String, String> markers(Interpreter here) {
+  /// Stands for the newest release of a hermetic Python that is not locked yet.
+  public static LockedInterpreter hermetic(String minor) {
+    return new LockedInterpreter("cpython", minor + ".99", "linux-" + Platform.PINNED.machine());
+  }
+
+  /// Its environment markers. Unless it is CPython on Linux, all but the version are those of
+  /// `here`.
+  public Map<String, String> markers(Supplier<Interpreter> here) {
+    return implementation.equals("cpython") && platform.startsWith("linux-")
+        ? linuxMarkers()
+        : withVersion(here.get().markers());
+  }
+
+  public Map<String, String> linuxMarkers() {
+    return withVersion(
+        Map.of(
+            "implementation_name",
+            implementation,
+            "implementation_version",
+            version,
+            "os_name",
+            "posix",
+            "platform_machine",
+            platform.substring("linux-".length()),
+            "platform_python_implementation",
+            "CPython",
+            "platform_release",
+            System.getProperty("os.version", ""),
+            "platform_system",
+            "Linux",
+            "platform_version",
+            "",
+            "sys_platform",
+            "linux"));
+  }
+
+  private Map<String, String> withVersion(Map<String, String> markers) {
     return PackageConfig.merged(
-        here.markers(), Map.of("python_version", minor(version), "python_full_version", version));
+        markers, Map.of("python_version", minor(), "python_full_version", version));
+  }
+
+  public String minor() {
+    return minor(version);
+  }
+
+  /// Like [#mayInstall], where the wheel's Python tag must fit too, as in `cp312-abi3`.
+  public boolean installs(WheelName wheel) {
+    return mayInstall(wheel)
+        && wheel.tags().stream()
+            .anyMatch(tag -> {
+              Optional<Version> named =
+                  Version.tryParse(tag.interpreter().replaceFirst("^[cp][py]3(?=\\d)", "3."));
+              int order =
+                  named
+                      .flatMap(oldest -> Version.tryParse(minor(version)).map(oldest::compareTo))
+                      .orElse(0);
+              return order == 0
+                  || (order < 0
+                      && (tag.abi().equals("abi3") || tag.interpreter().startsWith("py")));
+            });
   }
 
   /// Whether this interpreter could install a wheel, as far as its version and its processor tell.

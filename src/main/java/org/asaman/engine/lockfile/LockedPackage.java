@@ -64,6 +64,12 @@ public record LockedPackage(
         installer);
   }
 
+  /// Whether it was locked with these settings of the installer, and as of the date that the user
+  /// names, if any.
+  public boolean holdsWith(InstallerSettings settings, Optional<AsOf> named) {
+    return installer.equals(settings) && (named.isEmpty() || asOf.isEmpty() || asOf.equals(named));
+  }
+
   boolean needsAnyOf(Collection<ProjectName> names) {
     return names.contains(release.name())
         || buildRequirements.stream().map(Release::name).anyMatch(names::contains)

@@ -61,7 +61,7 @@ public final class OutputFolder {
   ///
   /// Two different wheels of one name in one run are refused: the one that comes last would be the
   /// one that stays.
-  Path place(String fileName, Digest wheel, Digest record) {
+  public Path place(String fileName, Digest wheel, Digest record) {
     Digest other = placed.putIfAbsent(fileName, wheel);
     if (other != null && !other.equals(wheel)) {
       throw new AsamanException(
@@ -85,7 +85,7 @@ public final class OutputFolder {
   }
 
   /// Places a wheel that others built. The record of an earlier build would not describe it.
-  Path placeWithoutRecord(String fileName, Digest wheel) {
+  public Path placeWithoutRecord(String fileName, Digest wheel) {
     Path file = place(fileName, wheel);
     delete(folder.resolve(fileName + BuildRecord.SUFFIX));
     return file;
@@ -100,7 +100,7 @@ public final class OutputFolder {
   }
 
   /// Places a file of the store, unless the very same is there and nobody else can change it.
-  Path place(String fileName, Digest content) {
+  public Path place(String fileName, Digest content) {
     return place(folder.resolve(fileName), content);
   }
 

@@ -86,7 +86,7 @@ public record WheelFolder(
     return wheels;
   }
 
-  private static Path record(Path wheel) {
+  public static Path record(Path wheel) {
     return wheel.resolveSibling(wheel.getFileName() + BuildRecord.SUFFIX);
   }
 

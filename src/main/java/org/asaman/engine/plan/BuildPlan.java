@@ -1,6 +1,7 @@
 package org.asaman.engine.plan;
 
 import java.util.List;
+import java.util.Set;
 import org.asaman.engine.index.IndexOptions;
 import org.asaman.engine.python.Interpreter;
 import org.asaman.engine.request.BuildRequest;
@@ -8,6 +9,8 @@ import org.asaman.engine.request.Settings;
 import org.asaman.engine.system.TargetSystem;
 import org.asaman.formats.config.Config;
 import org.asaman.formats.requirements.ProjectName;
+import org.asaman.formats.requirements.Release;
+import org.asaman.formats.wheel.WheelName;
 
 /// All that a run does for one Python, decided before the first build.
 ///
@@ -62,6 +65,22 @@ public record BuildPlan(
         inputs,
         packages,
         published,
+        projects);
+  }
+
+  /// The same without some releases of its lock.
+  public BuildPlan without(Set<Release> releases) {
+    return withPackages(
+        packages.stream()
+            .filter(one ->
+                one.locked().filter(pins -> releases.contains(pins.entry().release())).isEmpty())
+            .toList(),
+        published.stream()
+            .filter(one ->
+                one.locked()
+                    .filter(wheel -> releases.contains(WheelName.parse(wheel.filename()).release()))
+                    .isEmpty())
+            .toList(),
         projects);
   }
 

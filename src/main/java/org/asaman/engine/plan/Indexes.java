@@ -28,7 +28,9 @@ public record Indexes(
               plan.request()
                   .offline()
                   .map(PackageIndex::none)
-                  .orElseGet(() -> new PackageIndex(options, configuration, host.environment()));
+                  .orElseGet(() ->
+                      new PackageIndex(options, configuration, host.environment())
+                          .reportingTo(listener));
           return new Indexes(
               index,
               index,

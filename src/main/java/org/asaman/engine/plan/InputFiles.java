@@ -8,7 +8,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.asaman.engine.bundle.Bundle;
@@ -18,6 +17,9 @@ import org.asaman.engine.installer.InstallerConfig;
 import org.asaman.engine.installer.InstallerReader;
 import org.asaman.engine.lockfile.BuildLock;
 import org.asaman.engine.lockfile.LockFile;
+import org.asaman.engine.lockfile.LockTargets;
+import org.asaman.engine.lockfile.PackageChoice;
+import org.asaman.engine.python.Interpreter;
 import org.asaman.engine.request.BuildRequest;
 import org.asaman.engine.store.Owners;
 import org.asaman.engine.store.Store;
@@ -51,39 +53,64 @@ public final class InputFiles {
 
   /// A lock of asaman, which may be missing or damaged.
   ///
-  /// @param hermetic its toolchain if it is hermetic, which is found without parsing the rest
-  record Lock(
-      PinFile file, Optional<ToolchainSpec> hermetic, Supplier<Optional<BuildLock>> content) {
+  /// @param hermetic its toolchains if it is hermetic, which are found without parsing the rest
+  /// @param toRenew its content or, after a merge, what still holds of it
+  public record Lock(
+      PinFile file,
+      List<ToolchainSpec> hermetic,
+      Supplier<Optional<LockTargets>> content,
+      Supplier<Optional<LockTargets>> toRenew) {
     /// A lock that is replaced need not be sound.
-    Optional<BuildLock> readable() {
+    public Optional<LockTargets> readable() {
       try {
-        return content.get();
+        return toRenew.get();
       } catch (AsamanException _) {
         return Optional.empty();
       }
     }
+
+    Optional<BuildLock> of(Interpreter python) {
+      return content.get().map(lock -> lock.nearest(python.minorVersion()));
+    }
   }
 
-  Lock lockOf(Path requirements) {
+  public Lock lockOf(Path requirements) {
     return lock(
-        LockFile.of(requirements),
-        PinFile.Kind.REQUIREMENTS_LOCK,
-        () -> LockFile.read(requirements));
+        new PinFile(LockFile.of(requirements), PinFile.Kind.REQUIREMENTS_LOCK), requirements);
   }
 
   Lock lockOfProject(Path folder) {
-    return lock(
-        LockFile.ofProject(folder), PinFile.Kind.PROJECT_LOCK, () -> LockFile.readProject(folder));
+    return lock(new PinFile(LockFile.ofProject(folder), PinFile.Kind.PROJECT_LOCK), folder);
   }
 
-  /// A missing lock is not remembered, as this run may write it.
-  private Lock lock(Path file, PinFile.Kind kind, Supplier<Optional<BuildLock>> reader) {
-    Function<Path, Lock> open =
-        _ -> new Lock(new PinFile(file, kind), LockFile.saysHermetic(file), new Lazy<>(reader));
-    return Files.exists(file) ? locks.computeIfAbsent(file, open) : open.apply(file);
+  private Lock lock(PinFile pins, Path input) {
+    return locks.computeIfAbsent(
+        pins.path(),
+        file -> {
+          Lazy<Optional<LockTargets>> content = new Lazy<>(() -> LockFile.read(file, input, false));
+          return new Lock(
+              pins,
+              LockFile.saysHermetic(file),
+              content,
+              new Lazy<>(() -> {
+                try {
+                  return content.get();
+                } catch (AsamanException _) {
+                  return LockFile.read(file, input, true);
+                }
+              }));
+        });
   }
 
-  List<Lock> locks(BuildRequest request) {
+  /// Writes a lock, which later plans then read.
+  ///
+  /// @return whether the file changed
+  public boolean write(LockTargets lock, PackageChoice choice, Path file) {
+    locks.remove(file);
+    return LockFile.write(lock, choice, file);
+  }
+
+  public List<Lock> locks(BuildRequest request) {
     return Stream.concat(
             request.requirements().stream().map(this::lockOf),
             request.projects().stream().map(this::lockOfProject))
@@ -116,7 +143,7 @@ public final class InputFiles {
     AsamanException.throwIfAny(problems);
   }
 
-  InputReader.Parsed parsed(Path file) {
+  public InputReader.Parsed parsed(Path file) {
     return parsed.get(file, () -> new InputReader(environment, Map::of, selection).parse(file));
   }
 

@@ -16,6 +16,7 @@ import org.asaman.engine.lockfile.BuildLock;
 import org.asaman.engine.lockfile.LockCheck;
 import org.asaman.engine.lockfile.LockFile;
 import org.asaman.engine.lockfile.LockMaker;
+import org.asaman.engine.lockfile.LockedInterpreter;
 import org.asaman.engine.lockfile.LockedPackage;
 import org.asaman.engine.lockfile.LockedRequirement;
 import org.asaman.engine.python.Interpreter;
@@ -51,7 +52,14 @@ public record LockPlan(
         choice.from().equals(Optional.of(BuildDeps.SOURCE)),
         "--build-deps=source is for requirements files",
         "leave it out for a project");
-    Optional<BuildLock> old = choice.isUpgrade() ? Optional.empty() : before.content().get();
+    Optional<BuildLock> old =
+        choice.isUpgrade()
+            ? Optional.empty()
+            : before
+                .toRenew()
+                .get()
+                .map(lock -> lock.nearest(plan.python().minorVersion()))
+                .filter(lock -> !lock.packages().isEmpty());
     ProjectPlan project = new ProjectPlan(folder, installer, old, Optional.empty(), false);
     return new LockPlan(
         plan.withPackages(List.of(), List.of(), List.of(project)),
@@ -68,7 +76,9 @@ public record LockPlan(
   static LockPlan ofRequirements(BuildPlan plan, InputFiles.Lock beside, LockChoice choice) {
     RequirementsInput input = plan.inputs().getFirst();
     Interpreter interpreter = plan.python();
-    Optional<BuildLock> there = choice.upgradeAll() ? beside.readable() : beside.content().get();
+    Optional<BuildLock> there =
+        (choice.upgradeAll() ? beside.readable() : beside.toRenew().get())
+            .map(lock -> lock.nearest(interpreter.minorVersion()));
     boolean fromSource =
         choice
             .from()
@@ -85,21 +95,17 @@ public record LockPlan(
           config.with(
               lock.binaries(ToolWheel.Origin.SEED), lock.binaries(ToolWheel.Origin.ALLOWED));
       LockCheck check =
-          LockCheck.of(beside.file(), lock, input.lines(), _ -> false, input.config(), interpreter);
+          LockCheck.of(
+              lock, input.lines(), _ -> false, input.config(), LockedInterpreter.of(interpreter));
       if (lock.holdsWith(plan.system().toolchain())) {
         kept.putAll(LockMaker.kept(lock, check, interpreter, choice.upgrades()));
       }
-      plan.request()
-          .settings()
-          .asOf()
-          .ifPresent(moment ->
-              kept.values()
-                  .removeIf(
-                      locked -> locked.asOf().filter(other -> !other.equals(moment)).isPresent()));
+
       InstallerConfig installer = input.installer();
       kept.values()
           .removeIf(locked ->
-              !locked.installer().equals(installer.of(locked.release().name()))
+              !locked.holdsWith(
+                      installer.of(locked.release().name()), plan.request().settings().asOf())
                   || locked.buildRequirements().stream()
                       .map(Release::name)
                       .anyMatch(installer.elsewhere().keySet()::contains));
@@ -139,6 +145,8 @@ public record LockPlan(
         config,
         requested,
         kept,
-        old.map(BuildLock::requirements).orElseGet(TreeMap::new));
+        old.filter(lock -> lock.rules().isFirst() || lock.isFor(interpreter))
+            .map(BuildLock::requirements)
+            .orElseGet(TreeMap::new));
   }
 }

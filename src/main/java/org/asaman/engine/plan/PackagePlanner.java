@@ -20,6 +20,7 @@ import org.asaman.engine.lockfile.BuildLock;
 import org.asaman.engine.lockfile.LockCheck;
 import org.asaman.engine.lockfile.LockFile;
 import org.asaman.engine.lockfile.LockWriter;
+import org.asaman.engine.lockfile.LockedInterpreter;
 import org.asaman.engine.python.Interpreter;
 import org.asaman.engine.request.BuildRequest;
 import org.asaman.engine.request.ToolchainOptions;
@@ -49,7 +50,9 @@ record PackagePlanner(
     if (ignored && Files.exists(file)) {
       listener.on(new Event.Note(file + " is not used: --no-isolation installs nothing"));
     }
-    nameIdle(lock, listener);
+    if (!request.packages().synced()) {
+      nameIdle(lock, listener);
+    }
     List<RequirementLine> lines = new ArrayList<>();
     List<PublishedPlan> published = new ArrayList<>();
     for (RequirementLine line : input.lines()) {
@@ -91,10 +94,15 @@ record PackagePlanner(
                 || published.stream()
                     .anyMatch(one -> one.line().project().equals(Optional.of(release.name())));
     LockCheck check =
-        LockCheck.of(pinFile(), lock.get(), lines, leftOut, input.config(), interpreter);
-    AsamanException.throwIfAny(check.stale());
+        LockCheck.of(lock.get(), lines, leftOut, input.config(), LockedInterpreter.of(interpreter));
+    AsamanException.throwIfAny(
+        check.differences().stream()
+            .<Problem>map(what -> new Problem.StaleLock(pinFile(), what, ""))
+            .toList());
     requireToolchain(shown, lock.get());
-    listener.on(new Event.Note("using the build tools pinned in " + shown));
+    if (!request.packages().synced()) {
+      listener.on(new Event.Note("using the build tools pinned in " + shown));
+    }
     lock.get()
         .otherPython(interpreter)
         .ifPresent(text -> listener.on(new Event.Warning(shown + " " + text)));
@@ -133,7 +141,7 @@ record PackagePlanner(
   }
 
   private Optional<BuildLock> lock(Path file) {
-    Optional<BuildLock> own = beside.content().get();
+    Optional<BuildLock> own = beside.of(interpreter);
     if (bundled.isEmpty()) {
       return own;
     }

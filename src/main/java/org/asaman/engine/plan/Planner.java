@@ -3,10 +3,14 @@ package org.asaman.engine.plan;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.asaman.engine.event.Event;
 import org.asaman.engine.event.Listener;
@@ -17,17 +21,23 @@ import org.asaman.engine.installer.InstallerConfig;
 import org.asaman.engine.installer.InstallerReader;
 import org.asaman.engine.lockfile.BuildLock;
 import org.asaman.engine.lockfile.LockFile;
+import org.asaman.engine.lockfile.LockTargets;
 import org.asaman.engine.plan.ToolchainPlanner.Wanted;
 import org.asaman.engine.request.BuildRequest;
 import org.asaman.engine.request.LockChoice;
+import org.asaman.engine.store.Owners;
 import org.asaman.engine.system.BuildHost;
 import org.asaman.engine.system.TargetSystem;
 import org.asaman.engine.toolchain.BuildRules;
+import org.asaman.formats.config.Config;
 import org.asaman.formats.otherlocks.InputReader;
 import org.asaman.formats.otherlocks.Selection;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
+import org.asaman.formats.project.LocalProjects;
 import org.asaman.formats.requirements.PipedInput;
+import org.asaman.formats.requirements.ProjectName;
+import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.RequirementLine;
 import org.asaman.formats.requirements.RequirementsFile;
 
@@ -103,18 +113,24 @@ public record Planner(BuildHost host, InputFiles files, Systems systems, Listene
     return with(whole, ToolchainPlanner.of(whole), false);
   }
 
-  /// For `lock`, of one requirements file or project folder.
-  public LockPlan toLock(BuildRequest request, LockChoice choice) {
-    Optional<Wanted> wanted = toolchains(request).toLock(choice);
-    BuildPlan plan =
-        wanted
-            .filter(one -> one.spec().isHermetic())
-            .map(one -> select(request, hermetic(request, one, choice.isUpgrade())))
-            .orElseGet(() ->
+  /// For `lock`, of one requirements file or project folder: a plan for each Python.
+  public List<LockPlan> toLock(BuildRequest request, LockChoice choice) {
+    List<Wanted> wanted = toolchains(request).toLock(choice);
+    List<BuildPlan> plans =
+        wanted.stream().anyMatch(one -> one.spec().isHermetic())
+            ? wanted.stream()
+                .map(one -> select(request, hermetic(request, one, choice.isUpgrade())))
+                .toList()
+            : List.of(
                 with(
                     withoutPackages(request),
-                    wanted,
+                    wanted.stream().findFirst(),
                     choice.isUpgrade() || !request.projects().isEmpty()));
+    return plans.stream().map(plan -> toLock(plan, choice)).toList();
+  }
+
+  private LockPlan toLock(BuildPlan plan, LockChoice choice) {
+    BuildRequest request = plan.request();
     InputFiles.Lock before = files.locks(request).getFirst();
     if (!request.projects().isEmpty()) {
       Path folder = request.projects().getFirst();
@@ -127,12 +143,15 @@ public record Planner(BuildHost host, InputFiles files, Systems systems, Listene
   /// For `verify` of the user's own wheels, whose packages are already planned.
   ///
   /// @param inputs name the indexes
-  /// @param folders stand in for the packages, if these are wheels of the user's project
+  /// @param ofProject their lock, if these are wheels of the user's project. Its folder then stands
+  ///   in for the packages
   public BuildPlan toRebuild(
       BuildRequest request,
       List<RequirementsInput> inputs,
       List<PackagePlan> packages,
-      List<Path> folders) {
+      Optional<BuildLock> ofProject) {
+    List<Path> folders =
+        Collections.nCopies(ofProject.isPresent() ? packages.size() : 0, Path.of("."));
     BuildPlan base =
         plan(
             request.only(inputs.stream().map(RequirementsInput::path).toList(), List.of()),
@@ -142,11 +161,7 @@ public record Planner(BuildHost host, InputFiles files, Systems systems, Listene
     Optional<Wanted> wanted =
         folders.isEmpty()
             ? ToolchainPlanner.of(base.withPackages(packages, List.of(), List.of()))
-            : files
-                .lockOfProject(folders.getFirst())
-                .readable()
-                .flatMap(BuildLock::toolchain)
-                .map(Wanted::exactly);
+            : ofProject.flatMap(BuildLock::toolchain).map(Wanted::exactly);
     Systems.refuseInHermeticBuild(
         request.root().isPresent() && wanted.filter(one -> one.spec().isHermetic()).isPresent(),
         "--root");
@@ -203,12 +218,57 @@ public record Planner(BuildHost host, InputFiles files, Systems systems, Listene
     return locks;
   }
 
+  /// An update can leave a setting behind, such as a patch for one version.
+  public void warnOfUnusedSettings(BuildRequest request, LockTargets lock) {
+    for (Path file : request.requirements()) {
+      Config config = Owners.settings(file);
+      Set<Release> known = new HashSet<>();
+      lock.all().forEach(target -> known.addAll(target.packages().keySet()));
+      lock.all().forEach(target -> known.addAll(target.releases()));
+      Set<ProjectName> locked = known.stream().map(Release::name).collect(Collectors.toSet());
+      // A setting may be for the project itself, or for another group or platform.
+      Set<ProjectName> others =
+          Stream.concat(
+                  LocalProjects.name(file.resolveSibling("")).stream(),
+                  files.parsed(file).all().stream().flatMap(line -> line.project().stream()))
+              .filter(name -> !locked.contains(name))
+              .collect(Collectors.toSet());
+      Stream.concat(
+              config.entries().stream()
+                  .filter(entry ->
+                      !others.contains(entry.name())
+                          && known.stream()
+                              .noneMatch(one -> entry.appliesTo(one.name(), one.version())))
+                  .map(entry -> entry.name().value() + entry.versions()),
+              config.onlyBinary().stream()
+                  .filter(name -> !others.contains(name) && !locked.contains(name))
+                  .map(ProjectName::value))
+          .forEach(what ->
+              listener.on(
+                  new Event.Warning(
+                      config.file()
+                          + ": the settings for "
+                          + what
+                          + " apply to no locked version; correct or remove them")));
+    }
+  }
+
   /// A hermetic run gets an error instead.
   public static void warnOfNoSandbox(BuildRequest request, Listener listener) {
     if (request.sandbox() == SandboxChoice.NONE && !request.settings().toolchain().hermetic()) {
       listener.on(
           new Event.Warning("without a sandbox, builds can read and change all your files"));
     }
+  }
+
+  /// The minor versions that a hermetic lock would be for. Nothing is downloaded.
+  public List<String> pythonsToLock(BuildRequest request) {
+    return toolchains(request).pythonsToLock();
+  }
+
+  /// The indexes of these inputs, without the Python that builds them.
+  public Indexes indexes(BuildRequest request, List<RequirementsInput> inputs) {
+    return Indexes.of(plan(request, systems.anyOnHost(request), inputs), host, listener);
   }
 
   private ToolchainPlanner toolchains(BuildRequest request) {
@@ -298,10 +358,13 @@ public record Planner(BuildHost host, InputFiles files, Systems systems, Listene
   /// Names the packages and settings of the inputs that this run does not use.
   private void nameWhatIsLeftOut(BuildPlan plan) {
     List<RequirementsInput> inputs = plan.inputs();
-    for (RequirementsInput input : inputs) {
-      input.omissions().notes(input.path()).forEach(text -> listener.on(new Event.Note(text)));
-      input.installer().warnings().forEach(text -> listener.on(new Event.Warning(text)));
+    inputs.forEach(input ->
+        input.installer().warnings().forEach(text -> listener.on(new Event.Warning(text))));
+    if (plan.request().packages().synced()) {
+      return; // `asaman sync` names them when the choice is made
     }
+    inputs.forEach(input ->
+        input.omissions().notes(input.path()).forEach(text -> listener.on(new Event.Note(text))));
     plan.request().packages().onlyBinary().stream()
         .filter(name -> inputs.stream().allMatch(input -> input.installer().line(name).isEmpty()))
         .forEach(name ->

@@ -26,7 +26,7 @@ record ProjectPlanner(Settings settings, Interpreter python, Listener listener) 
       Optional<String> lockedBy,
       boolean strict) {
     Path file = found.file().path();
-    BuildLock lock = settings.isolation() ? found.content().get().orElse(null) : null;
+    BuildLock lock = settings.isolation() ? found.of(python).orElse(null) : null;
     if (lock == null) {
       if (lockedBy.isPresent()) {
         throw AsamanException.badFile(

@@ -90,7 +90,7 @@ public record ProjectPython(List<Path> inputs, Map<String, String> environment) 
 
   /// The one that counts comes first: uv replaces an environment that contradicts
   /// `.python-version`.
-  private List<PythonRequest> requests(Path input, Listener listener) {
+  public List<PythonRequest> requests(Path input, Listener listener) {
     List<Path> folders = projectFolders(input);
     List<PythonRequest> requests = new ArrayList<>();
     String name =

@@ -12,6 +12,7 @@ import java.util.Optional;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.asaman.engine.event.Listener;
 import org.asaman.engine.exec.RootSystem;
@@ -19,6 +20,8 @@ import org.asaman.engine.exec.SandboxChoice;
 import org.asaman.engine.exec.Toolchains;
 import org.asaman.engine.index.IndexOptions;
 import org.asaman.engine.index.Once;
+import org.asaman.engine.platform.Platform;
+import org.asaman.engine.process.OperatingSystem;
 import org.asaman.engine.python.Interpreter;
 import org.asaman.engine.request.BuildRequest;
 import org.asaman.engine.root.Roots;
@@ -28,6 +31,7 @@ import org.asaman.engine.toolchain.CondaForge;
 import org.asaman.engine.toolchain.PinnedToolchain;
 import org.asaman.engine.toolchain.Rattler;
 import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.Problem;
 import org.asaman.formats.requirements.Version;
 
 /// Finds the interpreters of a run, and opens its systems.
@@ -57,14 +61,59 @@ public final class Systems {
     }
   }
 
-  /// This machine with any Python, which only runs conda's client.
+  /// Like [#anyOnHost], and fails if this machine cannot run a hermetic build.
   TargetSystem forCondaClient(BuildRequest request) {
     refuseInHermeticBuild(request.root().isPresent(), "--root");
-    Interpreter python =
+    refuseIf(
+        !Platform.PINNED.isThisMachine(),
+        "hermetic builds need x86-64 Linux, and this is "
+            + OperatingSystem.current()
+            + " on "
+            + System.getProperty("os.arch"),
+        Platform.ELSEWHERE);
+    try {
+      requireSandbox(request);
+    } catch (AsamanException e) {
+      throw e.problem() instanceof Problem.NoSandbox(String what, String hint, _)
+          ? new AsamanException(
+              new Problem.NoSandbox(
+                  what,
+                  (hint.isEmpty() ? "" : hint + "; ")
+                      + "an emulated processor, as in Docker on an Arm Mac, may have none: then "
+                      + Platform.ELSEWHERE),
+              e)
+          : e;
+    }
+    return anyOnHost(request);
+  }
+
+  /// This machine with any Python, which builds nothing.
+  TargetSystem anyOnHost(BuildRequest request) {
+    return TargetSystem.of(
         onHost()
-            .named(Interpreter.launcher().map(Path::toString).orElse(BuildRequest.DEFAULT_PYTHON));
-    requireSandbox(request);
-    return TargetSystem.of(python, host, request.sandbox());
+            .named(Interpreter.launcher().map(Path::toString).orElse(BuildRequest.DEFAULT_PYTHON)),
+        host,
+        request.sandbox());
+  }
+
+  /// The first such Python among [#installedPythons]. It tries those on PATH before it starts the
+  /// others.
+  public Optional<Interpreter> installed(String minor, Predicate<Interpreter> wanted) {
+    ProjectPython project = new ProjectPython(List.of(), host.environment());
+    OtherPythons pythons =
+        new OtherPythons(project.trustedEnvironment(), host.files(), Optional.empty());
+    Predicate<Interpreter> fits = wanted.and(python -> python.minorVersion().equals(minor));
+    for (String program : List.of(project.defaultProgram(), minor)) {
+      try {
+        Interpreter found = pythons.named(program);
+        if (fits.test(found)) {
+          return Optional.of(found);
+        }
+      } catch (AsamanException _) {
+        // PATH lacks it.
+      }
+    }
+    return pythons.all().stream().filter(fits).findFirst();
   }
 
   /// The system of a plan with a toolchain.

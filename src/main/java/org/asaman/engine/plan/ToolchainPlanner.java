@@ -4,12 +4,15 @@ import static org.asaman.formats.problem.AsamanException.refuseIf;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.asaman.engine.lockfile.BuildLock;
+import org.asaman.engine.lockfile.LockTargets;
 import org.asaman.engine.python.Interpreter;
 import org.asaman.engine.request.BuildRequest;
 import org.asaman.engine.request.LockChoice;
@@ -46,11 +49,19 @@ record ToolchainPlanner(BuildRequest request, List<InputFiles.Lock> locks, Other
   List<Wanted> hermetic(Optional<BuildLock> bundled) {
     ToolchainOptions asked = request.settings().toolchain();
     List<InputFiles.Lock> hermetic =
-        locks.stream().filter(lock -> lock.hermetic().isPresent()).toList();
-    Optional<PinnedToolchain> locked =
+        locks.stream().filter(lock -> !lock.hermetic().isEmpty()).toList();
+    List<PinnedToolchain> locked =
         bundled
-            .or(() -> hermetic.stream().findFirst().flatMap(lock -> lock.content().get()))
-            .flatMap(BuildLock::hermetic);
+            .map(List::of)
+            .or(() ->
+                hermetic.stream()
+                    .findFirst()
+                    .flatMap(lock -> lock.content().get())
+                    .map(LockTargets::all))
+            .orElse(List.of())
+            .stream()
+            .flatMap(one -> one.hermetic().stream())
+            .toList();
     if (locked.isEmpty()) {
       List<Path> plain =
           Stream.concat(request.bundle().stream(), locks.stream().map(lock -> lock.file().path()))
@@ -70,19 +81,33 @@ record ToolchainPlanner(BuildRequest request, List<InputFiles.Lock> locks, Other
             && hermetic.size() < locks.size() + request.sources().size(),
         "only some of what is named has a hermetic lock",
         "add --hermetic, or build the rest in another run");
-    ToolchainSpec spec = locked.get().spec();
-    for (String python : request.pythons().isEmpty() ? List.<String>of() : pythons()) {
+    List<String> has = locked.stream().map(one -> one.spec().python()).toList();
+    List<String> wanted = request.pythons().isEmpty() ? has : pythons();
+    for (String python : wanted) {
       refuseIf(
-          !python.equals(spec.python()),
-          "the hermetic lock is for Python " + spec.python() + ", and " + python + " is asked for",
-          "leave --python out, or run asaman lock --python " + python);
+          !has.contains(python),
+          "the hermetic lock is for Python "
+              + String.join(" and ", has)
+              + ", and "
+              + python
+              + " is asked for",
+          "leave --python out, or run asaman lock "
+              + hermetic.stream().findFirst().map(lock -> lock.file().input() + " ").orElse("")
+              + pythonOptions(Stream.concat(has.stream(), wanted.stream())));
     }
     refuseIf(
-        asked.spec().isPresent() && !asked.allows(locked),
+        asked.spec().isPresent() && !asked.allows(locked.stream().findFirst()),
         "the hermetic lock does not pin the toolchain "
             + asked.spec().map(Object::toString).orElse(""),
         "run asaman lock " + asked.options());
-    return List.of(Wanted.exactly(locked.get()));
+    return locked.stream()
+        .filter(one -> wanted.contains(one.spec().python()))
+        .map(Wanted::exactly)
+        .toList();
+  }
+
+  private static String pythonOptions(Stream<String> versions) {
+    return versions.distinct().map("--python "::concat).collect(Collectors.joining(" "));
   }
 
   /// The one toolchain that the locks or records of a plan name, or else its options.
@@ -110,38 +135,66 @@ record ToolchainPlanner(BuildRequest request, List<InputFiles.Lock> locks, Other
         .or(() -> asked);
   }
 
-  /// The toolchain of a new lock. It keeps that of the old one, unless another is asked for. An
-  /// upgrade keeps only its spec, and a full one takes the newest build rules.
-  Optional<Wanted> toLock(LockChoice choice) {
+  /// The toolchains of a new lock, one for each hermetic Python. It keeps those of the old one,
+  /// unless others are asked for. An upgrade keeps only their specs, and a full one takes the
+  /// newest build rules.
+  List<Wanted> toLock(LockChoice choice) {
     ToolchainOptions asked = request.settings().toolchain();
     InputFiles.Lock before = locks.getFirst();
-    Optional<ToolchainSpec> stated = before.hermetic();
-    if (!asked.hermetic() && stated.isEmpty()) {
-      return before
-          .readable()
-          .flatMap(BuildLock::toolchain)
+    Optional<LockTargets> there = before.readable();
+    if (!asked.hermetic() && before.hermetic().isEmpty()) {
+      refuseIf(
+          request.pythons().size() > 1,
+          "only a hermetic lock holds several Pythons",
+          "add --hermetic, or name one");
+      return there
+          .flatMap(lock -> lock.first().toolchain())
           .filter(old -> asked.allows(Optional.of(old)))
           .map(old -> choice.upgradeAll() ? Wanted.of(old.spec()) : Wanted.exactly(old))
-          .or(() -> asked.spec().map(Wanted::of));
+          .or(() -> asked.spec().map(Wanted::of))
+          .stream()
+          .toList();
     }
-    Optional<PinnedToolchain> old = choice.keptToolchain(before.readable());
-    String python =
-        stated
-            .filter(_ -> request.pythons().isEmpty())
-            .map(ToolchainSpec::python)
-            .orElseGet(() -> pythons().getFirst());
-    ToolchainSpec spec =
-        spec(asked.spec().or(() -> stated).or(() -> old.map(PinnedToolchain::spec)), python)
-            .with(
-                before
-                    .readable()
-                    .flatMap(BuildLock::hermetic)
-                    .map(PinnedToolchain::spec)
-                    .or(() -> stated)
-                    .filter(_ -> !choice.upgradeAll())
-                    .map(ToolchainSpec::rules)
-                    .orElse(BuildRules.NEWEST));
-    return Optional.of(new Wanted(spec, old.filter(pinned -> pinned.spec().equals(spec))));
+    Optional<ToolchainSpec> stated = before.hermetic().stream().findFirst();
+    BuildRules rules =
+        there
+            .flatMap(lock -> lock.first().hermetic())
+            .map(PinnedToolchain::spec)
+            .or(() -> stated)
+            .filter(_ -> !choice.upgradeAll())
+            .map(ToolchainSpec::rules)
+            .orElse(BuildRules.NEWEST);
+    List<String> pythons = pythonsToLock();
+    refuseIf(
+        pythons.size() > 1 && rules.isFirst(),
+        "a lock with the first build rules holds one Python",
+        "run asaman lock " + before.file().input() + " --upgrade first, which changes your wheels");
+    refuseIf(
+        pythons.size() > LockTargets.MOST,
+        "a lock holds at most " + LockTargets.MOST + " Pythons",
+        "name fewer");
+    return pythons.stream()
+        .map(python -> {
+          Optional<PinnedToolchain> old =
+              choice.keptToolchain(there.map(lock -> lock.nearest(python)));
+          ToolchainSpec spec =
+              spec(asked.spec().or(() -> stated).or(() -> old.map(PinnedToolchain::spec)), python)
+                  .with(rules);
+          return new Wanted(spec, old.filter(pinned -> pinned.spec().equals(spec)));
+        })
+        .toList();
+  }
+
+  /// New Pythons come last, so that they change no wheel. The oldest comes first among them, as its
+  /// `abi3` wheels fit the others.
+  List<String> pythonsToLock() {
+    List<String> had = locks.getFirst().hermetic().stream().map(ToolchainSpec::python).toList();
+    List<String> wanted = request.pythons().isEmpty() && !had.isEmpty() ? had : pythons();
+    return Stream.concat(
+            had.stream().filter(wanted::contains),
+            wanted.stream().sorted(Comparator.comparing(Version::parse)))
+        .distinct()
+        .toList();
   }
 
   /// The minor versions that the request names. They need not be installed.

@@ -15,6 +15,10 @@ public record Platform(String machine, String javaArch, String condaFolder, Stri
   /// The platform of all pinned toolchains.
   public static final Platform PINNED = LINUX_X86_64;
 
+  /// The advice for a machine that cannot run hermetic builds.
+  public static final String ELSEWHERE =
+      "let CI build the wheels: see docs/ci-details.md#complete-a-pull-request";
+
   public boolean isThisMachine() {
     return OperatingSystem.current() == OperatingSystem.LINUX
         && javaArch.equals(System.getProperty("os.arch"));

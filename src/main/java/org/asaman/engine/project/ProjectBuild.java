@@ -69,7 +69,7 @@ public record ProjectBuild(
       return new ProjectSdist(
           made.get().built(),
           made.get().file(),
-          new Pins.Project(plan, date, made.get().pins().own()));
+          new Pins.Project(plan, date, sources.withPins(plan, folder.source()).pins()));
     }
     ProjectSdist sdist = sdist(plan, folder, date);
     if (isRelease()) {

@@ -1,6 +1,7 @@
 package org.asaman.engine.records;
 
 import java.nio.file.Path;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
@@ -78,7 +79,8 @@ public record ExpectedInputs(
 
   /// For any other wheel. If it is one of the project in this folder, the project's lock pins its
   /// tools.
-  public static ExpectedInputs in(Path folder, WheelName wheel, InstallerConfig installer) {
+  public static ExpectedInputs in(
+      Path folder, WheelName wheel, Optional<BuildRecord> record, InstallerConfig installer) {
     PinFile pins = new PinFile(LockFile.ofProject(folder), PinFile.Kind.PROJECT_LOCK, true);
     return new ExpectedInputs(
         wheel,
@@ -87,9 +89,18 @@ public record ExpectedInputs(
         LocalProjects.name(folder)
             .filter(wheel.name()::equals)
             .flatMap(_ -> LockFile.readProject(folder))
+            .map(lock -> lock.nearest(wheel, record))
             .filter(lock -> lock.interpreter().mayInstall(wheel))
             .map(lock -> new Pins.Locked(pins, lock, lock.project())),
         installer);
+  }
+
+  /// If several files or Pythons have a wheel, asaman's locks come first, and then those that its
+  /// record fits.
+  public static Comparator<ExpectedInputs> bestFor(Optional<BuildRecord> record) {
+    return Comparator.comparing((ExpectedInputs one) -> one.locked().isEmpty())
+        .thenComparing(
+            one -> record.map(claim -> one.differences(claim.inputs()).size()).orElse(0));
   }
 
   /// Answers "was this wheel built from this lock?" without a build. It was if nothing differs, and

@@ -117,7 +117,7 @@ public final class RecordComparison {
 
   private void dependency(LockedPackage entry) {
     BuildRecord.BuildSystem system = recorded.buildSystem();
-    if (!entry.release().equals(expected.wheel().release())) {
+    if (!expected.wheel().release().isBuildOf(entry.release())) {
       compare("version", expected.wheel().version(), entry.release().version());
     }
     compare(

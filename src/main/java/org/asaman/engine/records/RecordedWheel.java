@@ -79,7 +79,7 @@ public record RecordedWheel(Path wheel, Digest digest, BuildRecord record, boole
 
     try {
       RecordedWheel read = new RecordedWheel(wheel, digest, record, named);
-      if (!read.name().release().equals(read.release())) {
+      if (!read.name().release().isBuildOf(read.release())) {
         throw refused(wheel, "has the build record of another release", "build it again");
       }
       // This parses every field that a rebuild can use.
@@ -113,9 +113,9 @@ public record RecordedWheel(Path wheel, Digest digest, BuildRecord record, boole
         ProjectName.of(record.inputs().name()), Version.parse(record.inputs().version()));
   }
 
-  private static Digest digest(Path wheel) {
+  public static Digest digest(Path wheel) {
     try {
-      return Digest.of(Files.readAllBytes(wheel));
+      return Digest.ofFile(wheel);
     } catch (IOException e) {
       throw AsamanException.unreadable(wheel, e);
     }

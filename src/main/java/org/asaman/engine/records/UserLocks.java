@@ -13,6 +13,7 @@ import org.asaman.engine.installer.InstallerConfig;
 import org.asaman.engine.installer.InstallerReader;
 import org.asaman.engine.lockfile.BuildLock;
 import org.asaman.engine.lockfile.LockFile;
+import org.asaman.engine.lockfile.LockTargets;
 import org.asaman.engine.lockfile.LockedInterpreter;
 import org.asaman.engine.plan.InputFiles;
 import org.asaman.engine.plan.ProjectPython;
@@ -39,7 +40,7 @@ public final class UserLocks {
   private final List<Source> sources = new ArrayList<>();
   private final Lazy<InstallerConfig> settings;
 
-  /// A lock or requirements file, with asaman's lock beside it.
+  /// A lock or requirements file, with asaman's lock for one Python.
   private record Source(RequirementsInput input, Optional<BuildLock> lock) {
     ExpectedInputs of(WheelName wheel) {
       return ExpectedInputs.of(wheel, input.path(), input.lines(), lock, input.installer());
@@ -57,11 +58,19 @@ public final class UserLocks {
             InstallerReader.ofProject(Path.of(""), environment, pythons.getFirst().markers()));
     for (Path file :
         request.requirements().isEmpty() ? filesIn(project()) : request.requirements()) {
-      Optional<BuildLock> lock = LockFile.read(file);
-      Map<String, String> markers =
-          lock.map(one -> one.interpreter().markers(pythons.getFirst()))
-              .orElseGet(() -> VerifyPythons.fitting(List.of(file), pythons).markers());
-      sources.add(new Source(read(file, markers, environment), lock));
+      List<BuildLock> targets = LockFile.read(file).map(LockTargets::all).orElse(List.of());
+      for (BuildLock lock : targets) {
+        sources.add(
+            new Source(
+                read(file, lock.interpreter().markers(pythons::getFirst), environment),
+                Optional.of(lock)));
+      }
+      if (targets.isEmpty()) {
+        sources.add(
+            new Source(
+                read(file, VerifyPythons.fitting(List.of(file), pythons).markers(), environment),
+                Optional.empty()));
+      }
     }
   }
 
@@ -118,17 +127,13 @@ public final class UserLocks {
     return sources.isEmpty();
   }
 
-  /// What the files say of a wheel. If several have it, asaman's locks come first, and then those
-  /// that its record fits.
+  /// What the files say of a wheel.
   public ExpectedInputs expected(WheelName wheel, Optional<BuildRecord> record) {
     return sources.stream()
         .map(source -> source.of(wheel))
         .filter(one -> one.line().isPresent())
-        .min(
-            Comparator.comparing((ExpectedInputs one) -> one.locked().isEmpty())
-                .thenComparing(
-                    one -> record.map(claim -> one.differences(claim.inputs()).size()).orElse(0)))
-        .orElseGet(() -> ExpectedInputs.in(Path.of(""), wheel, settings.get()));
+        .min(ExpectedInputs.bestFor(record))
+        .orElseGet(() -> ExpectedInputs.in(Path.of(""), wheel, record, settings.get()));
   }
 
   /// How a wheel is rebuilt.

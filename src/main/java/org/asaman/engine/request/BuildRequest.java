@@ -7,6 +7,7 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import org.asaman.engine.environment.AsOf;
 import org.asaman.engine.exec.SandboxChoice;
+import org.asaman.engine.lockfile.PackageChoice;
 import org.asaman.engine.system.Repair;
 
 /// All that is asked of a run.
@@ -94,7 +95,28 @@ public record BuildRequest(
 
   /// The same for one other interpreter.
   public BuildRequest withPython(Path python) {
-    return with(requirements, sources, projects, settings, List.of(python.toString()));
+    return withPythons(List.of(python.toString()));
+  }
+
+  public BuildRequest withPythons(List<String> names) {
+    return with(requirements, sources, projects, settings, names);
+  }
+
+  public BuildRequest with(PackageChoice other) {
+    return new BuildRequest(
+        requirements,
+        sources,
+        projects,
+        noHash,
+        lockedBy,
+        bundle,
+        settings,
+        pythons,
+        sandbox,
+        root,
+        index,
+        servers,
+        other);
   }
 
   private BuildRequest with(

@@ -1,10 +1,13 @@
 package org.asaman.engine.request;
 
+import java.nio.file.Path;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.asaman.engine.lockfile.BuildLock;
+import org.asaman.engine.lockfile.LockTargets;
 import org.asaman.engine.toolchain.PinnedToolchain;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
@@ -42,5 +45,13 @@ public record LockChoice(
           return lock.toolchain()
               .filter(old -> old.packages().stream().noneMatch(one -> one.isAmong(libraries)));
         });
+  }
+
+  /// A warning for each name that may be misspelt.
+  public List<String> unknownUpgrades(LockTargets lock, Path file) {
+    return upgrades.stream()
+        .filter(name -> lock.all().stream().noneMatch(one -> one.has(name)))
+        .map(name -> "--upgrade " + name + ": " + file + " has nothing of this name")
+        .toList();
   }
 }

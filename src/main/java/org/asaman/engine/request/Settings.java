@@ -42,6 +42,10 @@ public record Settings(
         time, folder, jobs, asOf, timeout, raw, isolation, tools, layout, done, toolchain);
   }
 
+  public Settings withOutput(Path folder) {
+    return toRebuild(folder, epoch, buildDeps, repair);
+  }
+
   public boolean fromSource() {
     return buildDeps == BuildDeps.SOURCE;
   }

@@ -4,7 +4,6 @@ import static org.asaman.formats.problem.AsamanException.refuseIf;
 
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -20,7 +19,8 @@ import org.asaman.engine.event.Event;
 import org.asaman.engine.event.Listener;
 import org.asaman.engine.index.PackageIndex;
 import org.asaman.engine.lockfile.BuildLock;
-import org.asaman.engine.lockfile.LockFile;
+import org.asaman.engine.lockfile.LockChanges;
+import org.asaman.engine.lockfile.LockTargets;
 import org.asaman.engine.lockfile.LockedSettings;
 import org.asaman.engine.output.BuildResult;
 import org.asaman.engine.output.EarlierWheels;
@@ -30,6 +30,7 @@ import org.asaman.engine.output.RunMemory;
 import org.asaman.engine.output.WheelOutput;
 import org.asaman.engine.plan.BuildPlan;
 import org.asaman.engine.plan.Indexes;
+import org.asaman.engine.plan.InputFiles;
 import org.asaman.engine.plan.LockPlan;
 import org.asaman.engine.plan.Pins;
 import org.asaman.engine.plan.Planner;
@@ -41,6 +42,7 @@ import org.asaman.engine.project.ProjectSdist;
 import org.asaman.engine.python.Interpreter;
 import org.asaman.engine.rebuild.Rebuilds;
 import org.asaman.engine.rebuild.RecipeBuilds;
+import org.asaman.engine.records.ExpectedInputs;
 import org.asaman.engine.records.RecordedBuild;
 import org.asaman.engine.records.UserLocks;
 import org.asaman.engine.remote.Cluster;
@@ -50,12 +52,14 @@ import org.asaman.engine.request.OutputLayout;
 import org.asaman.engine.request.ServerChoice;
 import org.asaman.engine.run.Outcome;
 import org.asaman.engine.run.WheelHandler;
+import org.asaman.engine.store.HostFiles;
 import org.asaman.engine.store.Store;
 import org.asaman.engine.system.BuildHost;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.otherlocks.Selection;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
+import org.asaman.formats.project.RealPath;
 import org.asaman.formats.requirements.Release;
 
 /// Builds wheels from source: the one way into the engine.
@@ -73,6 +77,10 @@ public final class BuildService implements AutoCloseable {
   /// What is remembered between runs.
   public Store store() {
     return host.store();
+  }
+
+  public String program() {
+    return host.program();
   }
 
   /// The user's environment variables, for programs such as git.
@@ -117,11 +125,7 @@ public final class BuildService implements AutoCloseable {
       requireSandbox(request);
     }
     Listener listener = memory.<Listener>map(heard -> heard).orElse(said);
-    int atOnce =
-        server
-            .filter(ServerChoice.Server::executes)
-            .map(ServerChoice.Server::jobs)
-            .orElse(request.settings().jobs());
+    int atOnce = atOnce(request, server);
     try (Servers servers = Servers.open(server.stream().toList(), false, host, listener)) {
       // The memory repeats what is said from here on.
       Planner remembered = new Planner(host, planner.files(), planner.systems(), listener);
@@ -169,6 +173,33 @@ public final class BuildService implements AutoCloseable {
     return results;
   }
 
+  /// Builds a locked requirements file for one Python, but for the releases whose wheels are
+  /// `given`. Load tests get these too.
+  public List<Outcome> runWithout(Planner planner, BuildRequest request, Map<Release, Path> given)
+      throws InterruptedException {
+    BuildPlan plan = onePlan(planner, request).without(given.keySet());
+    Optional<ServerChoice.Server> server = server(plan);
+    if (server.isEmpty()) {
+      requireSandbox(request);
+    }
+    try (Servers servers =
+        Servers.open(server.stream().toList(), false, host, planner.listener())) {
+      Wiring wiring = new Wiring(host, plan, servers.one(), false, planner.listener());
+      WheelOutput output = wiring.output(new EarlierWheels());
+      given.forEach((release, wheel) ->
+          output.wheels().add(release, HostFiles.put(RealPath.of(wheel), store())));
+      int atOnce = atOnce(request, server);
+      return output.finish(wiring.run(List.of(), atOnce, output), plan.published(), atOnce);
+    }
+  }
+
+  private static int atOnce(BuildRequest request, Optional<ServerChoice.Server> server) {
+    return server
+        .filter(ServerChoice.Server::executes)
+        .map(ServerChoice.Server::jobs)
+        .orElse(request.settings().jobs());
+  }
+
   /// Makes the sdists of a plan's projects, always on this machine.
   private List<ProjectSdist> sdists(BuildPlan plan, List<ProjectSdist> earlier, Listener listener)
       throws InterruptedException {
@@ -212,7 +243,7 @@ public final class BuildService implements AutoCloseable {
     if (place) {
       writeMissingLocks(planner, request, listener);
     }
-    BuildPlan plan = planner.toBuild(onePython(request)).getFirst();
+    BuildPlan plan = onePlan(planner, request);
     if (!hasWork(plan, "verify", listener)) {
       return List.of();
     }
@@ -255,14 +286,14 @@ public final class BuildService implements AutoCloseable {
       throws InterruptedException {
     BuildRequest request = batch.getFirst().request();
     requireSandbox(request);
-    boolean ofProject = batch.getFirst().expected().isOfProject();
+    ExpectedInputs first = batch.getFirst().expected();
     BuildPlan plan =
         planner(request, listener)
             .toRebuild(
                 request,
                 batch.getFirst().inputs(),
                 batch.stream().map(RecordedBuild::plan).toList(),
-                Collections.nCopies(ofProject ? batch.size() : 0, Path.of(".")));
+                first.locked().filter(_ -> first.isOfProject()).map(Pins.Locked::lock));
     Wiring wiring = here(plan, listener);
     return wiring.run(
         sdists(plan, List.of(), listener),
@@ -270,18 +301,39 @@ public final class BuildService implements AutoCloseable {
         finish.apply(wiring.rebuilds(List.of(), false)));
   }
 
-  /// Finds out every input of the builds of a requirements file or a project, and builds no wheel
-  /// of theirs.
-  public BuildLock lock(BuildRequest request, LockChoice choice, Listener shown)
+  /// A lock that was just made.
+  ///
+  /// @param written whether its file changed
+  public record Locked(LockTargets lock, LockChanges changes, boolean written) {}
+
+  /// Writes the lock of a requirements file or a project, and builds no wheel of theirs.
+  public Locked lock(BuildRequest request, LockChoice choice, Listener shown)
       throws InterruptedException {
-    Listener listener = once(shown);
-    return lock(planner(request, listener), request, choice, listener);
+    return lock(planner(request, once(shown)), request, choice);
   }
 
-  private BuildLock lock(
-      Planner planner, BuildRequest request, LockChoice choice, Listener listener)
+  /// The same as one step of a longer run.
+  public Locked lock(Planner planner, BuildRequest request, LockChoice choice)
       throws InterruptedException {
-    LockPlan plan = planner.toLock(onePython(request), choice);
+    InputFiles.Lock before = planner.files().locks(request).getFirst();
+    List<BuildLock> targets = new ArrayList<>();
+    for (LockPlan plan : planner.toLock(request, choice)) {
+      targets.add(lock(plan, choice, planner.listener()));
+    }
+    LockTargets lock = new LockTargets(targets);
+    planner.warnOfUnusedSettings(request, lock);
+    choice
+        .unknownUpgrades(lock, before.file().path())
+        .forEach(text -> planner.listener().on(new Event.Warning(text)));
+    return new Locked(
+        lock,
+        LockChanges.between(before.readable(), lock),
+        planner.files().write(lock, request.packages(), before.file().path()));
+  }
+
+  private BuildLock lock(LockPlan plan, LockChoice choice, Listener listener)
+      throws InterruptedException {
+    BuildRequest request = plan.unlocked().request();
     boolean ofProject = !request.projects().isEmpty();
     Optional<ServerChoice.Server> server = ofProject ? Optional.empty() : server(plan.unlocked());
     if (!plan.unlocked().isLocked() && server.isEmpty()) {
@@ -303,7 +355,7 @@ public final class BuildService implements AutoCloseable {
   public SortedMap<String, Digest> bundle(BuildRequest request, Path output, Listener shown)
       throws InterruptedException {
     Listener listener = once(shown);
-    BuildPlan plan = planner(request, listener).toBuild(onePython(request)).getFirst();
+    BuildPlan plan = onePlan(planner(request, listener), request);
     List<Pins.Locked> entries =
         plan.packages().stream().flatMap(one -> one.locked().stream()).toList();
     List<Release> wanted = entries.stream().map(one -> one.entry().release()).toList();
@@ -400,7 +452,7 @@ public final class BuildService implements AutoCloseable {
     Planner.warnOfNoSandbox(request, listener);
   }
 
-  private Planner planner(BuildRequest request, Listener listener) {
+  public Planner planner(BuildRequest request, Listener listener) {
     begin(request, listener);
     return new Planner(host, request.packages().selection(), listener);
   }
@@ -421,6 +473,15 @@ public final class BuildService implements AutoCloseable {
     return !plan.isEmpty();
   }
 
+  private static BuildPlan onePlan(Planner planner, BuildRequest request) {
+    List<BuildPlan> plans = planner.toBuild(onePython(request));
+    refuseIf(
+        plans.size() > 1,
+        "the lock has several Pythons, and this takes one",
+        "name it, as in --python " + plans.getFirst().python().minorVersion());
+    return plans.getFirst();
+  }
+
   private static BuildRequest onePython(BuildRequest request) {
     refuseIf(
         request.pythons().size() > 1,
@@ -433,9 +494,7 @@ public final class BuildService implements AutoCloseable {
       throws InterruptedException {
     for (var lock : planner.missingLocks(request).entrySet()) {
       try {
-        boolean _ =
-            LockFile.write(
-                lock(planner, lock.getValue(), LockChoice.USUAL, listener), lock.getKey());
+        Locked _ = lock(planner, lock.getValue(), LockChoice.USUAL);
       } catch (AsamanException e) {
         if (!isOfPackages(e.problem())) {
           throw e;

@@ -3,10 +3,12 @@ package org.asaman.engine.store;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
+import java.security.MessageDigest;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -15,6 +17,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
 
@@ -109,6 +112,29 @@ public record HostFiles(Optional<Store> memory) {
     } catch (NoSuchFileException _) {
       return Optional.of(Digest.ofUtf8("not there"));
     } catch (IOException _) {
+      return Optional.empty();
+    }
+  }
+
+  /// Changes when a file or anything below a folder does. No file is read. Empty where a change
+  /// could go unnoticed.
+  public static Optional<Digest> stateOfTree(Path top) {
+    if (Files.notExists(top)) {
+      return Optional.of(Digest.ofUtf8("not there"));
+    }
+    MessageDigest state = Digest.sha256();
+    Instant recently = Instant.now().minus(TICK);
+    try (Stream<Path> files = Files.walk(top.toRealPath())) {
+      for (Path file : files.toList()) {
+        Instant changed = ((FileTime) Files.getAttribute(file, "unix:ctime")).toInstant();
+        if (changed.getNano() == 0 && changed.isAfter(recently)) {
+          return Optional.empty(); // this file system counts whole seconds
+        }
+        state.update(
+            (file + "\0" + changed.getEpochSecond() + "." + changed.getNano()).getBytes(UTF_8));
+      }
+      return Optional.of(Digest.of(state, 0));
+    } catch (IOException | UncheckedIOException | UnsupportedOperationException _) {
       return Optional.empty();
     }
   }

@@ -314,11 +314,8 @@ public final class CondaForge {
     requireNetwork(missing.getFirst().fileName());
     listener.on(
         new Event.Note(
-            "downloading "
-                + shown(spec, missing)
-                + " ("
-                + Math.ceilDiv(size(missing), 1_000_000)
-                + " MB)"));
+            "downloading " + shown(spec, missing) + " (" + Wording.megabytes(size(missing)) + ")"));
+    listener.on(new Event.Phase(shown(spec, missing), "fetch " + Wording.megabytes(size(missing))));
     Path folder = store.temporaryFolder("toolchain");
     try {
       var _ =
@@ -341,6 +338,7 @@ public final class CondaForge {
         store.cache(downloadKey(one), got);
       }
     } finally {
+      listener.on(new Event.Waiting(shown(spec, missing)));
       store.discard(folder);
     }
   }

@@ -46,6 +46,11 @@ public record CondaPackage(String path, Digest content) {
     return parts.matches() ? Optional.of(parts.group(2)) : Optional.empty();
   }
 
+  /// `VERSION-BUILD`
+  public String build() {
+    return fileName().substring(name().length()).replaceAll("^-|\\.(conda|tar\\.bz2)$", "");
+  }
+
   /// Name and version, as they are shown.
   public String subject() {
     return name() + version().map(text -> " " + text).orElse("");

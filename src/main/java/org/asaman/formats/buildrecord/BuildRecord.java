@@ -9,6 +9,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
+import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.problem.Wording;
@@ -74,7 +75,29 @@ public record BuildRecord(String schema, WheelFile wheel, Inputs inputs, Run run
       long sourceDateEpoch,
       SortedMap<String, String> environment,
       Optional<Repair> repair,
-      Optional<List<String>> wraps) {}
+      Optional<List<String>> wraps) {
+    /// Identifies the inputs that a lock and the options decide, without those of the machine.
+    /// Verified files store it, so it must never change.
+    public String lockedDigest() {
+      List<?> parts =
+          List.of(
+              sdist.sha256(),
+              buildSystem.settings(),
+              buildRequirements.stream()
+                  .map(tool -> tool.name() + " " + tool.version() + " " + tool.from())
+                  .sorted()
+                  .toList(),
+              crates,
+              pinnedToolchain
+                  .map(pinned -> pinned.spec() + pinned.packages())
+                  .orElse(python.version().replaceFirst("\\.[^.]*$", "")),
+              sourceDateEpoch,
+              environment,
+              repair.map(done -> done.asked().orElse("") + done.strip()).orElse(""),
+              wraps.orElse(List.of()));
+      return Digest.ofUtf8(parts.toString()).hash().substring(0, 16);
+    }
+  }
 
   /// The toolchain from conda-forge.
   ///

@@ -46,7 +46,7 @@ public record Config(
 
   /// The settings of one table, and the versions of the project that they are for.
   public record Entry(ProjectName name, SpecifierSet versions, PackageConfig settings) {
-    boolean appliesTo(ProjectName project, Version version) {
+    public boolean appliesTo(ProjectName project, Version version) {
       return name.equals(project) && versions.contains(version);
     }
   }

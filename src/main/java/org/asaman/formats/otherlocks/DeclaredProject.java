@@ -19,7 +19,7 @@ record DeclaredProject(Table root) {
   static Optional<DeclaredProject> beside(Path lock) {
     return Optional.of(lock.resolveSibling("pyproject.toml"))
         .filter(Files::isRegularFile)
-        .map(file -> new DeclaredProject(Table.readSettings(file, LockedLines.LIMIT)))
+        .map(file -> new DeclaredProject(Table.readSettings(file, Table.LOCK_LIMIT)))
         .filter(found -> found.root.has("project") || !found.tool("poetry").keys().isEmpty());
   }
 

@@ -23,7 +23,7 @@ import org.asaman.formats.toml.Table;
 record DirectEntry(Table entry, ProjectName name, Optional<Marker> marker) {
   RequirementLine line(boolean installed) {
     if (!installed && isFolder()) {
-      return LockedLines.own(entry);
+      return LockedLines.own(entry, marker);
     }
     Optional<Version> version = LockedLines.versionIfValid(entry);
     Optional<String> repository =
@@ -37,7 +37,12 @@ record DirectEntry(Table entry, ProjectName name, Optional<Marker> marker) {
                         repository.get(),
                         first("resolved_reference", "commit-id", "revision"),
                         first("subdirectory"))
-                    .map(commit -> new Target.Git(name, version, marker, commit));
+                    .map(commit ->
+                        new Target.Git(
+                            name,
+                            version,
+                            marker,
+                            commit.asked(first("reference", "requested-revision", "ref"))));
     return source
         .map(target -> LockedLines.line(entry, target, hashes()))
         .orElseGet(() ->

@@ -18,6 +18,7 @@ import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.project.LocalProjects;
 import org.asaman.formats.project.ProjectFiles;
+import org.asaman.formats.requirements.LocalFolder;
 import org.asaman.formats.requirements.PipedInput;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.RequirementLine;
@@ -45,7 +46,30 @@ public record InputReader(
       Path file,
       Optional<LockContents> lock,
       Optional<RequirementsFile> requirements,
-      List<Problem> problems) {}
+      List<Problem> problems) {
+    /// Its entries for all platforms, groups and extras.
+    public List<RequirementLine> all() {
+      return lock.map(LockContents::all).orElseGet(() -> requirements.orElseThrow().lines());
+    }
+
+    /// The user's own projects that it lists for an installation.
+    public List<LocalFolder> folders(Selection selection, Map<String, String> markers) {
+      return lock
+          .map(contents -> contents.select(selection, () -> markers))
+          .orElseGet(this::all)
+          .stream()
+          .flatMap(line ->
+              line.target() instanceof Target.OwnProject own && line.appliesTo(markers)
+                  ? own.folder().stream()
+                  : Stream.empty())
+          .distinct()
+          .toList();
+    }
+
+    public Optional<SpecifierSet> requiresPython() {
+      return lock.flatMap(LockContents::requiresPython);
+    }
+  }
 
   /// Reads a file once, for any interpreter.
   public Parsed parse(Path file) {
@@ -84,11 +108,12 @@ public record InputReader(
         parsed.lock().map(contents -> new ParsedLock(parsed.file(), contents, markers));
     RequirementsFile selected = selected(parsed, problems);
     Set<ProjectName> elsewhere =
-        lock.map(one -> one.contents().all()).orElse(selected.lines()).stream()
-            .filter(line ->
-                !(line.target() instanceof Target.Named || line.target() instanceof Target.Odd))
-            .flatMap(line -> line.project().stream())
-            .collect(Collectors.toSet());
+        (lock.isPresent() ? parsed.all() : selected.lines())
+            .stream()
+                .filter(line ->
+                    !(line.target() instanceof Target.Named || line.target() instanceof Target.Odd))
+                .flatMap(line -> line.project().stream())
+                .collect(Collectors.toSet());
     if (!problems.isEmpty() || (lock.isEmpty() && !selection.installed())) {
       return new Input(selected, Omissions.NONE, elsewhere);
     }

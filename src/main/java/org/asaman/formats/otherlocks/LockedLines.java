@@ -2,6 +2,7 @@ package org.asaman.formats.otherlocks;
 
 import java.net.URLDecoder;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
 import java.time.Instant;
 import java.time.format.DateTimeParseException;
 import java.util.ArrayList;
@@ -17,6 +18,7 @@ import java.util.stream.Stream;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.requirements.ArchiveName;
 import org.asaman.formats.requirements.Hash;
+import org.asaman.formats.requirements.LocalFolder;
 import org.asaman.formats.requirements.LockedFile;
 import org.asaman.formats.requirements.LockedIndex;
 import org.asaman.formats.requirements.Marker;
@@ -32,8 +34,6 @@ import org.asaman.formats.toml.Table;
 /// What a lock file pins, as lines of a requirements file.
 final class LockedLines {
   private static final Marker ALWAYS = Marker.parse("'' in os_name");
-
-  static final long LIMIT = 64L << 20;
 
   private LockedLines() {}
 
@@ -125,8 +125,21 @@ final class LockedLines {
             || (editable && !ArchiveName.isWheel(path) && !ArchiveName.isSdist(path)));
   }
 
-  static RequirementLine own(Table entry) {
-    return line(entry, new Target.OwnProject(nameIfValid(entry), Optional.empty()), List.of());
+  static RequirementLine own(Table entry, Optional<Marker> marker) {
+    Table source =
+        Stream.of("source", "directory")
+            .filter(entry::isTable)
+            .findFirst()
+            .map(entry::table)
+            .orElse(entry);
+    boolean editable =
+        source.isText("editable") || source.isTrue("editable") || entry.isTrue("develop");
+    Optional<LocalFolder> folder =
+        Stream.of("editable", "directory", "path", "url")
+            .filter(source::isText)
+            .findFirst()
+            .flatMap(key -> LocalFolder.of(source.text(key), editable, Path.of(entry.file())));
+    return line(entry, new Target.OwnProject(nameIfValid(entry), marker, folder), List.of());
   }
 
   /// A release from an index whose `files` each have a `hash`, as Poetry and PDM list them.

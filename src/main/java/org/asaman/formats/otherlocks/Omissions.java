@@ -32,8 +32,8 @@ public record Omissions(
     return byGroup.contains(release.subject()) || byExtra.contains(release.subject());
   }
 
-  /// Says what a build leaves out, and how to get it.
-  public List<String> notes(Path file) {
+  /// Says what a selection leaves out, and how to get it.
+  public List<String> groupsAndExtras(Path file) {
     List<String> notes = new ArrayList<>();
     if (!byGroup.isEmpty()) {
       notes.add(
@@ -51,6 +51,12 @@ public record Omissions(
           "%s: left out %s in extras (%s); add --extra NAME or --all-extras"
               .formatted(file, Wording.count(byExtra.size(), "package"), Wording.some(byExtra, 3)));
     }
+    return notes;
+  }
+
+  /// The same for a build, which also leaves out folders.
+  public List<String> notes(Path file) {
+    List<String> notes = new ArrayList<>(groupsAndExtras(file));
     if (!folders.isEmpty()) {
       notes.add(
           "%s: left out your own project folders (%s); your installer builds them, and so does asaman build FOLDER"

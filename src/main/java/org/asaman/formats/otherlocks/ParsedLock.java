@@ -72,7 +72,7 @@ record ParsedLock(Path file, LockContents contents, Supplier<Map<String, String>
     private static Table toml(Path file) {
       return PipedInput.text(file)
           .map(text -> Table.parse(file.toString(), text, ""))
-          .orElseGet(() -> Table.read(file, LockedLines.LIMIT, ""));
+          .orElseGet(() -> Table.read(file, Table.LOCK_LIMIT, ""));
     }
   }
 

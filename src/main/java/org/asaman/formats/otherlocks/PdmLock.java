@@ -139,7 +139,7 @@ record PdmLock(Path file, Table metadata, List<Table> entries) implements LockCo
     if (Set.of("url", "path").contains(kind)
         && LockedLines.isOwnFolder(
             entry.text(kind).replace("file:///${PROJECT_ROOT}", "."), entry.isTrue("editable"))) {
-      return LockedLines.own(entry);
+      return LockedLines.own(entry, marker);
     }
     return new DirectEntry(entry, name, marker).line(installed);
   }

@@ -16,6 +16,7 @@ import java.util.stream.Stream;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.requirements.GitSource;
 import org.asaman.formats.requirements.Hash;
+import org.asaman.formats.requirements.LocalFolder;
 import org.asaman.formats.requirements.LockedIndex;
 import org.asaman.formats.requirements.Marker;
 import org.asaman.formats.requirements.Origin;
@@ -27,6 +28,7 @@ import org.asaman.formats.requirements.SpecifierSet;
 import org.asaman.formats.requirements.Target;
 import org.asaman.formats.requirements.Version;
 import org.asaman.formats.requirements.Whence;
+import org.asaman.formats.toml.Table;
 import tools.jackson.core.JacksonException;
 import tools.jackson.core.JsonParser;
 import tools.jackson.core.JsonToken;
@@ -104,9 +106,9 @@ final class PipfileLock implements LockContents {
     PipfileLock lock = new PipfileLock(file);
     try (JsonParser parser =
         piped.isPresent() ? JSON.createParser(piped.get()) : JSON.createParser(file)) {
-      if (piped.isEmpty() && Files.size(file) > LockedLines.LIMIT) {
+      if (piped.isEmpty() && Files.size(file) > Table.LOCK_LIMIT) {
         throw AsamanException.badFile(
-            file, "is larger than " + (LockedLines.LIMIT >> 20) + " MiB", "");
+            file, "is larger than " + (Table.LOCK_LIMIT >> 20) + " MiB", "");
       }
       lock.parse(parser);
     } catch (IOException e) {
@@ -239,7 +241,11 @@ final class PipfileLock implements LockContents {
                     && !path.contains("://")
                     && DirectEntry.archive(path, file, name, marker).isEmpty()))
         .isPresent()) {
-      return entry.as(new Target.OwnProject(Optional.of(name), marker));
+      return entry.as(
+          new Target.OwnProject(
+              Optional.of(name),
+              marker,
+              source.flatMap(entry::text).flatMap(place -> LocalFolder.of(place, editable, file))));
     }
     Optional<Target> buildable =
         installed
@@ -249,7 +255,9 @@ final class PipfileLock implements LockContents {
                 .flatMap(place ->
                     source.get().equals("git")
                         ? GitSource.of(place, entry.text("ref"), entry.text("subdirectory"))
-                            .map(commit -> new Target.Git(name, entry.version(), marker, commit))
+                            .map(commit ->
+                                new Target.Git(
+                                    name, entry.version(), marker, commit.asked(entry.text("ref"))))
                         : DirectEntry.archive(place, file, name, marker));
     if (buildable.isPresent()) {
       return new RequirementLine(entry.origin(), buildable.get(), entry.hashes(), Map.of());

@@ -153,7 +153,7 @@ record PoetryLock(
     String type = source.textIfAny("type").orElse("");
     if (type.equals("directory")
         && LockedLines.isOwnFolder(source.text("url"), entry.isTrue("develop"))) {
-      return LockedLines.own(entry);
+      return LockedLines.own(entry, marker);
     }
     if (NOT_FROM_AN_INDEX.contains(type)) {
       return new DirectEntry(entry, name, marker).line(installed);

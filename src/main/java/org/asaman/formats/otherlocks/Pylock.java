@@ -83,7 +83,7 @@ record Pylock(Path folder, Table root) implements LockContents {
         .tableIfAny("directory")
         .filter(own -> LockedLines.isOwnFolder(own.text("path"), own.isTrue("editable")))
         .isPresent()) {
-      return LockedLines.own(entry);
+      return LockedLines.own(entry, marker);
     }
     if (files.isEmpty()) {
       return !installed && entry.has("archive")

@@ -49,6 +49,21 @@ public record Selection(
         .toList();
   }
 
+  /// Reads what [#options] gives.
+  public static Selection parse(List<String> options) {
+    Set<String> groups = new TreeSet<>();
+    Set<String> extras = new TreeSet<>();
+    for (String option : options) {
+      if (option.matches("--(group|extra)=.+")) {
+        (option.startsWith("--group") ? groups : extras).add(option.split("=", 2)[1]);
+      } else if (!option.matches("--all-(groups|extras)")) {
+        throw new IllegalArgumentException("'" + option + "' chooses no packages");
+      }
+    }
+    return new Selection(
+        false, groups, extras, options.contains("--all-groups"), options.contains("--all-extras"));
+  }
+
   public boolean hasNames() {
     return !groups.isEmpty() || !extras.isEmpty();
   }

@@ -127,7 +127,7 @@ record UvLock(Table root, List<Table> entries, Set<ProjectName> members) impleme
     Table source = entry.table("source");
     // A folder has no wheel to verify, and no hash to build from.
     if (isFolder(entry)) {
-      return LockedLines.own(entry);
+      return LockedLines.own(entry, Optional.empty());
     }
     if (!source.has("registry")) {
       return new DirectEntry(entry, name, Optional.empty()).line(installed);
@@ -160,7 +160,7 @@ record UvLock(Table root, List<Table> entries, Set<ProjectName> members) impleme
         Optional.of(project)
             .filter(Files::isRegularFile)
             .map(file ->
-                Table.readSettings(file, LockedLines.LIMIT).tableOrEmpty("tool").tableOrEmpty("uv"))
+                Table.readSettings(file, Table.LOCK_LIMIT).tableOrEmpty("tool").tableOrEmpty("uv"))
             .filter(uv -> uv.has("default-groups"))
             .map(uv ->
                 uv.textOrTexts("default-groups").stream().map(ProjectName::normalise).toList())

@@ -1,6 +1,7 @@
 package org.asaman.formats.problem;
 
 import java.nio.file.Path;
+import java.util.Objects;
 
 /// A file that pins the inputs of a build. Its kind decides how the user renews it.
 ///
@@ -19,6 +20,15 @@ public record PinFile(Path path, Kind kind, boolean strict) {
   /// The same, with what helps if the file is honest.
   public AsamanException refuse(String what, String remedy) {
     return new AsamanException(new Problem.BadPin(this, what, remedy));
+  }
+
+  /// The requirements file or project folder that a lock is for, as far as its name tells.
+  public String input() {
+    return kind == Kind.PROJECT_LOCK
+        ? Objects.toString(path.getParent(), ".")
+        : path.toString()
+            .replaceFirst("(?<!\\.(lock|toml|in|pip))\\.build\\.toml$", ".txt")
+            .replaceFirst("\\.build\\.toml$", "");
   }
 
   public enum Kind {

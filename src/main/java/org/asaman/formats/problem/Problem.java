@@ -108,7 +108,13 @@ public sealed interface Problem {
   }
 
   /// A sandbox that cannot be had on this machine.
-  record NoSandbox(String what, String hint) implements Problem {}
+  ///
+  /// @param optional whether the build could also run without one
+  record NoSandbox(String what, String hint, boolean optional) implements Problem {
+    public NoSandbox(String what, String hint) {
+      this(what, hint, false);
+    }
+  }
 
   /// A package met a mistake of this program; the others do not.
   record Bug(String subject, RuntimeException cause) implements Problem {}

@@ -7,7 +7,6 @@ import java.nio.file.FileSystemException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.NotDirectoryException;
 import java.util.List;
-import java.util.Objects;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
@@ -112,7 +111,14 @@ public final class Wording {
       case Problem.Bug p ->
           Stream.of(
               p.subject() + ": a bug in asaman (" + p.cause().getClass().getSimpleName() + ")");
-      case Problem.NoSandbox p -> Stream.of(p.what() + hint(p.hint()));
+      case Problem.NoSandbox p ->
+          Stream.of(
+              p.what()
+                  + hint(p.hint())
+                  + (p.optional()
+                      ? (p.hint().isEmpty() ? "; " : ", or ")
+                          + "pass --sandbox none to build without protection"
+                      : ""));
       case Problem.Located p ->
           withFirst(p.problem(), first -> p.file() + ":" + p.line() + ": " + first);
       case Problem.ForBuild p ->
@@ -147,13 +153,11 @@ public final class Wording {
 
   private static String renewal(Problem.StaleLock p) {
     String lock =
-        "run asaman lock "
-            + (p.upgrade().isEmpty() ? "" : "--upgrade " + p.upgrade() + " ")
-            + "FILE";
+        "run asaman lock " + (p.upgrade().isEmpty() ? "" : "--upgrade " + p.upgrade() + " ");
     return switch (p.lock().kind()) {
-      case PROJECT_LOCK -> "run asaman lock " + Objects.toString(p.lock().path().getParent(), ".");
-      case REQUIREMENTS_LOCK -> lock;
-      case BUNDLE -> lock + " and asaman bundle FILE";
+      case PROJECT_LOCK -> "run asaman lock " + p.lock().input();
+      case REQUIREMENTS_LOCK -> lock + p.lock().input();
+      case BUNDLE -> lock + "and asaman bundle";
       case RECORD_OR_RECIPE -> "make this file again";
     };
   }
@@ -171,6 +175,10 @@ public final class Wording {
   /// A number with its noun, such as `1 wheel` or `2 wheels`.
   public static String count(long number, String noun) {
     return number + " " + noun + (number == 1 ? "" : "s");
+  }
+
+  public static String megabytes(long bytes) {
+    return Math.ceilDiv(bytes, 1_000_000) + " MB";
   }
 
   /// The first few of a list, and how many more there are.

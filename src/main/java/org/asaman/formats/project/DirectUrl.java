@@ -2,13 +2,19 @@ package org.asaman.formats.project;
 
 import java.util.Optional;
 import org.asaman.formats.requirements.DirectReference;
+import org.asaman.formats.requirements.GitSource;
 import org.asaman.formats.requirements.ProjectName;
+import org.asaman.formats.requirements.RequirementLine;
+import org.asaman.formats.requirements.Target;
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
+import tools.jackson.databind.node.ObjectNode;
 
 /// Reads `direct_url.json` (PEP 610), where installers note the origin of a package.
 public final class DirectUrl {
+  public static final String FILE = "direct_url.json";
+
   private DirectUrl() {}
 
   /// The folder that a package was installed from; empty for any other origin or an invalid note.
@@ -26,5 +32,31 @@ public final class DirectUrl {
     } catch (JacksonException _) {
       return Optional.empty();
     }
+  }
+
+  /// The note for a line that names a commit or a URL. It has no login.
+  public static Optional<String> of(RequirementLine line) {
+    ObjectNode note = JsonMapper.shared().createObjectNode();
+    switch (line.target()) {
+      case Target.Git(_, _, _, GitSource source) -> {
+        note.put("url", withoutLogin(source.address()));
+        ObjectNode commit =
+            note.putObject("vcs_info").put("vcs", "git").put("commit_id", source.commit());
+        source.revision().ifPresent(name -> commit.put("requested_revision", name));
+        if (!source.directory().isEmpty()) {
+          note.put("subdirectory", source.directory());
+        }
+      }
+      case Target.Url url ->
+          note.put("url", withoutLogin(url.uri().toString())).putObject("archive_info");
+      default -> {
+        return Optional.empty();
+      }
+    }
+    return Optional.of(note.toString());
+  }
+
+  private static String withoutLogin(String address) {
+    return address.replaceFirst("://(?!git@)[^/]*@", "://");
   }
 }

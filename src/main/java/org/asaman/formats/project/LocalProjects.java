@@ -8,6 +8,7 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.requirements.DirectReference;
+import org.asaman.formats.requirements.LocalFolder;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Target;
 import org.asaman.formats.requirements.Version;
@@ -36,14 +37,22 @@ public final class LocalProjects {
     Optional<Path> folder = reference.folder(workingFolder).map(RealPath::of);
     if (folder.isEmpty()) {
       return isThisCheckout(reference)
-          ? Optional.of(new Target.OwnProject(reference.name(), reference.marker()))
+          ? Optional.of(
+              new Target.OwnProject(
+                  reference.name(),
+                  reference.marker(),
+                  Optional.of(new LocalFolder(roots.getFirst(), true))))
           : Optional.empty();
     }
     Optional<ProjectName> declared = name(folder.get());
     Optional<ProjectName> name = reference.name().or(() -> declared);
     if ((declared.isEmpty() || declared.equals(name))
         && (isInWorkspace(folder.get()) || (reference.editable() && isInside(folder.get())))) {
-      return Optional.of(new Target.OwnProject(name, reference.marker()));
+      return Optional.of(
+          new Target.OwnProject(
+              name,
+              reference.marker(),
+              Optional.of(new LocalFolder(folder.get(), reference.editable()))));
     }
     return name.map(known ->
         new Target.Elsewhere(

@@ -51,6 +51,10 @@ public record DirectReference(
 
   /// The folder on this machine that it names, if any.
   public Optional<Path> folder(Path workingFolder) {
+    return path(workingFolder).filter(Files::isDirectory);
+  }
+
+  Optional<Path> path(Path workingFolder) {
     String path = place;
     try {
       if (place.startsWith("file:")) {
@@ -63,7 +67,7 @@ public record DirectReference(
       } else if (URL.matcher(place).matches()) {
         return Optional.empty();
       }
-      return Optional.of(workingFolder.resolve(path).toAbsolutePath()).filter(Files::isDirectory);
+      return Optional.of(workingFolder.resolve(path).toAbsolutePath());
     } catch (InvalidPathException _) {
       return Optional.empty();
     }

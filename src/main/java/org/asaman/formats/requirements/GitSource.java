@@ -9,7 +9,9 @@ import java.util.stream.Stream;
 ///
 /// @param address it may hold a login
 /// @param directory of the project; empty for the top
-public record GitSource(String address, String commit, String directory) {
+/// @param revision the branch, tag or commit that the user asked for
+public record GitSource(
+    String address, String commit, String directory, Optional<String> revision) {
   private static final String COMMIT = "[0-9a-f]{40}(?:[0-9a-f]{24})?";
 
   /// No address may look like an option, or name a helper of git.
@@ -17,6 +19,8 @@ public record GitSource(String address, String commit, String directory) {
       "(?:(?:https?|ssh|git|file)://(?!-)|\\w[\\w.-]*@\\w[\\w.-]*:(?!:))[^\\s\\p{Cntrl}]+";
 
   private static final Pattern SUBDIRECTORY = Pattern.compile("[?#&]subdirectory=([^&#]*)");
+  private static final Pattern REVISION =
+      Pattern.compile("(?:[?&](?:rev|tag|branch)=|://[^/]*/[^@?#]*@)([^?&#]+)");
   private static final Pattern IN_URL = Pattern.compile("[@#](" + COMMIT + ")(?:[#?&]|$)");
 
   /// Reads a URL as pip or a lock writes it. Empty unless it pins a whole commit that needs no Git
@@ -41,7 +45,17 @@ public record GitSource(String address, String commit, String directory) {
                 && address.matches(ADDRESS)
                 && !folders.contains("..")
                 && !url.contains("lfs=true"))
-        .map(id -> new GitSource(address, id, String.join("/", folders)));
+        .map(id ->
+            new GitSource(
+                address,
+                id,
+                String.join("/", folders),
+                last(REVISION, url).map(DirectReference::decoded)));
+  }
+
+  /// The same with the revision that a lock names beside the URL.
+  public GitSource asked(Optional<String> named) {
+    return new GitSource(address, commit, directory, named.or(() -> revision));
   }
 
   private static Optional<String> last(Pattern pattern, String text) {

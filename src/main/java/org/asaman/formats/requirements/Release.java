@@ -21,6 +21,15 @@ public record Release(ProjectName name, Version version) implements Comparable<R
     return ProjectName.normalise(spelling).equals(name.value());
   }
 
+  /// Whether a build of that source may be this release: it may add a local label, as in `1.0+cpu`.
+  public boolean isBuildOf(Release source) {
+    return equals(source) || withoutLocal().equals(source);
+  }
+
+  public Release withoutLocal() {
+    return new Release(name, version.withoutLocal());
+  }
+
   /// As messages and rows name it: `NAME VERSION`.
   public String subject() {
     return name + " " + version;

@@ -72,6 +72,12 @@ public record RequirementLine(
             : files.stream().anyMatch(file -> ArchiveName.isSdist(file.name())));
   }
 
+  /// Whether it names its files, and none is an sdist.
+  public boolean listsOnlyWheels() {
+    return target.fileName().filter(ArchiveName::isWheel).isPresent()
+        || (!files.isEmpty() && files.stream().noneMatch(file -> ArchiveName.isSdist(file.name())));
+  }
+
   /// The hashes that a wheel of it may have.
   public List<Hash> wheelHashes() {
     return files.isEmpty()

@@ -140,8 +140,12 @@ public sealed interface Target {
     }
   }
 
-  /// The user's own project, or a member of its workspace. Commands skip it.
-  record OwnProject(Optional<ProjectName> name, Optional<Marker> marker) implements NoArchive {
+  /// The user's own project, or a member of its workspace. Only `asaman sync` installs it.
+  ///
+  /// @param folder empty if its installer takes only its dependencies
+  record OwnProject(
+      Optional<ProjectName> name, Optional<Marker> marker, Optional<LocalFolder> folder)
+      implements NoArchive {
     @Override
     public String toString() {
       return name.map(ProjectName::value).orElse(".");

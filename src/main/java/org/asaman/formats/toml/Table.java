@@ -41,6 +41,9 @@ import org.tomlj.TomlVersion;
 ///
 /// What does not fit is refused with file, line and column. Keys are single names, never paths.
 public final class Table {
+  /// The size of the largest lock. Parsing needs about 50 times as much memory.
+  public static final long LOCK_LIMIT = 16L << 20;
+
   private static final TomlTable EMPTY = Toml.parse("");
 
   private final String file;

@@ -31,6 +31,7 @@ import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.requirements.ProjectName;
+import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.Version;
 
 /// A wheel that agrees with itself: file name, METADATA, WHEEL and RECORD say the same, and RECORD
@@ -324,7 +325,7 @@ public final class Wheel implements AutoCloseable {
     others.addIf(
         !name.name().equals(project), "", "is a wheel of " + name.name() + ", not " + project);
     others.addIf(
-        !name.version().equals(version),
+        !name.release().isBuildOf(new Release(name.name(), version)),
         "",
         "is of version " + name.version() + ", not " + version);
     others.throwIfAny();

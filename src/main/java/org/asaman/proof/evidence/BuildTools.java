@@ -10,6 +10,7 @@ import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.asaman.engine.output.WheelFolder;
 import org.asaman.formats.buildrecord.BuildRecord;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.evidence.RefusedException;
@@ -18,14 +19,20 @@ import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Requirement;
 import org.asaman.formats.requirements.Version;
+import org.asaman.formats.wheel.Sbom;
 import tools.jackson.databind.JsonNode;
 
 /// What a wheel was built with, as its build record or a statement on it says.
 ///
 /// @param isPublished whether the wheel was built by somebody else, and only rebuilt with these
 /// @param packages as package URLs; empty if nothing is known of the build
+/// @param declared what its own bill of materials names, which may be incomplete
 public record BuildTools(
-    String wheel, String sha256, boolean isPublished, Optional<List<String>> packages) {
+    String wheel,
+    String sha256,
+    boolean isPublished,
+    Optional<List<String>> packages,
+    List<Sbom.Component> declared) {
   private static final Pattern PURL = Pattern.compile("pkg:([a-z]+)/(?:[^@/]*/)?([^@]+)@([^?]+).*");
 
   /// All that the files below a folder say.
@@ -38,7 +45,12 @@ public record BuildTools(
   }
 
   private static BuildTools unknown(Path file, String sha256) {
-    return new BuildTools(String.valueOf(file.getFileName()), sha256, false, Optional.empty());
+    return new BuildTools(
+        String.valueOf(file.getFileName()),
+        sha256,
+        false,
+        Optional.empty(),
+        sha256.isEmpty() || WheelFolder.hasRecord(file) ? List.of() : Sbom.components(file));
   }
 
   /// Empty for a file that says nothing of a build.
@@ -69,12 +81,14 @@ public record BuildTools(
                   Statement.text(published, "/name"),
                   Statement.text(published, "/digest/sha256"),
                   true,
-                  Optional.of(packages))
+                  Optional.of(packages),
+                  List.of())
               : new BuildTools(
                   statement.file(),
                   statement.sha256(),
                   false,
-                  Optional.of(packages).filter(_ -> files.isArray())));
+                  Optional.of(packages).filter(_ -> files.isArray()),
+                  List.of()));
     } catch (RefusedException _) {
       boolean ours = EvidenceFolder.isStatement(String.valueOf(file.getFileName()));
       return ours ? Optional.of(unknown(file, "")) : Optional.empty();
@@ -98,14 +112,32 @@ public record BuildTools(
       return Optional.empty();
     }
     String version = URLDecoder.decode(parts.group(3), StandardCharsets.UTF_8);
-    boolean meant =
-        Version.tryParse(version).map(one -> wanted.specifier().contains(one)).orElse(true);
+
     String kind =
         switch (parts.group(1)) {
           case "pypi" -> "";
           case "cargo" -> "crate ";
           default -> "the bundled library ";
         };
-    return meant ? Optional.of(kind + parts.group(2) + " " + version) : Optional.empty();
+    return isMeant(version, wanted)
+        ? Optional.of(kind + parts.group(2) + " " + version)
+        : Optional.empty();
+  }
+
+  /// The same for its own bill of materials. A distribution may call a library `openssl-libs` or
+  /// `libopenssl3`.
+  public List<String> declaring(Requirement wanted) {
+    return declared.stream()
+        .filter(one ->
+            ProjectName.normalise(one.name())
+                    .matches("(lib)?" + Pattern.quote(wanted.name().value()) + "\\d*(-libs)?")
+                && isMeant(one.version(), wanted))
+        .map(one -> (one.isCrate() ? "crate " : "") + one.name() + " " + one.version())
+        .toList();
+  }
+
+  /// A version that cannot be compared may be meant.
+  private static boolean isMeant(String version, Requirement wanted) {
+    return Version.tryParse(version).map(wanted.specifier()::contains).orElse(true);
   }
 }

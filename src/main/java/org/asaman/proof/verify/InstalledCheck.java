@@ -141,7 +141,10 @@ record InstalledCheck(
     files.forEach((release, file) -> wheels.put(release, compare(release, file)));
     EnvironmentComparison comparison =
         new EnvironmentComparison(
-            environment, new EnvironmentComparison.Expected(wheels, wheelFolder), base, python);
+            environment,
+            new EnvironmentComparison.Expected(wheels, wheelFolder, false),
+            base,
+            python);
     warnUnchecked(
         comparison,
         Coverage.Reason.PYTEST_BYTECODE,

@@ -17,6 +17,7 @@ import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Wording;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
+import org.asaman.formats.requirements.Version;
 import org.asaman.formats.wheel.WheelContents;
 import org.asaman.formats.wheel.WheelName;
 import org.asaman.proof.check.installed.EnvironmentComparison;
@@ -107,11 +108,23 @@ final class OwnWheelsCheck {
     } else if (new SeedWheels(check).isSeed(release)
         && !(built && lock.map(one -> one.names(release.name())).orElse(true))) {
       identifySeed(release);
-    } else if (lock.isPresent() && !lock.get().has(release)) {
+    } else if (lock.isPresent()
+        && !lock.get().has(release)
+        && !isLabelledBuild(release, lock.get())) {
       failAsUnlocked(release, lock.get());
     } else {
       identifyAmongOurs(release);
     }
+  }
+
+  /// Whether asaman built it from a locked version, and the build added a local label.
+  private boolean isLabelledBuild(Release release, LockedPackages locked) {
+    Version plain = release.version().withoutLocal();
+    return locked.has(new Release(release.name(), plain))
+        && folder.of(release).stream()
+            .flatMap(wheel -> wheel.buildRecord().stream())
+            .anyMatch(
+                record -> Version.tryParse(record.inputs().version()).equals(Optional.of(plain)));
   }
 
   /// The lock need not have a seed package. If it does, only Python's own may have another version.

@@ -30,7 +30,7 @@ class HintsTest {
       Pattern.compile(
           "\\basaman[ -]([a-z]+)|(?<![\\w-])(--[a-z][a-z-]*)|\\b(git|pip|Consider|install(?= --)|uv|container|cython|zstd) |pip-compile|[;,]");
   private static final Pattern ADVICE = Pattern.compile("(?:run|see|use|with) asaman ([a-z]+)");
-  private static final String ENGINE = "build stress lock bundle verify evidence serve";
+  private static final String ENGINE = "sync build stress lock bundle verify evidence serve";
 
   /// Which commands print the messages of a file. The first fit counts; others can come from every
   /// command that builds.
@@ -41,6 +41,9 @@ class HintsTest {
               ""),
           entry("apps/generate/\\w+|GenerateCommand", "generate"),
           entry("apps/serve/\\w+|Serve(Run|Command)", "serve"),
+          entry("apps/sync/\\w+", "sync"),
+          entry("LockChoice|UpgradeOption", "sync lock"),
+          entry("SdistFinder", "sync build stress lock bundle"),
           entry("CanonicaliseCommand", "canonicalize"),
           entry("ReleaseText|RepairOptions|RecordedWheel|BuildService", "build"),
           entry(

@@ -127,7 +127,7 @@ class TransportTest {
   })
   void aSlowLineIsFastEnoughForAFile(int seconds, long bytes, boolean kept) {
     DistributionFile file = DistributionFile.of(fake.url("demo-1.0.tar.gz"));
-    ServerStream.Pace pace = new FileDownload(file, List.of(), Path.of("unused")).pace();
+    ServerStream.Pace pace = new FileDownload(file, List.of(), Path.of("unused"), _ -> {}).pace();
     assertThat(pace.isKept(Duration.ofSeconds(seconds), bytes)).isEqualTo(kept);
   }
 

@@ -30,7 +30,7 @@ public class HermeticLockTest {
       """;
 
   public static BuildLock read(String text) {
-    return LockReader.readProject(text.replace("@", "1 sha256:" + "0".repeat(64)));
+    return LockReader.readProject(text.replace("@", "1 sha256:" + "0".repeat(64))).first();
   }
 
   @Test
@@ -39,7 +39,7 @@ public class HermeticLockTest {
     assertThat(lock.hermetic().orElseThrow().with(lock.project().pins()).packages())
         .extracting(CondaPackage::subject)
         .containsExactly("openssl 3.6", "python 3.11.17", "sysroot_linux-64 2.28");
-    assertThat(LockReader.readProject(LockWriter.portable(lock))).isEqualTo(lock);
+    assertThat(LockReader.readProject(LockWriter.portable(lock)).first()).isEqualTo(lock);
   }
 
   @Test
@@ -73,14 +73,16 @@ public class HermeticLockTest {
     BuildLock lock = read(text);
     assertThat(lock.rules()).isEqualTo(BuildRules.SECOND);
     assertThat(lock.project().buildRequirements()).containsExactly(Release.parse("tool==1"));
-    assertThat(LockReader.readProject(LockWriter.portable(lock))).isEqualTo(lock);
+    assertThat(LockReader.readProject(LockWriter.portable(lock)).first()).isEqualTo(lock);
     Map.of(
             text.replace("rules = 2", "rules = 3"),
             "not 3; upgrade asaman",
             text.replace("a.zip", "../a.zip"),
             "must have the form",
-            text + "[[targets]]",
-            "for 2 Pythons",
+            text + text.substring(text.indexOf("[[targets]]")),
+            "Python 3.11 is there twice",
+            text.replace("version = \"3.11", "version = \"3.12"),
+            "not that of its toolchain",
             text.replace(",python=3.11", ""),
             "only hermetic builds",
             LOCK + "wraps = [\"a.zip @\"]",

@@ -143,21 +143,24 @@ final class LockReaderTest {
                     PackagePins.NONE,
                     InstallerSettings.NONE)),
             List.of());
-    String text = LockWriter.text(lock, folder);
+    String text = LockWriter.text(new LockTargets(List.of(lock)), PackageChoice.DEFAULT, folder);
 
     assertThat(text).contains("path = \"sub/p-1.tar.gz\"");
-    assertThat(LockReader.read("shown", text, folder)).isEqualTo(lock);
+    assertThat(LockReader.read("shown", text, folder).first()).isEqualTo(lock);
     assertThat(LockWriter.portable(lock)).contains("path = \"p-1.tar.gz\"");
   }
 
   @Test
   void everyTextSurvives() {
     BuildLock lock = chain(true);
-    String text = LockWriter.text(lock, folder).replace("\\\"odd\\\\ \\ttext\\u0001", "odd");
+    String text =
+        LockWriter.text(new LockTargets(List.of(lock)), PackageChoice.DEFAULT, folder)
+            .replace("\\\"odd\\\\ \\ttext\\u0001", "odd");
 
-    BuildLock read = LockReader.read("shown", text, folder);
+    BuildLock read = LockReader.read("shown", text, folder).first();
 
-    assertThat(LockWriter.text(read, folder)).isEqualTo(text);
+    assertThat(LockWriter.text(new LockTargets(List.of(read)), PackageChoice.DEFAULT, folder))
+        .isEqualTo(text);
     assertThat(read.packages().firstEntry().getValue().settings())
         .containsExactly("environment A=\"quoted\"\nand more");
     assertThat(read.requirements()).isEqualTo(lock.requirements());
@@ -168,7 +171,12 @@ final class LockReaderTest {
     AsamanException e =
         catchThrowableOfType(
             AsamanException.class,
-            () -> LockReader.read("shown", LockWriter.text(chain(true), folder), folder));
+            () ->
+                LockReader.read(
+                    "shown",
+                    LockWriter.text(
+                        new LockTargets(List.of(chain(true))), PackageChoice.DEFAULT, folder),
+                    folder));
 
     assertThat(e.problem())
         .isInstanceOfSatisfying(
@@ -218,8 +226,10 @@ final class LockReaderTest {
   void theSameLockIsNotWrittenAgain() throws Exception {
     Path file = folder.resolve("x.build.toml");
 
-    assertThat(LockFile.write(chain(true), file)).isTrue();
-    assertThat(LockFile.write(chain(true), file)).isFalse();
+    assertThat(LockFile.write(new LockTargets(List.of(chain(true))), PackageChoice.DEFAULT, file))
+        .isTrue();
+    assertThat(LockFile.write(new LockTargets(List.of(chain(true))), PackageChoice.DEFAULT, file))
+        .isFalse();
     try (var files = Files.list(folder)) {
       assertThat(files).containsExactly(file);
     }
@@ -251,7 +261,7 @@ final class LockReaderTest {
                     "noarch/sysroot_linux-64-2.28" + rest)));
     BuildLock plain = lock(false, List.of(), List.of());
     String text = LockWriter.portable(plain.with(toolchain));
-    assertThat(LockReader.read("lock", text, folder).toolchain()).isEqualTo(toolchain);
+    assertThat(LockReader.read("lock", text, folder).first().toolchain()).isEqualTo(toolchain);
     assertThat(LockWriter.portable(plain)).doesNotContain("toolchain");
     assertThatThrownBy(
             () -> LockReader.read("lock", text.replace("noarch/", "noarch/../../other/"), folder))

@@ -13,6 +13,7 @@ import java.util.Optional;
 import java.util.Set;
 import org.asaman.engine.lockfile.BuildLock;
 import org.asaman.engine.lockfile.LockFile;
+import org.asaman.engine.lockfile.LockTargets;
 import org.asaman.engine.plan.ToolchainPlanner.Wanted;
 import org.asaman.engine.python.Interpreter;
 import org.asaman.engine.request.BuildDeps;
@@ -109,7 +110,10 @@ final class PlannerTest {
   }
 
   private static PinnedToolchain toolchain(Path requirements) {
-    return LockFile.read(requirements).flatMap(BuildLock::toolchain).orElseThrow();
+    return LockFile.read(requirements)
+        .map(LockTargets::first)
+        .flatMap(BuildLock::toolchain)
+        .orElseThrow();
   }
 
   @Test
@@ -162,12 +166,13 @@ final class PlannerTest {
     BuildRequest request =
         request(locked("host", TINY + "more==1 --hash=sha256:" + "0".repeat(64)));
     assertThatThrownBy(() -> planner.toBuild(request)).hasMessageContaining("more");
-    LockPlan plan = planner.toLock(request, LockChoice.USUAL);
+    LockPlan plan = planner.toLock(request, LockChoice.USUAL).getFirst();
     assertThat(plan.requested())
         .extracting(one -> one.release().name().value())
         .containsExactly("tiny");
     assertThat(plan.unlocked().packages()).hasSize(1);
-    assertThat(planner.toLock(request, upgrade("tiny")).unlocked().packages()).hasSize(2);
+    assertThat(planner.toLock(request, upgrade("tiny")).getFirst().unlocked().packages())
+        .hasSize(2);
   }
 
   @Test

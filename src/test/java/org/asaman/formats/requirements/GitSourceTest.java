@@ -19,7 +19,9 @@ class GitSourceTest {
     "git+file:///a@ID, file:///a, ''"
   })
   void readsTheFormsOfPipAndUv(String url, String address, String directory) {
-    assertThat(of(url)).contains(new GitSource(address, "a".repeat(40), directory));
+    assertThat(of(url).orElseThrow())
+        .extracting(GitSource::address, GitSource::commit, GitSource::directory)
+        .containsExactly(address, "a".repeat(40), directory);
   }
 
   @ParameterizedTest

@@ -22,7 +22,7 @@ import picocli.CommandLine.Parameters;
     customSynopsis = "asaman affected REQUIREMENT [FOLDER...]",
     header = "List the wheels that were built with a package.",
     description =
-        "Reads build records and signed results. Use it when a build tool, a crate or a bundled library turns out to be"
+        "Reads build records, signed results and the bills of materials in published wheels. Use it when a build tool, a crate or a bundled library turns out to be"
             + " malicious or broken.",
     exitCodeList = {"0:no wheel was built with it", "1:at least one wheel was, or may have been"},
     footer = {
@@ -65,6 +65,10 @@ public final class AffectedCommand extends ProgramCommand {
         "name the folder of your wheels or of signed results");
     SortedSet<String> lines = new TreeSet<>();
     for (BuildTools build : builds) {
+      build
+          .declaring(wanted)
+          .forEach(part ->
+              lines.add(build.wheel() + "  sha256:" + build.sha256() + "  declares " + part));
       build
           .matching(wanted)
           .forEach(tool ->

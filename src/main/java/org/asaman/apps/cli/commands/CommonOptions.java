@@ -90,8 +90,7 @@ public final class CommonOptions {
       paramLabel = "PATH",
       order = Help.BUILD,
       description =
-          "Build for this interpreter (default: python3). With asaman build, repeat it for"
-              + " several.")
+          "Build for this interpreter or version (default: those of a hermetic lock, or python3). Repeat it for several.")
   List<String> pythons = List.of();
 
   @Option(

@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.asaman.apps.cli.terminal.ExitCode;
@@ -18,17 +19,21 @@ import org.asaman.apps.generate.OutputFormat;
 import org.asaman.apps.generate.RecordCheck;
 import org.asaman.apps.generate.VerifiedFile;
 import org.asaman.apps.generate.VerifiedFileCheck;
+import org.asaman.apps.generate.VerifiedNotes;
 import org.asaman.engine.event.Event;
 import org.asaman.engine.event.Listener;
-import org.asaman.engine.index.Once;
+import org.asaman.engine.index.Lazy;
 import org.asaman.engine.index.PackageIndex;
 import org.asaman.engine.lockfile.LockFile;
+import org.asaman.engine.lockfile.PackageChoice;
 import org.asaman.engine.output.WheelFolder;
 import org.asaman.engine.python.Interpreter;
 import org.asaman.engine.request.BuildRequest;
+import org.asaman.engine.service.BuildService;
 import org.asaman.engine.store.Owners;
 import org.asaman.formats.config.TrustConfig;
 import org.asaman.formats.otherlocks.InputReader;
+import org.asaman.formats.otherlocks.Selection;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.problem.Wording;
@@ -64,7 +69,8 @@ public final class GenerateCommand extends ProgramCommand {
   private static final String NAME = "asaman-generate";
   private static final String CHECK = "--check";
 
-  private final Listener listener = event -> console.note(Progress.line(event, false));
+  private final Listener listener =
+      BuildService.once(event -> console.note(Progress.line(event, false)));
 
   @Spec private CommandSpec spec = CommandSpec.create();
 
@@ -99,9 +105,6 @@ public final class GenerateCommand extends ProgramCommand {
       description =
           "Evaluate markers for this interpreter (default: that of a hermetic lock, or python3).")
   private Optional<String> python = Optional.empty();
-
-  /// The interpreter is started only if a marker must be decided.
-  private final Once<Path, Map<String, String>> markers = new Once<>();
 
   @Option(
       names = CHECK,
@@ -140,11 +143,12 @@ public final class GenerateCommand extends ProgramCommand {
         "asaman-generate takes one requirements file, except with --check",
         "name one of them");
     Path requirement = requirements.getFirst();
-    RequirementsFile file = read(requirement);
-    Path target = target(file);
-    VerifiedFile verified = generate(file, target, wheels(requirement));
+    Selection chosen = selection.over(synced(requirement).orElse(Selection.TO_BUILD), requirements);
+    List<Selected> all = read(requirement, chosen);
+    Path target = target(all.getFirst().file());
+    VerifiedFile verified = generate(all, chosen, target, wheels(requirement));
 
-    format.write(verified, target);
+    format.write(synced(requirement).isPresent() ? verified.withInputs() : verified, target);
     report(target, verified, "");
     return ExitCode.OK;
   }
@@ -183,42 +187,56 @@ public final class GenerateCommand extends ProgramCommand {
   }
 
   private void check(Path requirement, boolean unseen) {
-    RequirementsFile file = read(requirement);
-    Path target = target(file);
+    Selection chosen =
+        selection.over(
+            synced(requirement).orElseGet(() -> VerifiedNotes.selection(place(requirement))),
+            requirements);
+    List<Selected> all = read(requirement, chosen);
+    Path target = target(all.getFirst().file());
     VerifiedFileCheck there = new VerifiedFileCheck(target, format, command(requirement));
     Owners.require(target, requirement);
     VerifiedFile expected =
-        generate(file, target, unseen ? there.listedWheels() : wheels(requirement));
+        generate(all, chosen, target, unseen ? there.listedWheels() : wheels(requirement));
     there.check(expected);
 
     report(target, expected, unseen ? "up to date, hashes not checked: " : "up to date: ");
   }
 
-  private RequirementsFile read(Path requirement) {
-    List<Problem> problems = new ArrayList<>();
-    InputReader.Input input =
-        new InputReader(
-                console.environment(),
-                () -> markers(requirement),
-                selection.of(requirements, false))
-            .readWithOmissions(requirement, problems);
-    AsamanException.throwIfAny(problems);
-    input.omissions().notes(requirement).forEach(text -> listener.on(new Event.Note(text)));
-    return input.file();
+  /// A requirements file as one Python selects from it.
+  private record Selected(RequirementsFile file, Supplier<Map<String, String>> markers) {}
+
+  private List<Selected> read(Path requirement, Selection chosen) {
+    List<Selected> all = new ArrayList<>();
+    for (Supplier<Map<String, String>> markers : pythons(requirement)) {
+      List<Problem> problems = new ArrayList<>();
+      InputReader.Input input =
+          new InputReader(console.environment(), markers, chosen)
+              .readWithOmissions(requirement, problems);
+      AsamanException.throwIfAny(problems);
+      input.omissions().notes(requirement).forEach(text -> listener.on(new Event.Note(text)));
+      all.add(new Selected(input.file(), markers));
+    }
+    return all;
   }
 
-  private Map<String, String> markers(Path requirement) {
-    return markers.get(
-        requirement,
-        () -> {
-          Interpreter here =
-              Interpreter.probe(python.orElse(BuildRequest.DEFAULT_PYTHON), console.environment());
-          return LockFile.saysHermetic(LockFile.of(requirement))
-              .filter(_ -> python.isEmpty())
-              .flatMap(_ -> LockFile.read(requirement))
-              .map(lock -> lock.interpreter().markers(here))
-              .orElse(here.markers());
-        });
+  /// An interpreter is started only if a marker must be decided.
+  private List<Supplier<Map<String, String>>> pythons(Path requirement) {
+    Lazy<Interpreter> here =
+        new Lazy<>(() ->
+            Interpreter.probe(python.orElse(BuildRequest.DEFAULT_PYTHON), console.environment()));
+    return python.isPresent() || LockFile.saysHermetic(LockFile.of(requirement)).isEmpty()
+        ? List.of(() -> here.get().markers())
+        : LockFile.read(requirement).orElseThrow().all().stream()
+            .<Supplier<Map<String, String>>>map(
+                lock -> new Lazy<>(() -> lock.interpreter().markers(here)))
+            .toList();
+  }
+
+  /// What `asaman sync` chose for this file.
+  private static Optional<Selection> synced(Path requirement) {
+    return Optional.of(LockFile.choice(LockFile.of(requirement)))
+        .filter(PackageChoice::synced)
+        .map(PackageChoice::selection);
   }
 
   private WheelFolder wheels(Path requirement) {
@@ -231,19 +249,24 @@ public final class GenerateCommand extends ProgramCommand {
         wheels.orElseGet(() -> Owners.settings(requirement).output()), requirement);
   }
 
-  private VerifiedFile generate(RequirementsFile file, Path target, WheelFolder known) {
+  private VerifiedFile generate(
+      List<Selected> all, Selection chosen, Path target, WheelFolder known) {
     Set<ProjectName> skipped = CommonOptions.projects(skip);
     skipped.stream()
         .filter(name ->
-            file.lines().stream()
+            all.stream()
+                .flatMap(one -> one.file().lines().stream())
                 .noneMatch(line -> line.target().name().filter(name::equals).isPresent()))
         .forEach(name ->
             listener.on(new Event.Warning("--skip " + name + ": no line has this project")));
-    VerifiedFile verified =
-        new Generator(known, skipped, () -> markers(file.path()), listener).generate(file, target);
-    new RecordCheck(file, console.environment(), () -> markers(file.path()), listener)
-        .require(verified, quorum.map(count -> builders(file.path(), count)));
-    return verified;
+    List<VerifiedFile> files = new ArrayList<>();
+    for (Selected one : all) {
+      files.add(
+          new Generator(known, skipped, one.markers(), listener).generate(one.file(), target));
+      new RecordCheck(one.file(), console.environment(), one.markers(), listener)
+          .require(files.getLast(), quorum.map(count -> builders(one.file().path(), count)));
+    }
+    return VerifiedFile.join(files, index -> all.get(index).markers().get(), chosen);
   }
 
   private Witnesses builders(Path requirement, int count) {
@@ -299,11 +322,13 @@ public final class GenerateCommand extends ProgramCommand {
         .collect(Collectors.joining(" "));
   }
 
+  private Path place(Path requirement) {
+    return output.orElseGet(() -> format.beside(requirement));
+  }
+
   /// The file that is made of what was read.
   private Path target(RequirementsFile file) {
-    Path target =
-        output.orElseGet(() ->
-            file.path().resolveSibling(format.nameFor(String.valueOf(file.path().getFileName()))));
+    Path target = place(file.path());
     String name = String.valueOf(target.getFileName());
     // Installers know such a file by its name alone.
     refuseIf(

@@ -1,17 +1,19 @@
 package org.asaman.apps.cli.commands;
 
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
+import java.util.stream.Collectors;
+import org.asaman.apps.cli.terminal.ChangeText;
 import org.asaman.apps.cli.terminal.ExitCode;
 import org.asaman.engine.lockfile.BuildLock;
 import org.asaman.engine.lockfile.GraphFormat;
 import org.asaman.engine.lockfile.LockFile;
+import org.asaman.engine.lockfile.LockTargets;
 import org.asaman.engine.request.BuildDeps;
 import org.asaman.engine.request.BuildRequest;
 import org.asaman.engine.request.LockChoice;
+import org.asaman.engine.service.BuildService;
 import org.asaman.engine.system.Repair;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Wording;
@@ -30,8 +32,6 @@ import picocli.CommandLine.Option;
             + " For a project folder, writes pyproject.build.toml.",
     exitCodeList = {"0:the lock is written, or did not change", "1:something could not be locked"})
 public final class LockCommand extends ProgramCommand {
-  /// Stands for every project, as in pip.
-  private static final String ALL = ":all:";
 
   @Mixin OneRequirement named = new OneRequirement();
 
@@ -58,14 +58,7 @@ public final class LockCommand extends ProgramCommand {
           "Take the wheel of this build tool, and build the others from source. May be repeated.")
   List<String> binaries = List.of();
 
-  @Option(
-      names = {"-U", "--upgrade"},
-      paramLabel = "NAME",
-      arity = "0..1",
-      fallbackValue = ALL,
-      description =
-          "Pin everything again, or only this project and what needs it. May be repeated.")
-  List<String> upgrades = List.of();
+  @Mixin UpgradeOption upgrade = new UpgradeOption();
 
   @Option(
       names = "--graph",
@@ -97,7 +90,8 @@ public final class LockCommand extends ProgramCommand {
   @Override
   public Integer call() throws InterruptedException {
     common.checkUsage();
-    Path requirement = requirement();
+    upgrade.moveFilesTo(named);
+    Path requirement = named.project().orElseGet(named::file);
     boolean project = named.project().isPresent();
     Path file = project ? LockFile.ofProject(requirement) : LockFile.of(requirement);
     if (graph.isPresent() || why.isPresent()) {
@@ -112,56 +106,45 @@ public final class LockCommand extends ProgramCommand {
       what.requirements = List.of(requirement);
     }
     BuildRequest request = common.request(what, Repair.NONE, remote.choice(console.environment()));
-    boolean all = upgrades.contains(ALL);
-    LockChoice choice =
-        new LockChoice(
-            buildDeps,
-            CommonOptions.projects(seeds),
-            CommonOptions.projects(binaries),
-            all,
-            all ? Set.of() : CommonOptions.projects(upgrades));
-    BuildLock lock = engine(common, (service, progress) -> service.lock(request, choice, progress));
-    boolean changed = LockFile.write(lock, file);
+    LockChoice choice = upgrade.choice(buildDeps, seeds, binaries);
+    List<String> dropped =
+        LockFile.choice(file).options().stream()
+            .filter(option -> !request.packages().options().contains(option))
+            .toList();
+    BuildService.Locked locked =
+        engine(common, (service, progress) -> service.lock(request, choice, progress));
     if (!common.quiet) {
-      choice.upgrades().stream()
-          .filter(name -> !lock.has(name))
-          .forEach(name ->
-              console.note(
-                  "warning: --upgrade " + name + ": " + file + " has nothing of this name"));
-      report(lock, file + (changed ? ": " : ": did not change: "));
+      ChangeText.of(locked.changes()).forEach(console::note);
+      if (!dropped.isEmpty() && !request.packages().synced()) {
+        console.note(
+            "warning: the lock no longer has "
+                + String.join(" ", dropped)
+                + "; repeat such options, or use asaman sync, which keeps them");
+      }
+      report(locked.lock(), file + (locked.written() ? ": " : ": did not change: "));
     }
     return ExitCode.OK;
   }
 
-  private void report(BuildLock lock, String start) {
+  private void report(LockTargets lock, String start) {
+    console.line(
+        start
+            + lock.all().stream()
+                .map(one ->
+                    counts(one) + (lock.all().size() > 1 ? " for Python " + one.python() : ""))
+                .collect(Collectors.joining("; ")));
+  }
+
+  private String counts(BuildLock lock) {
     int requested = lock.requested().size();
     int more = lock.packages().size() - requested;
     String chain = " (" + more + " built from source)";
-    console.line(
-        start
-            + (named.project().isPresent() ? "" : Wording.count(requested, "package") + ", ")
-            + Wording.count(lock.requirements().size(), "build tool")
-            + (lock.fromSource() || more > 0 ? chain : "")
-            + (lock.published().isEmpty()
-                ? ""
-                : ", " + Wording.count(lock.published().size(), "published wheel")));
-  }
-
-  /// `--upgrade FILE` is the file where no other is named.
-  private Path requirement() {
-    if (named.isEmpty()) {
-      List<Path> files =
-          upgrades.stream()
-              .map(Path::of)
-              .filter(path ->
-                  Files.isRegularFile(path)
-                      || (path.toString().matches("\\.+|.*/.*")
-                          && SourceOptions.project(path).isPresent()))
-              .toList();
-      named.files = files;
-      upgrades = upgrades.stream().map(v -> files.contains(Path.of(v)) ? ALL : v).toList();
-    }
-    return named.project().orElseGet(named::file);
+    return (named.project().isPresent() ? "" : Wording.count(requested, "package") + ", ")
+        + Wording.count(lock.requirements().size(), "build tool")
+        + (lock.fromSource() || more > 0 ? chain : "")
+        + (lock.published().isEmpty()
+            ? ""
+            : ", " + Wording.count(lock.published().size(), "published wheel"));
   }
 
   private Integer print(Path requirement, Path file) {
@@ -169,6 +152,7 @@ public final class LockCommand extends ProgramCommand {
         (named.project().isPresent()
                 ? LockFile.readProject(requirement)
                 : LockFile.read(requirement))
+            .map(all -> all.nearest(common.pythons.stream().findFirst().orElse("")))
             .orElseThrow(() ->
                 AsamanException.badFile(
                     file, "not found", "make it with asaman lock " + requirement));

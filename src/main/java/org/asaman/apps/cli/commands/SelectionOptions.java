@@ -10,6 +10,9 @@ import picocli.CommandLine.Option;
 
 /// The options that choose among the groups and extras of a lock file.
 final class SelectionOptions {
+  /// Empties a list, as in pip.
+  static final String NONE = ":none:";
+
   @Option(
       names = "--group",
       paramLabel = "NAME",
@@ -26,11 +29,24 @@ final class SelectionOptions {
 
   /// @param files the locks and requirements files of the run
   Selection of(List<Path> files, boolean installed) {
-    Selection selection = scope.selection(installed, groups, extras);
+    Selection selection = scope.selection(installed, names(groups), names(extras));
     refuseIf(
         files.isEmpty() && selection.hasNames(),
         "--group and --extra are for lock files, and none is named",
         "name one");
     return selection;
+  }
+
+  /// Named groups replace the recorded groups, and named extras the recorded extras.
+  Selection over(Selection recorded, List<Path> files) {
+    Selection named = of(files, false);
+    Selection ofGroups = groups.isEmpty() && !scope.allGroups ? recorded : named;
+    Selection ofExtras = extras.isEmpty() && !scope.allExtras ? recorded : named;
+    return new Selection(
+        false, ofGroups.groups(), ofExtras.extras(), ofGroups.allGroups(), ofExtras.allExtras());
+  }
+
+  static List<String> names(List<String> values) {
+    return values.subList(values.lastIndexOf(NONE) + 1, values.size());
   }
 }

@@ -4,10 +4,12 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.io.PrintStream;
 import java.io.PrintWriter;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.asaman.engine.process.OperatingSystem;
 import org.asaman.formats.problem.Printable;
 import org.asaman.formats.problem.Problem;
@@ -112,21 +114,17 @@ public final class Console {
     text.lines().forEach(this::line);
   }
 
-  /// Prints rows in columns.
+  /// Prints rows in columns, within 80 characters. The last column is never shortened.
   ///
   /// @param rows the first has the headings; the last column says how each ended
   void table(List<List<String>> rows) {
     int last = rows.getFirst().size() - 1;
-    int[] widths = new int[last];
-    for (List<String> row : rows) {
-      for (int i = 0; i < last; i++) {
-        widths[i] = Math.max(widths[i], row.get(i).length());
-      }
-    }
+    int[] widths = widths(rows);
     for (List<String> row : rows) {
       StringBuilder line = new StringBuilder();
       for (int i = 0; i < last; i++) {
-        line.append(row.get(i)).repeat(' ', widths[i] - row.get(i).length() + 2);
+        String cell = shortened(row.get(i), widths[i]);
+        line.append(cell).repeat(' ', widths[i] - cell.length() + 2);
       }
       String style =
           switch (row.getLast()) {
@@ -137,6 +135,34 @@ public final class Console {
           };
       line(line.toString(), row.getLast(), style);
     }
+  }
+
+  /// A wheel's name gives way first, as its row repeats the start of it.
+  private static int[] widths(List<List<String>> rows) {
+    List<String> headings = rows.getFirst();
+    int[] widths =
+        IntStream.range(0, headings.size())
+            .map(i -> rows.stream().mapToInt(row -> row.get(i).length()).max().orElse(0))
+            .toArray();
+    for (int excess = IntStream.of(widths).sum() + 2 * (widths.length - 1) - Help.WIDTH;
+        excess > 0;
+        excess--) {
+      IntStream.range(0, widths.length - 1)
+          .boxed()
+          .filter(i -> widths[i] > Math.max(5, headings.get(i).length()))
+          .max(
+              Comparator.comparing((Integer i) -> headings.get(i).equals("WHEEL"))
+                  .thenComparingInt(i -> widths[i]))
+          .ifPresent(i -> widths[i]--);
+    }
+    return widths;
+  }
+
+  private static String shortened(String cell, int width) {
+    int start = (width - 3) / 2;
+    return cell.length() <= width
+        ? cell
+        : cell.substring(0, start) + "..." + cell.substring(cell.length() - (width - 3 - start));
   }
 
   /// Prints a line beside the result.

@@ -39,6 +39,19 @@ public record Help(CommandSpec command, boolean all) {
   /// The options in the short help of a command that has too many for one screen.
   private static final Map<String, Set<String>> USUAL =
       Map.of(
+          "sync",
+          Set.of(
+              "--locked",
+              "--no-install",
+              "--upgrade",
+              "--group",
+              "--extra",
+              "--all-groups",
+              "--all-extras",
+              "--only-binary",
+              "--python",
+              "--jobs",
+              "--quiet"),
           "verify",
           Set.of(
               "--quick",
@@ -53,7 +66,7 @@ public record Help(CommandSpec command, boolean all) {
               "--html",
               "--verbose"));
 
-  private static final int WIDTH = 80;
+  static final int WIDTH = 80;
   private static final int NAMES = 24;
 
   @Override

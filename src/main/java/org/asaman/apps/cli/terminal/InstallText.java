@@ -35,8 +35,15 @@ public record InstallText(
       return result.outcomes().stream()
           .flatMap(one -> one.placed().stream())
           .limit(1)
-          .map(wheel -> "To install it: " + pip() + " install --force-reinstall " + quote(wheel))
+          .map(wheel ->
+              "To install it: " + pip() + " install --force-reinstall --no-deps " + quote(wheel))
           .toList();
+    }
+    if (request.packages().synced()) {
+      return List.of(
+          "To install these wheels: asaman sync "
+              + quote(request.requirements().getFirst())
+              + (folder().equals(Path.of("wheels")) ? "" : " -o " + quote(folder())));
     }
     List<String> lines = new ArrayList<>(otherWheels());
     lines.add("To install these wheels and nothing else:");
@@ -54,7 +61,7 @@ public record InstallText(
             .toList();
     if (!direct.isEmpty() && installer() != Installer.PIP) {
       lines.add(
-          "A sync would replace "
+          "Your installer would replace "
               + Wording.some(direct, 5)
               + ", which your lock takes from no index"
               + (installer() == Installer.UV
@@ -85,12 +92,7 @@ public record InstallText(
             + quote(folder())
             + " --require-hashes"
             + request.requirements().stream()
-                .map(file ->
-                    " -r "
-                        + quote(
-                            file.resolveSibling(
-                                OutputFormat.REQUIREMENTS.nameFor(
-                                    String.valueOf(file.getFileName())))))
+                .map(file -> " -r " + quote(OutputFormat.REQUIREMENTS.beside(file)))
                 .collect(Collectors.joining())
             + " --force-reinstall"
             + (InputReader.isLock(request.requirements().getFirst()) ? " --no-deps" : "");

@@ -16,6 +16,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.asaman.engine.event.Event;
 import org.asaman.engine.event.Event.Outcome;
+import org.asaman.formats.problem.Wording;
 import org.jline.terminal.Terminal;
 import org.jline.terminal.TerminalBuilder;
 import org.jline.utils.AttributedString;
@@ -97,7 +98,16 @@ final class LiveProgress implements Progress {
     long now = System.nanoTime();
     AttributedStyle style = AttributedStyle.DEFAULT;
     switch (event) {
-      case Event.Planned plan -> planned = plan.subjects();
+      case Event.Planned plan -> {
+        planned = plan.subjects();
+        ended.clear();
+        usualNanos = 0;
+      }
+      case Event.Download(String file, long received, long size) ->
+          rows.merge(
+              file,
+              new Row(received / 1_000_000 + " of " + Wording.megabytes(size), now),
+              (before, next) -> new Row(next.phase(), before.began()));
       case Event.Phase(String subject, String phase) ->
           rows.merge(subject, new Row(phase, now), (before, _) -> new Row(phase, before.began()));
       case Event.Waiting waiting -> rows.remove(waiting.subject());
@@ -118,7 +128,7 @@ final class LiveProgress implements Progress {
       case Event.Note _, Event.Provisional _, Event.Replaced _ -> {}
     }
     String line = Console.printable(Progress.line(event, verbose));
-    if (shown && !line.isEmpty()) {
+    if (shown && !line.isEmpty() && !(event instanceof Event.Download)) {
       print(line, style);
     }
   }
@@ -158,7 +168,7 @@ final class LiveProgress implements Progress {
     Duration time = Duration.ofNanos(System.nanoTime() - row.began());
     char spinner = SPINNER.charAt((int) (time.toMillis() / 100 % SPINNER.length()));
     return new AttributedStringBuilder()
-        .append(String.format("%s %-32s ", spinner, Console.printable(subject)))
+        .append(String.format("%s %-40.40s ", spinner, Console.printable(subject)))
         .styled(
             colours ? AttributedStyle.DEFAULT.faint() : AttributedStyle.DEFAULT,
             String.format("%-12s %6s", row.phase(), time(time.toNanos())))
@@ -182,7 +192,10 @@ final class LiveProgress implements Progress {
             .map(one -> one.getValue() + " " + one.getKey() + ", ")
             .collect(Collectors.joining());
     String line =
-        all + "/" + planned + "  " + counts + "elapsed " + time(System.nanoTime() - began);
+        (planned == 0 ? "" : all + "/" + Math.max(all, planned) + "  ")
+            + counts
+            + "elapsed "
+            + time(System.nanoTime() - began);
     if (usualNanos == 0 || all >= planned) {
       return line;
     }

@@ -2,6 +2,7 @@ package org.asaman.apps.cli.terminal;
 
 import org.asaman.engine.event.Event;
 import org.asaman.engine.event.Listener;
+import org.asaman.formats.problem.Wording;
 
 /// Shows events while a command runs; closing it leaves the screen as lines only.
 public interface Progress extends Listener, AutoCloseable {
@@ -41,11 +42,15 @@ public interface Progress extends Listener, AutoCloseable {
   static String line(Event event, boolean verbose) {
     return switch (event) {
       case Event.Planned _, Event.Provisional _, Event.Waiting _ -> "";
+      case Event.Download(String file, long received, long size) ->
+          received == 0 && (verbose || size >= 10_000_000)
+              ? "note: downloading " + file + " (" + Wording.megabytes(size) + ")"
+              : "";
       case Event.Phase phase -> verbose ? phase.phase() + "  " + phase.subject() : "";
       case Event.Finished finished ->
           switch (finished.outcome()) {
-            case BUILT -> "built   " + finished.subject() + "  " + finished.detail();
-            case CACHED -> "cached  " + finished.subject() + "  " + finished.detail();
+            case BUILT -> ("built   " + finished.subject() + "  " + finished.detail()).strip();
+            case CACHED -> ("cached  " + finished.subject() + "  " + finished.detail()).strip();
             case FETCHED -> "fetched " + finished.detail();
             case LOCKED -> "locked  " + finished.subject();
             case REPRODUCIBLE -> word(finished, "same") + finished.subject();
@@ -56,7 +61,7 @@ public interface Progress extends Listener, AutoCloseable {
       case Event.Replaced(String fileName) ->
           "note: "
               + fileName
-              + " had different content, such as from another Python; it is replaced";
+              + " had different content, such as from other pins or another Python; it is replaced";
       case Event.Warning warning -> "warning: " + warning.text();
     };
   }

@@ -45,7 +45,10 @@ public final class EnvironmentComparison {
   ///
   /// @param wheels the wheel of each release that has one
   /// @param wheelFolder where they are, if they are the user's own
-  public record Expected(Map<Release, InstalledWheel> wheels, Optional<Path> wheelFolder) {}
+  /// @param amongOthers whether the caller names all other packages as unchecked. Their files are
+  ///   then no findings
+  public record Expected(
+      Map<Release, InstalledWheel> wheels, Optional<Path> wheelFolder, boolean amongOthers) {}
 
   /// Compares all files.
   ///
@@ -68,10 +71,13 @@ public final class EnvironmentComparison {
     }
     environment.packages().stream()
         .filter(installed -> !expected.wheels().containsKey(installed.release()))
-        .forEach(this::addUncompared);
+        .forEach(
+            expected.amongOthers()
+                ? installed -> uncompared.addAll(claims(installed))
+                : this::addUncompared);
     changes.removeIf(change -> intactCommands.contains(change.path()));
     files.paths().forEach(this::checkPlace);
-    checkBytecode(python);
+    checkBytecode(python, expected.amongOthers() ? uncompared : Set.of());
   }
 
   /// The findings of a package, or those of the files that belong to none.
@@ -190,13 +196,15 @@ public final class EnvironmentComparison {
     return Optional.of(Coverage.Reason.NOT_IMPORTED).filter(_ -> !importPath.includes(path));
   }
 
-  private void checkBytecode(Interpreter python) {
+  private void checkBytecode(Interpreter python, Set<String> skipped) {
     List<String> compiled =
         files.paths().stream()
             .filter(path ->
                 bytecode
                     .source(path)
-                    .filter(source -> owners.containsKey(source) || importPath.includes(source))
+                    .filter(source ->
+                        owners.containsKey(source)
+                            || (importPath.includes(source) && !skipped.contains(source)))
                     .isPresent())
             .toList();
     for (String path : bytecode.differing(compiled, python)) {

@@ -29,7 +29,7 @@ public record LockedPackages(
   }
 
   /// Requirements files that pin nothing are no lock.
-  private static Optional<LockedPackages> in(Path project) {
+  public static Optional<LockedPackages> in(Path project) {
     List<Path> files =
         ProjectFiles.ofAllGroups(project).stream()
             .filter(file -> !InputReader.isGenerated(file))

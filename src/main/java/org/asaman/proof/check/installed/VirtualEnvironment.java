@@ -20,6 +20,7 @@ import org.asaman.engine.python.PythonRequest;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Printable;
 import org.asaman.formats.project.RealPath;
+import org.asaman.formats.requirements.LocalFolder;
 import org.asaman.formats.requirements.Release;
 import org.asaman.proof.model.Fact;
 import org.asaman.proof.model.Finding;
@@ -143,6 +144,20 @@ public final class VirtualEnvironment {
     return installed(release)
         .unchanged()
         .map(paths -> paths.stream().map(this::member).collect(Collectors.toSet()));
+  }
+
+  /// The `.dist-info` folder of an installed release.
+  public Path info(Release release) {
+    return realRoot.resolve(installed(release).info());
+  }
+
+  /// The folder that its installer noted as the origin of a release.
+  public Optional<LocalFolder> origin(Release release) {
+    return installed(release)
+        .origin()
+        .flatMap(note ->
+            note.folder(Path.of(""))
+                .map(folder -> new LocalFolder(RealPath.of(folder), note.editable())));
   }
 
   List<OwnProject> ownProjects() {

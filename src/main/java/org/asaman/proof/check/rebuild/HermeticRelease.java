@@ -4,6 +4,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.asaman.engine.lockfile.BuildLock;
+import org.asaman.engine.lockfile.LockTargets;
 import org.asaman.engine.platform.Platform;
 import org.asaman.engine.request.Settings;
 import org.asaman.engine.system.Repair;
@@ -15,6 +16,17 @@ import org.asaman.proof.recipe.HermeticBuild;
 /// Finds out whether a wheel is from `asaman build --release --hermetic`, and how it was built.
 final class HermeticRelease {
   private HermeticRelease() {}
+
+  /// The part of a lock that is for a wheel. No tag leads to a Python without pins for it while
+  /// another has some.
+  static BuildLock target(LockTargets lock, WheelName wheel) {
+    return Stream.of(false, true)
+        .flatMap(anyPlatform ->
+            Stream.concat(Stream.of(lock.nearest(wheel)), lock.all().stream())
+                .filter(one -> !candidates(one, wheel, anyPlatform, Optional.empty()).isEmpty()))
+        .findFirst()
+        .orElse(lock.first());
+  }
 
   /// The builds that may have made it, the likeliest first. They differ only in the repair. There
   /// are none if the lock of its source is not hermetic, or not for this wheel.

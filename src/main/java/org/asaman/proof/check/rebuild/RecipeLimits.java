@@ -29,7 +29,10 @@ record RecipeLimits(SourcePackage source, SdistListing listing, HostedWheel whee
             .lock()
             .flatMap(lock ->
                 HermeticRelease.candidates(
-                        lock, wheel.name(), wheel.facts().hasMachineCode(), Optional.empty())
+                        HermeticRelease.target(lock, wheel.name()),
+                        wheel.name(),
+                        wheel.facts().hasMachineCode(),
+                        Optional.empty())
                     .stream()
                     .findFirst());
     if (!own.map(HermeticBuild::pinned).equals(recipe.hermetic().map(HermeticBuild::pinned))

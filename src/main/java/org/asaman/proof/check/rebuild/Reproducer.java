@@ -300,7 +300,7 @@ public record Reproducer(
       SourceNeeds hints = new SourceNeeds(task.source(), store);
       // Of build tools, only the date and the constraints are taken. So the lock of a source can
       // add no tool.
-      Optional<BuildLock> lock = hints.lock();
+      Optional<BuildLock> lock = hints.lock().map(all -> HermeticRelease.target(all, wheel.name()));
       BuildDate date =
           BuildDate.of(
               pythons

@@ -20,7 +20,7 @@ import org.asaman.formats.wheel.WheelName;
 ///
 /// @param version absent if no wheel there meets the line
 /// @param wanted what to call it when it is missing
-record Selection(ProjectName name, Optional<Version> version, String wanted) {
+record ChosenVersion(ProjectName name, Optional<Version> version, String wanted) {
 
   /// A pinned line means its version, or else a local version of it; any other line what pip would
   /// pick.
@@ -29,7 +29,7 @@ record Selection(ProjectName name, Optional<Version> version, String wanted) {
   /// folder.
   ///
   /// @throws IllegalArgumentException if the line does not say which project it means
-  static Selection of(RequirementLine line, WheelFolder wheels, boolean prereleases) {
+  static ChosenVersion of(RequirementLine line, WheelFolder wheels, boolean prereleases) {
     if (line.target() instanceof Target.Git git) {
       return ofCommit(git, wheels);
     }
@@ -40,7 +40,7 @@ record Selection(ProjectName name, Optional<Version> version, String wanted) {
             .map(name -> WheelName.parse(name).release());
     if (wheel.isPresent()) {
       ProjectName name = wheel.get().name();
-      return new Selection(
+      return new ChosenVersion(
           name,
           wheel.map(Release::version).filter(wheels.versions(name)::contains),
           wheel.get().toString());
@@ -50,7 +50,7 @@ record Selection(ProjectName name, Optional<Version> version, String wanted) {
     }
     List<Version> versions = wheels.versions(requirement.name());
     Optional<Version> pin = requirement.specifier().pin();
-    return new Selection(
+    return new ChosenVersion(
         requirement.name(),
         pin.filter(versions::contains)
             .or(() -> requirement.specifier().pick(versions, prereleases)),
@@ -58,7 +58,7 @@ record Selection(ProjectName name, Optional<Version> version, String wanted) {
   }
 
   /// Two commits often have one version, so the build record must name this one.
-  private static Selection ofCommit(Target.Git git, WheelFolder wheels) {
+  private static ChosenVersion ofCommit(Target.Git git, WheelFolder wheels) {
     Optional<Version> built =
         wheels.versions(git.project()).stream()
             .filter(git::allows)
@@ -68,11 +68,11 @@ record Selection(ProjectName name, Optional<Version> version, String wanted) {
                     .allMatch(record ->
                         record.inputs().sdist().filename().endsWith(git.source().archiveSuffix())))
             .findFirst();
-    return new Selection(
+    return new ChosenVersion(
         git.project(), built, git.project() + " at commit " + git.source().commit());
   }
 
-  private static Selection ofArchive(
+  private static ChosenVersion ofArchive(
       Optional<ProjectName> stated, String fileName, WheelFolder wheels) {
     Optional<Release> sdist =
         stated
@@ -89,7 +89,7 @@ record Selection(ProjectName name, Optional<Version> version, String wanted) {
     List<Version> versions = wheels.versions(name);
     if (sdist.isPresent()) {
       Version version = sdist.get().version();
-      return new Selection(
+      return new ChosenVersion(
           name,
           Optional.of(version)
               .filter(versions::contains)
@@ -101,7 +101,7 @@ record Selection(ProjectName name, Optional<Version> version, String wanted) {
       throw new IllegalArgumentException(
           "'" + fileName + "' does not say which version it is, and " + which);
     }
-    return new Selection(name, versions.stream().findFirst(), name.value());
+    return new ChosenVersion(name, versions.stream().findFirst(), name.value());
   }
 
   /// What may be the project's name, the shortest first.

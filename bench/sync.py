@@ -1,0 +1,110 @@
+#!/usr/bin/env python3
+"""Measures `asaman sync`, and prints tables.
+
+    sync.py speed PROJECT            times it in a uv project that is in sync, beside `asaman --help` and `uv sync`; it replaces .venv
+    sync.py scale FOLDER             times it for 50 and for 500 made-up packages
+    sync.py replay CLONE --start CMD checks out the last ten changes of the lock, syncs each, and runs CMD in .venv
+"""
+
+import argparse
+import hashlib
+import os
+import re
+import shutil
+import subprocess
+import tarfile
+import tempfile
+import time
+from functools import partial
+from pathlib import Path
+
+from measure import Figures, in_turn, table
+
+CHECKOUT = Path(__file__).resolve().parents[1]
+RUNS = 5
+
+
+def from_nothing(project: Path, words: list[str | Path], _run: int) -> Figures:
+    """With an empty cache, and without an environment."""
+    shutil.rmtree(project / ".venv", ignore_errors=True)
+    with tempfile.TemporaryDirectory(dir=project.parent) as cache:
+        return Figures([(project, [*words, "--cache-dir", cache])])
+
+
+def again(project: Path, words: list[str | Path], _run: int) -> Figures:
+    return Figures([(project, words)])
+
+
+def speed(asaman: Path, project: Path) -> None:
+    uv = next(CHECKOUT.glob(".tools/uv-*/uv"))
+    cold = {
+        "uv sync, empty cache": partial(from_nothing, project, [uv, "sync", "--frozen", "--no-dev"]),
+        "asaman sync --locked, committed wheels, empty cache": partial(from_nothing, project, [asaman, "sync", "--locked"]),
+    }
+    print(table(in_turn(RUNS, cold), next(iter(cold))))
+    again(project, [asaman, "sync"], 0)
+    warm = {"asaman --help": partial(again, project, [asaman, "--help"]), "asaman sync, nothing changed": partial(again, project, [asaman, "sync"])}
+    print(table(in_turn(RUNS, warm), next(iter(warm))))
+
+
+def made_up(folder: Path, name: str) -> str:
+    """Writes an sdist with 30 modules, and returns its requirement."""
+    source = folder / f"{name}-1"
+    (source / name).mkdir(parents=True)
+    for module in ["__init__", *(f"part{number}" for number in range(29))]:
+        (source / name / f"{module}.py").write_text(f"NAME = '{name}.{module}'\n" * 100)
+    backend = '[build-system]\nrequires = ["flit_core==3.12.0"]\nbuild-backend = "flit_core.buildapi"\n'
+    (source / "pyproject.toml").write_text(f'{backend}[project]\nname = "{name}"\nversion = "1"\ndescription = "made up"\n')
+    sdist = folder / f"{name}-1.tar.gz"
+    with tarfile.open(sdist, "w:gz") as archive:
+        archive.add(source, source.name)
+    return f"{name}==1 --hash=sha256:{hashlib.sha256(sdist.read_bytes()).hexdigest()}\n"
+
+
+def scale(asaman: Path, folder: Path) -> None:
+    figures = {}
+    for count in (50, 500):
+        project = folder / str(count)
+        if not project.exists():
+            lines = [made_up(project / "sdists", f"made_up_{count}_{number}") for number in range(count)]
+            (project / "requirements.txt").write_text("--find-links sdists\n" + "".join(lines))
+            figures[f"{count} packages, first run"] = [again(project, [asaman, "sync"], 0)]
+        figures |= in_turn(3, {f"{count} packages, committed wheels, empty cache": partial(from_nothing, project, [asaman, "sync", "--locked"])})
+        again(project, [asaman, "sync"], 0)
+        figures |= in_turn(3, {f"{count} packages, nothing changed": partial(again, project, [asaman, "sync"])})
+    print(table(figures))
+
+
+def replay(asaman: Path, clone: Path, start: str) -> None:
+    def run(*words: str | Path) -> subprocess.CompletedProcess[str]:
+        return subprocess.run(words, cwd=clone, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True, check=False)
+
+    lock = next(name for name in ("uv.lock", "poetry.lock", "pdm.lock", "Pipfile.lock", "requirements.txt") if (clone / name).exists())
+    rows = ["| commit | new releases | built | seconds | exit code | starts |", "| --- | --- | --- | --- | --- | --- |"]
+    for commit in run("git", "log", "--first-parent", "--format=%h", "-11", "--", lock).stdout.split()[::-1]:
+        run("git", "checkout", "--force", commit).check_returncode()
+        began = time.monotonic()
+        synced = run(asaman, "sync")
+        seconds = time.monotonic() - began
+        started = run("sh", "-c", f". .venv/bin/activate; {start}")
+        print(f"## {commit}\n{synced.stdout}{started.stdout[-500:]}", flush=True)
+        new = re.findall(r"(?m)^ \+ \S+==", synced.stdout.partition("updated .venv")[0])
+        built = re.findall(r"(?m)^(?:built|cached) ", synced.stdout)
+        rows.append(f"| {commit} | {len(new)} | {len(built)} | {seconds:.0f} | {synced.returncode} | {'no' if started.returncode else 'yes'} |")
+    print(*rows, sep="\n")
+
+
+if __name__ == "__main__":
+    parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawTextHelpFormatter)
+    parser.add_argument("part", choices=("speed", "scale", "replay"))
+    parser.add_argument("folder", type=Path)
+    parser.add_argument("--asaman", type=Path, default=CHECKOUT / "asaman")
+    parser.add_argument("--start", default="false", help="a command that starts the application")
+    options = parser.parse_args()
+    os.environ.pop("VIRTUAL_ENV", None)
+    os.environ["UV_PYTHON_DOWNLOADS"] = "never"
+    places = options.asaman.resolve(), options.folder.resolve()
+    if options.part == "replay":
+        replay(*places, options.start)
+    else:
+        (speed if options.part == "speed" else scale)(*places)

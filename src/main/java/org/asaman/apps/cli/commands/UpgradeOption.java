@@ -1,0 +1,55 @@
+package org.asaman.apps.cli.commands;
+
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import org.asaman.engine.request.BuildDeps;
+import org.asaman.engine.request.LockChoice;
+import picocli.CommandLine.Option;
+
+/// `--upgrade [NAME]`, for `asaman lock` and `asaman sync`.
+final class UpgradeOption {
+  /// Stands for every project, as in pip.
+  private static final String ALL = ":all:";
+
+  @Option(
+      names = {"-U", "--upgrade"},
+      paramLabel = "NAME",
+      arity = "0..1",
+      fallbackValue = ALL,
+      description =
+          "Pin everything again, or only this project and what needs it. May be repeated.")
+  List<String> names = List.of();
+
+  /// In `--upgrade FILE`, that is the file to lock unless another is named.
+  void moveFilesTo(OneRequirement named) {
+    if (named.isEmpty()) {
+      List<Path> files =
+          names.stream()
+              .filter(name -> !name.equals(ALL))
+              .map(Path::of)
+              .filter(path ->
+                  Files.isRegularFile(path)
+                      || (path.toString().matches("\\.+|.*/.*")
+                          && SourceOptions.project(path).isPresent()))
+              .toList();
+      named.files = files;
+      names =
+          names.stream()
+              .map(name -> name.equals(ALL) || files.contains(Path.of(name)) ? ALL : name)
+              .toList();
+    }
+  }
+
+  LockChoice choice(Optional<BuildDeps> from, List<String> seeds, List<String> binaries) {
+    boolean all = names.contains(ALL);
+    return new LockChoice(
+        from,
+        CommonOptions.projects(seeds),
+        CommonOptions.projects(binaries),
+        all,
+        all ? Set.of() : CommonOptions.projects(names));
+  }
+}

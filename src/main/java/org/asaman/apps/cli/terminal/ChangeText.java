@@ -1,0 +1,64 @@
+package org.asaman.apps.cli.terminal;
+
+import java.nio.file.Path;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.asaman.apps.sync.SyncChange;
+import org.asaman.engine.lockfile.LockChanges;
+import org.asaman.formats.problem.Wording;
+import org.asaman.formats.requirements.ProjectName;
+import org.asaman.formats.requirements.Release;
+
+/// Lists changes as uv does.
+public final class ChangeText {
+  private static final int MOST_NAMED = 8;
+
+  private ChangeText() {}
+
+  public static Stream<String> of(SyncChange change) {
+    return switch (change) {
+      case SyncChange.Locked(Path file, LockChanges changes) ->
+          Stream.concat(Stream.of("wrote " + file), of(changes).stream());
+      case SyncChange.Listed(Path file) -> Stream.of("wrote " + file);
+      case SyncChange.Removed(Path wheel) -> Stream.of("removed " + wheel);
+      case SyncChange.Installed(Path environment, Set<Release> removed, Set<Release> added) ->
+          Stream.concat(Stream.of("updated " + environment), of(removed, added).stream());
+    };
+  }
+
+  public static List<String> of(LockChanges changes) {
+    return Stream.concat(
+            of(changes.removed(), changes.added()).stream(),
+            changes.pins().entrySet().stream()
+                .map(one -> pin(one.getKey()) + users(one.getValue())))
+        .toList();
+  }
+
+  /// A release on both sides is replaced, and gets a `~`.
+  private static List<String> of(Set<Release> removed, Set<Release> added) {
+    return Stream.concat(removed.stream(), added.stream())
+        .distinct()
+        .sorted(Comparator.comparing(Release::name))
+        .map(one -> (!added.contains(one) ? " - " : removed.contains(one) ? " ~ " : " + ") + one)
+        .toList();
+  }
+
+  private static String pin(LockChanges.Pin pin) {
+    return pin.before().isEmpty()
+        ? " + " + pin.name() + " " + pin.after()
+        : pin.after().isEmpty()
+            ? " - " + pin.name() + " " + pin.before()
+            : "   " + pin.name() + " " + pin.before() + " -> " + pin.after();
+  }
+
+  private static String users(LockChanges.Users users) {
+    String names =
+        Wording.some(users.names().stream().map(ProjectName::value).toList(), MOST_NAMED);
+    if (names.isEmpty()) {
+      return users.shared() ? " in all builds" : "";
+    }
+    return " in " + names + (users.shared() ? " and all other builds" : "");
+  }
+}

@@ -1,0 +1,69 @@
+package org.asaman.apps.generate;
+
+import java.nio.file.Path;
+import java.util.List;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.asaman.formats.otherlocks.Selection;
+import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.Printable;
+import org.asaman.formats.project.ProjectFiles;
+
+/// The comments of a verified file that say how it was made. A file without them is still up to
+/// date.
+public final class VerifiedNotes {
+  private static final String OPTIONS = "# Options: ";
+  private static final String INPUTS = "    # inputs:";
+
+  private VerifiedNotes() {}
+
+  static String of(Selection selection) {
+    return selection.options().isEmpty()
+        ? ""
+        : OPTIONS + Printable.of(String.join(" ", selection.options())) + "\n";
+  }
+
+  static String of(VerifiedFile.Line line) {
+    return INPUTS
+        + line.wheels().stream()
+            .map(wheel ->
+                wheel
+                    .buildRecord()
+                    .map(record -> " " + record.inputs().lockedDigest())
+                    .orElse(" published"))
+            .sorted()
+            .collect(Collectors.joining())
+        + "\n";
+  }
+
+  /// The groups and extras that a file was made with.
+  public static Selection selection(Path file) {
+    try {
+      return Selection.parse(words(ProjectFiles.start(file, 1 << 16), OPTIONS));
+    } catch (IllegalArgumentException e) {
+      throw AsamanException.badFile(file, String.valueOf(e.getMessage()), "run asaman-generate");
+    }
+  }
+
+  /// The digests of the inputs that the listed wheels were built from.
+  public static List<String> inputs(String text) {
+    return words(text, INPUTS);
+  }
+
+  /// Whether two texts are equal but for these comments. One that could change how pip reads the
+  /// file counts as a difference.
+  public static boolean sameWithout(String one, String other) {
+    Pattern notes =
+        Pattern.compile(
+            "(?<=[^\\\\]\n)(" + OPTIONS + "(?!.*coding=)[\\w =.-]*\n|" + INPUTS + "[\\w ]*\n\n?)");
+    return notes.matcher(one).replaceAll("").equals(notes.matcher(other).replaceAll(""));
+  }
+
+  private static List<String> words(String text, String start) {
+    return text.lines()
+        .filter(line -> line.startsWith(start))
+        .flatMap(line -> Stream.of(line.substring(start.length()).strip().split(" ")))
+        .toList();
+  }
+}

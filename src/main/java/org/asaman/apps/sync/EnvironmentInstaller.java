@@ -1,0 +1,195 @@
+package org.asaman.apps.sync;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.TimeoutException;
+import java.util.stream.Stream;
+import org.asaman.engine.installer.Installer;
+import org.asaman.engine.plan.Indexes;
+import org.asaman.engine.process.ChildProcess;
+import org.asaman.engine.process.SearchPath;
+import org.asaman.engine.python.Interpreter;
+import org.asaman.engine.system.BuildHost;
+import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.Problem;
+import org.asaman.formats.project.RealPath;
+import org.asaman.formats.requirements.LocalFolder;
+import org.asaman.formats.requirements.Release;
+
+/// Changes the project's environment, with asaman's own uv.
+record EnvironmentInstaller(BuildHost host, ProjectEnvironment environment, Interpreter python) {
+  private static final Duration LIMIT = Duration.ofHours(1);
+  private static final int MOST_LINES = 20;
+
+  void create() {
+    offline(
+        "cannot be made",
+        List.of(
+            "venv",
+            "--allow-existing",
+            "--no-project",
+            "--python",
+            python.binary().toString(),
+            environment.folder().toAbsolutePath().toString()),
+        "");
+  }
+
+  /// Installs by name and hash: a tool that finds a path as the origin would install the published
+  /// wheel again.
+  void install(List<SyncedWheel> wheels) {
+    Path offered = host.store().temporaryFolder("install");
+    StringBuilder lines = new StringBuilder();
+    for (SyncedWheel wheel : wheels) {
+      try {
+        Files.copy(wheel.file(), offered.resolve(wheel.name().fileName()));
+      } catch (IOException e) {
+        throw AsamanException.badFile(wheel.file(), "cannot be copied into the cache", e, "");
+      }
+      lines.append(wheel.name().release() + " --hash=" + wheel.hash() + "\n");
+    }
+    offline(
+        "cannot take the wheels",
+        pip(
+            "install",
+            Stream.of(
+                "--no-index",
+                "--find-links",
+                offered.toUri().toString(),
+                "--require-hashes",
+                "--no-deps",
+                "--reinstall",
+                "-r",
+                "-")),
+        lines.toString());
+  }
+
+  void uninstall(Collection<Release> releases) {
+    offline(
+        "cannot lose its old packages",
+        pip("uninstall", releases.stream().map(one -> one.name().value())),
+        "");
+  }
+
+  /// Builds the user's own projects as their installer does: with their settings, and without a
+  /// sandbox.
+  void installOwn(List<LocalFolder> folders, SyncRequest request, Indexes indexes) {
+    boolean ofUv =
+        request.installer() == Installer.UV
+            && request.build().index().index().isEmpty()
+            && request.build().index().findLinks().isEmpty();
+    Map<String, String> variables =
+        new HashMap<>(ofUv ? indexes.uv().networkVariables() : indexes.uv().indexVariables());
+    variables.putAll(host.environment());
+    variables.put("VIRTUAL_ENV", environment.folder().toAbsolutePath().toString());
+    String hint = "correct its build, and run asaman sync again";
+    List<LocalFolder> left = new ArrayList<>(folders);
+    // Poetry installs a project that has no build backend.
+    Optional<Path> poetry =
+        SearchPath.of(variables)
+            .find("poetry")
+            .filter(_ -> request.installer() == Installer.POETRY);
+    if (poetry.isPresent()
+        && left.removeIf(folder -> folder.path().equals(RealPath.of(request.project())))) {
+      require(
+          run(
+              poetry.get(),
+              List.of("install", "--only-root", "--no-interaction"),
+              variables,
+              request.project(),
+              ""),
+          "cannot take your project",
+          hint);
+    }
+    if (!left.isEmpty()) {
+      List<String> words = new ArrayList<>(List.of("--no-deps", "--reinstall", "--color=never"));
+      if (indexes.configuration().get().noIndex()) {
+        words.add("--no-index");
+      }
+      left.forEach(
+          folder -> words.add((folder.editable() ? "--editable=" : "") + folder.path().toUri()));
+      require(
+          run(host.uv(), pip("install", words.stream()), variables, request.project(), ""),
+          "cannot take your project",
+          hint);
+    }
+  }
+
+  private List<String> pip(String command, Stream<String> words) {
+    return Stream.concat(
+            Stream.of("pip", command, "--python", environment.python().toString()), words)
+        .toList();
+  }
+
+  /// The user's settings for uv have no say: `no-binary` would refuse these wheels.
+  private void offline(String failure, List<String> arguments, String input) {
+    Path home = host.store().temporaryFolder("uv").toAbsolutePath();
+    SortedMap<String, String> variables =
+        new TreeMap<>(
+            Map.of(
+                "PATH",
+                "/usr/bin:/bin",
+                "UV_NO_CONFIG",
+                "1",
+                "UV_OFFLINE",
+                "1",
+                "UV_CACHE_DIR",
+                home.resolve("cache").toString(),
+                "TMPDIR",
+                home.toString(),
+                "NO_COLOR",
+                "1"));
+    try {
+      require(
+          run(host.uv(), arguments, python.libraryPath().addTo(variables), home, input),
+          failure,
+          "correct that or delete it, and run asaman sync again");
+    } finally {
+      host.store().discard(home);
+    }
+  }
+
+  private void require(ChildProcess.Ended ended, String failure, String hint) {
+    if (ended.exitCode() != 0) {
+      List<String> lines = ended.errors().lines().filter(line -> !line.isBlank()).toList();
+      throw new AsamanException(
+          new Problem.BuildFailed(
+              environment.folder().toString(),
+              failure,
+              lines.subList(Math.max(0, lines.size() - MOST_LINES), lines.size()),
+              "",
+              hint));
+    }
+  }
+
+  static ChildProcess.Ended run(
+      Path program,
+      List<String> arguments,
+      Map<String, String> variables,
+      Path folder,
+      String input) {
+    try {
+      return new ChildProcess(
+              Stream.concat(Stream.of(program.toString()), arguments.stream()).toList(),
+              variables,
+              folder,
+              input,
+              LIMIT)
+          .run();
+    } catch (IOException | TimeoutException e) {
+      throw new AsamanException(
+          new Problem.BadTool(
+              program.toString(), "failed (" + e.getMessage() + ")", "install it again"),
+          e);
+    }
+  }
+}

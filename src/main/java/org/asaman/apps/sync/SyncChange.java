@@ -1,0 +1,18 @@
+package org.asaman.apps.sync;
+
+import java.nio.file.Path;
+import java.util.Set;
+import org.asaman.engine.lockfile.LockChanges;
+import org.asaman.formats.requirements.Release;
+
+/// Something that `asaman sync` changed.
+public sealed interface SyncChange {
+  record Locked(Path file, LockChanges changes) implements SyncChange {}
+
+  record Listed(Path verifiedFile) implements SyncChange {}
+
+  record Removed(Path wheel) implements SyncChange {}
+
+  record Installed(Path environment, Set<Release> removed, Set<Release> added)
+      implements SyncChange {}
+}

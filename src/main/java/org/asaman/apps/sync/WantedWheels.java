@@ -1,0 +1,133 @@
+package org.asaman.apps.sync;
+
+import static org.asaman.formats.problem.AsamanException.refuseIf;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import org.asaman.engine.environment.WheelChoice;
+import org.asaman.engine.lockfile.BuildLock;
+import org.asaman.engine.lockfile.LockCheck;
+import org.asaman.engine.lockfile.LockedInterpreter;
+import org.asaman.engine.lockfile.LockedPackage;
+import org.asaman.engine.plan.RequirementsInput;
+import org.asaman.engine.platform.Platform;
+import org.asaman.engine.python.Interpreter;
+import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.Wording;
+import org.asaman.formats.project.DirectUrl;
+import org.asaman.formats.project.ProjectFiles;
+import org.asaman.formats.requirements.ProjectName;
+import org.asaman.formats.requirements.Release;
+import org.asaman.formats.requirements.RequirementLine;
+import org.asaman.formats.wheel.WheelName;
+import org.asaman.proof.check.installed.EnvironmentDrift;
+import org.asaman.proof.check.installed.VirtualEnvironment;
+
+/// The wheel of each line that applies to the environment's Python.
+record WantedWheels(Map<ProjectName, Wanted> all) {
+  record Wanted(RequirementLine line, SyncedWheel wheel, Release release) {}
+
+  static WantedWheels of(
+      RequirementsInput input, BuildLock lock, List<SyncedWheel> wheels, Interpreter python) {
+    Map<Release, List<SyncedWheel>> byRelease =
+        wheels.stream()
+            .collect(Collectors.groupingBy(wheel -> wheel.name().release().withoutLocal()));
+    WheelChoice choice = new WheelChoice(python::tags);
+    List<LockedPackage> entries = lock.requested();
+    Map<ProjectName, Wanted> all = new TreeMap<>();
+    List<String> missing = new ArrayList<>();
+    for (RequirementLine line : input.lines()) {
+      Optional<SyncedWheel> found =
+          lock.published(line)
+              .map(file -> WheelName.parse(file.filename()).release())
+              .or(() ->
+                  entries.stream()
+                      .filter(
+                          entry -> LockCheck.isAbout(entry, line) && LockCheck.isMeant(entry, line))
+                      .findFirst()
+                      .map(LockedPackage::release))
+              .flatMap(release ->
+                  choice.best(
+                      byRelease.getOrDefault(release.withoutLocal(), List.of()),
+                      SyncedWheel::name));
+      if (found.isEmpty()) {
+        missing.add(line.target().toString());
+        continue;
+      }
+      Release release = found.get().name().release();
+      Wanted other = all.put(release.name(), new Wanted(line, found.get(), release));
+      refuseIf(
+          other != null && !other.release().equals(release),
+          "these groups and extras need two versions of " + release.name(),
+          "choose fewer, or add --no-install");
+    }
+    refuseIf(
+        !missing.isEmpty(),
+        "the wheels are for %s, and those of %s do not fit the environment (%s%s)"
+            .formatted(
+                lock.interpreter(),
+                Wording.some(missing, 5),
+                LockedInterpreter.of(python),
+                python.libc().isEmpty() ? "" : " with " + python.libc()),
+        python.platform().equals(lock.interpreter().platform())
+            ? "make it with a newer Python, on a system with glibc 2.28 or later"
+            : "develop with published wheels here, and " + Platform.ELSEWHERE);
+    return new WantedWheels(all);
+  }
+
+  boolean has(ProjectName name) {
+    return all.containsKey(name);
+  }
+
+  Map<Release, Path> files() {
+    return all.values().stream()
+        .collect(Collectors.toMap(Wanted::release, one -> one.wheel().file()));
+  }
+
+  List<SyncedWheel> toInstall(VirtualEnvironment environment, EnvironmentDrift drift) {
+    Map<ProjectName, List<Release>> installed =
+        environment.releases().stream().collect(Collectors.groupingBy(Release::name));
+    return all.values().stream()
+        .filter(one ->
+            !List.of(one.release()).equals(installed.get(one.release().name()))
+                || drift.changed().containsKey(one.release())
+                || Files.notExists(environment.info(one.release()).resolve("RECORD"))
+                || !ProjectFiles.start(
+                        environment.info(one.release()).resolve(DirectUrl.FILE), 1 << 16)
+                    .equals(DirectUrl.of(one.line()).orElse("")))
+        .map(Wanted::wheel)
+        .toList();
+  }
+
+  /// Writes down which commit or archive a wheel was built from. Without that, `uv run` would
+  /// replace it with a build of its own.
+  void noteOrigins(List<SyncedWheel> installed, Supplier<VirtualEnvironment> environment) {
+    for (SyncedWheel wheel : installed) {
+      Wanted one = Objects.requireNonNull(all.get(wheel.name().name()));
+      DirectUrl.of(one.line())
+          .ifPresent(note -> {
+            Path info = environment.get().info(one.release());
+            try {
+              Files.writeString(
+                  info.resolve("RECORD"),
+                  info.getFileName() + "/" + DirectUrl.FILE + ",,\n",
+                  StandardOpenOption.APPEND);
+              Files.writeString(info.resolve(DirectUrl.FILE), note);
+            } catch (IOException e) {
+              throw AsamanException.badFile(
+                  info, "cannot be written", e, "correct that, and run asaman sync again");
+            }
+          });
+    }
+  }
+}

@@ -1,0 +1,74 @@
+package org.asaman.proof.check.installed;
+
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import org.asaman.engine.process.Parallel;
+import org.asaman.engine.python.Interpreter;
+import org.asaman.formats.requirements.Release;
+import org.asaman.proof.model.Finding;
+
+/// How an environment differs from the wheels that it should have. It may have other packages too,
+/// which stay unchecked.
+///
+/// @param changed the findings of each installed wheel and own project that has any
+/// @param stray the files of no package
+/// @param obstacle why Python may import code from elsewhere
+public record EnvironmentDrift(
+    Map<Release, List<Finding>> changed, List<Finding> stray, Optional<String> obstacle) {
+  public static EnvironmentDrift of(
+      VirtualEnvironment environment, Map<Release, Path> wheels, Path folder, Interpreter python)
+      throws InterruptedException {
+    Map<Release, InstalledWheel> installed = new TreeMap<>();
+    Parallel.build(
+            Runtime.getRuntime().availableProcessors(),
+            environment.releases().stream().filter(wheels::containsKey).toList(),
+            release ->
+                Map.entry(
+                    release,
+                    new InstalledWheel(
+                        environment, release, Objects.requireNonNull(wheels.get(release)))))
+        .forEach(one -> installed.put(one.getKey(), one.getValue()));
+    // Of several wheels with one path, such as tests/__init__.py, the last to be installed wins.
+    installed
+        .values()
+        .forEach(wheel ->
+            wheel
+                .changes()
+                .keySet()
+                .removeIf(path ->
+                    installed.values().stream()
+                        .anyMatch(other ->
+                            other.paths().contains(path) && !other.changes().containsKey(path))));
+    BasePython base = new BasePython(environment, List.of(python));
+    EnvironmentComparison comparison =
+        new EnvironmentComparison(
+            environment,
+            new EnvironmentComparison.Expected(installed, Optional.of(folder), true),
+            base,
+            python);
+    List<Finding> stray = comparison.findings(Optional.empty());
+    Map<Release, List<Finding>> changed = new TreeMap<>();
+    for (Release release : environment.releases()) {
+      List<Finding> findings = new ArrayList<>(comparison.findings(Optional.of(release)));
+      if (!stray.isEmpty() && installed.containsKey(release)) {
+        // Another wheel of this release may have more files.
+        Set<String> recorded =
+            environment.installed(release).recorded().stream()
+                .map(environment::member)
+                .collect(Collectors.toSet());
+        stray.stream().filter(one -> recorded.contains(one.member())).forEach(findings::add);
+      }
+      if (!findings.isEmpty()) {
+        changed.put(release, findings);
+      }
+    }
+    return new EnvironmentDrift(changed, stray, base.obstacle());
+  }
+}
