@@ -61,7 +61,7 @@ def sync_serves_each_tool(app):
     """The project itself is installed, and a later install by the tool keeps our wheels."""
     index = app.environment["PIP_INDEX_URL"]
     app.run("touch app.py; cp ../sources/lint/backend.py .")
-    app.declare(["web"], f'[[tool.poetry.source]]\nname = "local"\nurl = "{index}"\n' + OWN)
+    app.declare(["web"], f'[[tool.poetry.source]]\nname="local"\nurl="{index}"\n' + OWN)
     app.run(f"poetry lock; asaman lock; asaman sync; test ! -e .venv; poetry install; poetry run {ORIGIN}", " + app==1", "ours")
     app.run(f"rm poetry.lock*; uv venv; pdm lock; asaman lock; asaman sync; pdm run {ORIGIN}", " + app==1", "ours")
     (app.folder / "Pipfile").write_text(f'[[source]]\nname = "local"\nurl = "{index}"\nverify_ssl = true\n[packages]\nweb = "*"\n')

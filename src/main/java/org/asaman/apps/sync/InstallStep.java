@@ -1,5 +1,8 @@
 package org.asaman.apps.sync;
 
+import java.nio.file.Files;
+import java.io.IOException;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -86,7 +89,7 @@ final class InstallStep {
       for (int round = 0; ; round++) {
         EnvironmentDrift drift =
             EnvironmentDrift.of(environment, wanted.files(), request.wheels(), python);
-        List<Release> others = others(environment, wanted, own);
+        delete(drift.bytecode()); List<Release> others = others(environment, wanted, own);
         List<Release> unlocked = place.isOwn() ? unlocked(others, deselected) : List.of();
         List<SyncedWheel> wheels = wanted.toInstall(environment, drift);
         List<LocalFolder> folders = round == 0 ? own.toInstall(environment, drift) : List.of();
@@ -126,7 +129,12 @@ final class InstallStep {
     }
   }
 
-  private VirtualEnvironment read() {
+  private void delete(List<Path> bytecode) {
+for (Path file : bytecode) { try { Files.deleteIfExists(file); } catch (IOException e) { throw AsamanException.badFile(file, "is outdated, and cannot be removed", e, "delete it"); } }
+if (!bytecode.isEmpty()) { memory.watch(place.folder()); }
+}
+
+private VirtualEnvironment read() {
     memory.watch(place.folder());
     return VirtualEnvironment.of(place.folder());
   }

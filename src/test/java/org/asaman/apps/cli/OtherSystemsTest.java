@@ -87,4 +87,12 @@ class OtherSystemsTest {
       assertThat(ended.said()).contains("traced");
     }
   }
+
+
+@Test void onMacosASyncPointsToCi() throws Exception {
+ Path requirements = Files.writeString(folder.resolve("requirements.txt"), sdist + "\n");
+ Ended refused = run("Mac OS X", "sync", requirements.toString(), "--no-hash", "--no-install");
+ assertThat(refused.exitCode()).isEqualTo(2);
+ assertThat(refused.said()).contains("need x86-64 Linux, and this is macOS", "#complete-a-pull-request").doesNotContain("--sandbox", "--root");
+}
 }

@@ -1,5 +1,7 @@
 package org.asaman.proof.check.installed;
 
+import org.asaman.proof.model.Rule;
+import java.util.stream.Stream;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -19,9 +21,10 @@ import org.asaman.proof.model.Finding;
 ///
 /// @param changed the findings of each installed wheel and own project that has any
 /// @param stray the files of no package
+/// @param bytecode the cached bytecode that has no source, or differs from it. uv leaves that of a top-level module behind
 /// @param obstacle why Python may import code from elsewhere
 public record EnvironmentDrift(
-    Map<Release, List<Finding>> changed, List<Finding> stray, Optional<String> obstacle) {
+    Map<Release, List<Finding>> changed, List<Finding> stray, List<Path> bytecode, Optional<String> obstacle) {
   public static EnvironmentDrift of(
       VirtualEnvironment environment, Map<Release, Path> wheels, Path folder, Interpreter python)
       throws InterruptedException {
@@ -53,7 +56,7 @@ public record EnvironmentDrift(
             new EnvironmentComparison.Expected(installed, Optional.of(folder), true),
             base,
             python);
-    List<Finding> stray = comparison.findings(Optional.empty());
+    List<Finding> stray = new ArrayList<>(comparison.findings(Optional.empty()));
     Map<Release, List<Finding>> changed = new TreeMap<>();
     for (Release release : environment.releases()) {
       List<Finding> findings = new ArrayList<>(comparison.findings(Optional.of(release)));
@@ -69,6 +72,9 @@ public record EnvironmentDrift(
         changed.put(release, findings);
       }
     }
-    return new EnvironmentDrift(changed, stray, base.obstacle());
-  }
+    List<Path> bytecode = Stream.concat(stray.stream(), changed.values().stream().flatMap(List::stream)).filter(EnvironmentDrift::isBytecode).map(one -> environment.sitePackages().resolve(one.member())).toList();
+stray.removeIf(EnvironmentDrift::isBytecode);
+return new EnvironmentDrift(changed, stray, bytecode, base.obstacle()); }
+
+private static boolean isBytecode(Finding finding) { return finding.rule() != Rule.INSTALLED_REMOVED && finding.member().matches("(.*/)?__pycache__/[^/]+\\.pyc"); }
 }
