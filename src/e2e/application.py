@@ -47,6 +47,7 @@ def build_wheel(folder, config_settings=None, metadata_directory=None):
     name, version = release()
     tools = sorted(f"{one.name} {one.version}" for one in importlib.metadata.distributions())
     tracked = subprocess.check_output(["git", "ls-files", "--recurse-submodules"], text=True).split() if name == "cloned" else []
+    version += os.environ.get("LABEL", "")
     seen = tools, os.environ.get("MODE"), sorted((config_settings or {}).items()), tracked
     files = {name + ".py": f"ORIGIN = 'ours'\\nSEEN = {seen}\\n", f"{name}-{version}.data/scripts/{name}": "#!python\\npass\\n"}
     return wheel(folder, name, version, files)

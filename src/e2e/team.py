@@ -46,6 +46,9 @@ def sync_keeps_only_what_is_listed(app):
     app.run("asaman lock; asaman sync --locked", "(a setting) in web", "different hashes", code=1)
     app.run(f"test ! -e wheels; asaman sync; grep small {SITE}/web.py", " ~ web==1")
 
+    app.declare(["web"], '[tool.asaman.packages.web]\nenvironment = { LABEL = "+cpu" }\n')
+    app.run("asaman sync; asaman verify wheels; asaman verify .venv --wheels wheels", " + web==1+cpu", "removed wheels/web-1-")
+
 
 def sync_resolves_a_merge(app):
     app.declare(["web"])

@@ -178,4 +178,12 @@ final class SbomTest {
       return CanonicalWheel.write(in, folder.resolve(out), EPOCH);
     }
   }
+
+
+@Test void namesTheComponentsOfBothFormats(@TempDir Path folder) throws IOException {
+ Map<String, String> files = Map.of("a.json", "{\"components\": [{\"name\": \"a\", \"components\": [{\"name\": \"openssl\", \"version\": \"4.0.1\"}]}]}", "b.json", "{\"packages\": [{\"name\": \"zlib\", \"versionInfo\": \"1.3\"}, 1]}", "c.json", "{");
+ Path wheel = folder.resolve("demo.whl");
+ CanonicalZip.write(wheel, files.entrySet().stream().map(file -> new CanonicalZip.Item(INFO + "sboms/" + file.getKey(), false, () -> new ByteArrayInputStream(file.getValue().getBytes(UTF_8)))).toList(), EPOCH);
+ assertThat(Sbom.components(wheel)).map(one -> one.name() + " " + one.version()).containsExactlyInAnyOrder("a ", "openssl 4.0.1", "zlib 1.3");
+}
 }

@@ -1,0 +1,25 @@
+package org.asaman.apps.cli.terminal;
+
+import org.junit.jupiter.api.Test;
+import org.jline.terminal.impl.DumbTerminal;
+class ScreenTest {
+ private final ByteArrayOutputStream out = new ByteArrayOutputStream();
+
+ @Test void aTableFitsEightyColumnsAndKeepsItsFields() {
+  PrintStream stream = new PrintStream(out, true, UTF_8);
+  new Console(Map.of(), stream, stream).table(List.of(List.of("PACKAGE", "WHEEL", "SHA256", "RESULT"), List.of("charset-normalizer", "w".repeat(90) + ".whl", "0123456789ab", "built, lacks 3 files")));
+  assertThat(out.toString(UTF_8).lines()).allMatch(line -> line.length() <= 80).last().asString().matches("charset-normalizer  w+\\.{3}w+\\.whl  0123456789ab  built, lacks 3 files");
+ }
+
+ @Test void eachPartOfARunCountsForItself() throws IOException {
+  try (LiveProgress progress = new LiveProgress(new DumbTerminal(InputStream.nullInputStream(), out), false, false)) {
+   progress.on(new Event.Download("a.tar.gz", 2_000_000, 9_000_000));
+   progress.on(new Event.Note("draws the screen"));
+   for (Event.Outcome outcome : List.of(Event.Outcome.LOCKED, Event.Outcome.BUILT)) {
+    progress.on(new Event.Planned(1));
+    progress.on(new Event.Finished("a 1", outcome, ""));
+   }
+  }
+  assertThat(out.toString(UTF_8)).contains("2 of 9 MB", "1/1  1 locked", "1/1  1 built").doesNotContain("0/0", "2/");
+ }
+}
