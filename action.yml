@@ -17,7 +17,7 @@ inputs:
     description: Verify only what is new since this commit, branch or tag; if empty, verify everything
     default: ${{ github.event.pull_request.base.sha }}
   requirements:
-    description: The lock or requirements file to sync or build; by default the project's, and to build requirements.txt first
+    description: The lock or requirements file to sync or build; by default the project's. The mode build prefers requirements.txt
     default: ""
   output:
     description: The folder that the wheels go to

@@ -13,19 +13,23 @@ OWN = '[build-system]\nrequires = []\nbuild-backend = "backend"\nbackend-path = 
 def sync_follows_the_lock(app):
     more = '[project.optional-dependencies]\nmore = ["helper==1"]\n[dependency-groups]\ndev = ["tool"]\n'
     app.declare(["web"], more)
-    app.run("uv sync; asaman lock --extra more; asaman sync", " ~ web==1", " + helper==1", "stay unchecked: tool", "checked in .venv")
+    app.run("uv sync; asaman lock --extra more; asaman sync", " ~ web==1", " + helper==1", "unchecked: tool", "checked in .venv")
     assert app.run("asaman sync").count("\n") == 1
     app.run(f"uv run {ORIGIN}; asaman-generate --check", "ours")
 
     app.declare(["lint", "closed", "member"], more + '[tool.asaman.packages.web]\nenvironment = { MODE = "old" }\n')
+    app.run("asaman sync --no-install", "uv.lock lacks what pyproject.toml requires of lint, closed")
     app.run("uv lock; cp uv.lock before; cp ../simple/tool/tool-1*.whl wheels; asaman sync --locked", "lint==1 is not locked", code=1)
     advice = app.run("asaman sync", "source distribution of closed, member", code=1).partition(", run ")[2]
     app.run(advice, " - web==1", "removed wheels/web-1-", "1 kept (as published: closed, member)", "settings for web apply to no locked version")
     app.run(f"cmp uv.lock before; rm wheels/tool-1*; test ! -e {SITE}/web.py; ls {SITE}/tool.py; asaman lock", "did not change")
-    app.run(f"asaman sync --extra :none:; test ! -e {SITE}/helper.py", " - helper==1")
+    stopped = f"rm {SITE}/helper-1.dist-info/{{METADATA,RECORD}}"
+    app.run(f"{stopped}; asaman sync --extra :none:; test ! -e {SITE}/helper.py", " - helper==1")
 
     app.run(f"cd {SITE}; echo '# marker' >> lint.py; cd -; asaman sync", " ~ lint==1")
     app.run(f"cd {SITE}; echo 'import os' > marker.pth; cd -; asaman sync", "marker.pth", code=1)
+    app.run(f"cd {SITE}; echo marker.pth,, >> tool-1.dist-info/RECORD; cd -; asaman sync", "unchecked: tool (Python starts with marker.pth)")
+    app.run("sed -i 's|^home.*|home = /nowhere|' .venv/pyvenv.cfg; asaman sync", "belongs to no Python", code=1)
     app.run("mkdir -p system/lib; UV_PROJECT_ENVIRONMENT=system asaman sync", "is no virtual environment", code=2)
 
 
@@ -58,6 +62,9 @@ def sync_resolves_a_merge(app):
     app.run(f"{GIT} -c merge.conflictStyle=diff3 merge lint", "conflict in uv.lock.build.toml", "conflict in verified-uv.txt", code=1)
     app.run("git checkout --ours uv.lock pyproject.toml; uv add --no-sync lint; asaman sync --locked", "has a merge conflict", code=2)
     app.run("asaman sync --no-install; test ! -e .venv; asaman verify wheels", "3 kept", "3 of 3")
+    app.run("cp ../simple/web/*.whl wheels/web-1-9-py3-none-any.whl; asaman sync --no-install", "wheels also has web-1-9-")
+    forged = f"sed -i '/^web/,$ {{ /inputs/d; s/sha256:.*/sha256:{'0' * 64}/ }}' verified-uv.txt"
+    app.run(f"{forged}; asaman sync --no-install", "lists another for the same inputs", code=1)
 
 
 def sync_serves_each_tool(app):
@@ -71,7 +78,7 @@ def sync_serves_each_tool(app):
     app.run(f"rm pdm.lock*; uv venv --clear; pipenv lock; asaman lock; asaman sync; pipenv run {ORIGIN}", " + web==1", "ours")
     app.run("rm Pipfile*; printf 'web\\n-e .' | uv pip compile - --generate-hashes -o requirements.txt")
     app.run("uv venv ../shared; uv pip install --python ../shared tool")
-    app.run("asaman lock; VIRTUAL_ENV=../shared asaman sync", " + app==1", "checked in ../shared, beside 1 unchecked")
+    app.run("asaman lock; VIRTUAL_ENV=../shared asaman sync", " + app==1", "checked in ../shared; unchecked: tool")
 
 
 TESTS = [sync_serves_each_tool, sync_follows_the_lock, sync_keeps_only_what_is_listed, sync_resolves_a_merge]

@@ -1,7 +1,10 @@
 package org.asaman.apps.generate;
 
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -46,9 +49,18 @@ public final class VerifiedNotes {
     }
   }
 
-  /// The digests of the inputs that the listed wheels were built from.
-  public static List<String> inputs(String text) {
-    return words(text, INPUTS);
+  /// The digests of the inputs that the listed wheels were built from, by the names of their
+  /// projects.
+  public static Map<String, List<String>> inputs(String text) {
+    Map<String, List<String>> all = new HashMap<>();
+    String project = "";
+    for (String line : text.lines().toList()) {
+      if (line.matches("\\w.*")) {
+        project = line.replaceFirst("[^\\w-].*", "");
+      }
+      all.computeIfAbsent(project, _ -> new ArrayList<>()).addAll(words(line, INPUTS));
+    }
+    return all;
   }
 
   /// Whether two texts are equal but for these comments. One that could change how pip reads the

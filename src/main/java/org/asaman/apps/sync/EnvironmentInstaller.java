@@ -58,7 +58,7 @@ record EnvironmentInstaller(BuildHost host, ProjectEnvironment environment, Inte
       lines.append(wheel.name().release() + " --hash=" + wheel.hash() + "\n");
     }
     offline(
-        "cannot take the wheels",
+        "installing the wheels failed",
         pip(
             "install",
             Stream.of(
@@ -75,7 +75,7 @@ record EnvironmentInstaller(BuildHost host, ProjectEnvironment environment, Inte
 
   void uninstall(Collection<Release> releases) {
     offline(
-        "cannot lose its old packages",
+        "uninstalling failed",
         pip("uninstall", releases.stream().map(one -> one.name().value())),
         "");
   }
@@ -91,7 +91,7 @@ record EnvironmentInstaller(BuildHost host, ProjectEnvironment environment, Inte
         new HashMap<>(ofUv ? indexes.uv().networkVariables() : indexes.uv().indexVariables());
     variables.putAll(host.environment());
     variables.put("VIRTUAL_ENV", environment.folder().toAbsolutePath().toString());
-    String hint = "correct its build, and run asaman sync again";
+    String hint = "correct that, and run asaman sync again";
     List<LocalFolder> left = new ArrayList<>(folders);
     // Poetry installs a project that has no build backend.
     Optional<Path> poetry =
@@ -107,7 +107,7 @@ record EnvironmentInstaller(BuildHost host, ProjectEnvironment environment, Inte
               variables,
               request.project(),
               ""),
-          "cannot take your project",
+          "installing your project failed",
           hint);
     }
     if (!left.isEmpty()) {
@@ -119,7 +119,7 @@ record EnvironmentInstaller(BuildHost host, ProjectEnvironment environment, Inte
           folder -> words.add((folder.editable() ? "--editable=" : "") + folder.path().toUri()));
       require(
           run(host.uv(), pip("install", words.stream()), variables, request.project(), ""),
-          "cannot take your project",
+          "installing your project failed",
           hint);
     }
   }

@@ -2,6 +2,7 @@ package org.asaman.apps.sync;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -23,8 +24,10 @@ import org.asaman.engine.store.Store;
 import org.asaman.formats.buildrecord.BuildRecord;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.Wording;
 import org.asaman.formats.project.ProjectFiles;
 import org.asaman.formats.project.RealPath;
+import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.toml.Table;
 
 /// Brings new wheels into the output folder, and removes those that asaman wrote for an earlier
@@ -35,7 +38,8 @@ record FolderUpdate(
   /// this lock's.
   ///
   /// @param locks as they were when the run began, and as they are now
-  List<SyncedWheel> outdated(List<SyncedWheel> wanted, ListedWheels listed, List<BuildLock> locks) {
+  List<SyncedWheel> noteOutdated(
+      List<SyncedWheel> wanted, ListedWheels listed, List<BuildLock> locks) {
     Digest key =
         Digest.ofUtf8(
             "wheels of a lock 1\n" + RealPath.of(request.lockFile()) + "\n" + request.wheels());
@@ -47,7 +51,7 @@ record FolderUpdate(
             .orElse("")
             .lines()
             .toList();
-    Set<Path> files = wanted.stream().map(this::place).collect(Collectors.toSet());
+    Set<Path> files = wanted.stream().map(this::destination).collect(Collectors.toSet());
     List<SyncedWheel> outdated =
         present.all().stream()
             .filter(wheel -> !files.contains(wheel.file()))
@@ -93,10 +97,22 @@ record FolderUpdate(
   /// Another verified file that lists the wheel, as several requirements files may share the
   /// folder.
   private Optional<Path> otherUser(SyncedWheel wheel) {
-    return Stream.of(
-            request.project(),
-            request.project().resolve("requirements"),
-            request.wheels().resolveSibling(""))
+    Stream<Path> below =
+        Stream.of(
+                request.wheels().toAbsolutePath().resolveSibling(""),
+                request.project().toAbsolutePath().resolveSibling(""))
+            .filter(
+                folder -> folder.startsWith(request.wheels().toAbsolutePath().resolveSibling("")))
+            .distinct()
+            .flatMap(folder -> Stream.ofNullable(folder.toFile().listFiles(File::isDirectory)))
+            .flatMap(Stream::of)
+            .map(File::toPath);
+    return Stream.concat(
+            Stream.of(
+                request.project(),
+                request.project().resolve("requirements"),
+                request.wheels().resolveSibling("")),
+            below.filter(Files::isReadable))
         .flatMap(folder -> ProjectFiles.matching(folder, "verified-*.txt").stream())
         .filter(file ->
             !RealPath.of(file).equals(RealPath.of(request.verifiedFile()))
@@ -104,7 +120,7 @@ record FolderUpdate(
         .findFirst();
   }
 
-  private Path place(SyncedWheel wheel) {
+  private Path destination(SyncedWheel wheel) {
     return request.wheels().resolve(wheel.name().fileName());
   }
 
@@ -116,13 +132,14 @@ record FolderUpdate(
     for (SyncedWheel wheel : fresh) {
       present
           .of(wheel.name().release())
-          .filter(old -> old.file().equals(place(wheel)) && !old.digest().equals(wheel.digest()))
+          .filter(
+              old -> old.file().equals(destination(wheel)) && !old.digest().equals(wheel.digest()))
           .forEach(old -> {
             changed.add(old.file());
             warnOfReplacing(old, wheel);
           });
-      if (WheelFolder.hasRecord(place(wheel)) && !hasItsRecord(wheel)) {
-        changed.add(WheelFolder.record(place(wheel)));
+      if (WheelFolder.hasRecord(destination(wheel)) && !hasItsRecord(wheel)) {
+        changed.add(WheelFolder.record(destination(wheel)));
       }
     }
     List<String> committed = request.locked() ? committed(changed) : List.of();
@@ -154,6 +171,8 @@ record FolderUpdate(
         throw SyncRequest.wouldChange(request.wheels(), List.of(what));
       }
       memory.on(new Event.Warning(what + ", and is replaced; find out who changed it"));
+    } else if (old.record().isEmpty()) {
+      memory.on(new Event.Note("your own wheel replaces " + old.file()));
     }
     otherUser(old)
         .ifPresent(file ->
@@ -168,7 +187,7 @@ record FolderUpdate(
   /// The record of another machine stays, if it differs only in how the build ran there.
   private boolean hasItsRecord(SyncedWheel wheel) {
     try {
-      BuildRecord there = BuildRecord.read(WheelFolder.record(place(wheel)));
+      BuildRecord there = BuildRecord.read(WheelFolder.record(destination(wheel)));
       return wheel
           .record()
           .filter(own -> own.wheel().equals(there.wheel()) && own.inputs().equals(there.inputs()))
@@ -212,6 +231,32 @@ record FolderUpdate(
     }
     if (!outdated.isEmpty()) {
       memory.watch(request.wheels());
+    }
+  }
+
+  /// Nothing shows that these were this lock's, so they stay. An installer could still prefer one.
+  void nameOthers(List<SyncedWheel> wanted) {
+    Set<Path> files = wanted.stream().map(this::destination).collect(Collectors.toSet());
+    Set<ProjectName> names =
+        wanted.stream().map(wheel -> wheel.name().name()).collect(Collectors.toSet());
+    List<String> others =
+        present.all().stream()
+            .filter(wheel ->
+                !files.contains(wheel.file())
+                    && Files.exists(wheel.file())
+                    && names.contains(wheel.name().name())
+                    && otherUser(wheel).isEmpty())
+            .map(wheel -> wheel.name().fileName())
+            .toList();
+    if (!others.isEmpty()) {
+      memory.on(
+          new Event.Warning(
+              request.wheels()
+                  + " also has "
+                  + Wording.some(others, 3)
+                  + ", which "
+                  + request.verifiedFile()
+                  + " does not list; delete what you no longer need"));
     }
   }
 }

@@ -1,13 +1,14 @@
 package org.asaman.apps.sync;
 
-import java.nio.file.Files;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.asaman.engine.event.Event;
 import org.asaman.engine.index.Lazy;
 import org.asaman.engine.installer.Installer;
@@ -16,7 +17,6 @@ import org.asaman.engine.plan.RequirementsInput;
 import org.asaman.engine.python.Interpreter;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
-import org.asaman.formats.problem.Wording;
 import org.asaman.formats.requirements.LocalFolder;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
@@ -60,10 +60,11 @@ final class InstallStep {
     this.installer = new EnvironmentInstaller(planner.host(), place, python);
   }
 
-  /// Returns how many other packages the environment has.
-  ///
+  /// The other packages of the environment, and those of their files that run when Python starts.
+  record Unchecked(List<String> packages, List<String> atStart) {}
+
   /// @param deselected what the lock had before this run's options changed its groups or extras
-  int run(List<SyncTarget> targets, List<SyncedWheel> all, Set<ProjectName> deselected)
+  Unchecked run(List<SyncTarget> targets, List<SyncedWheel> all, Set<ProjectName> deselected)
       throws InterruptedException {
     SyncTarget target =
         targets.stream()
@@ -84,29 +85,30 @@ final class InstallStep {
       memory.watch(place.folder().resolve(VirtualEnvironment.CONFIG).toAbsolutePath().normalize());
     }
     VirtualEnvironment environment = read();
+    RecordCopies records = new RecordCopies(planner.host().store());
+    if (records.restore(environment)) {
+      environment = read();
+    }
     List<Release> before = environment.releases();
     try {
       for (int round = 0; ; round++) {
         EnvironmentDrift drift =
             EnvironmentDrift.of(environment, wanted.files(), request.wheels(), python);
-        delete(drift.bytecode()); List<Release> others = others(environment, wanted, own);
+        delete(drift.bytecode());
+        List<Release> others = others(environment, wanted, own);
         List<Release> unlocked = place.isOwn() ? unlocked(others, deselected) : List.of();
         List<SyncedWheel> wheels = wanted.toInstall(environment, drift);
         List<LocalFolder> folders = round == 0 ? own.toInstall(environment, drift) : List.of();
         if (round == ROUNDS || (unlocked.isEmpty() && wheels.isEmpty() && folders.isEmpty())) {
           requireClean(drift, wheels, environment);
-          if (round > 0 && !others.isEmpty()) {
-            planner
-                .listener()
-                .on(
-                    new Event.Note(
-                        place.folder()
-                            + " also has packages that are not from your wheels, and stay unchecked: "
-                            + Wording.some(
-                                others.stream().map(one -> one.name().value()).toList(), 10)));
-          }
-          return others.size();
+          return new Unchecked(
+              Stream.concat(others.stream(), drift.changed().keySet().stream())
+                  .map(one -> one.name().value())
+                  .distinct()
+                  .toList(),
+              drift.uncheckedAtStart());
         }
+        records.save(environment);
         if (!unlocked.isEmpty()) {
           installer.uninstall(unlocked);
         }
@@ -130,11 +132,19 @@ final class InstallStep {
   }
 
   private void delete(List<Path> bytecode) {
-for (Path file : bytecode) { try { Files.deleteIfExists(file); } catch (IOException e) { throw AsamanException.badFile(file, "is outdated, and cannot be removed", e, "delete it"); } }
-if (!bytecode.isEmpty()) { memory.watch(place.folder()); }
-}
+    for (Path file : bytecode) {
+      try {
+        Files.deleteIfExists(file);
+      } catch (IOException e) {
+        throw AsamanException.badFile(file, "is outdated, and cannot be removed", e, "delete it");
+      }
+    }
+    if (!bytecode.isEmpty()) {
+      memory.watch(place.folder());
+    }
+  }
 
-private VirtualEnvironment read() {
+  private VirtualEnvironment read() {
     memory.watch(place.folder());
     return VirtualEnvironment.of(place.folder());
   }
@@ -167,15 +177,14 @@ private VirtualEnvironment read() {
   /// A backend may install a project in a way that asaman does not know, so that only warns.
   private void requireClean(
       EnvironmentDrift drift, List<SyncedWheel> differing, VirtualEnvironment environment) {
+    List<String> faults = new ArrayList<>();
     drift
         .obstacle()
-        .ifPresent(why ->
-            planner
-                .listener()
-                .on(
-                    new Event.Warning(
-                        place.folder().resolve(VirtualEnvironment.CONFIG) + " " + why)));
-    List<String> faults = new ArrayList<>();
+        .map(why -> place.folder().resolve(VirtualEnvironment.CONFIG) + " " + why)
+        .ifPresent(
+            drift.knownPython()
+                ? line -> planner.listener().on(new Event.Warning(line))
+                : faults::add);
     drift
         .changed()
         .forEach((release, findings) -> {

@@ -3,7 +3,10 @@ package org.asaman.apps.sync;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.stream.Collectors;
 import org.asaman.apps.generate.ListedProject;
 import org.asaman.apps.generate.OutputFormat;
@@ -18,17 +21,17 @@ import org.asaman.formats.toml.Table;
 
 /// What the verified file said when the run began. In a merge conflict, both sides count.
 ///
-/// @param releases without their local labels
+/// @param hashes by releases without their local labels
 /// @param inputs the digests of what these wheels were built from; none in a file of
 ///   `asaman-generate`
-record ListedWheels(String text, Set<Hash> hashes, Set<Release> releases, List<String> inputs) {
+record ListedWheels(String text, Map<Release, Set<Hash>> hashes, Map<String, List<String>> inputs) {
   private static final String HINT =
       "restore it from your history, or delete it to list new hashes";
 
   static ListedWheels read(SyncRequest request) {
     Path file = request.verifiedFile();
     if (Files.notExists(file)) {
-      return new ListedWheels("", Set.of(), Set.of(), List.of());
+      return new ListedWheels("", Map.of(), Map.of());
     }
     Owners.require(file, request.input());
     String text = Table.text(file, Table.LOCK_LIMIT, HINT);
@@ -39,8 +42,11 @@ record ListedWheels(String text, Set<Hash> hashes, Set<Release> releases, List<S
               .toList();
       return new ListedWheels(
           text,
-          all.stream().flatMap(one -> one.hashes().stream()).collect(Collectors.toSet()),
-          all.stream().map(one -> one.release().withoutLocal()).collect(Collectors.toSet()),
+          all.stream()
+              .collect(
+                  Collectors.groupingBy(
+                      one -> one.release().withoutLocal(),
+                      Collectors.flatMapping(one -> one.hashes().stream(), Collectors.toSet()))),
           VerifiedNotes.inputs(text));
     } catch (AsamanException e) {
       throw AsamanException.badFile(
@@ -49,6 +55,25 @@ record ListedWheels(String text, Set<Hash> hashes, Set<Release> releases, List<S
   }
 
   boolean has(SyncedWheel wheel) {
-    return hashes.contains(wheel.hash());
+    return hashes
+        .getOrDefault(wheel.name().release().withoutLocal(), Set.of())
+        .contains(wheel.hash());
+  }
+
+  boolean has(Release release) {
+    return hashes.containsKey(release.withoutLocal());
+  }
+
+  /// The releases that stay, but whose hashes change.
+  Set<Release> changedBy(List<SyncedWheel> wheels) {
+    Map<Release, Set<Hash>> now =
+        wheels.stream()
+            .collect(
+                Collectors.groupingBy(
+                    wheel -> wheel.name().release().withoutLocal(),
+                    Collectors.mapping(SyncedWheel::hash, Collectors.toSet())));
+    return now.keySet().stream()
+        .filter(one -> has(one) && !Objects.equals(now.get(one), hashes.get(one)))
+        .collect(Collectors.toCollection(TreeSet::new));
   }
 }

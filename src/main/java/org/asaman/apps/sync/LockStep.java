@@ -3,11 +3,13 @@ package org.asaman.apps.sync;
 import java.nio.file.Files;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.asaman.engine.event.Event;
 import org.asaman.engine.index.DistributionFile;
 import org.asaman.engine.index.SdistFinder;
@@ -25,6 +27,7 @@ import org.asaman.engine.request.BuildDeps;
 import org.asaman.engine.request.Settings;
 import org.asaman.engine.service.BuildService;
 import org.asaman.formats.config.Config;
+import org.asaman.formats.otherlocks.DeclaredProject;
 import org.asaman.formats.otherlocks.Selection;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
@@ -45,13 +48,22 @@ record LockStep(
     PackageChoice recorded = LockFile.choice(request.lockFile());
     List<RequirementsInput> inputs = wanted.stream().map(this::select).toList();
     inputs.forEach(input -> input.read().forEach(memory::watchOnce));
+    if (Stream.of("uv.lock", "poetry.lock", "pdm.lock").anyMatch(request.input()::endsWith)) {
+      warnOfStaleInput(wanted.getFirst());
+    }
     PackageChoice choice = withoutUnusedNames(inputs.getFirst().config());
     boolean otherOptions =
         recorded.synced()
             ? !recorded.equals(choice)
             : !request.locked() && !recorded.selection().equals(choice.selection());
     List<String> stale =
-        otherOptions ? List.of("it has other options") : differences(wanted, inputs);
+        otherOptions
+            ? List.of(
+                "it records "
+                    + (recorded.options().isEmpty()
+                        ? "no options"
+                        : String.join(" ", recorded.options())))
+            : differences(wanted, inputs);
     if (stale.isEmpty() && !request.choice().isUpgrade()) {
       LockTargets lock = pythons.before().orElseThrow();
       planner.warnOfUnusedSettings(request.build(), lock);
@@ -80,6 +92,25 @@ record LockStep(
     }
     return targets(
         locked.lock(), locked.lock().all().stream().map(one -> select(one.interpreter())).toList());
+  }
+
+  private void warnOfStaleInput(LockedInterpreter python) {
+    List<String> unmet =
+        DeclaredProject.unmetBy(
+            request.input(),
+            planner.files().parsed(request.input()).all(),
+            pythons.markers(python));
+    if (!unmet.isEmpty()) {
+      planner
+          .listener()
+          .on(
+              new Event.Warning(
+                  "%s lacks what pyproject.toml requires of %s; run %s lock"
+                      .formatted(
+                          request.input(),
+                          Wording.some(unmet, 3),
+                          request.installer().name().toLowerCase(Locale.ROOT))));
+    }
   }
 
   private List<SyncTarget> targets(LockTargets lock, List<RequirementsInput> inputs) {
@@ -153,7 +184,9 @@ record LockStep(
       return Wording.lines(e.problem());
     }
     return locks.size() != wanted.size()
-        ? List.of("it is for other Pythons")
+        ? List.of(
+            "it is for Python "
+                + String.join(" and ", locks.stream().map(BuildLock::python).toList()))
         : IntStream.range(0, locks.size())
             .boxed()
             .flatMap(i -> differences(locks.get(i), wanted.get(i), inputs.get(i)).stream())

@@ -3,6 +3,7 @@ package org.asaman.apps.sync;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
 import org.asaman.engine.python.Interpreter;
 import org.asaman.formats.otherlocks.InputReader;
@@ -14,7 +15,7 @@ import org.asaman.proof.check.installed.EnvironmentDrift;
 import org.asaman.proof.check.installed.VirtualEnvironment;
 
 /// The user's own projects, which their installer would install from their folders.
-record OwnFolders(Path project, List<LocalFolder> all) {
+record OwnFolders(Optional<Path> unlisted, List<LocalFolder> all) {
   static OwnFolders of(SyncRequest request, InputReader.Parsed input, Interpreter python) {
     List<LocalFolder> all =
         new ArrayList<>(input.folders(request.build().packages().selection(), python.markers()));
@@ -22,7 +23,8 @@ record OwnFolders(Path project, List<LocalFolder> all) {
       all.add(new LocalFolder(request.project(), true));
     }
     return new OwnFolders(
-        RealPath.of(request.project()),
+        Optional.of(RealPath.of(request.project()))
+            .filter(_ -> !request.input().endsWith("uv.lock")),
         all.stream()
             .map(one -> new LocalFolder(RealPath.of(one.path()), one.editable()))
             .distinct()
@@ -31,20 +33,22 @@ record OwnFolders(Path project, List<LocalFolder> all) {
 
   /// The files whose change needs a new installation.
   Stream<Path> allSettings() {
-    return all.stream().flatMap(OwnFolders::settings);
+    return all.stream()
+        .flatMap(folder -> folder.editable() ? settings(folder) : Stream.of(folder.path()));
   }
 
   private static Stream<Path> settings(LocalFolder folder) {
     return Stream.of("pyproject.toml", "setup.py", "setup.cfg").map(folder.path()::resolve);
   }
 
-  /// The project itself counts even if the lock does not list it.
+  /// The project itself counts even if the lock does not list it. Only uv always lists it.
   boolean has(VirtualEnvironment environment, Release release) {
     return environment
         .origin(release)
         .map(LocalFolder::path)
-        .filter(
-            path -> path.equals(project) || all.stream().anyMatch(one -> one.path().equals(path)))
+        .filter(path ->
+            unlisted.equals(Optional.of(path))
+                || all.stream().anyMatch(one -> one.path().equals(path)))
         .filter(path -> LocalProjects.name(path).map(release.name()::equals).orElse(true))
         .isPresent();
   }

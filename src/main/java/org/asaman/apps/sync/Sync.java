@@ -71,13 +71,18 @@ public record Sync(BuildService service, Listener shown, Consumer<SyncChange> ch
               .flatMap(lock -> lock.releases().stream())
               .map(Release::name)
               .collect(Collectors.toSet());
-      int others =
+      InstallStep.Unchecked others =
           new InstallStep(planner, request, environment.get(), installFor.get(), memory)
               .run(targets, wheels, deselected);
       installed =
           "; checked in "
               + environment.get().folder()
-              + (others == 0 ? "" : ", beside " + Wording.count(others, "unchecked package"));
+              + (others.packages().isEmpty()
+                  ? ""
+                  : "; unchecked: " + Wording.some(others.packages(), 4))
+              + (others.atStart().isEmpty()
+                  ? ""
+                  : " (Python starts with " + Wording.some(others.atStart(), 10) + ")");
     }
     memory.keep(summary(targets, wheels.stream().map(SyncedWheel::asKept).toList()) + installed);
     return summary(targets, wheels) + installed;

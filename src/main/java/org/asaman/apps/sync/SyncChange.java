@@ -9,7 +9,7 @@ import org.asaman.formats.requirements.Release;
 public sealed interface SyncChange {
   record Locked(Path file, LockChanges changes) implements SyncChange {}
 
-  record Listed(Path verifiedFile) implements SyncChange {}
+  record Listed(Path verifiedFile, Set<Release> otherHashes) implements SyncChange {}
 
   record Removed(Path wheel) implements SyncChange {}
 

@@ -55,7 +55,8 @@ final class SyncMemory implements Listener {
     Settings settings = build.settings();
     Map<String, String> variables = new TreeMap<>(service.environment());
     variables.keySet().removeIf(VARIABLES.asMatchPredicate().negate());
-    // These settings may lie in many files, so they are read each time.
+    // These settings may lie in many files, so they are read each time. Any Python will do for
+    // that.
     String installer =
         new InstallerReader(
                 request.input(),

@@ -31,7 +31,7 @@ import org.asaman.proof.check.installed.VirtualEnvironment;
 /// Chooses the Pythons of the lock, and the one of the environment. It downloads none.
 record SyncPythons(SyncRequest request, Planner planner, Optional<LockTargets> before) {
   private static final int OLDEST_MINOR = 10;
-  private static final int MOST_RELEASES = 40;
+  private static final int HIGHEST_NUMBER = 40;
 
   /// Those that the options name, or else the lock, or else the project.
   List<LockedInterpreter> wanted(Supplier<ProjectEnvironment> environment) {
@@ -48,11 +48,14 @@ record SyncPythons(SyncRequest request, Planner planner, Optional<LockTargets> b
               .orElseGet(() -> LockedInterpreter.of(usual())));
     }
     List<String> minors =
-        !build.pythons().isEmpty() || !planner.files().lockOf(request.input()).hermetic().isEmpty()
-            ? planner.pythonsToLock(build)
-            : before
-                .map(LockTargets::pythons)
-                .orElseGet(() -> List.of(ofProject(environment.get())));
+        choosesAmongLocked()
+            ? before.orElseThrow().pythons()
+            : !build.pythons().isEmpty()
+                    || !planner.files().lockOf(request.input()).hermetic().isEmpty()
+                ? planner.pythonsToLock(build)
+                : before
+                    .map(LockTargets::pythons)
+                    .orElseGet(() -> List.of(ofProject(environment.get())));
     for (String minor : minors) {
       if (!isSupported(minor)) {
         throw AsamanException.badFile(
@@ -90,6 +93,16 @@ record SyncPythons(SyncRequest request, Planner planner, Optional<LockTargets> b
         .toList();
   }
 
+  /// With `--locked`, as in a CI matrix, `--python` only chooses the Python of the environment.
+  private boolean choosesAmongLocked() {
+    return request.locked()
+        && request.isHermetic()
+        && !request.build().pythons().isEmpty()
+        && before
+            .filter(lock -> lock.pythons().containsAll(planner.pythonsToLock(request.build())))
+            .isPresent();
+  }
+
   private String ofProject(ProjectEnvironment environment) {
     Optional<PythonRequest> named =
         Stream.concat(
@@ -110,7 +123,7 @@ record SyncPythons(SyncRequest request, Planner planner, Optional<LockTargets> b
       return named.get().minor();
     }
     List<String> supported =
-        IntStream.range(OLDEST_MINOR, MOST_RELEASES)
+        IntStream.range(OLDEST_MINOR, HIGHEST_NUMBER)
             .mapToObj(minor -> "3." + minor)
             .filter(this::isSupported)
             .toList();
@@ -138,7 +151,7 @@ record SyncPythons(SyncRequest request, Planner planner, Optional<LockTargets> b
 
   private boolean isSupported(String minor) {
     SpecifierSet required = required();
-    return IntStream.range(0, MOST_RELEASES)
+    return IntStream.range(0, HIGHEST_NUMBER)
         .anyMatch(patch -> required.contains(Version.parse(minor + "." + patch)));
   }
 
@@ -158,7 +171,13 @@ record SyncPythons(SyncRequest request, Planner planner, Optional<LockTargets> b
   }
 
   /// The Python that the environment has, or will be made with.
-  Interpreter toInstall(ProjectEnvironment environment, List<LockedInterpreter> pythons) {
+  Interpreter toInstall(ProjectEnvironment environment, List<LockedInterpreter> locked) {
+    List<LockedInterpreter> pythons =
+        locked.stream()
+            .filter(one ->
+                !choosesAmongLocked()
+                    || planner.pythonsToLock(request.build()).contains(one.minor()))
+            .toList();
     if (!environment.exists()) {
       environment.requireFree();
       return request.build().pythons().stream()
@@ -180,8 +199,14 @@ record SyncPythons(SyncRequest request, Planner planner, Optional<LockTargets> b
               + python.minorVersion()
               + ", and the wheels are for "
               + String.join(" and ", minors),
-          (environment.isOwn() ? "delete" : "deactivate")
-              + " it and run this again, or run asaman sync --python "
+          (request.build().pythons().isEmpty()
+                      && asked()
+                          .anyMatch(one ->
+                              !one.file().endsWith(VirtualEnvironment.CONFIG)
+                                  && one.minor().equals(python.minorVersion()))
+                  ? "to keep both, "
+                  : (environment.isOwn() ? "delete" : "deactivate") + " it and run this again, or ")
+              + "run asaman sync --python "
               + String.join(" --python ", minors)
               + " --python "
               + python.minorVersion());

@@ -61,6 +61,15 @@ record WantedWheels(Map<ProjectName, Wanted> all) {
                       byRelease.getOrDefault(release.withoutLocal(), List.of()),
                       SyncedWheel::name));
       if (found.isEmpty()) {
+        refuseIf(
+            lock.interpreter().fits(LockedInterpreter.of(python))
+                && line.project()
+                    .filter(
+                        name -> lock.releases().stream().noneMatch(one -> one.name().equals(name)))
+                    .isPresent(),
+            "the environment's Python %s needs %s, and the locked Python %s does not"
+                .formatted(python.version(), line.target(), lock.interpreter().version()),
+            "add it to your dependencies without a marker, or make the environment with the locked Python");
         missing.add(line.target().toString());
         continue;
       }

@@ -73,7 +73,7 @@ final class WheelStep {
     List<String> unlisted =
         targets.stream()
             .flatMap(target -> target.lock().releases().stream())
-            .filter(release -> !listed.releases().contains(release.withoutLocal()))
+            .filter(release -> !listed.has(release))
             .map(release -> release + " is missing")
             .distinct()
             .toList();
@@ -92,7 +92,7 @@ final class WheelStep {
     List<SyncedWheel> all = List.copyOf(wheels.values());
     FolderUpdate update = new FolderUpdate(service, request, present, memory);
     List<SyncedWheel> outdated =
-        update.outdated(
+        update.noteOutdated(
             all,
             listed,
             Stream.concat(
@@ -103,9 +103,10 @@ final class WheelStep {
     if (!request.locked() && !verified.withInputs().toText().equals(listed.text())) {
       OutputFormat.REQUIREMENTS.write(verified.withInputs(), request.verifiedFile());
       memory.watch(request.verifiedFile());
-      memory.report(new SyncChange.Listed(request.verifiedFile()));
+      memory.report(new SyncChange.Listed(request.verifiedFile(), listed.changedBy(all)));
     }
     update.remove(outdated);
+    update.nameOthers(all);
     return all;
   }
 
@@ -202,10 +203,10 @@ final class WheelStep {
     Release release = wheel.name().release().withoutLocal();
     List<String> known =
         Stream.concat(
-                listed.inputs().stream(),
+                listed.inputs().getOrDefault(release.name().value(), List.of()).stream(),
                 present.of(release).filter(listed::has).flatMap(old -> old.inputs().stream()))
             .toList();
-    return listed.releases().contains(release)
+    return listed.has(release)
         && (known.isEmpty() ? samePins : known.contains(wheel.inputs().orElseThrow()));
   }
 

@@ -43,6 +43,12 @@ public record LockChanges(Set<Release> removed, Set<Release> added, Map<Pin, Use
       old.flatMap(lock -> lock.find(target.python()))
           .ifPresent(earlier -> changes.compare(earlier, target));
     }
+    old.map(LockTargets::pythons)
+        .filter(pythons -> !pythons.equals(now.pythons()))
+        .ifPresent(pythons ->
+            changes.pins.put(
+                new Pin("Python", String.join(", ", pythons), String.join(", ", now.pythons())),
+                new Users(new TreeSet<>(), false)));
     return changes;
   }
 

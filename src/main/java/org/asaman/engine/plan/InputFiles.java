@@ -194,7 +194,8 @@ public final class InputFiles {
               bare + (bare == 1 ? " line has" : " lines have") + " no hash",
               (lock
                       ? "lock from an index that states hashes"
-                      : "run uv pip compile --generate-hashes %s -o %s.txt".formatted(from, name))
+                      : "run uv pip compile --universal --generate-hashes %s -o %s.txt"
+                          .formatted(from, name))
                   + ", or pass --no-hash to trust the index"));
     }
     lines.forEach(line -> line.unbuildable(hashesRequired && !all).ifPresent(problems::add));

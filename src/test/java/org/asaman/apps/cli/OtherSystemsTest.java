@@ -88,11 +88,13 @@ class OtherSystemsTest {
     }
   }
 
-
-@Test void onMacosASyncPointsToCi() throws Exception {
- Path requirements = Files.writeString(folder.resolve("requirements.txt"), sdist + "\n");
- Ended refused = run("Mac OS X", "sync", requirements.toString(), "--no-hash", "--no-install");
- assertThat(refused.exitCode()).isEqualTo(2);
- assertThat(refused.said()).contains("need x86-64 Linux, and this is macOS", "#complete-a-pull-request").doesNotContain("--sandbox", "--root");
-}
+  @Test
+  void onMacosASyncPointsToCi() throws Exception {
+    Path requirements = Files.writeString(folder.resolve("requirements.txt"), sdist + "\n");
+    Ended refused = run("Mac OS X", "sync", requirements.toString(), "--no-hash", "--no-install");
+    assertThat(refused.exitCode()).isEqualTo(2);
+    assertThat(refused.said())
+        .contains("need x86-64 Linux, and this is macOS", "#complete-a-pull-request")
+        .doesNotContain("--sandbox", "--root");
+  }
 }

@@ -1,82 +1,146 @@
 package org.asaman.engine.lockfile;
 
-import org.asaman.apps.cli.terminal.ChangeText;
-import org.junit.jupiter.params.provider.CsvSource;
-import java.nio.file.Files;
-import java.io.IOException;
-import java.util.List;
-import java.util.Optional;
-import org.junit.jupiter.params.ParameterizedTest;
-import java.nio.file.Path;
-import org.asaman.formats.requirements.Release;
-import org.junit.jupiter.api.io.TempDir;
-import org.asaman.formats.wheel.WheelName;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import org.asaman.apps.cli.terminal.ChangeText;
+import org.asaman.formats.requirements.Release;
+import org.asaman.formats.wheel.WheelName;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
 class LockTargetsTest {
- @TempDir Path folder;
+  @TempDir Path folder;
 
- private static final String START = "lock-version = \"2.0\"\nbuild-deps = \"binary\"\nbuild-rules = 2\n";
+  private static final String START =
+      "lock-version = \"2.0\"\nbuild-deps = \"binary\"\nbuild-rules = 2\n";
 
- private static String target(String python, String openssl) {
-  return """
-      [[targets]]
-      interpreter = { implementation = "cpython", version = "PYTHON.1", platform = "linux-x86_64" }
-      [targets.toolchain]
-      spec = "python=PYTHON"
-      packages = ["linux-64/python-PYTHON.1-0.conda @", "noarch/sysroot_linux-64-2.28-0.conda @", "linux-64/openssl-OPENSSL.conda @"]
-      """.replace("PYTHON", python).replace("OPENSSL", openssl);
- }
+  private static String target(String python, String openssl) {
+    return """
+    [[targets]]
+    interpreter = { implementation = "cpython", version = "PYTHON.1", platform = "linux-x86_64" }
+    [targets.toolchain]
+    spec = "python=PYTHON"
+    packages = ["linux-64/python-PYTHON.1-0.conda @", "noarch/sysroot_linux-64-2.28-0.conda @", "linux-64/openssl-OPENSSL.conda @"]
+    """
+        .replace("PYTHON", python)
+        .replace("OPENSSL", openssl);
+  }
 
- private static String entry(String name, String version, String library) {
-  return """
-      [[targets.packages]]
-      name = "%s"
-      version = "%s"
-      requested = true
-      build-backend = "own"
-      sdist = { name = "a-1.tar.gz", path = "a", size = 1, hashes = { sha256 = "%s" } }
-      toolchain = [%s]
-      """.formatted(name, version, "0".repeat(64), library.isEmpty() ? "" : "\"linux-64/" + library + "-0.conda @\"");
- }
+  private static String entry(String name, String version, String library) {
+    return """
+    [[targets.packages]]
+    name = "%s"
+    version = "%s"
+    requested = true
+    build-backend = "own"
+    sdist = { name = "a-1.tar.gz", path = "a", size = 1, hashes = { sha256 = "%s" } }
+    toolchain = [%s]
+    """
+        .formatted(
+            name,
+            version,
+            "0".repeat(64),
+            library.isEmpty() ? "" : "\"linux-64/" + library + "-0.conda @\"");
+  }
 
- private LockTargets read(String text) throws IOException {
-  Path file = Files.writeString(folder.resolve("r.build.toml"), (START + text).replace("@", "1 sha256:" + "0".repeat(64)));
-  return LockFile.read(file, folder.resolve("r.txt"), true).orElseThrow();
- }
+  private LockTargets read(String text) throws IOException {
+    Path file =
+        Files.writeString(
+            folder.resolve("r.build.toml"),
+            (START + text).replace("@", "1 sha256:" + "0".repeat(64)));
+    return LockFile.read(file, folder.resolve("r.txt"), true).orElseThrow();
+  }
 
- private static String conflict(String ours, String theirs) { return "<<<<<<< ours\n" + ours + "||||||| base\nanything\n=======\n" + theirs + ">>>>>>> theirs\n"; }
+  private static String conflict(String ours, String theirs) {
+    return "<<<<<<< ours\n"
+        + ours
+        + "||||||| base\nanything\n=======\n"
+        + theirs
+        + ">>>>>>> theirs\n";
+  }
 
- @ParameterizedTest
- @CsvSource({"py3-none-any, 3.11", "cp312-cp312-linux_x86_64, 3.12", "cp39-abi3-linux_x86_64, 3.11", "cp312-abi3-linux_x86_64, 3.12", "py312-none-any, 3.12", "cp312-none-any, 3.12"})
- void theFirstPythonThatInstallsAWheelBuildsIt(String tags, String python) throws IOException {
-  assertThat(read(target("3.11", "3-0") + target("3.12", "3-0")).nearest(WheelName.parse("a-1-" + tags + ".whl")).python()).isEqualTo(python);
- }
+  @ParameterizedTest
+  @CsvSource({
+    "py3-none-any, 3.11",
+    "cp312-cp312-linux_x86_64, 3.12",
+    "cp39-abi3-linux_x86_64, 3.11",
+    "cp312-abi3-linux_x86_64, 3.12",
+    "py312-none-any, 3.12",
+    "cp312-none-any, 3.12"
+  })
+  void theFirstPythonThatInstallsAWheelBuildsIt(String tags, String python) throws IOException {
+    assertThat(
+            read(target("3.11", "3-0") + target("3.12", "3-0"))
+                .nearest(WheelName.parse("a-1-" + tags + ".whl"))
+                .python())
+        .isEqualTo(python);
+  }
 
- @Test void thePythonsAndTheOptionsAreReadAsTheyWereWritten() throws IOException {
-  LockTargets lock = read(target("3.12", "3-0") + entry("a", "2", "") + target("3.11", "3-0") + entry("a", "1", ""));
-  PackageChoice choice = PackageChoice.parse(List.of("--extra=db", "--all-groups", "--only-binary=b"), true);
-  Path file = folder.resolve("r.build.toml");
-  assertThat(LockFile.write(lock, choice, file)).isTrue();
-  assertThat(LockFile.read(folder.resolve("r.txt"))).contains(lock);
-  assertThat(LockFile.choice(file)).isEqualTo(choice);
-  assertThatThrownBy(() -> PackageChoice.parse(List.of("--sandbox=none"), true)).hasMessageContaining("chooses no packages");
- }
+  @Test
+  void thePythonsAndTheOptionsAreReadAsTheyWereWritten() throws IOException {
+    LockTargets lock =
+        read(
+            target("3.12", "3-0")
+                + entry("a", "2", "")
+                + target("3.11", "3-0")
+                + entry("a", "1", ""));
+    PackageChoice choice =
+        PackageChoice.parse(List.of("--extra=db", "--all-groups", "--only-binary=b"), true);
+    Path file = folder.resolve("r.build.toml");
+    assertThat(LockFile.write(lock, choice, file)).isTrue();
+    assertThat(LockFile.read(folder.resolve("r.txt"))).contains(lock);
+    assertThat(LockFile.choice(file)).isEqualTo(choice);
+    assertThatThrownBy(() -> PackageChoice.parse(List.of("--sandbox=none"), true))
+        .hasMessageContaining("chooses no packages");
+  }
 
- @Test void aMergeKeepsAllButWhatBothSidesChanged() throws IOException {
-  LockTargets merged = read(target("3.11", "3-0") + conflict(entry("a", "1", ""), entry("b", "1", "")) + entry("c", "1", "") + conflict(entry("d", "2", ""), entry("d", "3", "")));
-  assertThat(merged.first().releases()).map(Release::toString).containsExactly("a==1", "b==1", "c==1");
- }
+  @Test
+  void aMergeKeepsAllButWhatBothSidesChanged() throws IOException {
+    LockTargets merged =
+        read(
+            target("3.11", "3-0")
+                + conflict(entry("a", "1", ""), entry("b", "1", ""))
+                + entry("c", "1", "")
+                + conflict(entry("d", "2", ""), entry("d", "3", "")));
+    assertThat(merged.first().releases())
+        .map(Release::toString)
+        .containsExactly("a==1", "b==1", "c==1");
+  }
 
- @Test void changesNameEachLibraryWithItsPackages() throws IOException {
-  LockTargets old = read(target("3.11", "3.5.1-0") + entry("idna", "3.9", "") + entry("psycopg2", "2", "libpq-17") + entry("six", "1", ""));
-  LockTargets now = read(target("3.11", "3.5.2-0") + entry("idna", "3.10", "") + entry("psycopg2", "2", "libpq-18") + entry("six", "1", ""));
-  assertThat(ChangeText.of(LockChanges.between(Optional.of(old), now))).containsExactly(" - idna==3.9", " + idna==3.10", "   libpq 17 -> 18 in psycopg2", "   openssl 3.5.1 -> 3.5.2 in psycopg2 and all other builds");
-  assertThat(ChangeText.of(LockChanges.between(Optional.of(now), now))).isEmpty();
- }
+  @Test
+  void changesNameEachLibraryWithItsPackages() throws IOException {
+    LockTargets old =
+        read(
+            target("3.11", "3.5.1-0")
+                + entry("idna", "3.9", "")
+                + entry("psycopg2", "2", "libpq-17")
+                + entry("six", "1", ""));
+    LockTargets now =
+        read(
+            target("3.11", "3.5.2-0")
+                + entry("idna", "3.10", "")
+                + entry("psycopg2", "2", "libpq-18")
+                + entry("six", "1", ""));
+    assertThat(ChangeText.of(LockChanges.between(Optional.of(old), now)))
+        .containsExactly(
+            " - idna==3.9",
+            " + idna==3.10",
+            "   libpq 17 -> 18 in psycopg2",
+            "   openssl 3.5.1 -> 3.5.2 in psycopg2 and all other builds");
+    assertThat(ChangeText.of(LockChanges.between(Optional.of(now), now))).isEmpty();
+  }
 
- @Test void aLockBeyondTheLimitIsRefusedUnread() {
-  assertThatThrownBy(() -> read("[".repeat(16 << 20))).hasMessageContaining("is larger than 16 MiB");
- }
+  @Test
+  void aLockBeyondTheLimitIsRefusedUnread() {
+    assertThatThrownBy(() -> read("[".repeat(16 << 20)))
+        .hasMessageContaining("is larger than 16 MiB");
+  }
 }

@@ -4,11 +4,14 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.asaman.formats.wheel.WheelBuilder.INFO;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Map;
 import java.util.Optional;
+import org.asaman.formats.archive.CanonicalZip;
 import org.asaman.formats.archive.Limits;
 import org.asaman.formats.archive.ZipMember;
 import org.junit.jupiter.api.Test;
@@ -179,11 +182,29 @@ final class SbomTest {
     }
   }
 
-
-@Test void namesTheComponentsOfBothFormats(@TempDir Path folder) throws IOException {
- Map<String, String> files = Map.of("a.json", "{\"components\": [{\"name\": \"a\", \"components\": [{\"name\": \"openssl\", \"version\": \"4.0.1\"}]}]}", "b.json", "{\"packages\": [{\"name\": \"zlib\", \"versionInfo\": \"1.3\"}, 1]}", "c.json", "{");
- Path wheel = folder.resolve("demo.whl");
- CanonicalZip.write(wheel, files.entrySet().stream().map(file -> new CanonicalZip.Item(INFO + "sboms/" + file.getKey(), false, () -> new ByteArrayInputStream(file.getValue().getBytes(UTF_8)))).toList(), EPOCH);
- assertThat(Sbom.components(wheel)).map(one -> one.name() + " " + one.version()).containsExactlyInAnyOrder("a ", "openssl 4.0.1", "zlib 1.3");
-}
+  @Test
+  void namesTheComponentsOfBothFormats(@TempDir Path folder) throws IOException {
+    Map<String, String> files =
+        Map.of(
+            "a.json",
+            "{\"components\": [{\"name\": \"a\", \"components\": [{\"name\": \"openssl\", \"version\": \"4.0.1\"}]}]}",
+            "b.json",
+            "{\"packages\": [{\"name\": \"zlib\", \"versionInfo\": \"1.3\"}, 1]}",
+            "c.json",
+            "{");
+    Path wheel = folder.resolve("demo.whl");
+    CanonicalZip.write(
+        wheel,
+        files.entrySet().stream()
+            .map(file ->
+                new CanonicalZip.Item(
+                    INFO + "sboms/" + file.getKey(),
+                    false,
+                    () -> new ByteArrayInputStream(file.getValue().getBytes(UTF_8))))
+            .toList(),
+        EPOCH);
+    assertThat(Sbom.components(wheel))
+        .map(one -> one.name() + " " + one.version())
+        .containsExactlyInAnyOrder("a ", "openssl 4.0.1", "zlib 1.3");
+  }
 }

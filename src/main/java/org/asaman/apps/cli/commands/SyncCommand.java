@@ -118,7 +118,7 @@ public final class SyncCommand extends ProgramCommand {
         "this folder has "
             + (files.isEmpty() ? "no lock or requirements file" : "several requirements files"),
         files.isEmpty()
-            ? "make one, as with uv lock, or name yours"
+            ? "run this where yours is, or make one, as with uv lock"
             : "name one of " + Wording.some(files.stream().map(Path::toString).toList(), 5));
     refuseIf(
         !Files.isRegularFile(files.getFirst()) || files.getFirst().endsWith("pyproject.toml"),

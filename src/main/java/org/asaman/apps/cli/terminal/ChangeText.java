@@ -21,7 +21,8 @@ public final class ChangeText {
     return switch (change) {
       case SyncChange.Locked(Path file, LockChanges changes) ->
           Stream.concat(Stream.of("wrote " + file), of(changes).stream());
-      case SyncChange.Listed(Path file) -> Stream.of("wrote " + file);
+      case SyncChange.Listed(Path file, Set<Release> changed) ->
+          Stream.concat(Stream.of("wrote " + file), of(changed, changed).stream());
       case SyncChange.Removed(Path wheel) -> Stream.of("removed " + wheel);
       case SyncChange.Installed(Path environment, Set<Release> removed, Set<Release> added) ->
           Stream.concat(Stream.of("updated " + environment), of(removed, added).stream());

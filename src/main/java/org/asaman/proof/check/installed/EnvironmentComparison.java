@@ -73,7 +73,10 @@ public final class EnvironmentComparison {
         .filter(installed -> !expected.wheels().containsKey(installed.release()))
         .forEach(
             expected.amongOthers()
-                ? installed -> uncompared.addAll(claims(installed))
+                ? installed ->
+                    claims(installed).stream()
+                        .filter(path -> !redirectsPython(path))
+                        .forEach(uncompared::add)
                 : this::addUncompared);
     changes.removeIf(change -> intactCommands.contains(change.path()));
     files.paths().forEach(this::checkPlace);
@@ -128,12 +131,25 @@ public final class EnvironmentComparison {
           path.startsWith(installed.site())
               ? installed.hasDirectUrl()
                   || !FileRole.runsAtStart(path.substring(installed.site().length()))
-              : FilePaths.folder(path).equals(VirtualEnvironment.bin())
-                  && !path.matches("(?is).*(\\._pth|/pyvenv\\.cfg)");
+              : FilePaths.folder(path).equals(VirtualEnvironment.bin()) && !redirectsPython(path);
       if (isItsOwn) {
         uncompared.add(path);
       }
     }
+  }
+
+  private static boolean redirectsPython(String path) {
+    return FilePaths.folder(path).equals(VirtualEnvironment.bin())
+        && path.matches("(?is).*(\\._pth|/pyvenv\\.cfg)");
+  }
+
+  /// The files that Python runs at its start, of packages that were not compared.
+  List<String> uncomparedAtStart() {
+    return uncompared.stream()
+        .map(environment::member)
+        .filter(FileRole::runsAtStart)
+        .sorted()
+        .toList();
   }
 
   /// The files that a package's `RECORD` lists, without those that it has no say in.

@@ -1,7 +1,5 @@
 package org.asaman.proof.check.installed;
 
-import org.asaman.proof.model.Rule;
-import java.util.stream.Stream;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -11,20 +9,28 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.asaman.engine.process.Parallel;
 import org.asaman.engine.python.Interpreter;
 import org.asaman.formats.requirements.Release;
 import org.asaman.proof.model.Finding;
+import org.asaman.proof.model.Rule;
 
 /// How an environment differs from the wheels that it should have. It may have other packages too,
 /// which stay unchecked.
 ///
 /// @param changed the findings of each installed wheel and own project that has any
 /// @param stray the files of no package
-/// @param bytecode the cached bytecode that has no source, or differs from it. uv leaves that of a top-level module behind
+/// @param bytecode the cached bytecode that has no source, or differs from it. uv leaves that of a
+///   top-level module behind
 /// @param obstacle why Python may import code from elsewhere
 public record EnvironmentDrift(
-    Map<Release, List<Finding>> changed, List<Finding> stray, List<Path> bytecode, Optional<String> obstacle) {
+    Map<Release, List<Finding>> changed,
+    List<Finding> stray,
+    List<Path> bytecode,
+    Optional<String> obstacle,
+    boolean knownPython,
+    List<String> uncheckedAtStart) {
   public static EnvironmentDrift of(
       VirtualEnvironment environment, Map<Release, Path> wheels, Path folder, Interpreter python)
       throws InterruptedException {
@@ -72,9 +78,23 @@ public record EnvironmentDrift(
         changed.put(release, findings);
       }
     }
-    List<Path> bytecode = Stream.concat(stray.stream(), changed.values().stream().flatMap(List::stream)).filter(EnvironmentDrift::isBytecode).map(one -> environment.sitePackages().resolve(one.member())).toList();
-stray.removeIf(EnvironmentDrift::isBytecode);
-return new EnvironmentDrift(changed, stray, bytecode, base.obstacle()); }
+    List<Path> bytecode =
+        Stream.concat(stray.stream(), changed.values().stream().flatMap(List::stream))
+            .filter(EnvironmentDrift::isBytecode)
+            .map(one -> environment.sitePackages().resolve(one.member()))
+            .toList();
+    stray.removeIf(EnvironmentDrift::isBytecode);
+    return new EnvironmentDrift(
+        changed,
+        stray,
+        bytecode,
+        base.obstacle(),
+        base.interpreter().isPresent(),
+        comparison.uncomparedAtStart());
+  }
 
-private static boolean isBytecode(Finding finding) { return finding.rule() != Rule.INSTALLED_REMOVED && finding.member().matches("(.*/)?__pycache__/[^/]+\\.pyc"); }
+  private static boolean isBytecode(Finding finding) {
+    return finding.rule() != Rule.INSTALLED_REMOVED
+        && finding.member().matches("(.*/)?__pycache__/[^/]+\\.pyc");
+  }
 }

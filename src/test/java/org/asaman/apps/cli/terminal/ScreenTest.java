@@ -1,25 +1,53 @@
 package org.asaman.apps.cli.terminal;
 
-import org.junit.jupiter.api.Test;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.PrintStream;
+import java.util.List;
+import java.util.Map;
+import org.asaman.engine.event.Event;
 import org.jline.terminal.impl.DumbTerminal;
+import org.junit.jupiter.api.Test;
+
 class ScreenTest {
- private final ByteArrayOutputStream out = new ByteArrayOutputStream();
+  private final ByteArrayOutputStream out = new ByteArrayOutputStream();
 
- @Test void aTableFitsEightyColumnsAndKeepsItsFields() {
-  PrintStream stream = new PrintStream(out, true, UTF_8);
-  new Console(Map.of(), stream, stream).table(List.of(List.of("PACKAGE", "WHEEL", "SHA256", "RESULT"), List.of("charset-normalizer", "w".repeat(90) + ".whl", "0123456789ab", "built, lacks 3 files")));
-  assertThat(out.toString(UTF_8).lines()).allMatch(line -> line.length() <= 80).last().asString().matches("charset-normalizer  w+\\.{3}w+\\.whl  0123456789ab  built, lacks 3 files");
- }
-
- @Test void eachPartOfARunCountsForItself() throws IOException {
-  try (LiveProgress progress = new LiveProgress(new DumbTerminal(InputStream.nullInputStream(), out), false, false)) {
-   progress.on(new Event.Download("a.tar.gz", 2_000_000, 9_000_000));
-   progress.on(new Event.Note("draws the screen"));
-   for (Event.Outcome outcome : List.of(Event.Outcome.LOCKED, Event.Outcome.BUILT)) {
-    progress.on(new Event.Planned(1));
-    progress.on(new Event.Finished("a 1", outcome, ""));
-   }
+  @Test
+  void aTableFitsEightyColumnsAndKeepsItsFields() {
+    PrintStream stream = new PrintStream(out, true, UTF_8);
+    new Console(Map.of(), stream, stream)
+        .table(
+            List.of(
+                List.of("PACKAGE", "WHEEL", "SHA256", "RESULT"),
+                List.of(
+                    "charset-normalizer",
+                    "w".repeat(90) + ".whl",
+                    "0123456789ab",
+                    "built, lacks 3 files")));
+    assertThat(out.toString(UTF_8).lines())
+        .allMatch(line -> line.length() <= 80)
+        .last()
+        .asString()
+        .matches("charset-normalizer  w+\\.{3}w+\\.whl  0123456789ab  built, lacks 3 files");
   }
-  assertThat(out.toString(UTF_8)).contains("2 of 9 MB", "1/1  1 locked", "1/1  1 built").doesNotContain("0/0", "2/");
- }
+
+  @Test
+  void eachPartOfARunCountsForItself() throws IOException {
+    try (LiveProgress progress =
+        new LiveProgress(new DumbTerminal(InputStream.nullInputStream(), out), false, false)) {
+      progress.on(new Event.Download("a.tar.gz", 2_000_000, 9_000_000));
+      progress.on(new Event.Note("draws the screen"));
+      for (Event.Outcome outcome : List.of(Event.Outcome.LOCKED, Event.Outcome.BUILT)) {
+        progress.on(new Event.Planned(1));
+        progress.on(new Event.Finished("a 1", outcome, ""));
+      }
+    }
+    assertThat(out.toString(UTF_8))
+        .contains("2 of 9 MB", "1/1  1 locked", "1/1  1 built")
+        .doesNotContain("0/0", "2/");
+  }
 }
