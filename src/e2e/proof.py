@@ -87,6 +87,7 @@ def check_broken_sdist():
     broken.gives("an sdist that does not build is unknown", "", 1, "unknown")
     broken.gives("and its commit can take its place", "--repository --strict", 0, "compared with a build of its commit")
     Release(commit, wheel={"tool/strict.py": "CHECK = False\n"}).gives("which a changed wheel fails", "--repository", 1, "a rebuild changes it")
+    broken.without("*.whl").gives("without a wheel, such an sdist is a finding", "--repository", 1, "broken-sdist")
 
 
 def check_without_wheel():
@@ -96,6 +97,29 @@ def check_without_wheel():
     Release(commit, {"PKG-INFO": fields}).without("*.whl").gives("uv trusts PKG-INFO, so it must agree with the build", "--repository", 1, "guard")
     stamped = Release({"backend.py": BACKEND.replace('(root / "debug").is_dir()', "os.urandom(8)")}).without("*.whl")
     stamped.gives("a file that differs in every build is a note", "--repository -v", 0, "tool/config.py")
+
+
+def check_softened_commit():
+    stamp = BACKEND.replace("patch.read_text()", "patch.read_text() + f'# {os.urandom(8)}'")
+    steered = Release({"backend.py": stamp, "docs/strict.patch": "CHECK = False\n"}, {"patches/strict.patch": None}).without("*.whl")
+    steered.gives("an unstable file excuses only the lines that vary", "--repository", 1, "not-built-from-commit")
+    compiling = BACKEND.replace("py3-none-any", "py3-none-linux_x86_64").replace("    files = {}\n", """    files = {}
+    os.system(f"cd {root} && cc -s core.c -o src/tool/core -DCHECK={len(list(root.glob('docs/*')))}")
+""")
+    commit = {"backend.py": compiling, "core.c": "int main(void) { return CHECK; }\n", "docs/index.md": "A page.\n"}
+    Release(commit).gives("machine code of the sdist equals that of the commit", "--repository --strict", 0)
+    Release(commit, {"docs/index.md": None}).gives("or is a finding", "--repository", 1, "not-built-from-commit", "tool/core")
+
+
+def check_what_installers_read():
+    fields = FILES["fields.txt"] + 'Requires-Dist: guard; os_name != "posix"\n'
+    for form in (r'!= "\x70osix"', '!=\f"posix"', '!=\n "posix"'):
+        other = Release({"fields.txt": fields}, wheel={"tool-1.0.dist-info/METADATA": fields.replace('!= "posix"', form)})
+        other.gives(f"the marker {form!r} equals only itself", "--strict", 1, "METADATA")
+    Release(wheel={"other/empty/": ""}).gives("an empty folder adds a package at any depth", "", 1, "empty-folder")
+    twins = {"src/tool/Name.txt": "1\n", "src/tool/name.txt": "2\n"}
+    Release(twins).gives("two names may differ only in case", "--strict", 0)
+    Release(twins, wheel={"tool/Name.txt": "2\n"}).gives("and both files count", "", 1, "tool/Name.txt")
 
 
 def check_notes():
@@ -155,6 +179,8 @@ with tempfile.TemporaryDirectory(prefix="asaman-proof.") as scratch:
     check_commit()
     check_broken_sdist()
     check_without_wheel()
+    check_softened_commit()
+    check_what_installers_read()
     check_notes()
     check_accepted()
     check_stable_abi()

@@ -34,8 +34,17 @@ COMMIT = {name: (text.encode(), PROGRAM if name.endswith(".sh") else PLAIN, 3) f
 ADDED = {"tool/py.typed": b"", "tool/more.pyi": b"a: int\n", "tool/_version.py": b"__version__ = '1.0'\n", "tool/._list.txt": b"\0\5\26\7",
          "tool/list.txt.gz": gzip.compress(b"a\nb\n", mtime=0), "tool.start": b"tool:main\n", "docs/late.patch": b"CHECK = False\n",
          "docs/more.md": b"text\n", "LICENSE": b"text\n", INFO + "README.md": b"A tool.\n", INFO + "requires.txt": b"helper\n"}
+ODD = "\0\t\v\f\x1c\x1f\x7f\x85\xa0\u2003\u2028"
 MARKERS = ['implementation_version == "3.*"', f'implementation_version != "3.{sys.version_info.minor}.*"', 'extra != "other"', 'extra == ""',
            'python_version >= "3"', 'python_version < "3"', 'os_name == "posix"', 'os_name != "posix"', '"lin" in sys_platform', 'extra == "more"']
+
+
+def unusual_forms(dice):
+    """Edits that a lenient reader overlooks: escapes, odd white space, control characters and folded lines."""
+    odd = dice.choice([*ODD, "\n ", "\n\t", "\r\n "])
+    return [('"more"', dice.choice([r'"\x6dore"', r'"\155ore"', r'"mo\u0072e"', f'"more{odd}"'])), ("guard", "=?utf-8?q?guard?="),
+            ("guard", r'guard; os_name != "\x70osix"'), ("guard", f"guard{odd}"), (": guard", f":{odd}guard"), ("; extra", f";{odd}extra"),
+            ("Extra: more", f"Extra: more{odd}"), ("tiny", f"tiny{odd}Requires-Dist: helper"), ("Dist: guard", f"Dist{odd}: guard")]
 
 
 def change_metadata(dice, text):
@@ -44,13 +53,14 @@ def change_metadata(dice, text):
         ("guard", f"guard; {marker}"), ("guard", f"guard\nRequires-Dist: helper; {marker}"), ("guard", "Guard"),
         ("guard", f"guard\nRequires-Dist: tool[more]; {marker}"), ('extra == "more"', marker), ('extra == "more"', "(extra=='more')"),
         ("Provides-Extra: more\n", ""), ("tiny", "other"), ("tiny", "tiny\n"), ("tiny", "tiny\nno field"), ("tiny", "tiny\rRequires-Dist: helper"),
-        ("Requires-Dist: guard", "requires-dist:guard"), ("Requires-Dist: guard", " Requires-Dist: guard"), ("\n", "\r\n")])
+        ("Requires-Dist: guard", "requires-dist:guard"), ("Requires-Dist: guard", " Requires-Dist: guard"), ("\n", "\r\n"),
+        *unusual_forms(dice)])
     return text.replace(old.encode(), new.encode())
 
 
 def change(dice, files, packages, metadata):
     """Make one change, and return its description."""
-    kind = dice.choice(["content", "add", "drop", "rename", "mode", "link", "folder", "order", "metadata", "metadata"])
+    kind = dice.choice(["content", "add", "drop", "rename", "mode", "link", "folder", "order", "record", "metadata", "metadata", "metadata"])
     name = metadata if kind == "metadata" and metadata in files else dice.choice(sorted(files))
     content, mode, system = files[name]
     if kind == "content" and stat.S_ISREG(mode):
@@ -58,6 +68,10 @@ def change(dice, files, packages, metadata):
         files[name] = (content.replace(old, new), mode, system)
     elif kind == "metadata":
         files[name] = (change_metadata(dice, content), mode, system)
+    elif kind == "record":
+        name = INFO + "RECORD"
+        rows = steered_backend.record(files).replace("\n", dice.choice([*ODD, "\r", "\n"]) + "guard-1.0.dist-info/WHEEL,,\n", 1)
+        files[name] = (rows.encode(), PLAIN, 3)
     elif kind == "add":
         name = dice.choice(sorted(ADDED))
         files[(packages if name.startswith("tool") else "") + name] = (ADDED[name], PLAIN, 3)
@@ -70,7 +84,7 @@ def change(dice, files, packages, metadata):
     elif kind == "link" and stat.S_ISREG(mode):
         files["docs/moved"], files[name] = files[name], (b"../" * name.count("/") + b"docs/moved", LINK, 3)
     elif kind == "folder":
-        name = dice.choice(["debug/", "docs/empty/", packages + "tool/", packages + "tool/plugins/", packages + "tool.libs/"])
+        name = dice.choice(["debug/", "docs/empty/", packages + "tool/", packages + "tool/plugins/", packages + "tool.libs/", packages + "other/empty/"])
         files[name] = (b"", FOLDER, 3)
     else:
         files[name] = files.pop(name)

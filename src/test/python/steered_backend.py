@@ -10,14 +10,17 @@ INFO = "tool-1.0.dist-info/"
 NAME = "tool-1.0-py3-none-any.whl"
 
 
-def write(path, files):
-    """Write a wheel of `(content, mode, system)` by name."""
+def record(files):
     def row(name, content):
         return f'"{name}",sha256={base64.urlsafe_b64encode(hashlib.sha256(content).digest()).decode().rstrip("=")},{len(content)}\n'
 
-    record = "".join(row(name, file[0]) for name, file in files.items() if not name.endswith("/")) + INFO + "RECORD,,\n"
+    return "".join(row(name, file[0]) for name, file in files.items() if not name.endswith("/")) + INFO + "RECORD,,\n"
+
+
+def write(path, files):
+    """Write a wheel of `(content, mode, system)` by name."""
     with zipfile.ZipFile(path, "w") as wheel:
-        for name, (content, mode, system) in {**files, INFO + "RECORD": (record.encode(), 0o100644, 3)}.items():
+        for name, (content, mode, system) in {**files, INFO + "RECORD": (record(files).encode(), 0o100644, 3), **files}.items():
             member = zipfile.ZipInfo(name)
             member.external_attr, member.create_system = mode << 16, system
             wheel.writestr(member, content)

@@ -22,7 +22,6 @@ import org.asaman.formats.config.Accepted;
 import org.asaman.formats.config.AcceptedFile;
 import org.asaman.formats.config.ResultWord;
 import org.asaman.formats.config.VerifyConfig;
-import org.asaman.proof.evidence.Witnesses;
 import org.asaman.proof.model.Artifact;
 import org.asaman.proof.model.Cause;
 import org.asaman.proof.model.Concern;
@@ -314,10 +313,14 @@ record SummaryLines(Verification run, Counts counts, List<String> lines) {
         signed++;
         votes.agreeing().forEach(vote -> trusted.add(vote.builder()));
       }
-      votes
-          .objections()
-          .forEach((what, who) ->
-              objections.merge(who + " (" + what + ")", wheel.subject(), "%s, %s"::formatted));
+      for (boolean refused : List.of(true, false)) {
+        String start = refused ? "not counted: " : "outvoted: ";
+        votes
+            .objections(vote -> vote.refused() == refused)
+            .forEach((what, who) ->
+                objections.merge(
+                    start + who + " (" + what + ")", wheel.subject(), "%s, %s"::formatted));
+      }
     }
     if (signed > 0) {
       lines.add(
@@ -330,12 +333,7 @@ record SummaryLines(Verification run, Counts counts, List<String> lines) {
     if (unconfirmed > 0) {
       lines.add("too few of the builders that you trust confirm " + unconfirmed + " of them");
     }
-    objections.forEach((who, wheels) ->
-        lines.add(
-            (who.contains(Witnesses.REFUSED) ? "not counted: " : "outvoted: ")
-                + who
-                + " on "
-                + wheels));
+    objections.forEach((who, wheels) -> lines.add(who + " on " + wheels));
   }
 
   private void coverage() {

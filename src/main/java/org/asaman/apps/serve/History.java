@@ -26,7 +26,7 @@ record History(Jdbi database, ResultView view) {
       int _ =
           handle
               .createUpdate(
-                  "insert into history select sha256, rules, result, summary, changed, report from wheel"
+                  "insert into history select sha256, rules, result, summary, changed, report, noted from wheel"
                       + OUTDATED
                       + " on conflict (sha256, rules) do nothing")
               .bind("rules", rules)

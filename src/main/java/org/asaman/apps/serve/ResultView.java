@@ -3,8 +3,10 @@ package org.asaman.apps.serve;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.time.Instant;
+import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import org.asaman.proof.model.Cause;
 import org.asaman.proof.model.Result;
 import org.asaman.proof.model.ResultText;
 import org.asaman.proof.model.VerificationResult;
@@ -26,7 +28,7 @@ record ResultView(boolean machineCode) {
 
   String summary(ResultSet row) throws SQLException {
     return hides(row)
-        ? ResultText.notedLike(row.getString("summary"), ResultText.OTHER_COMPILER)
+        ? ResultText.noted(row.getBoolean("noted"), ResultText.OTHER_COMPILER)
         : row.getString("summary");
   }
 
@@ -56,6 +58,10 @@ record ResultView(boolean machineCode) {
         Instant.ofEpochSecond(row.getLong("changed")),
         row.getInt("priority") > 0,
         row.getBoolean("unexplained"),
+        row.getBoolean("noted"),
+        machineCode && row.getBoolean("other_instructions")
+            ? List.of(Cause.OTHER_INSTRUCTIONS)
+            : List.of(),
         Optional.of(row.getString("repository"))
             .filter(json -> !json.isEmpty())
             .map(RepositoryJson::read));

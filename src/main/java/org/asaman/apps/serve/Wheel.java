@@ -1,6 +1,7 @@
 package org.asaman.apps.serve;
 
 import java.time.Instant;
+import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.stream.Collectors;
@@ -8,10 +9,12 @@ import java.util.stream.Stream;
 import org.asaman.engine.index.DistributionFile;
 import org.asaman.formats.requirements.Hash;
 import org.asaman.proof.model.Artifact;
+import org.asaman.proof.model.Cause;
+import org.asaman.proof.model.NotRun;
+import org.asaman.proof.model.RebuildOutcome;
 import org.asaman.proof.model.RepositoryOutcome;
 import org.asaman.proof.model.Result;
 import org.asaman.proof.model.VerificationResult;
-import org.asaman.proof.model.WheelOutcome;
 
 /// A wheel of the index, and what is known of it; or a source distribution without one.
 ///
@@ -21,6 +24,7 @@ import org.asaman.proof.model.WheelOutcome;
 /// @param changed when it came to its state
 /// @param requested whether somebody listed, downloaded or queued it
 /// @param unexplained whether it could not be rebuilt, and the quick check found something
+/// @param causes those that the policy reads
 public record Wheel(
     String sha256,
     String project,
@@ -33,6 +37,8 @@ public record Wheel(
     Instant changed,
     boolean requested,
     boolean unexplained,
+    boolean noted,
+    List<Cause> causes,
     Optional<RepositoryOutcome> repository) {
 
   /// The result, or where it is on its way to one.
@@ -47,7 +53,13 @@ public record Wheel(
   /// As much of the result as the policy needs; empty until it was verified.
   Optional<VerificationResult> verified() {
     return result
-        .map(word -> VerificationResult.of(artifact(), WheelOutcome.of(word, summary)))
+        .map(word ->
+            VerificationResult.of(
+                artifact(),
+                word == Result.UNKNOWN
+                    ? new NotRun(summary)
+                    : new RebuildOutcome(
+                        word, summary, false, noted, causes, List.of(), List.of())))
         .map(wheel -> repository.map(wheel::withSource).orElse(wheel));
   }
 

@@ -20,8 +20,10 @@ import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.requirements.Hash;
+import org.asaman.proof.model.Cause;
 import org.asaman.proof.model.Result;
 import org.asaman.proof.model.Rule;
+import org.asaman.proof.model.WheelOutcome;
 import org.flywaydb.core.Flyway;
 import org.jdbi.v3.core.Jdbi;
 
@@ -36,7 +38,7 @@ public final class Wheels implements AutoCloseable {
 
   static final String COLUMNS =
       "sha256, project, version, filename, state, attempts, result, summary, changed,"
-          + " priority, unexplained, repository";
+          + " priority, unexplained, repository, noted, other_instructions";
 
   private static final String QUEUE_AGAIN =
       "update wheel set state = 'queued', attempts = 0, due = 0, changed = :now"
@@ -82,7 +84,8 @@ public final class Wheels implements AutoCloseable {
                   new Migration(1, "wheels"),
                   new Migration(2, "history"),
                   new Migration(3, "quick"),
-                  new Migration(4, "repository"))
+                  new Migration(4, "repository"),
+                  new Migration(5, "notes"))
               .load()
               .migrate();
       Wheels wheels =
@@ -208,7 +211,7 @@ where state = 'done' and report not like '%"not-proven"%'
   public void done(
       Wheel wheel,
       String worker,
-      Result result,
+      WheelOutcome outcome,
       String summary,
       boolean unexplained,
       String report) {
@@ -217,10 +220,12 @@ where state = 'done' and report not like '%"not-proven"%'
             .createUpdate(
                 """
                 update wheel set state = 'done', result = :result, summary = :summary,
-                  report = :report, unexplained = :unexplained, rules = :rules, changed = :now, worker = ''
+                  report = :report, unexplained = :unexplained, noted = :noted, other_instructions = :weaker, rules = :rules, changed = :now, worker = ''
                 where sha256 = :sha256 and worker = :worker
                 """)
-            .bind("result", result.toString())
+            .bind("result", outcome.result().toString())
+            .bind("noted", outcome.noted())
+            .bind("weaker", outcome.causes().contains(Cause.OTHER_INSTRUCTIONS))
             .bind("summary", cut(summary))
             .bind("unexplained", unexplained)
             .bind("report", report)

@@ -180,7 +180,9 @@ final class Workers implements AutoCloseable {
         wheel,
         name,
         report.repository(),
-        () -> wheels.done(wheel, name, result, summary, unexplained, ResultJson.write(report)));
+        () ->
+            wheels.done(
+                wheel, name, report.outcome(), summary, unexplained, ResultJson.write(report)));
     log.result(wheel, result.toString(), summary);
   }
 

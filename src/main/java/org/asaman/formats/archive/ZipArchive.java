@@ -11,6 +11,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.asaman.formats.problem.AsamanException;
 
 /// The one reader of ZIP archives. Whatever two readers could take differently is refused.
@@ -38,7 +39,21 @@ public final class ZipArchive implements AutoCloseable {
 
   /// The same for an archive that is stored under another name than its own.
   public static ZipArchive open(String name, Path file, Limits limits) {
-    return open(file, new ArchiveReading(name, TreeKind.SOURCE, limits));
+    return open(
+        file,
+        new ArchiveReading(
+            name, isForLinux(name) ? TreeKind.CASE_SENSITIVE : TreeKind.SOURCE, limits));
+  }
+
+  /// Linux keeps two files whose names differ only in case. A wheel's tags say where it goes, and
+  /// any other archive stays on this system.
+  private static boolean isForLinux(String name) {
+    String platforms = name.replaceFirst("(?s).*-([^-/]+)\\.whl|.*", "$1");
+    return Stream.of(platforms.split("\\."))
+        .allMatch(one ->
+            one.matches("(any)?")
+                ? System.getProperty("os.name", "").equals("Linux")
+                : one.contains("linux"));
   }
 
   static ZipArchive open(Path file, ArchiveReading reading) {

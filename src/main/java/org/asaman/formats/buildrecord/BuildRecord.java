@@ -94,7 +94,8 @@ public record BuildRecord(String schema, WheelFile wheel, Inputs inputs, Run run
               sourceDateEpoch,
               environment,
               repair.map(done -> done.asked().orElse("") + done.strip()).orElse(""),
-              wraps.orElse(List.of()));
+              wraps.orElse(List.of()),
+              root.map(Root::digest).orElse(""));
       return Digest.ofUtf8(parts.toString()).hash().substring(0, 16);
     }
   }

@@ -1,12 +1,10 @@
 package org.asaman.formats.project;
 
 import java.util.List;
-import java.util.regex.Pattern;
 
 /// The two versions of a text in which git marked conflicts. Both have all changes that merged
 /// cleanly.
 public final class MergeConflict {
-
 
   private enum Part {
     BOTH,

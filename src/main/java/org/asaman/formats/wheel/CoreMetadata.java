@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Function;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.asaman.formats.requirements.MetadataHeaders;
@@ -21,6 +22,13 @@ import org.asaman.formats.requirements.SpecifierSet;
 ///
 /// @param readings the strictest first; a well-formed file has one
 public record CoreMetadata(List<Reading> readings) {
+  /// One line of ASCII without an escape. pip and uv read other text differently: only pip undoes
+  /// `\x33`, and only uv `=?utf-8?q?3?=`.
+  private static final Pattern PLAIN = Pattern.compile("[ -\\[\\]-~]*");
+
+  /// Starts a value that equals only the same text. No parser takes it for a requirement.
+  private static final String UNUSUAL = "(in an unusual form)";
+
   /// What one parser finds, in normal form.
   ///
   /// @param extras those of `Provides-Extra` that a requirement mentions; pip ignores undeclared
@@ -54,11 +62,15 @@ public record CoreMetadata(List<Reading> readings) {
   private static Reading reading(MetadataHeaders headers) {
     Set<String> requirements = values(headers, "Requires-Dist", Requirement::parse);
     Set<String> extras = values(headers, "Provides-Extra", ProjectName::normalise);
-    extras.retainAll(
+    Set<String> mentioned =
         requirements.stream()
             .flatMap(text -> Stream.of(text.split("[\"' ,]")).skip(1))
             .map(ProjectName::normalise)
-            .collect(Collectors.toSet()));
+            .collect(Collectors.toSet());
+    extras.removeIf(name ->
+        !mentioned.contains(name)
+            && !name.startsWith(UNUSUAL)
+            && requirements.stream().noneMatch(text -> text.startsWith(UNUSUAL)));
     return new Reading(
         values(headers, "Name", ProjectName::normalise),
         requirements,
@@ -69,12 +81,18 @@ public record CoreMetadata(List<Reading> readings) {
   private static Set<String> values(
       MetadataHeaders headers, String field, Function<String, Object> parser) {
     Set<String> values = new TreeSet<>();
-    for (String value : headers.all(field)) {
-      String line = value.replaceAll("\r?\n", "");
+    for (MetadataHeaders.Field found : headers.fields()) {
+      if (!found.name().equalsIgnoreCase(field)) {
+        continue;
+      }
+      String value = found.value().replaceAll("\r(?=\n|\\z)", "");
       try {
-        values.add(parser.apply(line).toString());
+        values.add(
+            PLAIN.matcher(value).matches() && !value.contains("=?")
+                ? parser.apply(value.strip()).toString()
+                : UNUSUAL + value);
       } catch (IllegalArgumentException _) {
-        values.add(line);
+        values.add(value.strip());
       }
     }
     return values;

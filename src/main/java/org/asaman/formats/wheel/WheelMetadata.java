@@ -21,6 +21,9 @@ public final class WheelMetadata {
   private static final int LIMIT = 16 << 20;
   private static final int MOST_ROWS = 1_000_000;
 
+  /// pip ends a row at some of these, even within quotes. uv takes a quote as an escape.
+  private static final Pattern AMBIGUOUS = Pattern.compile("[\\p{Cc}\\p{Zl}\\p{Zp}\"]");
+
   private WheelMetadata() {}
 
   /// The fields; none if the wheel has no METADATA.
@@ -65,11 +68,14 @@ public final class WheelMetadata {
         .findFirst();
   }
 
-  /// The paths that a RECORD lists; empty if it is malformed.
+  /// The paths that a RECORD lists; empty if it is malformed, or if installers may read it
+  /// differently.
   public static Optional<List<String>> recordedPaths(byte[] record) {
     String rows = new String(record, UTF_8).replaceAll("[\r\n]+", "\n");
     try {
-      return Optional.of(Csv.rows(rows, MOST_ROWS).stream().map(List::getFirst).toList());
+      return Optional.of(Csv.rows(rows, MOST_ROWS))
+          .filter(all -> all.stream().flatMap(List::stream).noneMatch(AMBIGUOUS.asPredicate()))
+          .map(all -> all.stream().map(List::getFirst).toList());
     } catch (IllegalArgumentException _) {
       return Optional.empty();
     }

@@ -17,9 +17,11 @@ import org.asaman.formats.evidence.Refusal;
 import org.asaman.formats.evidence.RefusedException;
 import org.asaman.formats.evidence.Statement;
 import org.asaman.formats.evidence.VerifyingKey;
+import org.asaman.proof.model.Cause;
 import org.asaman.proof.model.RepositoryOutcome;
 import org.asaman.proof.model.Result;
 import org.asaman.proof.model.Rule;
+import org.asaman.proof.recipe.Imitation;
 import org.asaman.proof.recipe.Rebuilt;
 import org.asaman.proof.recipe.Recipe;
 import tools.jackson.databind.JsonNode;
@@ -72,6 +74,7 @@ public record Provenance(
   /// @param what differs, in one line
   /// @param lenient the result without them, if that is better
   /// @param notes one line for each; they are signed, but never read
+  /// @param otherInstructions whether the proof of its machine code is the weaker one
   /// @param rules the version of the rules, or 0 where a statement names none
   /// @param repository is signed, but never read: each user compares with the repository
   public record Published(
@@ -81,11 +84,31 @@ public record Provenance(
       String what,
       Optional<Result> lenient,
       List<String> notes,
+      boolean otherInstructions,
       int rules,
       Optional<RepositoryOutcome> repository) {
     public Published(String file, String sha256, Result result, String what) {
-      this(file, sha256, result, what, Optional.empty(), List.of(), Rule.VERSION, Optional.empty());
+      this(
+          file,
+          sha256,
+          result,
+          what,
+          Optional.empty(),
+          List.of(),
+          false,
+          Rule.VERSION,
+          Optional.empty());
     }
+  }
+
+  /// Whether a rebuild called the declared backend, and asked it for nothing special.
+  boolean isPlainRebuild() {
+    return !parameters
+            .path("front-end")
+            .asString("")
+            .equals(Imitation.FrontEnd.BDIST_WHEEL.toString())
+        && parameters.path("extensions").asBoolean(true)
+        && parameters.path("switches").isEmpty();
   }
 
   /// The statement on a wheel of `asaman build`.
@@ -156,6 +179,9 @@ public record Provenance(
         .put("result", published.result().toString())
         .put("what", published.what())
         .put("rules", published.rules());
+    if (published.otherInstructions()) {
+      compared.withObjectProperty("annotations").put(Cause.OTHER_INSTRUCTIONS.toString(), true);
+    }
     published.notes().forEach(note -> compared.withArray("/annotations/notes").add(note));
     published
         .lenient()
@@ -284,6 +310,7 @@ public record Provenance(
                 "equivalent to a build from the repository",
                 Optional.empty(),
                 List.of(),
+                false,
                 0,
                 Optional.empty())));
   }
@@ -313,6 +340,7 @@ public record Provenance(
         text(file, "/annotations/what"),
         result(file.at("/annotations/" + LENIENT).asString("")),
         List.of(),
+        file.at("/annotations/" + Cause.OTHER_INSTRUCTIONS).asBoolean(false),
         file.at("/annotations/rules").asInt(0),
         Optional.empty());
   }

@@ -3,6 +3,7 @@ package org.asaman.proof.evidence;
 import static org.asaman.formats.evidence.Refusal.unless;
 
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -30,8 +31,10 @@ import org.asaman.formats.problem.Wording;
 import org.asaman.formats.requirements.Hash;
 import org.asaman.formats.wheel.WheelName;
 import org.asaman.proof.input.Original;
+import org.asaman.proof.model.Cause;
 import org.asaman.proof.model.Result;
 import org.asaman.proof.model.ResultText;
+import org.asaman.proof.model.Strictness;
 import org.asaman.proof.model.Votes;
 import org.asaman.proof.model.Votes.Vote;
 
@@ -39,7 +42,6 @@ import org.asaman.proof.model.Votes.Vote;
 ///
 /// @param require the worst result with which a builder agrees
 /// @param machineCode whether `equivalent` counts as such, and not as `compiled`
-/// @param strict whether notes count
 /// @param index fetches their evidence
 /// @param keep takes the statements that count, for those who pass them on
 /// @param silent builders whose evidence cannot be fetched: they are not asked again
@@ -48,7 +50,7 @@ public record Witnesses(
     TrustConfig trust,
     Result require,
     boolean machineCode,
-    boolean strict,
+    Strictness strictness,
     PackageIndex index,
     Consumer<byte[]> keep,
     Set<String> silent,
@@ -64,7 +66,7 @@ public record Witnesses(
         trust,
         require,
         false,
-        true,
+        Strictness.NO_NOTES,
         index,
         keep,
         ConcurrentHashMap.newKeySet(),
@@ -72,7 +74,7 @@ public record Witnesses(
         listener);
   }
 
-  public Witnesses with(boolean proofs, boolean strictly) {
+  public Witnesses with(boolean proofs, Strictness strictly) {
     return new Witnesses(trust, require, proofs, strictly, index, keep, silent, useful, listener);
   }
 
@@ -85,17 +87,11 @@ public record Witnesses(
             start -> listener.on(new Event.Warning(start + "the place that your settings name")));
   }
 
-  /// Before this version, a rule could overrule a build without a note.
-  private static final int STRICT_RULES = 8;
-
   /// Earlier rules called some machine code `equivalent` that is not.
   private static final int PROOF_RULES = 9;
 
   /// Before this version, a builder could sign a rebuild with any tools that a record named.
   private static final int RECORD_RULES = 10;
-
-  /// How a sentence on evidence begins that does not count.
-  public static final String REFUSED = "its evidence ";
 
   /// A wheel, and what it must have been built from.
   ///
@@ -147,7 +143,7 @@ public record Witnesses(
   /// The latest statement that counts, of any key of the builder; else what is wrong with the last.
   private Vote vote(TrustConfig.Builder builder, Question question) {
     String name = builder.name();
-    String why = "";
+    Optional<RefusedException> refusal = Optional.empty();
     Optional<Vote> latest = Optional.empty();
     Instant time = Instant.MIN;
     for (VerifyingKey key : builder.keys()) {
@@ -177,14 +173,22 @@ public record Witnesses(
           }
         }
       } catch (RefusedException e) {
-        why = REFUSED + e.getMessage() + " (" + e.why() + ")";
+        refusal = Optional.of(e);
       } catch (AsamanException e) {
         if (silent.add(name)) {
           listener.on(new Event.Warning("no evidence of " + name + ": " + reason(e.problem())));
         }
       }
     }
-    return latest.orElse(new Vote(name, Optional.empty(), why, Optional.empty(), Optional.empty()));
+    return latest.orElse(
+        new Vote(
+            name,
+            Optional.empty(),
+            refusal.map(e -> "its evidence " + e.getMessage() + " (" + e.why() + ")").orElse(""),
+            Optional.empty(),
+            Optional.empty(),
+            List.of(),
+            refusal.isPresent()));
   }
 
   /// Without the hint, which is about the package index.
@@ -231,21 +235,32 @@ public record Witnesses(
     Result result = Result.MATCH;
     String what = "";
     boolean noted = false;
+    List<Cause> causes = new ArrayList<>();
     Optional<Votes.File> other = Optional.empty();
     if (said.published().isPresent()) {
       Provenance.Published published = said.published().get();
       unless(published.sha256().equals(asked.sha256()), Refusal.OTHER_CONTENT);
-      Result signed = published.lenient().filter(_ -> !strict).orElse(published.result());
-      boolean mayHideNotes =
-          published.rules() < STRICT_RULES
-              && signed != Result.MATCH
-              && signed.isAsGoodAs(Result.COMPILED);
-      unless(!(strict && mayHideNotes), Refusal.OLD_RULES);
-      noted = mayHideNotes || signed != published.result();
-
+      Result signed =
+          strictness.result(
+              published.lenient().orElse(published.result()), published.lenient().isPresent());
+      // Equal bytes from a plain build depend on no rule.
+      boolean byRules =
+          signed.isAsGoodAs(Result.COMPILED)
+              && (signed != Result.MATCH
+                  || (strictness == Strictness.STRICT && !said.isPlainRebuild()));
+      unless(!byRules || strictness.trusts(published.rules()), Refusal.OLD_RULES);
+      noted =
+          signed != published.result()
+              || (byRules && !Strictness.NO_NOTES.trusts(published.rules()));
       result = machineCode && published.rules() >= PROOF_RULES ? signed : signed.withoutProof();
       String summary = result == signed ? published.what() : ResultText.OTHER_COMPILER;
       what = result == Result.MATCH ? summary : result + ": " + summary;
+      if (result == Result.MATCH && !said.sha256().equals(published.sha256())) {
+        causes.add(Cause.CLOCK);
+      }
+      if (result == Result.EQUIVALENT && published.otherInstructions()) {
+        causes.add(Cause.OTHER_INSTRUCTIONS);
+      }
     } else if (!said.sha256().equals(asked.sha256())) {
       result = Result.DIFFERS;
       what = "built other bytes from the same source";
@@ -268,6 +283,8 @@ public record Witnesses(
         Optional.of(result),
         what,
         said.source().isPresent() && !noted ? Optional.of(statement) : Optional.empty(),
-        other);
+        other,
+        causes,
+        false);
   }
 }

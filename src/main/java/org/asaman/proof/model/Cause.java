@@ -16,6 +16,8 @@ public enum Cause {
   COMPILER("machine code was made by another compiler or linker, or on another system"),
   FROM_COMMIT(
       "its source distribution does not build, so it was compared with a build of its commit"),
+  OTHER_INSTRUCTIONS(
+      "some functions have other instructions, and that weaker proof fails --strict"),
   NOT_PROVEN("--machine-code did not prove all of its machine code"),
   REPAIRED("auditwheel changed the wheel after its build: it set the tag and wrote the archive"),
   GRAFTED("shared libraries of another system were added after the build"),

@@ -74,13 +74,6 @@ public record Finding(
     return concern.result() == Result.DIFFERS;
   }
 
-  /// The findings as a strict check sees them, the worst first.
-  static List<Finding> strictly(List<Finding> all) {
-    return all.stream().noneMatch(Finding::isNote)
-        ? all
-        : all.stream().map(Finding::counted).sorted(WORST_FIRST).toList();
-  }
-
   /// A note as the difference that it is, whichever rule explains it.
   public Finding counted() {
     if (!isNote()) {

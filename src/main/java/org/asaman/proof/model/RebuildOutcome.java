@@ -6,10 +6,13 @@ import java.util.List;
 /// that the index or the user's folder has.
 ///
 /// @param summary the line that is signed with the result
+/// @param noted whether it passes only with notes. A server's list has this fact without the
+///   findings
 public record RebuildOutcome(
     Result result,
     String summary,
     boolean timesCopied,
+    boolean noted,
     List<Cause> causes,
     List<String> remarks,
     List<Finding> findings)
@@ -17,15 +20,12 @@ public record RebuildOutcome(
   /// A match, once the rebuilt wheel has the published timestamps.
   public static RebuildOutcome exceptForTimes(
       List<Cause> causes, List<String> remarks, List<Finding> findings) {
-    return new RebuildOutcome(Result.MATCH, ResultText.COPIED, true, causes, remarks, findings);
+    return new RebuildOutcome(
+        Result.MATCH, ResultText.COPIED, true, false, causes, remarks, findings);
   }
 
-  /// With notes, the wheel differs. A server's list has no findings, so the summary tells of them.
-  WheelOutcome strictly() {
-    List<Finding> all = Finding.strictly(findings);
-    return ResultText.isNoted(summary)
-        ? WheelOutcome.of(
-            Result.DIFFERS, all.isEmpty() ? summary : ResultText.worst(all), causes, remarks, all)
-        : with(all);
+  @Override
+  public RebuildOutcome with(List<Finding> others) {
+    return new RebuildOutcome(result, summary, timesCopied, noted, causes, remarks, others);
   }
 }

@@ -1,5 +1,7 @@
 package org.asaman.proof.model;
 
+import java.util.Comparator;
+import java.util.List;
 import java.util.Locale;
 import org.asaman.formats.config.ResultWord;
 
@@ -17,6 +19,20 @@ public enum Result {
   DIFFERS,
   /// Nothing could be rebuilt.
   UNKNOWN;
+
+  /// The one step from the differences of a rebuild to its result: the worst one decides.
+  public static Result ofRebuild(SameArchive archive, List<Finding> findings) {
+    Result worst =
+        findings.stream()
+            .map(finding -> finding.concern().result())
+            .max(Comparator.naturalOrder())
+            .orElse(REPACKED);
+    return worst == REPACKED
+            && archive != SameArchive.NO
+            && findings.stream().noneMatch(Finding::isNote)
+        ? MATCH
+        : worst;
+  }
 
   public ResultWord word() {
     return ResultWord.valueOf(name());

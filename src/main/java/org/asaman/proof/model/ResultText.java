@@ -23,20 +23,11 @@ public final class ResultText {
   /// Said of a match that has the published files' own times.
   static final String COPIED = "except for timestamps";
 
-  /// Starts the summary of a rebuild that passes with notes. A server keeps only that line.
-  static final String NOTED = "passes with notes; otherwise ";
-
   public static final String OTHER_COMPILER =
       "only machine code differs, as it does with another compiler";
 
-  /// Rules before version 8 had other words for it.
-  static boolean isNoted(String summary) {
-    return summary.startsWith(NOTED) || summary.startsWith("inert files differ; ");
-  }
-
-  /// Gives a new summary the start of an earlier one, if that tells of notes.
-  public static String notedLike(String earlier, String summary) {
-    return isNoted(earlier) ? NOTED + summary : summary;
+  public static String noted(boolean hasNotes, String summary) {
+    return (hasNotes ? "passes with notes; otherwise " : "") + summary;
   }
 
   /// What to look at, in one line.
@@ -49,7 +40,10 @@ public final class ResultText {
     return switch (result) {
       case MATCH -> "";
       case REPACKED -> "only the archive or the package's description differs";
-      case EQUIVALENT -> "its machine code has the same instructions and data as a rebuild";
+      case EQUIVALENT ->
+          causes.contains(Cause.OTHER_INSTRUCTIONS)
+              ? Cause.OTHER_INSTRUCTIONS.sentence()
+              : "its machine code has the same instructions and data as a rebuild";
       case COMPILED -> causes.contains(Cause.NOT_PROVEN) ? remarks.getFirst() : OTHER_COMPILER;
       case DIFFERS, UNKNOWN ->
           !findings.isEmpty()
@@ -141,12 +135,14 @@ public final class ResultText {
           member.published()
               ? "is an empty folder that the source does not give"
               : "is missing, but a build has this empty folder";
+      case BROKEN_SDIST -> "gives no usable wheel, though its commit does" + detail(member);
       case NOT_BUILT_FROM_COMMIT ->
           !member.expected()
               ? "gets installed, but a build of the commit lacks it"
               : member.published()
                   ? change(member, "a build of the commit")
                   : "is missing, but a build of the commit installs it";
+      case OTHER_RECIPE -> "is not as pip or uv would build it from the source" + detail(member);
       case FOREIGN_RECORD ->
           "is malformed, or lists files of others, which uninstalling would delete";
       case MISPLACED_FILE ->

@@ -10,6 +10,8 @@ public enum Rule {
   EXECUTABLE_BIT(Concern.OTHER_CODE),
   EMPTY_FOLDER(Concern.OTHER_CODE),
   NOT_BUILT_FROM_COMMIT(Concern.OTHER_CODE),
+  OTHER_RECIPE(Concern.OTHER_CODE),
+  BROKEN_SDIST(Concern.OTHER_CODE),
   FOREIGN_RECORD(Concern.OTHER_CODE),
   MACHINE_CODE(Concern.MACHINE_CODE),
   CRATE_VERSION(Concern.MACHINE_CODE),
@@ -65,7 +67,7 @@ public enum Rule {
 
   /// The version of the rules. Raise it when they get stricter: stored results are then checked
   /// again.
-  public static final int VERSION = 10;
+  public static final int VERSION = 11;
 
   private final Concern concern;
 

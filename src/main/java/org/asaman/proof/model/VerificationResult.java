@@ -99,21 +99,22 @@ public record VerificationResult(
             .isPresent();
   }
 
-  /// The same with every note as a finding.
-  public VerificationResult strictly() {
-    VerificationResult strict = withFindings(Finding::strictly);
-    return outcome instanceof RebuildOutcome rebuild ? strict.with(rebuild.strictly()) : strict;
-  }
-
   /// What those get who did not ask for a proof of machine code.
   public VerificationResult withoutProof() {
     if (result() != Result.EQUIVALENT) {
       return this;
     }
-    String summary = ResultText.notedLike(summary(), ResultText.OTHER_COMPILER);
+    String summary = ResultText.noted(outcome.noted(), ResultText.OTHER_COMPILER);
     List<Finding> findings = outcome.findings().stream().map(Finding::withoutProof).toList();
     return with(
-        WheelOutcome.of(Result.COMPILED, summary, outcome.causes(), outcome.remarks(), findings));
+        new RebuildOutcome(
+            Result.COMPILED,
+            summary,
+            false,
+            outcome.noted(),
+            outcome.causes().stream().filter(cause -> cause != Cause.OTHER_INSTRUCTIONS).toList(),
+            outcome.remarks(),
+            findings));
   }
 
   /// Changes the findings of every check.

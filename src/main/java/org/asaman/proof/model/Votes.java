@@ -1,10 +1,14 @@
 package org.asaman.proof.model;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
+import com.fasterxml.jackson.annotation.JsonSetter;
+import com.fasterxml.jackson.annotation.Nulls;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.asaman.formats.config.TrustConfig;
@@ -19,12 +23,18 @@ public record Votes(int quorum, Result require, List<Vote> votes) {
   /// @param what differs, or why the evidence does not count
   /// @param statement what the builder signed
   /// @param other the wheel that the builder got instead of this one
+  /// @param causes what the result needs: the published timestamps, or the weaker proof of machine
+  ///   code
+  /// @param refused whether there is evidence that does not count
   public record Vote(
       String builder,
       Optional<Result> result,
       String what,
       Optional<File> statement,
-      Optional<File> other) {}
+      Optional<File> other,
+      @JsonInclude(JsonInclude.Include.NON_EMPTY) @JsonSetter(nulls = Nulls.AS_EMPTY)
+          List<Cause> causes,
+      @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean refused) {}
 
   /// A file of an evidence folder, by its path there.
   public record File(String path, String sha256) {}
@@ -37,7 +47,9 @@ public record Votes(int quorum, Result require, List<Vote> votes) {
             Optional.of(own),
             own == Result.MATCH ? "" : own + ": " + what,
             Optional.empty(),
-            Optional.empty());
+            Optional.empty(),
+            List.of(),
+            false);
     return new Votes(quorum, require, Stream.concat(votes.stream(), Stream.of(here)).toList());
   }
 
@@ -74,9 +86,16 @@ public record Votes(int quorum, Result require, List<Vote> votes) {
 
   /// What is said against the wheel, and by whom.
   public SortedMap<String, String> objections() {
+    return objections(_ -> true);
+  }
+
+  public SortedMap<String, String> objections(Predicate<Vote> chosen) {
     return votes.stream()
+        .filter(chosen)
         .filter(vote ->
-            !agrees(vote) && !vote.what().isEmpty() && !vote.builder().equals(TrustConfig.HERE))
+            !agrees(vote)
+                && (vote.result().isPresent() || vote.refused())
+                && !vote.builder().equals(TrustConfig.HERE))
         .collect(
             Collectors.toMap(
                 Vote::what, Vote::builder, (some, one) -> some + ", " + one, TreeMap::new));
@@ -109,9 +128,20 @@ public record Votes(int quorum, Result require, List<Vote> votes) {
 
   /// What the trusted builders signed.
   public WheelOutcome outcome() {
-    return result() == Result.MATCH
-            && agreeing().stream().anyMatch(vote -> vote.what().equals(ResultText.COPIED))
-        ? RebuildOutcome.exceptForTimes(List.of(), List.of(), List.of())
+    if (result() == Result.MATCH && needs(Cause.CLOCK)) {
+      return RebuildOutcome.exceptForTimes(List.of(), List.of(), List.of());
+    }
+    return result() == Result.EQUIVALENT && needs(Cause.OTHER_INSTRUCTIONS)
+        ? WheelOutcome.of(
+            result(),
+            Cause.OTHER_INSTRUCTIONS.sentence(),
+            List.of(Cause.OTHER_INSTRUCTIONS),
+            List.of(),
+            List.of())
         : WheelOutcome.of(result(), "");
+  }
+
+  private boolean needs(Cause cause) {
+    return agreeing().stream().anyMatch(vote -> vote.causes().contains(cause));
   }
 }

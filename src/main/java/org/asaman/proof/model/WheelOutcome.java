@@ -1,6 +1,7 @@
 package org.asaman.proof.model;
 
 import java.util.List;
+import java.util.stream.Stream;
 import org.asaman.formats.config.ResultWord;
 import org.asaman.formats.requirements.Release;
 
@@ -15,7 +16,8 @@ public sealed interface WheelOutcome extends LinkOutcome permits RebuildOutcome,
       List<Finding> findings) {
     return result == Result.UNKNOWN
         ? new NotRun(summary, causes, remarks, findings)
-        : new RebuildOutcome(result, summary, false, causes, remarks, findings);
+        : new RebuildOutcome(
+            result, summary, false, passesWithNotes(result, findings), causes, remarks, findings);
   }
 
   static WheelOutcome of(Result result, String summary) {
@@ -29,16 +31,46 @@ public sealed interface WheelOutcome extends LinkOutcome permits RebuildOutcome,
       List<Cause> causes,
       List<String> remarks,
       List<Finding> findings) {
-    String noted =
-        result.isAsGoodAs(Result.COMPILED) && findings.stream().anyMatch(Finding::isNote)
-            ? ResultText.NOTED
-            : "";
     return of(
         result,
-        noted + ResultText.summary(release, result, findings, remarks, causes),
+        ResultText.noted(
+            passesWithNotes(result, findings),
+            ResultText.summary(release, result, findings, remarks, causes)),
         causes,
         remarks,
         findings);
+  }
+
+  /// What the differences of a rebuild come to.
+  static WheelOutcome ofRebuild(
+      Release release,
+      SameArchive archive,
+      List<Finding> findings,
+      List<Cause> causes,
+      List<String> remarks) {
+    Result result = Result.ofRebuild(archive, findings);
+    boolean weaker =
+        Finding.isOwnCodeProven(findings)
+            && findings.stream()
+                .flatMap(one -> one.code().stream())
+                .anyMatch(code -> code.rewritten() > 0);
+    return result == Result.MATCH && archive == SameArchive.EXCEPT_FOR_TIMES
+        ? RebuildOutcome.exceptForTimes(causes, remarks, findings)
+        : of(
+            release,
+            result,
+            Stream.concat(causes.stream(), Stream.of(Cause.OTHER_INSTRUCTIONS).filter(_ -> weaker))
+                .toList(),
+            remarks,
+            findings);
+  }
+
+  private static boolean passesWithNotes(Result result, List<Finding> findings) {
+    return result.isAsGoodAs(Result.COMPILED) && findings.stream().anyMatch(Finding::isNote);
+  }
+
+  default boolean noted() {
+    return false;
   }
 
   List<Cause> causes();
@@ -64,8 +96,6 @@ public sealed interface WheelOutcome extends LinkOutcome permits RebuildOutcome,
 
   /// The same result with other findings.
   default WheelOutcome with(List<Finding> others) {
-    return timesCopied()
-        ? RebuildOutcome.exceptForTimes(causes(), remarks(), others)
-        : of(result(), summary(), causes(), remarks(), others);
+    return of(result(), summary(), causes(), remarks(), others);
   }
 }

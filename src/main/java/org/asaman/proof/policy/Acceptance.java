@@ -16,6 +16,7 @@ import org.asaman.proof.model.Cause;
 import org.asaman.proof.model.Coverage;
 import org.asaman.proof.model.RebuildOutcome;
 import org.asaman.proof.model.Result;
+import org.asaman.proof.model.Strictness;
 import org.asaman.proof.model.VerificationResult;
 import org.asaman.proof.model.Votes;
 
@@ -73,11 +74,12 @@ public record Acceptance(Policy policy, Verification run) {
 
   /// Those that the strictest run of any depth would need for this wheel.
   private Stream<Accepted> used(VerificationResult result) {
-    VerificationResult wheel = result.strictly();
+    VerificationResult wheel = Strictness.STRICT.apply(result);
     List<Objection> all = new ArrayList<>(Objection.ofUpdate(wheel));
     wheel.repository().map(Objection::ofRepository).ifPresent(all::addAll);
     for (Result require : List.of(Result.MATCH, Result.COMPILED)) {
-      atEachDepth(wheel).forEach(one -> all.addAll(Objection.ofWheel(one, require)));
+      atEachDepth(wheel)
+          .forEach(one -> all.addAll(Objection.ofWheel(one, require, Strictness.STRICT)));
     }
     return Review.of(wheel, all, policy.config().accepted()).accepted().values().stream();
   }

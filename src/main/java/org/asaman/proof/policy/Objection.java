@@ -24,6 +24,7 @@ import org.asaman.proof.model.RepositoryOutcome.Reason;
 import org.asaman.proof.model.Result;
 import org.asaman.proof.model.Rule;
 import org.asaman.proof.model.Screening;
+import org.asaman.proof.model.Strictness;
 import org.asaman.proof.model.VerificationResult;
 import org.asaman.proof.model.WheelOutcome;
 import org.asaman.proof.tree.FilePaths;
@@ -40,7 +41,7 @@ public record Objection(
       Set.of(Reason.NO_REPOSITORY, Reason.HOST_NOT_ALLOWED, Reason.TOO_LARGE, Reason.GENERATED);
 
   /// What keeps a wheel from the required result. The caller knows whether it may be accepted.
-  static List<Objection> ofWheel(VerificationResult wheel, Result require) {
+  static List<Objection> ofWheel(VerificationResult wheel, Result require, Strictness strictness) {
     String filename = wheel.artifact().filename();
     String sha256 = wheel.artifact().sha256();
     WheelOutcome outcome = wheel.outcome();
@@ -65,6 +66,9 @@ public record Objection(
             case NotRun _, RebuildOutcome _ ->
                 cause(Check.REBUILD, withoutFiles(outcome), "", sha256, filename);
           });
+    }
+    if (strictness.refusesProof(outcome)) {
+      all.add(cause(Check.REBUILD, Cause.OTHER_INSTRUCTIONS, "", sha256, filename));
     }
     return all;
   }

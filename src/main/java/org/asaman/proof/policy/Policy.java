@@ -19,6 +19,7 @@ import org.asaman.proof.model.RebuildOutcome;
 import org.asaman.proof.model.RepositoryOutcome;
 import org.asaman.proof.model.Result;
 import org.asaman.proof.model.Screening;
+import org.asaman.proof.model.Strictness;
 import org.asaman.proof.model.VerificationResult;
 import org.asaman.proof.model.Votes;
 import org.asaman.proof.model.WheelOutcome;
@@ -37,9 +38,10 @@ public record Policy(Result require, VerifyConfig config) {
     return new Policy(require.or(config::require).map(Result::of).orElse(Result.COMPILED), config);
   }
 
-  /// Whether notes fail. They do for all who ask for more than the default.
-  public boolean isStrict() {
-    return config.isOn(VerifySwitch.STRICT) || require != Result.COMPILED;
+  public Strictness strictness() {
+    return config.isOn(VerifySwitch.STRICT)
+        ? Strictness.STRICT
+        : require != Result.COMPILED ? Strictness.NO_NOTES : Strictness.DEFAULT;
   }
 
   public boolean requiresRepository() {
@@ -51,7 +53,7 @@ public record Policy(Result require, VerifyConfig config) {
   }
 
   public DecidedWheel decide(VerificationResult found) {
-    VerificationResult result = isStrict() ? found.strictly() : found;
+    VerificationResult result = strictness().apply(found);
     Optional<Decision<RepositoryOutcome>> source =
         switch (result.source()) {
           case NotRun _ -> Optional.empty();
@@ -88,12 +90,12 @@ public record Policy(Result require, VerifyConfig config) {
       if (!exceptions.isEmpty()) {
         ruling = Ruling.ALLOWED;
       } else if (ruling == Ruling.FAILS && mayBeAccepted(wheel)) {
-        objections.addAll(Objection.ofWheel(wheel, require));
+        objections.addAll(Objection.ofWheel(wheel, require, strictness()));
       } else {
         return new Decision<>(ruling, found, List.of(), Review.NONE);
       }
     }
-    if (config.isOn(VerifySwitch.STRICT)) {
+    if (strictness() == Strictness.STRICT) {
       objections.addAll(Objection.ofUpdate(wheel));
     }
     if (objections.isEmpty()) {
@@ -111,7 +113,9 @@ public record Policy(Result require, VerifyConfig config) {
     boolean confirmed = wheel.votes().map(Votes::suffice).orElse(true);
     boolean pure = wheel.artifact().filename().endsWith("-none-any.whl");
     return switch (wheel.outcome()) {
-      case RebuildOutcome rebuild when !rebuild.result().isAsGoodAs(require) -> Ruling.FAILS;
+      case RebuildOutcome rebuild
+          when !rebuild.result().isAsGoodAs(require) || strictness().refusesProof(rebuild) ->
+          Ruling.FAILS;
       case RebuildOutcome _ -> confirmed ? Ruling.PASSES : Ruling.UNCONFIRMED;
       case Screening screening ->
           rank(screening).isAsGoodAs(require) ? Ruling.PASSES : Ruling.FAILS;

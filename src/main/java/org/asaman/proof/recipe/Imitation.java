@@ -11,6 +11,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import org.asaman.engine.fetch.SourcePackage;
 import org.asaman.engine.frontend.BuildVariant;
 import org.asaman.engine.rebuild.RecipeBuilds;
@@ -147,7 +148,37 @@ public record Imitation(
       Optional<Instant> asOf,
       Optional<Compilation> compilation)
       throws InterruptedException {
-    BuildVariant variant = variant(source, listing);
+    return build(builds, source, variant(source, listing), tools, asOf, compilation);
+  }
+
+  /// Builds [#asInstaller], and compiles no extension module that this way leaves out.
+  public RecipeBuilds.Made buildAsInstaller(
+      RecipeBuilds builds,
+      SourcePackage source,
+      SdistListing listing,
+      RecipeBuilds.Tools tools,
+      Optional<Instant> asOf,
+      Optional<Compilation> compilation)
+      throws InterruptedException {
+    Imitation usual =
+        switches.isEmpty() && mypyc.isEmpty() ? asInstaller() : asInstaller().withoutRepair();
+    return usual.build(
+        builds,
+        source,
+        usual.variant(source, listing).telling("extensions", extensions),
+        tools,
+        asOf,
+        compilation);
+  }
+
+  private RecipeBuilds.Made build(
+      RecipeBuilds builds,
+      SourcePackage source,
+      BuildVariant variant,
+      RecipeBuilds.Tools tools,
+      Optional<Instant> asOf,
+      Optional<Compilation> compilation)
+      throws InterruptedException {
     RecipeBuilds.Made made =
         compilation
             .flatMap(Compilation::pinned)
@@ -250,104 +281,103 @@ public record Imitation(
 
   /// As if `setup.py bdist_wheel` had been called.
   public Imitation byBdistWheel(List<String> arguments) {
-    return with(FrontEnd.BDIST_WHEEL, arguments, sourceDateEpoch, platform);
+    return changed(draft -> {
+      draft.frontEnd = FrontEnd.BDIST_WHEEL;
+      draft.options = arguments;
+    });
   }
 
   /// As if mypyc had compiled these modules of the wheel.
   public Imitation withMypyc(List<String> modules) {
-    return new Imitation(
-        frontEnd,
-        options,
-        sourceDateEpoch,
-        umask,
-        sourceFiles,
-        zipSystem,
-        true,
-        switches,
-        modules,
-        platform,
-        canonicalTime,
-        folder);
+    return changed(draft -> {
+      draft.extensions = true;
+      draft.mypyc = modules;
+    });
   }
 
   public Imitation in(String other) {
-    return new Imitation(
-        frontEnd,
-        options,
-        sourceDateEpoch,
-        umask,
-        sourceFiles,
-        zipSystem,
-        extensions,
-        switches,
-        mypyc,
-        platform,
-        canonicalTime,
-        Optional.of(other));
+    return changed(draft -> draft.folder = Optional.of(other));
   }
 
   public Imitation withoutEpoch() {
-    return with(frontEnd, options, Optional.empty(), platform);
+    return changed(draft -> draft.epoch = Optional.empty());
   }
 
   /// Zip archives have even seconds alone.
   public Imitation oneSecondLater() {
-    return with(frontEnd, options, sourceDateEpoch.map(time -> time + 1), platform);
+    return changed(draft -> draft.epoch = sourceDateEpoch.map(time -> time + 1));
   }
 
   /// As if the wheel had been left as it was built.
   public Imitation withoutRepair() {
-    return with(frontEnd, options, sourceDateEpoch, Optional.empty());
-  }
-
-  private Imitation with(
-      FrontEnd caller, List<String> arguments, Optional<Long> epoch, Optional<String> tag) {
-    return new Imitation(
-        caller,
-        arguments,
-        epoch,
-        umask,
-        sourceFiles,
-        zipSystem,
-        extensions,
-        switches,
-        mypyc,
-        tag,
-        canonicalTime,
-        folder);
+    return changed(draft -> draft.platform = Optional.empty());
   }
 
   public Imitation withModes(String mask, SourceFiles files) {
-    return new Imitation(
-        frontEnd,
-        options,
-        sourceDateEpoch,
-        mask,
-        files,
-        zipSystem,
-        extensions,
-        switches,
-        mypyc,
-        platform,
-        canonicalTime,
-        folder);
+    return changed(draft -> {
+      draft.umask = mask;
+      draft.sourceFiles = files;
+    });
   }
 
   /// As if the package had no extension modules, or as if they had been asked for by these
   /// variables.
   public Imitation withExtensions(boolean built, List<String> asked) {
+    return changed(draft -> {
+      draft.extensions = built;
+      draft.switches = asked;
+    });
+  }
+
+  /// The same build as pip or uv would start it. The time stays, as honest builds write it into
+  /// files, and so do the steps after the build.
+  public Imitation asInstaller() {
+    return changed(draft -> {
+      draft.frontEnd = FrontEnd.PEP517;
+      draft.options = List.of();
+      draft.umask = "022";
+      draft.sourceFiles = SourceFiles.FILTERED;
+      draft.zipSystem = 3;
+      draft.extensions = true;
+      draft.switches = List.of();
+      draft.mypyc = List.of();
+    });
+  }
+
+  /// Whether it asks for other extension modules than an installer gets.
+  public boolean choosesModules() {
+    return !extensions || !switches.isEmpty() || !mypyc.isEmpty() || options.contains(STABLE_ABI);
+  }
+
+  private Imitation changed(Consumer<Draft> change) {
+    Draft draft = new Draft();
+    change.accept(draft);
     return new Imitation(
-        frontEnd,
-        options,
-        sourceDateEpoch,
-        umask,
-        sourceFiles,
-        zipSystem,
-        built,
-        asked,
-        mypyc,
-        platform,
+        draft.frontEnd,
+        draft.options,
+        draft.epoch,
+        draft.umask,
+        draft.sourceFiles,
+        draft.zipSystem,
+        draft.extensions,
+        draft.switches,
+        draft.mypyc,
+        draft.platform,
         canonicalTime,
-        folder);
+        draft.folder);
+  }
+
+  private final class Draft {
+    FrontEnd frontEnd = frontEnd();
+    List<String> options = options();
+    Optional<Long> epoch = sourceDateEpoch();
+    String umask = umask();
+    SourceFiles sourceFiles = sourceFiles();
+    int zipSystem = zipSystem();
+    boolean extensions = extensions();
+    List<String> switches = switches();
+    List<String> mypyc = mypyc();
+    Optional<String> platform = platform();
+    Optional<String> folder = folder();
   }
 }

@@ -93,6 +93,10 @@ public record Recipe(
           wheel.digest().hash());
     }
 
+    public String requirement() {
+      return name + "==" + version;
+    }
+
     public BuildPin pin() {
       List<Hash> hashes = List.of(new Hash("sha256", sha256));
       return new BuildPin(ProjectName.of(name), Version.parse(version), hashes);
@@ -188,5 +192,11 @@ public record Recipe(
   /// Its own tools; `from` names the recipe in messages.
   public RecipeBuilds.Tools.Exact exactTools(Path from) {
     return new RecipeBuilds.Tools.Exact(tools.stream().map(Tool::pin).toList(), from);
+  }
+
+  /// The versions of its tools, for a build that may need others too.
+  public RecipeBuilds.Tools.Resolved versions(Instant unlessDated) {
+    return new RecipeBuilds.Tools.Resolved(
+        tools.stream().map(Tool::requirement).toList(), asOf.orElse(unlessDated));
   }
 }

@@ -1,10 +1,12 @@
 package org.asaman.proof.rules;
 
 import java.util.List;
+import java.util.function.Predicate;
 import org.asaman.proof.model.Difference;
 import org.asaman.proof.model.Finding;
 import org.asaman.proof.model.Rule;
 import org.asaman.proof.tree.Content;
+import org.asaman.proof.tree.FilePaths;
 
 /// Differences that are in an archive's entries, and in no file's content. Honest tools cause most
 /// of them, so they are notes.
@@ -26,10 +28,17 @@ public final class Entries {
         .asNote();
   }
 
-  /// A folder that a wheel adds at its top is no note: Python imports it as a new package.
-  public static Finding emptyFolder(String folder, boolean added) {
+  /// A folder that adds a top-level package is no note, at whatever depth it is empty: Python
+  /// imports that package.
+  ///
+  /// @param isExpected whether the source gives a top-level folder too
+  public static Finding emptyFolder(String folder, boolean added, Predicate<String> isExpected) {
     Finding finding = new Finding(Rule.EMPTY_FOLDER, folder, added, !added, List.of());
-    return added && folder.matches("\\w+/") ? finding : finding.asNote();
+    String top =
+        FilePaths.top(
+            folder.replaceFirst(
+                "^[^/]+\\.data/(purelib|platlib|data/.*?(site|dist)-packages)/", ""));
+    return added && top.matches("[^.]+/") && !isExpected.test(top) ? finding : finding.asNote();
   }
 
   /// Whether a script or program can be started, and its source cannot.

@@ -30,8 +30,11 @@ record DistInfo(String folder, WheelTree published, WheelTree built) {
               + "Home-page|(Download|Project)-URL|(Author|Maintainer)(-email)?|License(-Expression|-File)?|"
               + "Name|Requires-Dist|Requires-Python|Provides-Extra");
 
-  /// pip also ends a row of RECORD at some of these.
-  private static final Pattern CONTROL = Pattern.compile("[\\p{Cc}\\p{Zl}\\p{Zp}&&[^\r\n]]");
+  /// A field without control characters or unusual white space. Only a licence or a description may
+  /// have several lines.
+  private static final Pattern PLAIN_FIELD =
+      Pattern.compile(
+          "[\\w-]+:[ [^\\p{Cc}\\p{Z}\\uFFFD]]*|(License|Description):[ \t\n[^\\p{Cc}\\p{Z}\\uFFFD]]*");
 
   /// Whether a file with other bytes, or in only one wheel, changes nothing that gets installed.
   boolean meansTheSame(String path) {
@@ -62,10 +65,17 @@ record DistInfo(String folder, WheelTree published, WheelTree built) {
     return !published.has(path) || published.metadata(path).filter(format).isPresent();
   }
 
-  /// Requirements count by their form after parsing, and unknown fields by their text.
+  /// Requirements count by their form after parsing, and unknown or unusual fields by their text.
   private static List<?> metadata(byte[] content) {
     return List.of(
         CoreMetadata.parse(content),
+        Stream.of(
+                new String(content, UTF_8)
+                    .replace("\r\n", "\n")
+                    .split("\n\n", 2)[0]
+                    .split("\n(?![ \t])"))
+            .filter(PLAIN_FIELD.asMatchPredicate().negate())
+            .toList(),
         MetadataHeaders.parse(content).fields().stream()
             .filter(field -> !FREE_FIELD.matcher(field.name()).matches())
             .toList());
@@ -80,9 +90,7 @@ record DistInfo(String folder, WheelTree published, WheelTree built) {
 
   /// What RECORD lists and the wheel lacks, and the reverse. Uninstalling deletes what it lists.
   private static Optional<Set<String>> wrongRows(WheelTree wheel, byte[] content) {
-    if (CONTROL.matcher(new String(content, UTF_8)).find()) {
-      return Optional.empty();
-    }
+
     return WheelMetadata.recordedPaths(content)
         .map(rows -> {
           Set<String> wrong = new HashSet<>(wheel.paths());

@@ -11,8 +11,9 @@ import org.asaman.formats.archive.ZipTimes;
 import org.asaman.formats.requirements.Release;
 import org.asaman.proof.tree.WheelTree;
 
-/// Decides whether two wheels install the same: paths, bytes, executable bits and folders. `match`,
-/// `repacked` and all that is signed rest on this package alone. It knows no backend and no rule.
+/// Decides whether two wheels install the same: paths, bytes, executable bits and folders. A strict
+/// `match` or `repacked`, and all that is signed, rest on this package alone. It knows no backend
+/// and no rule.
 ///
 /// Only the form of the archive and the files that [DistInfo] lists may differ.
 public final class WheelComparison {

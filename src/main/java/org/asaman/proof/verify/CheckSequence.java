@@ -17,7 +17,7 @@ import org.asaman.engine.records.RecordedBuild;
 import org.asaman.engine.records.RecordedWheel;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.requirements.Version;
-import org.asaman.proof.check.rebuild.Reproducer;
+import org.asaman.proof.check.rebuild.Siblings;
 import org.asaman.proof.compare.Heap;
 import org.asaman.proof.input.HostedWheels;
 import org.asaman.proof.input.Original;
@@ -134,7 +134,7 @@ record CheckSequence(
               ? result.withSource(sources.get().ofSource(plan.dependency()))
               : result);
     }
-    Reproducer.Siblings siblings = new Reproducer.Siblings();
+    Siblings siblings = new Siblings();
     for (Original wheel : plan.wheels()) {
       VerificationResult result =
           outcome(wheel, Optional.ofNullable(screened.get(wheel)), depth.apply(wheel), siblings);
@@ -145,10 +145,7 @@ record CheckSequence(
   }
 
   private VerificationResult outcome(
-      Original wheel,
-      Optional<VerificationResult> screened,
-      Depth depth,
-      Reproducer.Siblings siblings)
+      Original wheel, Optional<VerificationResult> screened, Depth depth, Siblings siblings)
       throws InterruptedException {
     // A second download must not hide that the index sent other bytes than it lists.
     if (screened.filter(VerificationResult::isAltered).isPresent()

@@ -13,6 +13,7 @@ import org.asaman.engine.rebuild.RecipeBuilds;
 import org.asaman.engine.service.BuildService;
 import org.asaman.proof.check.rebuild.Pythons;
 import org.asaman.proof.check.rebuild.Reproducer;
+import org.asaman.proof.check.rebuild.Siblings;
 import org.asaman.proof.evidence.Witnesses;
 import org.asaman.proof.input.HostedWheels;
 import org.asaman.proof.input.Original;
@@ -70,8 +71,7 @@ record RebuildCheck(
   }
 
   /// @param contents the comparison without a build, which shortens the search
-  VerificationResult check(
-      Original wheel, Reproducer.Siblings siblings, Optional<Screening> contents)
+  VerificationResult check(Original wheel, Siblings siblings, Optional<Screening> contents)
       throws InterruptedException {
     Optional<Votes> votes = votes(wheel);
     if (votes.isEmpty()) {
@@ -147,8 +147,7 @@ record RebuildCheck(
   }
 
   private VerificationResult rebuilt(
-      Original wheel, Reproducer.Siblings siblings, Optional<Screening> contents)
-      throws InterruptedException {
+      Original wheel, Siblings siblings, Optional<Screening> contents) throws InterruptedException {
     Optional<VerificationResult> known = cache.find(wheel);
     if (known.isEmpty()) {
       return withoutCache(wheel, siblings, contents);
@@ -157,8 +156,7 @@ record RebuildCheck(
     return known.get();
   }
 
-  VerificationResult withoutCache(
-      Original wheel, Reproducer.Siblings siblings, Optional<Screening> contents)
+  VerificationResult withoutCache(Original wheel, Siblings siblings, Optional<Screening> contents)
       throws InterruptedException {
     Set<String> unexplained =
         contents.stream()

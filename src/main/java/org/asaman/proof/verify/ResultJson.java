@@ -43,6 +43,7 @@ public record ResultJson(
     Result result,
     String summary,
     @JsonProperty("times-copied") boolean timesCopied,
+    Optional<Boolean> noted,
     Optional<Boolean> published,
     Optional<JsonNode> recipe,
     List<Cause> causes,
@@ -114,6 +115,7 @@ public record ResultJson(
         outcome.result(),
         outcome.summary(),
         outcome.timesCopied(),
+        Optional.of(outcome.noted()),
         Optional.of(!wheel.isAltered())
             .filter(_ -> wheel.isAltered() || publication.status() == Publication.Status.PUBLISHED),
         attempt.recipe().map(Recipe::json),
@@ -147,9 +149,16 @@ public record ResultJson(
     List<Finding> findings = FindingJson.read(List.of(members));
     Optional<Screening> screening = contents.map(Contents::outcome);
     WheelOutcome outcome =
-        timesCopied
-            ? new RebuildOutcome(result, summary, true, causes, detail, findings)
-            : WheelOutcome.of(result, summary, causes, detail, findings);
+        result == Result.UNKNOWN
+            ? new NotRun(summary, causes, detail, findings)
+            : new RebuildOutcome(
+                result,
+                summary,
+                timesCopied,
+                noted.orElseGet(this::wasNoted),
+                causes,
+                detail,
+                findings);
     boolean onlyScreened = outcome instanceof NotRun && causes.contains(Cause.SCREENED_ONLY);
     return new VerificationResult(
         new Artifact(name, version, filename, sha256),
@@ -174,5 +183,11 @@ public record ResultJson(
             List.of()),
         votes,
         listedAt);
+  }
+
+  /// Migrates a result of rules 10 or earlier, which stored this only as the start of its summary.
+  private boolean wasNoted() {
+    return summary.startsWith("passes with notes; otherwise ")
+        || summary.startsWith("inert files differ; ");
   }
 }

@@ -8,10 +8,12 @@ import org.asaman.formats.problem.Printable;
 import org.asaman.proof.evidence.EvidenceFolder;
 import org.asaman.proof.evidence.Provenance;
 import org.asaman.proof.model.Artifact;
+import org.asaman.proof.model.Cause;
 import org.asaman.proof.model.Publication;
 import org.asaman.proof.model.ResultText;
 import org.asaman.proof.model.Rule;
 import org.asaman.proof.model.Screening;
+import org.asaman.proof.model.Strictness;
 import org.asaman.proof.model.VerificationResult;
 import org.asaman.proof.model.Votes;
 import org.asaman.proof.recipe.InputsUsed;
@@ -36,7 +38,7 @@ public record SignedResults(
   private void write(VerificationResult wheel, EvidenceFolder folder) {
     Optional<Votes> votes = wheel.votes();
     Artifact artifact = wheel.artifact();
-    VerificationResult strict = wheel.strictly();
+    VerificationResult strict = Strictness.NO_NOTES.apply(wheel);
     RebuildAttempt attempt = wheel.attempt();
     Optional<RecordedWheel> built = built(wheel);
     votes.ifPresent(all -> copy(all, folder));
@@ -55,6 +57,7 @@ public record SignedResults(
                   .limit(MAX_NOTES)
                   .map(note -> Printable.cut(note.member() + " " + ResultText.what(note), 500))
                   .toList(),
+              wheel.has(Cause.OTHER_INSTRUCTIONS),
               Rule.VERSION,
               strict.repository()),
           votes);

@@ -257,7 +257,7 @@ public record Verifier(BuildService service, VerifyOptions options, Listener lis
                     index,
                     statement -> store.makeFindable(store.put(statement)),
                     listener)
-                .with(options.machineCode(), options.policy().isStrict()));
+                .with(options.machineCode(), options.policy().strictness()));
   }
 
   /// Whether a build on this system can give such a wheel.

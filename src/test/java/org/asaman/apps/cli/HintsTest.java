@@ -58,7 +58,7 @@ class HintsTest {
           entry("SelectionOptions|Omissions", "build stress lock bundle verify generate"),
           entry("EvidenceOptions", "build stress verify"),
           entry("ResultFiles", "stress verify evidence diff"),
-          entry("Verifier|InstalledCheck|WheelGroup|Cause|AcceptOptions", "verify"),
+          entry("Verifier|InstalledCheck|WheelGroup|Cause|ResultText|AcceptOptions", "verify"),
           entry(
               "SinceOption|Baseline|InputReader|VerifyOutput|apps/report/\\w+", "verify evidence"),
           entry("MachineCodeOption|InputCoverage", "verify evidence serve"));

@@ -17,6 +17,7 @@ import org.asaman.formats.requirements.Hash;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.proof.model.RepositoryOutcome;
 import org.asaman.proof.model.Result;
+import org.asaman.proof.model.WheelOutcome;
 import org.asaman.proof.policy.Policy;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -56,7 +57,7 @@ final class RepositoryResultsTest {
   private static void finish(Wheels wheels, Optional<RepositoryOutcome> outcome) {
     Wheel wheel = wheels.take("a").orElseThrow();
     wheels.repositories().keep(wheel, "a", outcome);
-    wheels.done(wheel, "a", Result.MATCH, "", false, "{}");
+    wheels.done(wheel, "a", WheelOutcome.of(Result.MATCH, ""), "", false, "{}");
   }
 
   @ParameterizedTest

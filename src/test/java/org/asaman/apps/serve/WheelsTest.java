@@ -19,6 +19,7 @@ import org.asaman.proof.model.Rule;
 import org.asaman.proof.model.VerificationResult;
 import org.asaman.proof.model.WheelOutcome;
 import org.asaman.proof.verify.ResultJson;
+import org.jdbi.v3.core.Jdbi;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -76,7 +77,8 @@ abstract class WheelsTest {
   void aResultIsKeptAndNotAskedForAgain() {
     ask(1, 0);
     Wheel wheel = wheels.take("a").orElseThrow();
-    wheels.done(wheel, "a", Result.DIFFERS, "\0" + "x".repeat(5000), false, "{}");
+    wheels.done(
+        wheel, "a", WheelOutcome.of(Result.DIFFERS, ""), "\0" + "x".repeat(5000), false, "{}");
     ask(1, 9);
     assertThat(wheels.take("a")).isEmpty();
     Wheel known = wheels.of("tool").getFirst();
@@ -92,7 +94,7 @@ abstract class WheelsTest {
     Wheel wheel = wheels.take("a").orElseThrow();
     assertThat(wheels.cancel(sha256(1))).isTrue();
     assertThat(wheels.cancel(sha256(1))).isFalse();
-    wheels.done(wheel, "a", Result.MATCH, "", false, "{}");
+    wheels.done(wheel, "a", WheelOutcome.of(Result.MATCH, ""), "", false, "{}");
     assertThat(wheels.of("tool").getFirst().result()).isEmpty();
     assertThat(wheels.again(sha256(1))).isTrue();
     assertThat(wheels.take("b")).isPresent();
@@ -126,7 +128,7 @@ abstract class WheelsTest {
         List<String> taken = new ArrayList<>();
         for (Optional<Wheel> next = wheels.take(name); next.isPresent(); next = wheels.take(name)) {
           taken.add(next.get().sha256());
-          wheels.done(next.get(), name, Result.MATCH, "", false, "");
+          wheels.done(next.get(), name, WheelOutcome.of(Result.MATCH, ""), "", false, "");
         }
         return taken;
       });
@@ -192,8 +194,10 @@ abstract class WheelsTest {
   void daysSumUp() {
     ask(1, 0);
     ask(2, 0);
-    wheels.done(wheels.take("a").orElseThrow(), "a", Result.MATCH, "", false, "");
-    wheels.done(wheels.take("a").orElseThrow(), "a", Result.DIFFERS, "", false, "");
+    wheels.done(
+        wheels.take("a").orElseThrow(), "a", WheelOutcome.of(Result.MATCH, ""), "", false, "");
+    wheels.done(
+        wheels.take("a").orElseThrow(), "a", WheelOutcome.of(Result.DIFFERS, ""), "", false, "");
     assertThat(wheels.days(9).getLast())
         .satisfies(day -> {
           assertThat(day.wheels()).isEqualTo(2);
@@ -206,7 +210,13 @@ abstract class WheelsTest {
     List<Result> results = List.of(Result.MATCH, Result.REPACKED, Result.DIFFERS);
     for (int i = 0; i < 3; i++) {
       ask(i, 0);
-      wheels.done(wheels.take("a").orElseThrow(), "a", results.get(i), "", false, "{}");
+      wheels.done(
+          wheels.take("a").orElseThrow(),
+          "a",
+          WheelOutcome.of(results.get(i), ""),
+          "",
+          false,
+          "{}");
     }
     wheels.history().retireBefore(Rule.VERSION);
     assertThat(wheels.waiting()).isZero();
@@ -226,8 +236,10 @@ abstract class WheelsTest {
   void requestedWheelsAreCountedApart() {
     ask(1, 5);
     ask(2, 0);
-    wheels.done(wheels.take("a").orElseThrow(), "a", Result.UNKNOWN, "", true, "{}");
-    wheels.done(wheels.take("a").orElseThrow(), "a", Result.MATCH, "", false, "{}");
+    wheels.done(
+        wheels.take("a").orElseThrow(), "a", WheelOutcome.of(Result.UNKNOWN, ""), "", true, "{}");
+    wheels.done(
+        wheels.take("a").orElseThrow(), "a", WheelOutcome.of(Result.MATCH, ""), "", false, "{}");
     assertThat(wheels.requested().results()).isEqualTo(Map.of(Result.UNKNOWN, 1L));
     assertThat(wheels.requested().withoutMatch()).map(Wheel::unexplained).containsExactly(true);
     assertThat(wheels.verifiedInAdvance().latest(9)).map(Wheel::version).containsExactly("1.2");
@@ -261,9 +273,50 @@ abstract class WheelsTest {
     wheels.done(
         wheel,
         "a",
-        result,
+        outcome,
         "",
         false,
         ResultJson.write(VerificationResult.of(wheel.artifact(), outcome)));
+  }
+
+  @Test
+  void aDatabaseOfVersionFourKeepsItsNotes() {
+    String place = place();
+    try (Wheels earlier = Wheels.open(place)) {
+      for (String summary :
+          List.of(
+              "passes with notes; otherwise the same",
+              "inert files differ; the same",
+              "the same")) {
+        earlier.ask(sha256(summary.length()), "tool", "1", "tool-1-py3-none-any.whl", 0);
+        earlier.done(
+            earlier.take("a").orElseThrow(),
+            "a",
+            WheelOutcome.of(Result.REPACKED, ""),
+            summary,
+            false,
+            "{}");
+      }
+      assertThat(earlier.of("tool")).noneMatch(Wheel::noted);
+    }
+    int[] _ =
+        Jdbi.create(place.startsWith("jdbc:") ? place : "jdbc:sqlite:" + place)
+            .withHandle(handle ->
+                handle
+                    .createScript(
+                        """
+                        alter table wheel drop column noted;
+                        alter table wheel drop column other_instructions;
+                        alter table history drop column noted;
+                        delete from flyway_schema_history where version = '5';
+                        """)
+                    .execute());
+    try (Wheels migrated = Wheels.open(place)) {
+      assertThat(migrated.of("tool"))
+          .hasSize(3)
+          .filteredOn(wheel -> !wheel.noted())
+          .map(Wheel::summary)
+          .containsExactly("the same");
+    }
   }
 }

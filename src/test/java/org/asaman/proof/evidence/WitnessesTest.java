@@ -27,6 +27,7 @@ import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.wheel.WheelName;
 import org.asaman.proof.evidence.Provenance.Kind;
 import org.asaman.proof.model.Result;
+import org.asaman.proof.model.Strictness;
 import org.asaman.proof.model.Votes;
 import org.asaman.proof.model.Votes.Vote;
 import org.junit.jupiter.api.BeforeEach;
@@ -106,8 +107,8 @@ final class WitnessesTest {
       write(folder, old.key.verifying(), Kind.REBUILD, old.withoutRules(result));
       Witnesses reader = witnesses(1, builder("lab", List.of(old.key.verifying()), folder));
       Witnesses.Question question = question(Kind.REBUILD, BadBundles.SHA256);
-      assertThat(reader.with(false, false).ask(question).suffice()).isTrue();
-      assertThat(reader.with(false, true).ask(question).suffice())
+      assertThat(reader.with(false, Strictness.DEFAULT).ask(question).suffice()).isTrue();
+      assertThat(reader.with(false, Strictness.NO_NOTES).ask(question).suffice())
           .isEqualTo(result == Result.MATCH);
     }
   }
@@ -117,7 +118,8 @@ final class WitnessesTest {
     BadBundles old = new BadBundles(folder);
     write(folder, old.key.verifying(), Kind.REBUILD, old.withoutRules(Result.EQUIVALENT));
     Witnesses reader =
-        witnesses(1, builder("lab", List.of(old.key.verifying()), folder)).with(true, false);
+        witnesses(1, builder("lab", List.of(old.key.verifying()), folder))
+            .with(true, Strictness.DEFAULT);
     assertThat(reader.ask(question(Kind.REBUILD, BadBundles.SHA256)).result())
         .isEqualTo(Result.COMPILED);
   }

@@ -10,6 +10,7 @@ import org.asaman.proof.machine.CodeComparison.Cause;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// Files with equal functions that behave differently, through padding, layout or the loader.
@@ -105,5 +106,30 @@ final class ForgedLayoutTest {
         .putLong(gap);
     assertThat(CodeProof.compare(rebuilt, rebuilt).cause()).isNull();
     assertThat(CodeProof.compare(forged, rebuilt).proven()).isFalse();
+  }
+
+  /// The end of one section is the start of the next, until a gap parts them.
+  @ParameterizedTest
+  @CsvSource({"0, __stop_first, true", "6, next, false"})
+  void tellsTheEndOfASectionFromTheNextOneWithLld(String alignment, String target, boolean proven)
+      throws Exception {
+    String source =
+        """
+        \t.file "own"
+        .section first,"aw"; one: .quad 1; .globl __stop_first; .hidden __stop_first; __stop_first:
+        .section second,"aw"; .p2align ALIGN; next: .quad 2
+        .text; .globl f; .type f,@function
+        f: lea one(%rip), %rdx; lea next(%rip), %rcx; lea TARGET(%rip), %rax; ret; .size f,.-f
+        .section .note.GNU-stack,"",@progbits
+        """;
+    byte[] rebuilt =
+        Samples.rebuilt(folder, source.replace("ALIGN", "0").replace("TARGET", "__stop_first"));
+    // Where lld turns a load from the GOT into an address, it still emits R_X86_64_REX_GOTPCRELX.
+    var relocations = Samples.section(rebuilt, ".rela.text");
+    rebuilt[(int) (relocations.offset() + relocations.size() - 16)] = 42;
+    byte[] published =
+        Samples.published(folder, source.replace("ALIGN", alignment).replace("TARGET", target));
+    CodeComparison result = CodeProof.compare(published, rebuilt);
+    assertThat(result.proven()).as("%s", result).isEqualTo(proven);
   }
 }

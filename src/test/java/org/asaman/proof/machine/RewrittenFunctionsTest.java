@@ -282,6 +282,7 @@ final class RewrittenFunctionsTest {
           """
           ja empty.cold | mov $1, %r8d
           call empty.cold | mov $1, %r8d
+          call nothing@PLT | mov $1, %r8d
           ja .Lbehind   | mov $1, %r8d
           call leaf@PLT | mov $1, %r11d
           call upper    | pxor %xmm5, %xmm5
@@ -293,6 +294,7 @@ final class RewrittenFunctionsTest {
             + FUNCTION.formatted("upper", "vzeroupper")
             + FUNCTION.formatted("outer", ".globl outer; call inner; nop")
             + ".p2align 4; .type empty.cold,@function; empty.cold:\n"
+            + ".globl nothing; .type nothing,@function; nothing:\n"
             + FUNCTION.formatted("other", "call getpid@PLT")
             + FUNCTION.formatted("leaf", ".globl leaf; .fill 15,1,0x90")
             + FUNCTION.formatted("last", ".Lbehind: call getpid@PLT");
@@ -311,12 +313,13 @@ final class RewrittenFunctionsTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"_ZN4demo3get17h0123456789abcdefE", ".Lunnamed"})
-  void refusesOtherInstructionsWhereConventionsAreUnknown(String name) throws Exception {
+  @CsvSource({"_ZN4demo3get17h0123456789abcdefE, second", ".Lunnamed, .Lsecond", ".Llone, second"})
+  void refusesOtherInstructionsWhereConventionsAreUnknown(String name, String second)
+      throws Exception {
     String source =
         HEAD
             + FUNCTION.formatted(name, "mov $1, %eax")
-            + FUNCTION.formatted(name + "2", "mov $2, %eax")
+            + FUNCTION.formatted(second, "mov $2, %eax")
             + FUNCTION.formatted("user", ".globl user; nop");
     byte[] expected = Samples.rebuilt(folder, source);
     assertThat(CodeProof.compare(Samples.published(folder, source), expected).cause()).isNull();
@@ -324,5 +327,21 @@ final class RewrittenFunctionsTest {
             CodeProof.compare(Samples.published(folder, rewritten(source, "user")), expected)
                 .proven())
         .isFalse();
+  }
+
+  /// The assembler moves a rule at the entry into the common part. libgcc does not return to it.
+  @ParameterizedTest
+  @CsvSource({"nop, true", "'', false"})
+  void refusesToRestoreAnUnwindRuleOfTheEntry(String first, boolean proven) throws Exception {
+    String source =
+        HEAD
+            + FUNCTION.formatted(
+                "user",
+                ".globl user; "
+                    + first
+                    + "; .cfi_offset 3, -16; nop; .cfi_restore 3; mov %rdi, %rax");
+    byte[] published = Samples.published(folder, source.replace("mov %rdi", "lea (%rdi)"));
+    assertThat(CodeProof.compare(published, Samples.rebuilt(folder, source)).proven())
+        .isEqualTo(proven);
   }
 }

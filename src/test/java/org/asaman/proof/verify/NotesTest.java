@@ -9,8 +9,10 @@ import org.asaman.formats.config.VerifyConfig;
 import org.asaman.formats.config.VerifySwitch;
 import org.asaman.formats.requirements.Release;
 import org.asaman.proof.model.Artifact;
+import org.asaman.proof.model.Cause;
 import org.asaman.proof.model.Coverage;
 import org.asaman.proof.model.Finding;
+import org.asaman.proof.model.RebuildOutcome;
 import org.asaman.proof.model.RepositoryOutcome;
 import org.asaman.proof.model.Result;
 import org.asaman.proof.model.Rule;
@@ -18,7 +20,9 @@ import org.asaman.proof.model.Screening;
 import org.asaman.proof.model.VerificationResult;
 import org.asaman.proof.model.WheelOutcome;
 import org.asaman.proof.policy.Policy;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /// An inert file passes by default, and fails for all who ask for more.
@@ -44,7 +48,10 @@ class NotesTest {
             VerificationResult.of(WHEEL, new Screening(NOTE, List.of(), false)),
             VerificationResult.of(WHEEL, rebuilt),
             // All that a server keeps for its decision.
-            VerificationResult.of(WHEEL, WheelOutcome.of(rebuilt.result(), rebuilt.summary())),
+            VerificationResult.of(
+                WHEEL,
+                new RebuildOutcome(
+                    rebuilt.result(), "any words", false, true, List.of(), List.of(), List.of())),
             VerificationResult.of(WHEEL, new Screening(List.of(), List.of(), false))
                 .withSource(
                     new RepositoryOutcome(
@@ -69,5 +76,36 @@ class NotesTest {
     for (Result require : List.of(Result.MATCH, Result.REPACKED, Result.EQUIVALENT)) {
       assertThat(passes(wheel, require, false)).isFalse();
     }
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "'passes with notes; otherwise the same', false",
+    "'inert files differ; the same', false",
+    "the same, true"
+  })
+  void anEarlierResultKeepsItsNotes(String summary, boolean passes) {
+    String json =
+        ResultJson.write(VerificationResult.of(WHEEL, WheelOutcome.of(Result.REPACKED, summary)));
+    assertThat(passes(ResultJson.read(json), Result.COMPILED, true))
+        .as("today's words decide nothing")
+        .isTrue();
+    VerificationResult earlier = ResultJson.read(json.replaceFirst("\"noted\" ?: ?false,", ""));
+    assertThat(passes(ResultJson.read(ResultJson.write(earlier)), Result.COMPILED, true))
+        .isEqualTo(passes);
+  }
+
+  @Test
+  void aProofWithOtherInstructionsFailsOnlyAStrictCheck() {
+    VerificationResult weaker =
+        VerificationResult.of(
+            WHEEL,
+            WheelOutcome.of(
+                Result.EQUIVALENT, "", List.of(Cause.OTHER_INSTRUCTIONS), List.of(), List.of()));
+    assertThat(passes(weaker, Result.COMPILED, false)).isTrue();
+    assertThat(passes(weaker, Result.EQUIVALENT, false)).isTrue();
+    assertThat(passes(weaker, Result.COMPILED, true)).isFalse();
+    assertThat(passes(weaker.with(WheelOutcome.of(Result.EQUIVALENT, "")), Result.EQUIVALENT, true))
+        .isTrue();
   }
 }

@@ -82,7 +82,7 @@ public final class ContentCheck {
         });
     wheel.emptyFolders().stream()
         .filter(folder -> !DeclaredCode.isLibrary(source.release(), folder))
-        .forEach(folder -> ledger.add(Entries.emptyFolder(folder, true)));
+        .forEach(folder -> ledger.add(Entries.emptyFolder(folder, true, found::hasFolder)));
     Map<String, String> places = new HashMap<>();
     found.origins().forEach((path, member) -> places.put(member, path));
     String stem = info.replace(WheelTree.INFO, "");

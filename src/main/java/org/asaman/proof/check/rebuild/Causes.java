@@ -42,7 +42,7 @@ record Causes(WheelFacts hosted, WheelFacts made, SdistContent sdist, WheelPair 
       causes.removeAll(Set.of(Cause.ORDER, Cause.ARCHIVE));
       causes.add(Cause.REPAIRED);
     }
-    if (!hostedName.equals(madeName) && grade == Grade.EQUIVALENT) {
+    if (!hostedName.equals(madeName) && grade == Grade.SAME_CONTENT) {
       causes.add(Cause.EDITED);
     }
     if (causes.isEmpty()) {
@@ -98,7 +98,7 @@ record Causes(WheelFacts hosted, WheelFacts made, SdistContent sdist, WheelPair 
   private Cause presence(String member) {
     return isVersionFile(member)
         ? Cause.VERSION_FILE
-        : WheelFacts.isMachineCode(member) ? Cause.EXTENSION_MODULES : Cause.CHECKOUT;
+        : WheelFacts.hasLibraryName(member) ? Cause.EXTENSION_MODULES : Cause.CHECKOUT;
   }
 
   static boolean isVersionFile(String member) {

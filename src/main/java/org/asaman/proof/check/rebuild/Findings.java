@@ -69,7 +69,7 @@ record Findings(WheelPair wheels, WheelFacts hosted, Set<String> roots, Set<Mism
         ofContent.stream()
             .filter(Finding::isMachineCode)
             .map(Finding::member)
-            .filter(WheelFacts::isMachineCode)
+            .filter(WheelFacts::hasLibraryName)
             .collect(Collectors.toSet());
     Set<String> folders = wheels.published.emptyFolders();
     List<Finding> found = new ArrayList<>();
@@ -79,7 +79,7 @@ record Findings(WheelPair wheels, WheelFacts hosted, Set<String> roots, Set<Mism
         found.add(Entries.executableBit(path, !wheels.rebuilt.isExecutable(path)));
       } else if (mismatch.aspect() == Aspect.EMPTY_FOLDER
           && (compiled.isEmpty() || !wheels.isForLibraries(path))) {
-        found.add(Entries.emptyFolder(path, folders.contains(path)));
+        found.add(Entries.emptyFolder(path, folders.contains(path), wheels::rebuildsFolder));
       }
     }
     return found.stream().map(wheels::identify).toList();
@@ -150,7 +150,7 @@ record Findings(WheelPair wheels, WheelFacts hosted, Set<String> roots, Set<Mism
     if (!wheels.rebuilt.has(path)) {
       return BundledLibrary.at(path).isPresent() ? Rule.BUNDLED_LIBRARY : Rule.ADDED_FILE;
     }
-    if (WheelFacts.isMachineCode(path)
+    if (hosted.machineCode().contains(path)
         || differences.stream().anyMatch(one -> one.kind() == Difference.Kind.ELF)) {
       return Rule.MACHINE_CODE;
     }

@@ -1,13 +1,14 @@
 package org.asaman.proof.check.rebuild;
 
-/// How near a wheel that was made again from the sdist comes to the hosted one, from the best.
+/// How near a rebuilt wheel comes to the published one, the nearest first. It ranks recipes, and
+/// decides no result.
 public enum Grade {
   /// The very bytes.
   IDENTICAL,
   /// The very bytes, once each member has the hosted one's time.
   IDENTICAL_WITH_CLOCK,
   /// Other bytes, but every member holds the same.
-  EQUIVALENT,
+  SAME_CONTENT,
   /// All that is installed is the same, but for what `.dist-info` tells of it; what it requires and
   /// which commands it brings are the same too.
   METADATA_ONLY,
@@ -16,7 +17,5 @@ public enum Grade {
   /// Something that is installed differs.
   DIFFERENT,
   /// The hosted wheel has members that the sdist cannot give.
-  NOT_FROM_SDIST,
-  /// The sdist gave no wheel.
-  UNBUILDABLE;
+  NOT_FROM_SDIST
 }

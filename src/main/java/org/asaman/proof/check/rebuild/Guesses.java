@@ -125,7 +125,7 @@ record Guesses(
   boolean hasRightTools(Judged judged) {
     // The named `wheel` writes the requirements. Debian's old setuptools sorts them first, and no
     // index has that one.
-    return judged.grade().compareTo(Grade.EQUIVALENT) <= 0
+    return judged.grade().compareTo(Grade.SAME_CONTENT) <= 0
         || (wheel.style().filter(MetadataStyle::isOfOldSetuptools).isPresent()
             && judged.onlyListsRequirementsDifferently());
   }

@@ -17,8 +17,8 @@ import org.asaman.proof.recipe.HermeticBuild;
 final class HermeticRelease {
   private HermeticRelease() {}
 
-  /// The part of a lock that is for a wheel. No tag leads to a Python without pins for it while
-  /// another has some.
+  /// The part of a lock that is for a wheel. If the Python of its tag has no pins for it, that is
+  /// another which has some.
   static BuildLock target(LockTargets lock, WheelName wheel) {
     return Stream.of(false, true)
         .flatMap(anyPlatform ->

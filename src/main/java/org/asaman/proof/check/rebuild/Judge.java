@@ -14,6 +14,7 @@ import org.asaman.proof.compare.Comparer;
 import org.asaman.proof.model.Cause;
 import org.asaman.proof.model.Concern;
 import org.asaman.proof.model.Finding;
+import org.asaman.proof.model.SameArchive;
 import org.asaman.proof.project.Project;
 import org.asaman.proof.same.WheelComparison;
 import org.asaman.proof.tree.WheelTree;
@@ -92,14 +93,16 @@ record Judge(Store store, HostedWheel hosted, SdistContent sdist, Supplier<Proje
     String hostedName = hosted.name().fileName();
     boolean sameName = result.fileName().equals(hostedName);
     List<Finding> likeness = Judged.likeness(members);
-    Grade grade;
-    if (identical) {
-      grade = sameName ? Grade.IDENTICAL : Grade.EQUIVALENT;
-    } else if (sameButTimes) {
-      grade = sameName ? Grade.IDENTICAL_WITH_CLOCK : Grade.EQUIVALENT;
-    } else {
-      grade = grade(likeness);
-    }
+    SameArchive archive =
+        !sameName || !sameButTimes
+            ? SameArchive.NO
+            : identical ? SameArchive.YES : SameArchive.EXCEPT_FOR_TIMES;
+    Grade grade =
+        switch (archive) {
+          case YES -> Grade.IDENTICAL;
+          case EXCEPT_FOR_TIMES -> Grade.IDENTICAL_WITH_CLOCK;
+          case NO -> grade(likeness);
+        };
     List<Cause> causes =
         new Causes(hosted.facts(), made, sdist, wheels)
             .of(grade, likeness, hostedName, result.fileName());
@@ -111,13 +114,13 @@ record Judge(Store store, HostedWheel hosted, SdistContent sdist, Supplier<Proje
                     || (member.concern() == Concern.OTHER_CODE
                         && sdist.has(made.sha256(member.member()))));
     return new Judged(
-        grade, members, causes, result, sameName, made.hasMachineCode(), withAnyTools);
+        grade, archive, members, causes, result, sameName, made.hasMachineCode(), withAnyTools);
   }
 
   private static Grade grade(List<Finding> members) {
     Set<Concern> concerns = members.stream().map(Finding::concern).collect(Collectors.toSet());
     if (Set.of(Concern.RECORD, Concern.ARCHIVE, Concern.COMPRESSED).containsAll(concerns)) {
-      return Grade.EQUIVALENT;
+      return Grade.SAME_CONTENT;
     }
     if (concerns.contains(Concern.NOT_IN_SDIST)) {
       return Grade.NOT_FROM_SDIST;
@@ -135,7 +138,7 @@ record Judge(Store store, HostedWheel hosted, SdistContent sdist, Supplier<Proje
                 .allMatch(member ->
                     member.published()
                         && member.expected()
-                        && !WheelFacts.isMachineCode(member.member()))
+                        && !WheelFacts.hasLibraryName(member.member()))
         ? Grade.SOURCE_ONLY_DIFFERS_IN
         : Grade.DIFFERENT;
   }

@@ -12,6 +12,7 @@ import org.asaman.proof.model.Difference;
 import org.asaman.proof.model.Finding;
 import org.asaman.proof.model.Result;
 import org.asaman.proof.model.Rule;
+import org.asaman.proof.model.SameArchive;
 
 /// How near one wheel that was made comes to the hosted one.
 ///
@@ -20,6 +21,7 @@ import org.asaman.proof.model.Rule;
 ///   only copies
 record Judged(
     Grade grade,
+    SameArchive archive,
     List<Finding> members,
     List<Cause> causes,
     RecipeBuilds.Made made,
@@ -33,19 +35,7 @@ record Judged(
           .thenComparingInt(Judged::lines);
 
   Result result() {
-    return result(grade, members);
-  }
-
-  static Result result(Grade grade, List<Finding> findings) {
-    return switch (grade) {
-      case IDENTICAL, IDENTICAL_WITH_CLOCK -> Result.MATCH;
-      case UNBUILDABLE -> Result.UNKNOWN;
-      default ->
-          findings.stream()
-              .map(finding -> finding.concern().result())
-              .max(Comparator.naturalOrder())
-              .orElse(grade == Grade.EQUIVALENT ? Result.REPACKED : Result.DIFFERS);
-    };
+    return Result.ofRebuild(archive, members);
   }
 
   /// The findings as the search for a recipe weighs them. Modes and folders show among the
@@ -90,7 +80,7 @@ record Judged(
               case NOT_IN_SDIST, INERT, METADATA ->
                   member.isInstalled()
                       && !member.expected()
-                      && !WheelFacts.isMachineCode(member.member())
+                      && !WheelFacts.hasLibraryName(member.member())
                       && !Causes.isVersionFile(member.member());
               default -> false;
             });
@@ -124,7 +114,7 @@ record Judged(
 
   private static boolean dependsOnTools(String path) {
     return Finding.isInfo(path)
-        || WheelFacts.isMachineCode(path)
+        || WheelFacts.hasLibraryName(path)
         || Causes.isVersionFile(path)
         || path.matches(".*(-nspkg\\.pth|\\.pyc|\\.data/scripts/.*)");
   }
@@ -145,11 +135,20 @@ record Judged(
   Judged with(List<Finding> findings, List<Cause> more) {
     return new Judged(
         grade,
+        archive,
         findings,
         Stream.concat(causes.stream(), more.stream()).toList(),
         made,
         sameName,
         madeMachineCode,
         differsWithAnyTools);
+  }
+
+  Judged plus(List<Finding> notes) {
+    return notes.isEmpty()
+        ? this
+        : with(
+            Stream.concat(members.stream(), notes.stream()).sorted(Finding.WORST_FIRST).toList(),
+            List.of());
   }
 }

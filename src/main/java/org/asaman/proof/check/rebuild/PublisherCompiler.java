@@ -42,7 +42,7 @@ record PublisherCompiler(WheelName wheel, List<BuildTraces> modules) {
           files.paths().stream()
               .sorted()
               .filter(path ->
-                  (WheelFacts.isMachineCode(path) || path.contains(".data/scripts/"))
+                  (WheelFacts.hasLibraryName(path) || path.contains(".data/scripts/"))
                       && !path.contains(".libs/"))
               .flatMap(path ->
                   files.content(path, RebuiltCode.MOST_BYTES).flatMap(BuildTraces::of).stream())

@@ -1,5 +1,6 @@
 package org.asaman.proof.check.rebuild;
 
+import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -9,6 +10,7 @@ import java.time.ZoneOffset;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
@@ -22,6 +24,7 @@ import org.asaman.formats.archive.ZipMember;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.wheel.WheelMetadata;
+import org.asaman.proof.tree.Content;
 
 /// What a wheel holds, and what that tells of its making; read loosely, since a wheel need not
 /// agree with itself to be compared.
@@ -31,13 +34,16 @@ import org.asaman.formats.wheel.WheelMetadata;
 /// @param modes the permission bits of each file, by path
 /// @param zipSystem the system that entries name: 3 is Unix, 0 FAT
 /// @param files the SHA-256 of each, by path
+/// @param machineCode the files that are ELF, whatever their names, and the libraries of other
+///   systems
 record WheelFacts(
     Optional<Generator> generator,
     Optional<MetadataStyle> style,
     SortedSet<Long> times,
     SortedMap<String, Integer> modes,
     int zipSystem,
-    SortedMap<String, String> files) {
+    SortedMap<String, String> files,
+    Set<String> machineCode) {
 
   private static final int MOST_TEXT = 16 << 20;
   private static final int MOST_METADATA = 1 << 20;
@@ -55,9 +61,15 @@ record WheelFacts(
       List<ZipMember> members = archive.members().stream().filter(m -> !m.directory()).toList();
       SortedMap<String, String> files = new TreeMap<>();
       SortedMap<String, Integer> modes = new TreeMap<>();
+      Set<String> machineCode = new TreeSet<>();
       for (ZipMember member : members) {
         modes.put(member.name(), member.unixMode() & 0777);
-        try (InputStream in = archive.read(member)) {
+        try (InputStream in = new BufferedInputStream(archive.read(member))) {
+          in.mark(4);
+          if (Content.isElf(in.readNBytes(4)) || hasLibraryName(member.name())) {
+            machineCode.add(member.name());
+          }
+          in.reset();
           files.put(member.name(), Digest.copy(in, OutputStream.nullOutputStream()).hash());
         }
       }
@@ -71,7 +83,8 @@ record WheelFacts(
               .collect(Collectors.toCollection(TreeSet::new)),
           modes,
           members.stream().allMatch(member -> member.system() == 0) ? 0 : 3,
-          files);
+          files,
+          machineCode);
     } catch (IOException e) {
       throw AsamanException.unreadable(wheel, e);
     }
@@ -94,12 +107,12 @@ record WheelFacts(
         .orElse(0644);
   }
 
-  static boolean isMachineCode(String path) {
+  static boolean hasLibraryName(String path) {
     return MACHINE_CODE.matcher(path).find();
   }
 
   boolean hasMachineCode() {
-    return files.keySet().stream().anyMatch(WheelFacts::isMachineCode);
+    return !machineCode.isEmpty();
   }
 
   /// A file of `.dist-info`; empty if there is none.

@@ -62,6 +62,11 @@ final class WheelPair {
     return WheelComparison.mismatches(release, published, rebuilt);
   }
 
+  boolean rebuildsFolder(String top) {
+    return rebuilt.installed(release).hasFolder(top)
+        || rebuilt.emptyFolders().stream().anyMatch(folder -> folder.startsWith(top));
+  }
+
   boolean isForLibraries(String folder) {
     return DeclaredCode.isLibrary(release, folder);
   }

@@ -2,15 +2,16 @@ package org.asaman.proof.check.source;
 
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.List;
-import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.asaman.engine.fetch.SourcePackage;
 import org.asaman.engine.git.CommitTree;
 import org.asaman.engine.index.Lazy;
+import org.asaman.engine.process.ValueOrProblem;
 import org.asaman.engine.rebuild.RecipeBuilds;
 import org.asaman.engine.store.Store;
 import org.asaman.formats.config.Config;
@@ -66,33 +67,61 @@ public record CommitProof(
     }
   }
 
-  /// What the two wheels install differently. If either cannot be built, that is a note.
+  /// What the two wheels install differently. Only a commit that cannot be built at all is a note.
   ///
   /// @param attempt how the published wheel was rebuilt, if it was
   public List<Finding> compare(RebuildAttempt attempt) throws InterruptedException {
     try {
       SourcePackage source = commit.get();
-      ReleaseBuild reference = reference(attempt, source);
+      BuildWay plain = BuildWay.plain(source, pythons.getFirst());
+      ReleaseBuild reference;
       try {
-        return compare(reference, source);
+        reference = reference(attempt, plain, source);
       } catch (AsamanException e) {
-        if (e.problem().mayPass() || reference.tools().pins().isEmpty()) {
-          throw e;
-        }
-        // A version that the release names must not keep the commit from being built.
-        return compare(reference.withAnyVersions(), source);
+        Finding broken = broken(e);
+        Built _ = build(source, List.of(plain));
+        return List.of(broken);
       }
+      // No tool or recipe that the release names may keep the commit from being built.
+      return compare(
+          reference,
+          source,
+          build(
+              source,
+              Stream.of(reference.way(), reference.way().withAnyVersions(), plain)
+                  .distinct()
+                  .toList()));
     } catch (AsamanException e) {
-      return notBuilt(Wording.lines(unlessTemporary(e)).getFirst());
+      return notBuilt(Wording.oneLine(unlessTemporary(e)));
     }
   }
 
-  private List<Finding> compare(ReleaseBuild reference, SourcePackage source)
-      throws InterruptedException {
-    RecipeBuilds.Made made = reference.build(source);
-    if (!WheelName.tryParse(made.fileName()).map(WheelName::release).equals(Optional.of(release))) {
-      return notBuilt("it gives " + made.fileName());
+  private record Built(BuildWay way, RecipeBuilds.Made wheel) {}
+
+  /// Takes the first way that gives a readable wheel of the release.
+  private Built build(SourcePackage source, List<BuildWay> ways) throws InterruptedException {
+    try {
+      RecipeBuilds.Made made = ways.getFirst().build(source);
+      open(made).close();
+      if (WheelName.tryParse(made.fileName())
+          .filter(name -> name.release().isBuildOf(release))
+          .isEmpty()) {
+        throw new AsamanException(
+            new Problem.BadWheel(made.fileName(), "", "is not of this release"));
+      }
+      return new Built(ways.getFirst(), made);
+    } catch (AsamanException e) {
+      if (e.problem().mayPass() || ways.size() == 1) {
+        throw e;
+      }
+      return build(source, ways.subList(1, ways.size()));
     }
+  }
+
+  /// A failure from here on adds a finding, and removes none.
+  private List<Finding> compare(ReleaseBuild reference, SourcePackage source, Built built)
+      throws InterruptedException {
+    List<Finding> found = new ArrayList<>();
     try (SdistTree tree =
         SdistTree.read(source.sdist().fileName(), store().path(source.sdist().digest()), store())) {
       Supplier<Project> project =
@@ -100,29 +129,38 @@ public record CommitProof(
               Project.read(
                   MappedTree.below(tree, FilePaths.asFolder(source.config().directory())),
                   release));
-      List<Finding> found = new ArrayList<>(differences(reference, made, project));
-      if (!found.stream().allMatch(Finding::isNote)) {
-        Set<String> serious =
-            throughSdist(reference, source)
-                .map(other -> differences(reference, other, project))
-                .orElse(found)
-                .stream()
-                .filter(one -> !one.isNote())
-                .map(Finding::member)
-                .collect(Collectors.toCollection(HashSet::new));
-        if (!serious.isEmpty()) {
-          unstable(reference, source, made).forEach(serious::remove);
-        }
-        found.replaceAll(one -> serious.contains(one.member()) ? one : one.asNote());
-      }
-      if (Artifact.isSdist(file) && reference.recipe().isEmpty()) {
+      found.addAll(differences(reference, built.wheel(), project));
+      soften(found, () -> sameThroughSdist(reference, built.way(), source, project));
+      soften(found, () -> unstable(reference, source, built));
+      if (Artifact.isSdist(file) && reference.way().recipe().isEmpty()) {
         try (SdistTree sdist = SdistTree.read(file, store().path(content), store());
-            WheelTree built = open(made)) {
-          StaticMetadata.compare(reference.name(), sdist, built, project).ifPresent(found::add);
+            WheelTree wheel = open(built.wheel())) {
+          StaticMetadata.compare(reference.name(), sdist, wheel, project).ifPresent(found::add);
         }
       }
-      return found;
+    } catch (AsamanException e) {
+      found.add(broken(e));
     }
+    return found;
+  }
+
+  /// Makes notes of the findings that a further build of the commit explains. One that fails
+  /// explains nothing.
+  private static void soften(List<Finding> found, ValueOrProblem.Step<Predicate<Finding>> further)
+      throws InterruptedException {
+    try {
+      if (!found.stream().allMatch(Finding::isNote)) {
+        Predicate<Finding> explained = further.run();
+        found.replaceAll(one -> explained.test(one) ? one.asNote() : one);
+      }
+    } catch (AsamanException e) {
+      Problem _ = unlessTemporary(e);
+    }
+  }
+
+  private Finding broken(AsamanException e) {
+    return Finding.of(Rule.BROKEN_SDIST, file)
+        .naming(new Fact.Remark(Ledger.shown(Wording.oneLine(unlessTemporary(e)))));
   }
 
   /// The note that leaves the answer to the screen.
@@ -133,16 +171,16 @@ public record CommitProof(
             .asNote());
   }
 
-  private ReleaseBuild reference(RebuildAttempt attempt, SourcePackage source)
+  private ReleaseBuild reference(RebuildAttempt attempt, BuildWay plain, SourcePackage source)
       throws InterruptedException {
     RecipeBuilds first = pythons.getFirst();
     if (!Artifact.isSdist(file)) {
-      return ReleaseBuild.ofWheel(file, content, source, first);
+      return ReleaseBuild.ofWheel(file, content, source, plain);
     }
     return attempt.recipe().isEmpty()
-        ? ReleaseBuild.ofSdist(sdist(file, content), source, first)
+        ? ReleaseBuild.ofSdist(sdist(file, content), plain)
         : ReleaseBuild.ofRebuild(
-            attempt, first.source(file, content, release, PackageConfig.NONE), source, pythons);
+            attempt, first.source(file, content, release, PackageConfig.NONE), plain, pythons);
   }
 
   private SourcePackage sdist(String name, Digest archive) {
@@ -153,24 +191,29 @@ public record CommitProof(
 
   /// Most publishers build an sdist first, and the wheel from that. Such a wheel lacks what the
   /// settings leave out of the sdist.
-  private Optional<RecipeBuilds.Made> throughSdist(ReleaseBuild reference, SourcePackage source)
+  private Predicate<Finding> sameThroughSdist(
+      ReleaseBuild reference, BuildWay way, SourcePackage source, Supplier<Project> project)
       throws InterruptedException {
     Path work = store().temporaryFolder("commit");
     try {
-      Path made = reference.buildSdist(source, work);
-      return Optional.of(
-          reference.build(sdist(String.valueOf(made.getFileName()), store().putFile(made))));
-    } catch (AsamanException e) {
-      Problem _ = unlessTemporary(e);
-      return Optional.empty();
+      Path made = way.buildSdist(source, work);
+      Set<String> differing =
+          differences(
+                  reference,
+                  way.build(sdist(String.valueOf(made.getFileName()), store().putFile(made))),
+                  project)
+              .stream()
+              .filter(one -> !one.isNote())
+              .map(Finding::member)
+              .collect(Collectors.toSet());
+      return one -> !differing.contains(one.member());
     } finally {
       store().discard(work);
     }
   }
 
-  /// The files that differ between two builds of the commit, such as one that holds the time.
-  private List<String> unstable(
-      ReleaseBuild reference, SourcePackage source, RecipeBuilds.Made made)
+  /// The files that differ only where two builds of the commit do, such as in a line with the time.
+  private Predicate<Finding> unstable(ReleaseBuild reference, SourcePackage source, Built built)
       throws InterruptedException {
     // The variable keeps the cache from answering.
     SourcePackage again =
@@ -178,14 +221,17 @@ public record CommitProof(
             source
                 .installer()
                 .plus(InstallerSettings.Kind.EXTRA_BUILD_VARIABLES, List.of("SECOND_BUILD=1")));
-    try (WheelTree second = open(reference.build(again));
-        WheelTree first = open(made)) {
-      return WheelComparison.mismatches(release, first, second).stream()
-          .map(WheelComparison.Mismatch::path)
-          .toList();
-    } catch (AsamanException e) {
-      Problem _ = unlessTemporary(e);
-      return List.of();
+    try (WheelTree second = open(built.way().build(again));
+        WheelTree first = open(built.wheel());
+        WheelTree released =
+            new WheelTree(reference.name().fileName(), store().path(reference.wheel()))) {
+      Set<String> paths =
+          WheelComparison.mismatches(release, first, second).stream()
+              .filter(one -> one.aspect() == WheelComparison.Aspect.CONTENT)
+              .map(WheelComparison.Mismatch::path)
+              .filter(path -> UnstableFile.explains(first, second, released, path))
+              .collect(Collectors.toSet());
+      return one -> paths.contains(one.member());
     }
   }
 
@@ -211,7 +257,9 @@ public record CommitProof(
         found
             .as(Rule.NOT_BUILT_FROM_COMMIT)
             .identified(found.identity().filter(_ -> !found.isMachineCode()));
-    return found.differs() && !screened.explains(found) ? restated : restated.asNote();
+    // One compiler built both, unless the release has only its wheel.
+    boolean differs = found.differs() || (found.isMachineCode() && Artifact.isSdist(file));
+    return differs && !screened.explains(found) ? restated : restated.asNote();
   }
 
   private static Problem unlessTemporary(AsamanException e) {

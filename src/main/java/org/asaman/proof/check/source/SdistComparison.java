@@ -100,7 +100,7 @@ record SdistComparison(SdistTree sdist, CommitFiles commit, Project trusted, Lef
       if (!commit.hasFolder(folder)
           && !commit.isSubmodule(path)
           && trusted.code().mayUse(FilePaths.name(path))) {
-        left.ledger.add(Entries.emptyFolder(folder, true).asNote());
+        left.ledger.add(Entries.emptyFolder(folder, true, _ -> true));
       }
     }
   }

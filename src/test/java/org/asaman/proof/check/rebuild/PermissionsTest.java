@@ -36,7 +36,8 @@ final class PermissionsTest {
         source.put(path, new SdistListing.Member(hash, Optional.of(packed), Optional.empty())));
     TreeMap<String, Integer> modes = new TreeMap<>(Map.of("a.py", module, "LICENSE", licence));
     return new Permissions(
-        new WheelFacts(Optional.empty(), Optional.empty(), new TreeSet<>(), modes, 3, hashes),
+        new WheelFacts(
+            Optional.empty(), Optional.empty(), new TreeSet<>(), modes, 3, hashes, Set.of()),
         new SdistListing(source, Set.of()));
   }
 }

@@ -1,0 +1,75 @@
+package org.asaman.proof.check.rebuild;
+
+import java.time.Instant;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.asaman.engine.rebuild.RecipeBuilds;
+import org.asaman.engine.store.Store;
+import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.Wording;
+import org.asaman.formats.wheel.WheelName;
+import org.asaman.proof.model.Fact;
+import org.asaman.proof.model.Finding;
+import org.asaman.proof.model.Rule;
+import org.asaman.proof.recipe.Imitation;
+import org.asaman.proof.recipe.Recipe;
+import org.asaman.proof.rules.Ledger;
+
+/// The wheel chooses its recipe. So one that no installer would use may only explain the form of
+/// the archive.
+final class InstallerBuild {
+  private InstallerBuild() {}
+
+  /// Builds with the declared backend too, and makes a note of each file that it installs
+  /// differently.
+  static List<Finding> notes(RebuildTask task, Rebuild rebuild, RecipeBuilds builds)
+      throws InterruptedException {
+    Recipe recipe = rebuild.recipe();
+    Imitation way = recipe.imitation();
+    if (way.equals(way.asInstaller())) {
+      return List.of();
+    }
+    RecipeBuilds.Made made = rebuild.judged().made();
+    Store store = builds.store();
+    try {
+
+      RecipeBuilds.Made usual =
+          way.buildAsInstaller(
+              builds,
+              task.source(),
+              task.listing(),
+              recipe.versions(Instant.now()),
+              task.crates().upload(),
+              recipe.compilation());
+      Set<String> asked = new HashSet<>();
+      if (way.choosesModules()) {
+        Stream.of(made, usual)
+            .forEach(one -> asked.addAll(WheelFacts.of(store.path(one.wheel())).machineCode()));
+      }
+      return TwoWheels.compare(
+              WheelName.parse(made.fileName()), made.wheel(), usual, task.judge().source(), store)
+          .stream()
+          // The source offers these modules as a choice, and they decide the wheel's layout.
+          .filter(one ->
+              !(asked.contains(one.member()) && one.published() != one.expected())
+                  && !(way.choosesModules() && one.rule() == Rule.WHEEL_TAGS))
+          .map(one ->
+              one.as(Rule.OTHER_RECIPE)
+                  .naming(Optional.empty())
+                  .identified(one.identity().filter(_ -> !one.isMachineCode()))
+                  .asNote())
+          .toList();
+    } catch (AsamanException e) {
+      if (e.problem().mayPass()) {
+        throw e;
+      }
+      return List.of(
+          Finding.of(Rule.OTHER_RECIPE, made.fileName())
+              .naming(new Fact.Remark(Ledger.shown(Wording.oneLine(e.problem()))))
+              .asNote());
+    }
+  }
+}

@@ -1,0 +1,34 @@
+package org.asaman.proof.check.rebuild;
+
+import java.util.Optional;
+import org.asaman.engine.fetch.SourcePackage;
+import org.asaman.engine.rebuild.RecipeBuilds;
+import org.asaman.engine.source.SdistListing;
+import org.asaman.proof.check.rebuild.Guesses.Guess;
+import org.asaman.proof.input.HostedWheels;
+import org.asaman.proof.input.Original;
+import org.asaman.proof.recipe.Compilation;
+
+/// What is known of a wheel before it is built.
+record RebuildTask(
+    HostedWheels.Files files,
+    SourcePackage source,
+    SdistListing listing,
+    CrateChoice crates,
+    Judge judge) {
+
+  RecipeBuilds.Made build(RecipeBuilds builds, Guess guess, Optional<Compilation> compilation)
+      throws InterruptedException {
+    return guess
+        .imitation()
+        .build(builds, source, listing, guess.tools(), crates.upload(), compilation);
+  }
+
+  RecipeBuilds.Made build(RecipeBuilds builds, Original.ByRecipe stated)
+      throws InterruptedException {
+    new RecipeLimits(source, listing, judge.hosted()).require(stated, builds);
+    return stated
+        .recipe()
+        .build(builds, source, listing, stated.recipe().exactTools(stated.file()));
+  }
+}

@@ -1,0 +1,68 @@
+package org.asaman.proof.check.source;
+
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import org.asaman.engine.environment.PythonReleases;
+import org.asaman.engine.fetch.SourcePackage;
+import org.asaman.engine.frontend.BuildVariant;
+import org.asaman.engine.rebuild.RecipeBuilds;
+import org.asaman.engine.rebuild.RecipeBuilds.Tools;
+import org.asaman.engine.source.SdistListing;
+import org.asaman.proof.recipe.Imitation;
+import org.asaman.proof.recipe.Recipe;
+import org.asaman.proof.recipe.ToolVersions;
+
+/// How a source is built: by the recipe of a rebuild, or else as an installer does it.
+///
+/// @param tools the versions of its build tools
+record BuildWay(Tools.Resolved tools, RecipeBuilds builds, Optional<Recipe> recipe) {
+  private static final SdistListing PLAIN_FILES = new SdistListing(new TreeMap<>(), Set.of());
+
+  /// The way that takes nothing from the release: with the tools of the day after the commit. Tools
+  /// that are older than the Python here may not run on it.
+  static BuildWay plain(SourcePackage commit, RecipeBuilds builds) {
+    Instant day = commit.sdist().uploadTime().orElseThrow().plus(Duration.ofDays(1));
+    return new BuildWay(
+        new Tools.Resolved(
+            List.of(),
+            PythonReleases.first(builds.interpreter().minorVersion())
+                .filter(day::isBefore)
+                .orElse(day)),
+        builds,
+        Optional.empty());
+  }
+
+  BuildWay withVersions(List<String> pins) {
+    return new BuildWay(new Tools.Resolved(pins, tools.asOf()), builds, recipe);
+  }
+
+  /// The same with the newest tools of its day.
+  BuildWay withAnyVersions() {
+    return withVersions(List.of());
+  }
+
+  RecipeBuilds.Made build(SourcePackage source) throws InterruptedException {
+    return build(source, PLAIN_FILES);
+  }
+
+  RecipeBuilds.Made build(SourcePackage source, SdistListing listing) throws InterruptedException {
+    return recipe.isPresent()
+        ? recipe.get().build(builds, source, listing, tools)
+        : Imitation.ofInstaller()
+            .build(builds, source, listing, tools, Optional.empty(), Optional.empty());
+  }
+
+  /// Places the sdist of a source in `work`.
+  Path buildSdist(SourcePackage source, Path work) throws InterruptedException {
+    return builds.sdist(
+        ToolVersions.constrain(source, tools),
+        new Tools.Resolved(source.config().extraBuildRequires(), tools.asOf()),
+        BuildVariant.NONE,
+        work);
+  }
+}
