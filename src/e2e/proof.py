@@ -50,7 +50,7 @@ class Release:
         with tarfile.open(self.files / f"tool-{version}.tar.gz", "w:gz") as archive:
             archive.add(source, f"tool-{version}")
         backend = runpy.run_path(str(source / "backend.py"))
-        changed = {path: (text.encode(), 0o100644, 3) for path, text in dict(wheel).items()}
+        changed = {path: (text.encode(), 0o40755 if path.endswith("/") else 0o100644, 3) for path, text in dict(wheel).items()}
         backend["write"](self.files / backend["NAME"], {**backend["collect"](source), **changed})
 
     def without(self, pattern):
@@ -148,14 +148,16 @@ def check_stable_abi():
     backend = BACKEND.replace("py3-none-any", "cp39-abi3-linux_x86_64").replace('(root / "debug").is_dir()', asked)
     backend += """
 def get_requires_for_build_wheel(*_):
-    os.environ["DIST_EXTRA_CONFIG"] = "as extension-helpers sets it"
+    if "EXTENSION_HELPERS_PY_LIMITED_API" in os.environ:
+        os.environ["DIST_EXTRA_CONFIG"] = "as extension-helpers sets it"
     return []
 def build_wheel(*arguments, build=build_wheel):
     assert "DIST_EXTRA_CONFIG" not in os.environ
     return build(*arguments)
 """
     stable = Release({"backend.py": backend}, wheel={"tool/config.py": "DEBUG = ['cp39', 'cp39']\n"})
-    stable.gives("a wheel's tag asks its build for the stable ABI", "--require match", 0)
+    stable.gives("a wheel's tag asks its build for the stable ABI", "", 0)
+    stable.gives("but what no installer would build is a note", "--strict", 1, "tool/config.py is not as pip or uv would build it")
 
 
 def check_hint():
