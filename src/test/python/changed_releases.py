@@ -84,7 +84,7 @@ def change(dice, files, packages, metadata):
     elif kind == "link" and stat.S_ISREG(mode):
         files["docs/moved"], files[name] = files[name], (b"../" * name.count("/") + b"docs/moved", LINK, 3)
     elif kind == "folder":
-        name = dice.choice(["debug/", "docs/empty/", packages + "tool/", packages + "tool/plugins/", packages + "tool.libs/", packages + "other/empty/"])
+        name = dice.choice(["debug/", "docs/empty/", *(packages + one for one in ("tool/", "tool/plugins/", "tool.libs/", "other/empty/"))])
         files[name] = (b"", FOLDER, 3)
     else:
         files[name] = files.pop(name)
