@@ -58,12 +58,10 @@ final class SyncMemory implements Listener {
     // These settings may lie in many files, so they are read each time. Any Python will do for
     // that.
     String installer =
-        new InstallerReader(
-                request.input(),
-                List.of(),
+        InstallerReader.beside(request.input(),
                 service.environment(),
                 LockedInterpreter.hermetic("3.99").linuxMarkers())
-            .read(Config.NONE, List.of(), Set.of())
+            
             .state();
     key =
         Digest.ofUtf8(

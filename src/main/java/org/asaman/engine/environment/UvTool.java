@@ -1,5 +1,6 @@
 package org.asaman.engine.environment;
 
+import org.asaman.engine.index.LoopbackServer;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Path;
@@ -92,7 +93,7 @@ public record UvTool(
         return ended;
       }
     }
-    try (IndexRelay relay = new IndexRelay(index, store)) {
+    try (LoopbackServer relay = new IndexRelay(index, store).start()) {
       ChildProcess.Ended ended =
           compile(Optional.of(relay.address()), libraryPath, options, requirements);
       if (relay.fault().isPresent()) {

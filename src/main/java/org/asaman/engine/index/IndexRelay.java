@@ -23,66 +23,17 @@ import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.ObjectNode;
 
 /// Offers the wheels of a [PackageIndex] as one index on the loopback address, so that a resolver
-/// follows our pins and logins. A random path keeps other users of the machine out.
-public final class IndexRelay implements AutoCloseable {
-  private final PackageIndex index;
-  private final Store store;
-  private final String secret = "/" + UUID.randomUUID() + "/";
-  private final AtomicReference<Optional<RuntimeException>> fault =
-      new AtomicReference<>(Optional.empty());
-  private final HttpServer server;
+/// follows our pins and logins. 
+public record IndexRelay(PackageIndex index, Store store) {
+public LoopbackServer start() { return new LoopbackServer("uv", (path, exchange) -> answer(path.split("/"), exchange)); }
 
-  public IndexRelay(PackageIndex index, Store store) {
-    this.index = index;
-    this.store = store;
-    try {
-      this.server =
-          HttpServer.create(new InetSocketAddress(InetAddress.ofLiteral("127.0.0.1"), 0), 0);
-    } catch (IOException e) {
-      throw new AsamanException(
-          new Problem.BadTool(
-              "uv",
-              "needs a port on the loopback address (" + Wording.why(e) + ")",
-              "allow local connections"),
-          e);
-    }
-    server.createContext(
-        secret,
-        exchange -> {
-          try (exchange) {
-            handle(exchange);
-          }
-        });
-    server.setExecutor(Thread::startVirtualThread);
-    server.start();
-  }
-
-  public Index address() {
-    return Index.of("http://127.0.0.1:" + server.getAddress().getPort() + secret);
-  }
-
-  /// The first error of the real indexes.
-  public Optional<RuntimeException> fault() {
-    return fault.get();
-  }
-
-  private void handle(HttpExchange exchange) throws IOException {
-    String path = exchange.getRequestURI().getPath();
+/// @param path the project, and for a wheel its number and name
+private void answer(String[] path, HttpExchange exchange) throws IOException {
     if (exchange.getRequestMethod().equals("HEAD")) {
       exchange.sendResponseHeaders(
           200, -1); // offers no ranges, so the whole wheel is fetched and checked
       return;
     }
-    try {
-      answer(path.substring(secret.length()).split("/"), exchange);
-    } catch (AsamanException | SetupException e) {
-      fault.updateAndGet(first -> first.or(() -> Optional.of(e)));
-      exchange.sendResponseHeaders(424, -1);
-    }
-  }
-
-  /// @param path the project, and for a wheel its number and name
-  private void answer(String[] path, HttpExchange exchange) throws IOException {
     Optional<Project> project = index.project(ProjectName.of(path[0]));
     if (project.isEmpty()) {
       exchange.sendResponseHeaders(404, -1);
@@ -97,10 +48,7 @@ public final class IndexRelay implements AutoCloseable {
       return;
     }
     Digest content = index.download(files.get(Integer.parseInt(path[1])), List.of(), store);
-    exchange.sendResponseHeaders(200, content.size());
-    try (OutputStream out = exchange.getResponseBody()) {
-      Files.copy(store.path(content), out);
-    }
+    LoopbackServer.send(store.path(content), exchange);
   }
 
   private static byte[] page(List<DistributionFile> files) {
@@ -123,8 +71,5 @@ public final class IndexRelay implements AutoCloseable {
     return JsonMapper.shared().writeValueAsBytes(page);
   }
 
-  @Override
-  public void close() {
-    server.stop(0);
-  }
+  
 }

@@ -373,4 +373,7 @@ public final class InstallerReader {
       unapplied.add(where, "a value of " + kind, String.valueOf(e.getMessage()));
     }
   }
+
+/// The settings for a lock or requirements file, without reading that file.
+public static InstallerConfig beside(Path input, Map<String, String> environment, Map<String, String> markers) { return new InstallerReader(input, List.of(), environment, markers).read(Config.NONE, List.of(), Set.of()); }
 }

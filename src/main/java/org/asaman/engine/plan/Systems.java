@@ -1,5 +1,12 @@
 package org.asaman.engine.plan;
 
+import org.asaman.engine.environment.AsOf;
+import org.asaman.engine.index.CondaChannel;
+import org.asaman.engine.installer.InstallerReader;
+import org.asaman.formats.config.InstallerSettings;
+import java.time.Instant;
+import org.asaman.engine.index.Lazy;
+import java.util.stream.Stream;
 import static org.asaman.formats.problem.AsamanException.refuseIf;
 
 import java.nio.file.Path;
@@ -36,7 +43,7 @@ import org.asaman.formats.requirements.Version;
 
 /// Finds the interpreters of a run, and opens its systems.
 public final class Systems {
-  private final Once<IndexOptions, CondaForge> channels = new Once<>();
+  private final Once<List<?>, CondaForge> channels = new Once<>();
   private final Once<PinnedToolchain, TargetSystem> hermetic = new Once<>();
   private final BuildHost host;
   private final Listener listener;
@@ -143,9 +150,7 @@ public final class Systems {
 
   /// conda-forge or its mirror. Its client comes from the plan's index.
   public CondaForge channel(BuildPlan plan) {
-    return channels.get(
-        plan.index(),
-        () -> {
+    return channels.get(List.of(plan.index(), plan.request().requirements(), plan.request().projects()), () -> { Optional<String> mirror = plan.request().settings().toolchain().mirror();
           Indexes indexes = Indexes.of(plan, host, listener);
           Rattler client =
               new Rattler(
@@ -153,10 +158,15 @@ public final class Systems {
                   indexes.tools(),
                   plan.python(),
                   indexes.uv()::networkVariables,
-                  plan.request().settings().toolchain().mirror());
-          return new CondaForge(host.store(), client, plan.request().offline(), listener);
-        });
-  }
+                  mirror, address -> new CondaChannel(address, mirror.isPresent(), indexes.configuration().get(), host.environment(), host.store(), listener)); return new CondaForge(host.store(), client, plan.request().offline(), new Lazy<>(() -> cutoff(plan)), listener); }); }
+
+/// `--exclude-newer`, or else the installer's cooldown. The date of a source does not count, as libraries need their security fixes.
+private Optional<Instant> cutoff(BuildPlan plan) {
+BuildRequest request = plan.request(); Map<String, String> markers = plan.python().markers();
+return request.settings().asOf().filter(date -> date.reason() == AsOf.Reason.ASKED).map(AsOf::instant).or(() ->
+Stream.concat(request.requirements().stream().map(file -> InstallerReader.beside(file, host.environment(), markers)),
+(request.requirements().isEmpty() && request.projects().isEmpty() ? Stream.of(Path.of("")) : request.projects().stream()).map(folder -> InstallerReader.ofProject(folder, host.environment(), markers)))
+.map(installer -> new InstallerSettings(installer.shared()).cooldown().cutoff(AsOf.today(Instant.now()).instant())).filter(Instant.MAX::isAfter).min(Comparator.naturalOrder())); }
 
   /// The interpreters that a verification may run, first the one that the wheels are for.
   public List<Interpreter> toVerify(BuildRequest request, boolean all) {

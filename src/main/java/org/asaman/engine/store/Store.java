@@ -1,5 +1,9 @@
 package org.asaman.engine.store;
 
+import java.util.concurrent.ConcurrentHashMap;
+import java.nio.file.attribute.FileTime;
+import java.time.Instant;
+import java.util.Set;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -34,7 +38,10 @@ public final class Store implements AutoCloseable {
   /// Files up to this size are read before they are written: most are in the store already.
   private static final int SMALL = 1 << 20;
 
-  /// Bytes of a SHA-256.
+  /// A smaller program is copied for each use, as plain files often have the same content.
+private static final int SMALLEST_PROGRAM = 4096;
+
+/// Bytes of a SHA-256.
   private static final int HASH = 32;
 
   private static final String HINT =
@@ -44,6 +51,9 @@ public final class Store implements AutoCloseable {
   private final Optional<Path> exposed;
   private final Workspace workspace;
   private final Usage usage;
+
+/// The files of toolchains that this run has hashed.
+private final Set<Digest> hashed = ConcurrentHashMap.newKeySet();
 
   private Store(StoreAccess access, Workspace workspace) {
     this.root = access.root();
@@ -144,8 +154,14 @@ public final class Store implements AutoCloseable {
     }
   }
 
-  private void keep(Path temporary, Digest digest) throws IOException {
-    Permissions.set(temporary, "r--r--r--");
+  /// Takes a file of a toolchain out of a [#temporaryFolder], for [#share].
+public Digest moveIn(Path file, boolean executable) throws IOException { Digest digest = Digest.ofFile(file);
+if (!has(digest)) { Files.setLastModifiedTime(file, FileTime.from(Instant.now())); keep(file, digest, executable && digest.size() >= SMALLEST_PROGRAM); hashed.add(digest); }
+return digest; }
+
+private void keep(Path temporary, Digest digest) throws IOException { keep(temporary, digest, false); }
+
+private void keep(Path temporary, Digest digest, boolean executable) throws IOException { Permissions.set(temporary, executable ? "r-xr-xr-x" : "r--r--r--");
     try {
       move(temporary, file("cas", digest));
     } catch (FileSystemException e) {
@@ -176,12 +192,16 @@ public final class Store implements AutoCloseable {
   ///
   /// Where that can be it is a further name of the file in the store: to be read, never written.
   public void place(Digest digest, Path target, boolean executable) throws IOException {
-    Path content = path(digest);
-    if (!executable) {
-      try {
-        Files.createLink(target, content);
-        return;
-      } catch (NoSuchFileException | FileAlreadyExistsException e) {
+    place(path(digest), digest.size(), target, executable); }
+
+/// The same for a file of a toolchain. A run checks it once, and all roots share one copy of a program too.
+public void share(Digest digest, Path target, boolean executable) throws IOException {
+Path content = hashed.contains(digest) ? file("cas", digest) : path(digest); hashed.add(digest);
+if (executable && digest.size() >= SMALLEST_PROGRAM && !Permissions.isExecutable(content)) { keep(Files.copy(content, workspace.newFile()), digest, true); }
+place(content, digest.size(), target, executable); }
+
+private static void place(Path content, long size, Path target, boolean executable) throws IOException {
+if (!executable || size >= SMALLEST_PROGRAM) { try { Files.createLink(target, content); if (Permissions.isExecutable(target) == executable) { return; } Files.delete(target); } catch (NoSuchFileException | FileAlreadyExistsException e) {
         throw e;
       } catch (FileSystemException | UnsupportedOperationException _) {
         // No links here, or too many of this one.
@@ -338,7 +358,7 @@ public final class Store implements AutoCloseable {
   /// For a run that lives for long: it no longer needs what it used before, but for what stores
   /// that it opened since have used.
   public void forget() {
-    try {
+    hashed.clear(); try {
       workspace.renew();
     } catch (IOException _) {
       // Then more is kept than it needs.

@@ -1,5 +1,7 @@
 package org.asaman.engine.toolchain;
 
+import java.time.Instant;
+import java.util.function.Supplier;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.LocalDate;
@@ -43,12 +45,13 @@ public final class CondaForge {
   private final Store store;
   private final Rattler client;
   private final Optional<String> offline;
-  private final Listener listener;
+  private final PackageSupply supply; private final Supplier<Optional<Instant>> cutoff;
   private final Once<PinnedToolchain, InstalledToolchain> installed = new Once<>();
   private final Once<PinnedToolchain, RootFolder> roots = new Once<>();
 
   /// @param offline where everything comes from, if no network is used
-  public CondaForge(Store store, Rattler client, Optional<String> offline, Listener listener) {
+  /// @param cutoff the user takes no package that is newer
+public CondaForge(Store store, Rattler client, Optional<String> offline, Supplier<Optional<Instant>> cutoff, Listener listener) {
     if (!Platform.PINNED.isThisMachine()) {
       throw new AsamanException(
           new Problem.Usage(
@@ -58,7 +61,7 @@ public final class CondaForge {
     this.store = store;
     this.client = client;
     this.offline = offline;
-    this.listener = listener;
+    this.supply = new PackageSupply(store, client, offline, listener); this.cutoff = cutoff;
   }
 
   /// The versions on offer, oldest first. The list is cached for a day.
@@ -86,14 +89,16 @@ public final class CondaForge {
 
   /// Chooses the packages, and downloads none. The cache keeps the choice.
   public PinnedToolchain resolve(ToolchainSpec spec) {
-    return resolve(spec, false);
-  }
+    return solve(spec, withGlibc(spec), false); }
 
-  /// The same; with `refresh` it ignores an earlier choice.
-  public PinnedToolchain resolve(ToolchainSpec spec, boolean refresh) {
-    return ask(
-        Rattler.Task.SOLVE,
-        withGlibc(spec),
+  /// The same within the user's cutoff. With `refresh` it ignores an earlier choice.
+public PinnedToolchain resolve(ToolchainSpec spec, boolean refresh) { return solve(spec, withCutoff(withGlibc(spec), List.of()), refresh); }
+
+/// What a lock already pins stays allowed, however new it is.
+private List<String> withCutoff(List<String> items, List<CondaPackage> pinned) {
+return Stream.concat(items.stream(), cutoff.get().stream().flatMap(moment -> Stream.concat(Stream.of("@before " + moment.getEpochSecond()), pinned.stream().map(one -> "@pinned " + one.requirement())))).toList(); }
+
+private PinnedToolchain solve(ToolchainSpec spec, List<String> items, boolean refresh) { return ask(Rattler.Task.SOLVE, items,
         spec.isHermetic() ? today() : "",
         refresh,
         lines -> new PinnedToolchain(spec, lines.stream().map(CondaPackage::parse).toList()));
@@ -110,13 +115,12 @@ public final class CondaForge {
                     .anyMatch(part -> part.packageName.equals(one.name())))
             .map(CondaPackage::requirement);
     return ask(
-        Rattler.Task.CHOOSE,
-        Stream.concat(
+        Rattler.Task.CHOOSE, withCutoff(Stream.concat(
                 Stream.concat(withGlibc(shared.spec()).stream(), exact)
                     .map(CondaRequest.Kind.SHARED::of),
                 requests.stream())
             .map(CondaRequest::toString)
-            .toList(),
+            .toList(), shared.packages()),
         today(),
         refresh,
         lines -> Solution.parse(shared.spec(), lines));
@@ -141,7 +145,7 @@ public final class CondaForge {
             CachedJson.find(store, key.apply(one), PackageContents.class)
                 .ifPresent(found -> known.put(one, found)));
     Map<CondaPackage, Digest> trees =
-        unpacked(
+        supply.unpack(
             toolchain.spec(),
             toolchain.packages().stream().filter(one -> !known.containsKey(one)).toList());
     trees.forEach((one, tree) ->
@@ -204,7 +208,7 @@ public final class CondaForge {
 
   /// The files that an offline build needs, by name.
   public Map<String, Digest> files(PinnedToolchain toolchain) {
-    download(toolchain.spec(), toolchain.packages());
+    supply.download(toolchain);
     Map<String, Digest> files = new TreeMap<>(Map.of(Rattler.FILE, client.wheel()));
     toolchain.packages().forEach(one -> files.put(one.fileName(), one.content()));
     return files;
@@ -218,7 +222,7 @@ public final class CondaForge {
             new InstalledToolchain(
                 store,
                 new ToolchainLayout(store)
-                    .of(List.copyOf(unpacked(toolchain.spec(), toolchain.packages()).values()))));
+                    .of(List.copyOf(supply.unpack(toolchain.spec(), toolchain.packages()).values()))));
   }
 
   /// The digest of the root that hermetic packages make. The cache keeps it without the packages.
@@ -242,7 +246,7 @@ public final class CondaForge {
                   RootFolder root =
                       layout.write(
                           layout.of(
-                              unpacked(toolchain.spec(), toolchain.packages()), toolchain.spec()));
+                              supply.unpack(toolchain.spec(), toolchain.packages()), toolchain.spec()));
                   store.cache(rootKey(toolchain), root.digest());
                   return root;
                 }));
@@ -260,87 +264,6 @@ public final class CondaForge {
 
   private String origin() {
     return offline.isPresent() ? "a bundle" : client.source();
-  }
-
-  /// One build at a time, as most of their packages are the same.
-  private synchronized SequencedMap<CondaPackage, Digest> unpacked(
-      ToolchainSpec spec, List<CondaPackage> packages) {
-    PackageTrees trees = new PackageTrees(store, client, spec.isHermetic());
-    Map<CondaPackage, Digest> ready = new HashMap<>();
-    packages.stream()
-        .filter(one -> isFromChannel(one))
-        .forEach(one -> trees.cached(one).ifPresent(tree -> ready.put(one, tree)));
-    List<CondaPackage> packed = packages.stream().filter(one -> !ready.containsKey(one)).toList();
-    download(spec, packed);
-    if (!packed.isEmpty()) {
-      listener.on(
-          new Event.Note(
-              "unpacking "
-                  + shown(spec, packed)
-                  + (spec.isHermetic() ? "" : "; this can take minutes")));
-    }
-    UnpackedSize size = new UnpackedSize();
-    SequencedMap<CondaPackage, Digest> all = new LinkedHashMap<>();
-    packages.forEach(one -> all.put(one, ready.computeIfAbsent(one, _ -> trees.unpack(one, size))));
-    return all;
-  }
-
-  private static String shown(ToolchainSpec spec, List<CondaPackage> packages) {
-    return spec.isHermetic()
-        ? Wording.count(packages.size(), "package") + " of conda-forge"
-        : "the toolchain " + spec;
-  }
-
-  /// Pins may come from a stranger, and name the hash of any file in the cache. So a package counts
-  /// only if the channel gave it under its name.
-  private boolean isFromChannel(CondaPackage one) {
-    return offline.isPresent() || store.cached(downloadKey(one)).isPresent();
-  }
-
-  private Digest downloadKey(CondaPackage one) {
-    return Digest.ofUtf8(String.join("\n", "conda download 1", client.source(), one.toString()));
-  }
-
-  private static long size(List<CondaPackage> packages) {
-    return packages.stream().mapToLong(one -> one.content().size()).sum();
-  }
-
-  private void download(ToolchainSpec spec, List<CondaPackage> packages) {
-    List<CondaPackage> missing =
-        packages.stream().filter(one -> !store.has(one.content()) || !isFromChannel(one)).toList();
-    if (missing.isEmpty()) {
-      return;
-    }
-    requireNetwork(missing.getFirst().fileName());
-    listener.on(
-        new Event.Note(
-            "downloading " + shown(spec, missing) + " (" + Wording.megabytes(size(missing)) + ")"));
-    listener.on(new Event.Phase(shown(spec, missing), "fetch " + Wording.megabytes(size(missing))));
-    Path folder = store.temporaryFolder("toolchain");
-    try {
-      var _ =
-          client.run(
-              Rattler.Task.DOWNLOAD, missing.stream().map(CondaPackage::path).toList(), folder);
-      for (int i = 0; i < missing.size(); i++) {
-        CondaPackage one = missing.get(i);
-        Digest got = store.putFile(folder.resolve(Integer.toString(i)));
-        if (!got.hash().equals(one.content().hash())) {
-          throw new AsamanException(
-              new Problem.HashMismatch(
-                  one.fileName(),
-                  List.of("sha256:" + one.content().hash()),
-                  "sha256:" + got.hash()));
-        }
-        if (got.size() != one.content().size()) {
-          throw AsamanException.badFile(
-              one.fileName(), "does not have the pinned size", "run asaman lock --upgrade");
-        }
-        store.cache(downloadKey(one), got);
-      }
-    } finally {
-      listener.on(new Event.Waiting(shown(spec, missing)));
-      store.discard(folder);
-    }
   }
 
   /// Caches an answer only if `reader` accepts it.
@@ -363,10 +286,9 @@ public final class CondaForge {
     if (known.isPresent()) {
       return reader.apply(new String(known.get(), StandardCharsets.UTF_8).lines().toList());
     }
-    requireNetwork("the toolchain");
-    Path folder = store.temporaryFolder("toolchain");
+    supply.requireNetwork("the toolchain");
     try {
-      List<String> lines = client.run(task, items, folder);
+      List<String> lines = client.ask(task, items);
       T answer = reader.apply(lines);
       store.cache(key, String.join("\n", lines).getBytes(StandardCharsets.UTF_8));
       return answer;
@@ -377,15 +299,8 @@ public final class CondaForge {
               "lists an unusable package: " + e.getMessage(),
               "choose other versions, or another --toolchain-mirror"),
           e);
-    } finally {
-      store.discard(folder);
-    }
+    } 
   }
 
-  private void requireNetwork(String what) {
-    if (offline.isPresent()) {
-      throw new AsamanException(
-          new Problem.NotFound(what, offline.get(), "run asaman bundle again"));
-    }
-  }
+  
 }

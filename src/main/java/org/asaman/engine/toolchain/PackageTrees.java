@@ -1,5 +1,6 @@
 package org.asaman.engine.toolchain;
 
+import java.util.TreeMap;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
@@ -37,7 +38,9 @@ record PackageTrees(Store store, Rattler client, boolean forRoot) {
 
   private static final long LARGEST_CHANGED = 512L << 20;
 
-  Optional<Digest> cached(CondaPackage one) {
+  boolean isKnown(CondaPackage one) { return store.cachedDigest(key(one)).isPresent(); }
+
+Optional<Digest> cached(CondaPackage one) {
     return store.cachedDigest(key(one)).filter(tree -> Tree.isWhole(tree, store));
   }
 
@@ -47,7 +50,7 @@ record PackageTrees(Store store, Rattler client, boolean forRoot) {
     try {
       Path files = work.resolve("files");
       store.place(one.content(), work.resolve(one.fileName()), false);
-      client.unpack(one.fileName(), files, () -> size.check(one, files));
+      client.unpack(work.resolve(one.fileName()), files, () -> size.check(one, files));
       size.add(one, files);
       Digest tree = read(files);
       store.cache(key(one), tree);
@@ -62,7 +65,8 @@ record PackageTrees(Store store, Rattler client, boolean forRoot) {
   private Digest read(Path folder) throws IOException {
     Tree tree = new Tree();
     Relocation relocation = forRoot ? Relocation.of(folder) : new Relocation(Map.of());
-    try (Stream<Path> files = Files.walk(folder)) {
+    // Files can be hard links of each other, so all modes are read before the store changes any.
+Map<String, Boolean> executable = new TreeMap<>(); try (Stream<Path> files = Files.walk(folder)) {
       for (Path file : files.toList()) {
         String path = PortablePath.between(folder, file);
         if ((forRoot ? UNUSED_IN_ROOT : UNUSED).matcher(path).matches()) {
@@ -71,19 +75,18 @@ record PackageTrees(Store store, Rattler client, boolean forRoot) {
         if (Files.isSymbolicLink(file)) {
           tree.symlink(path, Files.readSymbolicLink(file).toString());
         } else if (Files.isRegularFile(file)) {
-          tree.file(path, content(path, file, relocation), Permissions.isExecutable(file));
+          executable.put(path, Permissions.isExecutable(file));
         }
       }
     } catch (UncheckedIOException e) {
       throw e.getCause();
     }
-    return tree.store(store);
+    for (var file : executable.entrySet()) { tree.file(file.getKey(), content(file.getKey(), folder.resolve(file.getKey()), file.getValue(), relocation), file.getValue()); } return tree.store(store);
   }
 
-  private Digest content(String path, Path file, Relocation relocation) throws IOException {
+  private Digest content(String path, Path file, boolean executable, Relocation relocation) throws IOException {
     if (relocation.changes(path)) {
-      Permissions.set(file, Permissions.isExecutable(file) ? "rwx------" : "rw-------");
-      Files.write(file, relocation.apply(path, whole(file)));
+      byte[] relocated = relocation.apply(path, whole(file)); Files.delete(file); Files.write(file, relocated);
     }
     if (path.startsWith("lib/gcc/") && path.endsWith("/specs") && Files.size(file) < 1 << 20) {
       return withoutRunPath(file);
@@ -91,7 +94,7 @@ record PackageTrees(Store store, Rattler client, boolean forRoot) {
     Matcher bytecode = BYTECODE.matcher(path);
     return forRoot && bytecode.matches()
         ? timeless(file, relocation.changes(bytecode.group(1) + bytecode.group(2) + ".py"))
-        : store.putFile(file);
+        : store.moveIn(file, executable);
   }
 
   private static byte[] whole(Path file) throws IOException {

@@ -1,5 +1,12 @@
 package org.asaman.engine.toolchain;
 
+import java.util.concurrent.CancellationException;
+import org.asaman.engine.index.CondaChannel;
+import java.util.function.Function;
+import java.util.HashMap;
+import org.asaman.engine.process.LinePrograms;
+import org.asaman.engine.index.LoopbackServer;
+import org.asaman.formats.problem.Printable;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -41,8 +48,7 @@ public final class Rattler {
       new Digest("01f325df4a174af9f7ebdc286f2c8dcda71f9719d2c3a96c8d6768aa76714a6d", 26_713_077);
   private static final String CHANNEL = "conda-forge";
   private static final int OLDEST_PYTHON = 10;
-  private static final int NO_SOLUTION = 3;
-  private static final int WITHDRAWN = 4;
+  
   private static final Duration LIMIT = Duration.ofMinutes(30);
   private final Store store;
   private final PackageIndex index;
@@ -51,8 +57,16 @@ public final class Rattler {
   private final String source;
   private final Lazy<List<String>> command = new Lazy<>(this::command);
 
-  /// Holds the index of the channel, so that a run downloads it once.
-  private final Lazy<Path> indexCache;
+  private final Lazy<CondaChannel> channel;
+
+/// One, so that a run reads the channel's index once.
+private final LinePrograms solver = new LinePrograms(1, this::solver);
+
+private final LinePrograms unpackers = new LinePrograms(Runtime.getRuntime().availableProcessors(), () -> new LinePrograms.Start(client(Map.of()), Optional::empty, () -> {}));
+
+record Answer(Outcome outcome, List<String> lines) {}
+
+enum Outcome { DONE, NO_SOLUTION, WITHDRAWN, FAILED }
 
   /// What `client.py` can do.
   enum Task {
@@ -61,32 +75,33 @@ public final class Rattler {
     CHOOSE,
     LIBRARIES,
     DEPENDENCIES,
-    DOWNLOAD,
-    UNPACK
+    ADDRESS, UNPACK
   }
 
-  /// @param network the variables that name proxies and certificates
-  public Rattler(
+  /// @param network the variables that name proxies and certificates, for shards on another host than the channel
+/// @param open gives the channel at an address
+public Rattler(
       Store store,
       PackageIndex index,
       Interpreter interpreter,
       Supplier<SortedMap<String, String>> network,
-      Optional<String> mirror) {
+      Optional<String> mirror, Function<String, CondaChannel> open) {
     this.store = store;
     this.index = index;
-    this.indexCache = new Lazy<>(() -> store.temporaryFolder("conda-index"));
+    
     this.interpreter = interpreter;
     this.network = network;
     this.source =
         mirror
             .map(text ->
                 text.contains("://") ? text : Path.of(text).toAbsolutePath().toUri().toString())
-            .orElse(CHANNEL);
-  }
+            .orElse(CHANNEL); this.channel = new Lazy<>(() -> open.apply(mirror.isPresent() ? source : run(unpackers, Task.ADDRESS, List.of(CHANNEL), () -> {}).getFirst())); }
+
+CondaChannel channel() { return channel.get(); }
 
   /// The channel or its mirror, without a password or token.
   String source() {
-    return source.replaceAll("(?<=://).*@|/t/[^/]+", "");
+    return CondaChannel.withoutSecrets(source);
   }
 
   Digest wheel() {
@@ -107,115 +122,48 @@ public final class Rattler {
     return index.download(file, List.of(new Hash("sha256", WHEEL.hash())), store);
   }
 
-  /// Runs a task in `folder`, and returns the lines of its answer.
-  List<String> run(Task task, List<String> items, Path folder) {
-    return run(task, items, folder, () -> {});
-  }
+  /// Asks the channel's index, and returns the lines of the answer.
+List<String> ask(Task task, List<String> items) { return run(solver, task, items, () -> {}); }
 
-  /// Unpacks an archive into a new folder beside it.
-  ///
-  /// @param check is called again and again, and may throw to end the work
-  void unpack(String archive, Path target, Runnable check) {
-    var _ =
-        run(
-            Task.UNPACK,
-            List.of(archive, target.toString()),
-            Objects.requireNonNull(target.getParent()),
-            check);
-  }
+/// Unpacks an archive into a new folder.
+///
+/// @param check is called again and again, and may throw to end the work
+void unpack(Path archive, Path target, Runnable check) { var _ = run(unpackers, Task.UNPACK, List.of(archive.toString(), target.toString()), check); }
 
-  private List<String> run(Task task, List<String> items, Path folder, Runnable check) {
-    SortedMap<String, String> variables =
-        new TreeMap<>(
-            Map.of("HOME", folder.toString(), "TMPDIR", folder.toString(), "LC_ALL", "C.UTF-8"));
-    if (task != Task.UNPACK) {
-      variables.putAll(network.get());
-    }
-    String request =
-        JsonMapper.shared()
-            .writeValueAsString(
-                Map.of(
-                    "task",
-                    task.name().toLowerCase(Locale.ROOT),
-                    "items",
-                    items,
-                    "source",
-                    source,
-                    "cache",
-                    indexCache.get().toString()));
-    try {
-      ChildProcess.Ended ended =
-          new ChildProcess(
-                  command.get(),
-                  interpreterFits() ? interpreter.libraryPath().addTo(variables) : variables,
-                  folder,
-                  request,
-                  LIMIT)
-              .run(
-                  ChildProcess::text,
-                  _ -> {
-                    check.run();
-                    return false;
-                  });
-      if (ended.exitCode() != 0) {
-        throw new AsamanException(problem(task, items, ended));
-      }
-      return ended.output().strip().lines().toList();
-    } catch (IOException | TimeoutException e) {
-      throw new AsamanException(
-          new Problem.BadTool(
-              "py-rattler", "failed (" + e.getMessage() + ")", "run the command again"),
-          e);
-    }
-  }
+private List<String> run(LinePrograms programs, Task task, List<String> items, Runnable check) {
+JsonMapper json = JsonMapper.shared();
+try { Answer answer = json.readValue(programs.ask(json.writeValueAsString(Map.of("task", task.name().toLowerCase(Locale.ROOT), "items", items)), check), Answer.class);
+if (answer.outcome() != Outcome.DONE) { throw new AsamanException(problem(task, items, answer)); }
+return answer.lines();
+} catch (IOException e) { throw new AsamanException( new Problem.BadTool( "py-rattler", "failed (" + e.getMessage() + ")", "run the command again"), e);
+} catch (InterruptedException _) { Thread.currentThread().interrupt(); throw new CancellationException("interrupted while py-rattler was running"); } }
 
-  private Problem problem(Task task, List<String> items, ChildProcess.Ended ended) {
-    String text = ended.errors().strip().replaceAll("\\s+", " ");
-    String why = " (" + text.substring(0, Math.min(300, text.length())) + ")";
-    if (task == Task.UNPACK) {
-      return new Problem.BadArchive(items.getFirst(), "", "cannot be unpacked" + why);
-    }
-    if (ended.exitCode() == WITHDRAWN) {
-      return new Problem.BadFile(
-          source(),
-          "no longer lists a package that your lock pins" + why,
-          "run asaman lock --upgrade");
-    }
-    return ended.exitCode() == NO_SOLUTION
-        ? new Problem.NotFound(
-            "a toolchain with these versions",
-            "in " + source() + why,
-            "choose other versions, or another --toolchain-mirror")
-        : new Problem.IndexFailed(
-            source(),
-            "cannot be read" + why,
-            "check your network and --toolchain-mirror"
-                + (task == Task.DOWNLOAD
-                    ? "; if the channel has deleted the file, run asaman lock --upgrade"
-                    : ""));
-  }
+private Problem problem(Task task, List<String> items, Answer answer) {
+String why = " (" + Printable.cut(answer.lines().getFirst().strip().replaceAll("\\s+", " "), 300) + ")";
+if (task == Task.UNPACK) { return new Problem.BadArchive(String.valueOf(Path.of(items.getFirst()).getFileName()), "", "cannot be unpacked" + why); }
+return switch (answer.outcome()) {
+case WITHDRAWN -> new Problem.BadFile( source(), "no longer lists a package that your lock pins" + why, "run asaman lock --upgrade");
+case NO_SOLUTION -> new Problem.NotFound( "a toolchain with these versions", "in " + source() + why, "choose other versions, or another --toolchain-mirror");
+case FAILED, DONE -> new Problem.IndexFailed( source(), "cannot be read" + why, "check your network and --toolchain-mirror"); }; }
 
-  private List<String> command() {
-    String python = python().toString();
-    NewFolder library = new NewFolder(store.temporaryFolder("rattler"));
-    try (java.util.zip.ZipFile zip = new java.util.zip.ZipFile(store.path(wheel()).toFile())) {
-      for (var entry : zip.stream().filter(one -> !one.isDirectory()).toList()) {
-        Files.copy(zip.getInputStream(entry), library.place(entry.getName()));
-      }
-    } catch (IOException e) {
-      throw AsamanException.badFile(library.path(), "cannot be written", e, "check the disk");
-    }
-    return List.of(
-        python,
-        "-I",
-        "-S",
-        "-c",
-        Resource.text(Rattler.class, "client.py"),
-        library.path().toString(),
-        Platform.PINNED.condaFolder());
-  }
+private LinePrograms.Start solver() {
+var _ = command.get(); // it may fail, and no relay is open yet
+Map<String, String> variables = new HashMap<>(network.get());
+LoopbackServer relay = channel().relay();
+variables.put("CHANNEL", relay.address().url().toString());
+variables.put("NO_PROXY", relay.address().url().getHost() + "," + variables.getOrDefault("NO_PROXY", variables.getOrDefault("no_proxy", "")));
+ChildProcess client = client(variables);
+return new LinePrograms.Start(client, relay::fault, () -> { relay.close(); store.discard(client.folder()); }); }
 
-  /// The Python of a root never runs the client: other builds use what it unpacks.
+private ChildProcess client(Map<String, String> more) {
+Path home = store.temporaryFolder("rattler");
+SortedMap<String, String> variables = new TreeMap<>(Map.of("HOME", home.toString(), "TMPDIR", home.toString(), "LC_ALL", "C.UTF-8"));
+variables.putAll(more);
+return new ChildProcess(command.get(), interpreterFits() ? interpreter.libraryPath().addTo(variables) : variables, home, "", LIMIT); }
+
+private List<String> command() { String python = python().toString(); NewFolder library = new NewFolder(store.temporaryFolder("rattler")); try (java.util.zip.ZipFile zip = new java.util.zip.ZipFile(store.path(wheel()).toFile())) { for (var entry : zip.stream().filter(one -> !one.isDirectory()).toList()) { Files.copy(zip.getInputStream(entry), library.place(entry.getName())); } } catch (IOException e) { throw AsamanException.badFile(library.path(), "cannot be written", e, "check the disk"); } return List.of( python, "-I", "-S", "-c", Resource.text(Rattler.class, "client.py"), library.path().toString(), Platform.PINNED.condaFolder()); }
+
+/// The Python of a root never runs the client: other builds use what it unpacks.
   private boolean interpreterFits() {
     return interpreter.site().identity().isEmpty()
         && interpreter.tags().stream()

@@ -138,7 +138,7 @@ record RootLayout(Store store) {
   RootFolder write(Digest root) {
     Path work = store.temporaryFolder("root");
     try {
-      new Folders(store).write(root, work.resolve("tree"), this::place);
+      new Folders(store).write(root, work.resolve("tree"), store::share);
       return new RootFolder(store.keepFolder(work.resolve("tree"), "roots", root.hash()), root);
     } catch (IOException e) {
       throw AsamanException.badFile(
@@ -148,31 +148,5 @@ record RootLayout(Store store) {
     }
   }
 
-  /// The store's own file is not executable, so one copy of each program serves all roots.
-  private void place(Digest content, Path target, boolean executable) throws IOException {
-    if (!executable) {
-      store.place(content, target, false);
-      return;
-    }
-    String name = Digest.ofUtf8("program " + content).hash();
-    Optional<Path> shared =
-        store
-            .folder("trees", name)
-            .map(folder -> folder.resolve("file"))
-            .filter(file -> file.toFile().length() == content.size());
-    try {
-      if (shared.isPresent()) {
-        Files.createLink(target, shared.get());
-        return;
-      }
-      store.place(content, target, true);
-      Path folder = store.temporaryFolder("program");
-      Files.createLink(folder.resolve("file"), target);
-      store.keepFolder(folder, "trees", name);
-    } catch (FileSystemException | UnsupportedOperationException _) {
-      // There are no hard links here.
-      Files.deleteIfExists(target);
-      store.place(content, target, true);
-    }
-  }
+  
 }

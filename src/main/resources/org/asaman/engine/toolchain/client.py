@@ -1,37 +1,55 @@
-"""Resolves, downloads and unpacks conda packages with py-rattler. Runs no code of a package.
+"""Resolves and unpacks conda packages with py-rattler. Runs no code of a package.
 
-The request comes on standard input, because a mirror's address may hold a password. The answer is a list of lines.
+It answers each line of its input with a line of JSON. The variable CHANNEL names asaman's relay of the channel's index.
 """
 
 import asyncio
+import functools
 import importlib
 import json
 import os
 import re
 import resource
-import shutil
 import sys
+from dataclasses import dataclass
+from datetime import datetime, timezone
 from typing import Any
-from urllib.parse import unquote, urlsplit
 
+ADDRESS = os.environ.get("CHANNEL", "")
 PLATFORMS = [sys.argv[2], "noarch"]
 # The oldest system that asaman builds on. The answer must not depend on this machine.
 SYSTEM = {"__glibc": "2.17", "__linux": "4.18", "__unix": "0"}
 NOT_BUNDLED = re.compile(r"_.*|.*_linux-.*|cmake|perl|python|swig|tk")
 LARGEST_FILE = 1 << 30
-NO_SOLUTION = 3
-WITHDRAWN = 4
 
 sys.path.insert(0, sys.argv[1])
 rattler: Any = importlib.import_module("rattler")
 errors: Any = importlib.import_module("rattler.exceptions")
 archives: Any = importlib.import_module("rattler.package_streaming")
+known_dependencies: dict[str, set[str]] = {}
 
 
 class Withdrawn(Exception):
     """The channel no longer has what all builds of a lock share."""
 
 
+@dataclass
+class Channel:
+    """The channel as one request sees it: without what is newer than the cutoff, unless it is already pinned."""
+
+    cutoff: datetime | None
+    pinned: list[Any]
+
+    def allows(self, one: Any) -> bool:
+        return not (self.cutoff and one.timestamp and one.timestamp > self.cutoff)
+
+
+@functools.cache
+def gateway() -> Any:
+    return rattler.Gateway(cache_dir=os.getcwd())
+
+
+@functools.cache
 def name_in(requirement: str) -> str:
     return re.split(r"[^\w.+-]", requirement)[0]
 
@@ -44,22 +62,23 @@ def line(one: Any) -> str:
     return f"{one.subdir}/{one.file_name} {one.size} sha256:{(one.sha256 or b'').hex()}"
 
 
-async def builds(channel: Any, gateway: Any, *names: str) -> list[Any]:
-    return [one for part in await gateway.query([channel], PLATFORMS, list(names), recursive=False) for one in part] if names else []
+async def builds(channel: Channel, *names: str) -> list[Any]:
+    parts = await gateway().query([ADDRESS], PLATFORMS, list(names), recursive=False) if names else []
+    return [one for part in parts for one in part if channel.allows(one)]
 
 
-async def versions(channel: Any, gateway: Any, names: list[str]) -> set[str]:
-    return {f"{one.name.normalized} {one.version}" for one in await builds(channel, gateway, *names)}
+async def versions(channel: Channel, names: list[str]) -> set[str]:
+    return {f"{one.name.normalized} {one.version}" for one in await builds(channel, *names)}
 
 
-async def dependencies(channel: Any, gateway: Any, names: list[str]) -> set[str]:
+async def dependencies(channel: Channel, names: list[str]) -> set[str]:
     """Pairs of a package and one of the others that any build of it depends on."""
-    needs = {(one.name.normalized, needed) for one in await builds(channel, gateway, *names) for needed in one.depends}
-    pairs = {(name, name_in(needed)) for name, needed in needs}
-    return {f"{name} {needed}" for name, needed in pairs if needed in names}
+    for one in await builds(channel, *(name for name in names if name not in known_dependencies)):
+        known_dependencies.setdefault(one.name.normalized, set()).update(map(name_in, one.depends))
+    return {f"{name} {needed}" for name in names for needed in known_dependencies.get(name, ()) if needed in names}
 
 
-async def libraries(channel: Any, gateway: Any, release: list[str]) -> set[str]:
+async def libraries(channel: Channel, release: list[str]) -> set[str]:
     """What the channel's build of a project depends on, without Python packages.
 
     Without a version, every build of the project counts.
@@ -67,7 +86,7 @@ async def libraries(channel: Any, gateway: Any, release: list[str]) -> set[str]:
     name = release[0]
     plain = name.removesuffix("-binary")
     for spelling in (name, name.replace("-", "_"), name.replace("-", "."), plain, f"python-{plain}", f"{plain}-python"):
-        found = sorted(filter(is_for_python, await builds(channel, gateway, spelling)), key=lambda one: (one.version, one.build_number))
+        found = sorted(filter(is_for_python, await builds(channel, spelling)), key=lambda one: (one.version, one.build_number))
         if compiled := [one for one in found if one.subdir != "noarch"]:
             break
     else:
@@ -77,12 +96,12 @@ async def libraries(channel: Any, gateway: Any, release: list[str]) -> set[str]:
         compiled = ([one for one in compiled if one.version <= version] or compiled[:1])[-1:]
     needs = {needed for one in compiled for needed in one.depends if not needed.startswith("_")}
     names = {needed.split()[0] for needed in needs}
-    others = await builds(channel, gateway, *names)
+    others = await builds(channel, *names)
     known = {one.name.normalized for one in others} - {one.name.normalized for one in others if is_for_python(one)}
     return {needed for needed in needs if needed.split()[0] in known}
 
 
-async def solution(channel: Any, gateway: Any, specs: list[str]) -> dict[str, Any]:
+async def solution(channel: Channel, specs: list[str]) -> dict[str, Any]:
     """A requirement of a virtual package, such as `__glibc 2.28`, states what the system has."""
     stated = dict(spec.split() for spec in specs if spec.startswith("__"))
     # The channel's own packages have requirements such as `cmdstan 2.37.0`, which the strict reader refuses.
@@ -91,15 +110,16 @@ async def solution(channel: Any, gateway: Any, specs: list[str]) -> dict[str, An
         rattler.GenericVirtualPackage(rattler.PackageName(name), rattler.Version(version), rattler.BuildString("0"))
         for name, version in (SYSTEM | stated).items()
     ]
-    found = await rattler.solve([channel], specs, gateway=gateway, platforms=PLATFORMS, virtual_packages=system)
+    found = await rattler.solve([ADDRESS], specs, gateway=gateway(), platforms=PLATFORMS, virtual_packages=system,
+                                exclude_newer=channel.cutoff, timestamp_policy="allow-missing", locked_packages=channel.pinned)
     return {one.name.normalized: one for one in found}
 
 
-async def solve(channel: Any, gateway: Any, specs: list[str]) -> set[str]:
-    return set(map(line, (await solution(channel, gateway, specs)).values()))
+async def solve(channel: Channel, specs: list[str]) -> set[str]:
+    return set(map(line, (await solution(channel, specs)).values()))
 
 
-async def choose(channel: Any, gateway: Any, requests: list[str]) -> set[str]:
+async def choose(channel: Channel, requests: list[str]) -> set[str]:
     """Solves for one build. `CondaRequest` explains the kinds of requests, and `Solution` those of the answer."""
     kinds = "shared ", "tool ", "named ", "found ", "bound ", "guessed "
     shared, tools, named, found, bounds, guessed = ([text.removeprefix(kind) for text in requests if text.startswith(kind)] for kind in kinds)
@@ -111,7 +131,7 @@ async def choose(channel: Any, gateway: Any, requests: list[str]) -> set[str]:
         """Keeps these requirements if they fit those so far."""
         nonlocal chosen
         try:
-            chosen = await solution(channel, gateway, [*specs, *more])
+            chosen = await solution(channel, [*specs, *more])
         except errors.SolverError:
             return False
         specs.extend(more)
@@ -121,12 +141,12 @@ async def choose(channel: Any, gateway: Any, requests: list[str]) -> set[str]:
         if not await add(*shared):
             raise Withdrawn(", ".join(spec for spec in shared if "==" in spec))
         specs += [*tools, *named]
-        chosen = await solution(channel, gateway, specs)
+        chosen = await solution(channel, specs)
         answer |= {f"dropped {name}" for name in dict.fromkeys(map(name_in, found)) if not await add(name)}
         answer |= {f"relaxed {spec}" for spec in found if spec not in specs and name_in(spec) in specs and not await add(spec)}
     for names in guessed:
         for name in names.split("|"):
-            offered = await builds(channel, gateway, name)
+            offered = await builds(channel, name)
             if offered and not is_for_python(max(offered, key=lambda one: one.version)) and await add(name):
                 found.append(name)
                 break
@@ -134,16 +154,16 @@ async def choose(channel: Any, gateway: Any, requests: list[str]) -> set[str]:
         await add(bound)
     wanted = [name for name in dict.fromkeys(map(name_in, named + found)) if name in chosen]
     for name in wanted:
-        if await builds(channel, gateway, f"{name}-devel") and not await add(f"{name}-devel =={chosen[name].version}"):
+        if await builds(channel, f"{name}-devel") and not await add(f"{name}-devel =={chosen[name].version}"):
             await add(f"{name}-devel {chosen[name].version.segments()[0][0]}.*")
-    for name, newest, _, bound in await held_back(channel, gateway, wanted, specs, chosen):
+    for name, newest, _, bound in await held_back(channel, wanted, specs, chosen):
         if not bound:  # the solver may only have preferred something else
             await add(f"{name} =={newest}")
-    answer |= {"behind " + ";".join(one) for one in await held_back(channel, gateway, wanted, specs, chosen)}
+    answer |= {"behind " + ";".join(one) for one in await held_back(channel, wanted, specs, chosen)}
     return answer | {f"package {line(one)}" for one in chosen.values()}
 
 
-async def held_back(channel: Any, gateway: Any, wanted: list[str], specs: list[str], chosen: dict[str, Any]) -> list[tuple[str, ...]]:
+async def held_back(channel: Channel, wanted: list[str], specs: list[str], chosen: dict[str, Any]) -> list[tuple[str, ...]]:
     """Those of the wanted libraries and their dependencies that are a major version, or two minor ones, behind the newest."""
     names, left = set(), list(wanted)
     while left:
@@ -153,7 +173,7 @@ async def held_back(channel: Any, gateway: Any, wanted: list[str], specs: list[s
     bounds = [("", spec) for spec in specs] + [(name, spec) for name, one in sorted(chosen.items()) for spec in (*one.depends, *one.constrains)]
     behind: list[tuple[str, ...]] = []
     for name in sorted(names):
-        newest = max(await builds(channel, gateway, name), key=lambda one: one.version)
+        newest = max([*await builds(channel, name), chosen[name]], key=lambda one: one.version)
         major, minor = chosen[name].version.as_major_minor() or (sys.maxsize, 0)
         if (newest.version.as_major_minor() or (0, 0)) >= (major, minor + 2):
             holders = (bound for bound in bounds if name_in(bound[1]) == name and not rattler.MatchSpec(bound[1], strict=False).matches(newest))
@@ -161,38 +181,30 @@ async def held_back(channel: Any, gateway: Any, wanted: list[str], specs: list[s
     return behind
 
 
-async def download(client: Any, url: str, target: str) -> None:
-    if url.startswith("file:"):
-        shutil.copyfile(unquote(urlsplit(url).path), target)
-    else:
-        await archives.download_to_path(client, url, target)
-
-
-async def answer(task: str, items: list[str], source: str, cache: str) -> set[str]:
+async def answer(task: str, items: list[str]) -> set[str]:
     if task == "unpack":
         archives.extract(*items)
         return set()
-    channel = rattler.Channel(source)
-    client = rattler.Client.default_client()
-    if task == "download":
-        await asyncio.gather(*(download(client, channel.base_url + path, str(n)) for n, path in enumerate(items)))
-        return set()
-    gateway = rattler.Gateway(cache_dir=cache, client=client)
+    if task == "address":
+        return {rattler.Channel(*items).base_url}
+    cutoffs, pins = ([text.removeprefix(kind) for text in items if text.startswith(kind)] for kind in ("@before ", "@pinned "))
+    channel = Channel(datetime.fromtimestamp(int(cutoffs[0]), timezone.utc) if cutoffs else None, await builds(Channel(None, []), *pins))
     tasks = {"solve": solve, "choose": choose, "versions": versions, "libraries": libraries, "dependencies": dependencies}
-    return await tasks[task](channel, gateway, items)
+    return await tasks[task](channel, [text for text in items if not text.startswith("@")])
 
 
-def main() -> int:
-    request = json.load(sys.stdin)
+def main() -> None:
     resource.setrlimit(resource.RLIMIT_FSIZE, (LARGEST_FILE, LARGEST_FILE))
-    try:
-        lines = asyncio.new_event_loop().run_until_complete(answer(**request))
-    except Exception as error:
-        print(re.sub(r"(?<=://)[^\s/]*@|/t/[^\s/]+", "", str(error)), file=sys.stderr, flush=True)
-        return {"SolverError": NO_SOLUTION, "Withdrawn": WITHDRAWN}.get(type(error).__name__, 1)
-    print("\n".join(sorted(lines)), flush=True)
-    return 0
+    loop = asyncio.new_event_loop()
+    for request in sys.stdin:
+        try:
+            outcome, lines = "DONE", sorted(loop.run_until_complete(answer(**json.loads(request))))
+        except Exception as error:
+            outcome = {"SolverError": "NO_SOLUTION", "Withdrawn": "WITHDRAWN"}.get(type(error).__name__, "FAILED")
+            lines = [str(error).replace(ADDRESS, "")]
+        print(json.dumps({"outcome": outcome, "lines": lines}), flush=True)
 
 
 if __name__ == "__main__":
-    os._exit(main())  # do not wait for the client's threads
+    main()
+    os._exit(0)  # do not wait for the client's threads

@@ -1,5 +1,7 @@
 package org.asaman.engine.hermetic;
 
+import org.asaman.engine.index.CondaChannel;
+import org.asaman.engine.index.IndexConfiguration;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -143,8 +145,7 @@ final class PinChooserTest {
                   index(store, ""),
                   PYTHON,
                   TreeMap::new,
-                  Optional.of(scratch.resolve("channel").toString())),
-              Optional.empty(),
+                  Optional.of(scratch.resolve("channel").toString()), address -> new CondaChannel(address, true, IndexConfiguration.of(), Map.of(), store, _ -> {})), Optional.empty(), Optional::empty,
               _ -> {});
       PackageIndex index = index(store, "--no-index --find-links " + folder);
       SourcePackage source =
