@@ -19,6 +19,7 @@ import sys
 import tempfile
 import time
 
+import channel
 import index
 
 CHECKOUT = pathlib.Path(__file__).resolve().parents[2]
@@ -204,6 +205,7 @@ def main(seed=None):
         report(len(expected) == len(PROJECTS), "a run without faults", ended[1])
 
         faults_of_an_index(scratch)
+        channel.check(CHECKOUT / "asaman", scratch / "channel", report)
         full_disks(scratch, requirements, expected)
         limits(scratch, requirements, expected)
         clocks(scratch, requirements, expected)
