@@ -85,7 +85,9 @@ def check_broken_sdist():
     commit = {"backend.py": BACKEND.replace("    write(pathlib", "    assert not os.path.exists('PKG-INFO')\n    write(pathlib")}
     broken = Release(commit)
     broken.gives("an sdist that does not build is unknown", "", 1, "unknown")
-    broken.gives("and its commit can take its place", "--repository --strict", 0, "compared with a build of its commit")
+    broken.gives("and a finding, as its commit builds", "--repository", 1, "broken-sdist", "compared with a build of its commit")
+    broken.gives("once that is accepted, the commit takes its place", "--repository --strict --accept --reason read", 0, "added 1 decision")
+    (broken.folder / "asaman-accepted.toml").unlink()
     Release(commit, wheel={"tool/strict.py": "CHECK = False\n"}).gives("which a changed wheel fails", "--repository", 1, "a rebuild changes it")
     broken.without("*.whl").gives("without a wheel, such an sdist is a finding", "--repository", 1, "broken-sdist")
 
@@ -116,7 +118,8 @@ def check_what_installers_read():
     for form in (r'!= "\x70osix"', '!=\f"posix"', '!=\n "posix"'):
         other = Release({"fields.txt": fields}, wheel={"tool-1.0.dist-info/METADATA": fields.replace('!= "posix"', form)})
         other.gives(f"the marker {form!r} equals only itself", "--strict", 1, "METADATA")
-    Release(wheel={"other/empty/": ""}).gives("an empty folder adds a package at any depth", "", 1, "empty-folder")
+    for folder in ("other/empty/", "tool-1.0.data/data/bin/other/"):
+        Release(wheel={folder: ""}).gives(f"the empty folder {folder} adds a package", "", 1, "empty-folder")
     twins = {"src/tool/Name.txt": "1\n", "src/tool/name.txt": "2\n"}
     Release(twins).gives("two names may differ only in case", "--strict", 0)
     Release(twins, wheel={"tool/Name.txt": "2\n"}).gives("and both files count", "", 1, "tool/Name.txt")

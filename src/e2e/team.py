@@ -23,7 +23,7 @@ def sync_follows_the_lock(app):
     advice = app.run("asaman sync", "source distribution of closed, member", code=1).partition(", run ")[2]
     app.run(advice, " - web==1", "removed wheels/web-1-", "1 kept (as published: closed, member)", "settings for web apply to no locked version")
     app.run(f"cmp uv.lock before; rm wheels/tool-1*; test ! -e {SITE}/web.py; ls {SITE}/tool.py; asaman lock", "did not change")
-    stopped = f"rm {SITE}/helper-1.dist-info/{{METADATA,RECORD}}"
+    stopped = f"rm {SITE}/helper-1.dist-info/[MR]E*"
     app.run(f"{stopped}; asaman sync --extra :none:; test ! -e {SITE}/helper.py", " - helper==1")
 
     app.run(f"cd {SITE}; echo '# marker' >> lint.py; cd -; asaman sync", " ~ lint==1")

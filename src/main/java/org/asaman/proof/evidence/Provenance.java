@@ -1,5 +1,6 @@
 package org.asaman.proof.evidence;
 
+import java.util.stream.Stream;
 import static org.asaman.formats.evidence.Refusal.unless;
 import static org.asaman.formats.evidence.Statement.text;
 
@@ -108,7 +109,7 @@ public record Provenance(
             .asString("")
             .equals(Imitation.FrontEnd.BDIST_WHEEL.toString())
         && parameters.path("extensions").asBoolean(true)
-        && parameters.path("switches").isEmpty();
+        && Stream.of("switches", "options", "mypyc").allMatch(key -> parameters.path(key).isEmpty());
   }
 
   /// The statement on a wheel of `asaman build`.

@@ -66,7 +66,7 @@ public record Witnesses(
         trust,
         require,
         false,
-        Strictness.NO_NOTES,
+        Strictness.NOTES_FAIL,
         index,
         keep,
         ConcurrentHashMap.newKeySet(),
@@ -251,7 +251,7 @@ public record Witnesses(
       unless(!byRules || strictness.trusts(published.rules()), Refusal.OLD_RULES);
       noted =
           signed != published.result()
-              || (byRules && !Strictness.NO_NOTES.trusts(published.rules()));
+              || (byRules && !Strictness.NOTES_FAIL.trusts(published.rules()));
       result = machineCode && published.rules() >= PROOF_RULES ? signed : signed.withoutProof();
       String summary = result == signed ? published.what() : ResultText.OTHER_COMPILER;
       what = result == Result.MATCH ? summary : result + ": " + summary;

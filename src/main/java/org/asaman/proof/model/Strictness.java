@@ -7,7 +7,7 @@ public enum Strictness {
   DEFAULT(0),
   /// For all who require a better result than the default. Before rules 8, a rule could overrule a
   /// build without a note.
-  NO_NOTES(8),
+  NOTES_FAIL(8),
   /// `--strict`, which also fails the weaker proofs of machine code. Before rules 11, a release
   /// could go around the comparison.
   STRICT(11);

@@ -41,7 +41,7 @@ public record Policy(Result require, VerifyConfig config) {
   public Strictness strictness() {
     return config.isOn(VerifySwitch.STRICT)
         ? Strictness.STRICT
-        : require != Result.COMPILED ? Strictness.NO_NOTES : Strictness.DEFAULT;
+        : require != Result.COMPILED ? Strictness.NOTES_FAIL : Strictness.DEFAULT;
   }
 
   public boolean requiresRepository() {

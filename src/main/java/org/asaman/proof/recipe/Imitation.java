@@ -148,38 +148,7 @@ public record Imitation(
       Optional<Instant> asOf,
       Optional<Compilation> compilation)
       throws InterruptedException {
-    return build(builds, source, variant(source, listing), tools, asOf, compilation);
-  }
-
-  /// Builds [#asInstaller], and compiles no extension module that this way leaves out.
-  public RecipeBuilds.Made buildAsInstaller(
-      RecipeBuilds builds,
-      SourcePackage source,
-      SdistListing listing,
-      RecipeBuilds.Tools tools,
-      Optional<Instant> asOf,
-      Optional<Compilation> compilation)
-      throws InterruptedException {
-    Imitation usual =
-        switches.isEmpty() && mypyc.isEmpty() ? asInstaller() : asInstaller().withoutRepair();
-    return usual.build(
-        builds,
-        source,
-        usual.variant(source, listing).telling("extensions", extensions),
-        tools,
-        asOf,
-        compilation);
-  }
-
-  private RecipeBuilds.Made build(
-      RecipeBuilds builds,
-      SourcePackage source,
-      BuildVariant variant,
-      RecipeBuilds.Tools tools,
-      Optional<Instant> asOf,
-      Optional<Compilation> compilation)
-      throws InterruptedException {
-    RecipeBuilds.Made made =
+    BuildVariant variant = variant(source, listing); RecipeBuilds.Made made =
         compilation
             .flatMap(Compilation::pinned)
             .map(builds::with)

@@ -38,7 +38,7 @@ public record SignedResults(
   private void write(VerificationResult wheel, EvidenceFolder folder) {
     Optional<Votes> votes = wheel.votes();
     Artifact artifact = wheel.artifact();
-    VerificationResult strict = Strictness.NO_NOTES.apply(wheel);
+    VerificationResult strict = Strictness.NOTES_FAIL.apply(wheel);
     RebuildAttempt attempt = wheel.attempt();
     Optional<RecordedWheel> built = built(wheel);
     votes.ifPresent(all -> copy(all, folder));

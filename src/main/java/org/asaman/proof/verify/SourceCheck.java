@@ -1,5 +1,6 @@
 package org.asaman.proof.verify;
 
+import org.asaman.proof.model.Rule;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -88,7 +89,7 @@ final class SourceCheck {
         more.addAll(
             switch (result.outcome()) {
               case Screening _ -> List.of();
-              case RebuildOutcome _ when result.has(Cause.FROM_COMMIT) -> List.of();
+              case RebuildOutcome _ when result.has(Cause.FROM_COMMIT) -> List.of(Finding.of(Rule.BROKEN_SDIST, proof.file()));
               case NotRun _ when !result.has(Cause.NO_SDIST) ->
                   proof.notBuilt("the wheel was not rebuilt");
               case NotRun _, RebuildOutcome _ -> proof.compare(result.attempt());

@@ -11,8 +11,8 @@ final class PinFileTest {
   @CsvSource({
     "pyproject.build.toml, PROJECT_LOCK, run asaman lock .",
     "lib/pyproject.build.toml, PROJECT_LOCK, run asaman lock lib",
-    "pyproject.build.toml, REQUIREMENTS_LOCK, run asaman lock --upgrade a FILE",
-    "all.toml, BUNDLE, run asaman lock --upgrade a FILE and asaman bundle FILE",
+    "pyproject.build.toml, REQUIREMENTS_LOCK, run asaman lock --upgrade a pyproject.txt",
+    "all.toml, BUNDLE, run asaman lock --upgrade a and asaman bundle",
     "a.json, RECORD_OR_RECIPE, make this file again"
   })
   void theKindDecidesTheAdvice(Path path, PinFile.Kind kind, String advice) {

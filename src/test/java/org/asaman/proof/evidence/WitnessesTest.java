@@ -108,7 +108,7 @@ final class WitnessesTest {
       Witnesses reader = witnesses(1, builder("lab", List.of(old.key.verifying()), folder));
       Witnesses.Question question = question(Kind.REBUILD, BadBundles.SHA256);
       assertThat(reader.with(false, Strictness.DEFAULT).ask(question).suffice()).isTrue();
-      assertThat(reader.with(false, Strictness.NO_NOTES).ask(question).suffice())
+      assertThat(reader.with(false, Strictness.NOTES_FAIL).ask(question).suffice())
           .isEqualTo(result == Result.MATCH);
     }
   }

@@ -68,10 +68,10 @@ record FinalComparison(
     }
     if (recipe.hermetic().isEmpty()) {
       judged =
-          withoutItsPins(judged, remarks)
+          heldToItsPins(judged, remarks)
               .plus(
                   InstallerBuild.notes(
-                      task, result, pythons.of(recipe.pythonMinor()).orElseThrow()));
+                      task, result, judged.members(), pythons.of(recipe.pythonMinor()).orElseThrow()));
     }
     wheel
         .refusal()
@@ -103,7 +103,7 @@ record FinalComparison(
 
   /// The tags of a wheel are its uploader's choice. So the name that the source gives its wheel
   /// decides whether the pins were for it.
-  private Judged withoutItsPins(Judged judged, List<String> remarks) {
+  private Judged heldToItsPins(Judged judged, List<String> remarks) {
     Optional<Finding> unproven =
         judged.members().stream().filter(Finding::isMachineCode).findFirst();
     Optional<LockTargets> lock =

@@ -25,7 +25,9 @@ final class InstallerBuild {
 
   /// Builds with the declared backend too, and makes a note of each file that it installs
   /// differently.
-  static List<Finding> notes(RebuildTask task, Rebuild rebuild, RecipeBuilds builds)
+  ///
+/// @param found what the wheel has against its rebuild. Machine code that only looks like the rebuild need not equal this build
+static List<Finding> notes(RebuildTask task, Rebuild rebuild, List<Finding> found, RecipeBuilds builds)
       throws InterruptedException {
     Recipe recipe = rebuild.recipe();
     Imitation way = recipe.imitation();
@@ -37,24 +39,25 @@ final class InstallerBuild {
     try {
 
       RecipeBuilds.Made usual =
-          way.buildAsInstaller(
+          (way.switches().isEmpty() && way.mypyc().isEmpty() ? way.asInstaller() : way.asInstaller().withoutRepair()).build(
               builds,
               task.source(),
               task.listing(),
               recipe.versions(Instant.now()),
               task.crates().upload(),
               recipe.compilation());
-      Set<String> asked = new HashSet<>();
+      Set<String> optional = new HashSet<>();
       if (way.choosesModules()) {
         Stream.of(made, usual)
-            .forEach(one -> asked.addAll(WheelFacts.of(store.path(one.wheel())).machineCode()));
+            .forEach(one -> optional.addAll(WheelFacts.of(store.path(one.wheel())).machineCode()));
       }
       return TwoWheels.compare(
               WheelName.parse(made.fileName()), made.wheel(), usual, task.judge().source(), store)
           .stream()
-          // The source offers these modules as a choice, and they decide the wheel's layout.
+          .filter(one -> one.rule() != Rule.OTHER_COMPILER || found.stream().noneMatch(other -> other.rule() == one.rule() && other.member().equals(one.member())))
+// The source offers these modules as a choice, and they decide the wheel's layout.
           .filter(one ->
-              !(asked.contains(one.member()) && one.published() != one.expected())
+              !(optional.contains(one.member()) && one.published() != one.expected())
                   && !(way.choosesModules() && one.rule() == Rule.WHEEL_TAGS))
           .map(one ->
               one.as(Rule.OTHER_RECIPE)

@@ -231,7 +231,9 @@ public record CommitProof(
               .map(WheelComparison.Mismatch::path)
               .filter(path -> UnstableFile.explains(first, second, released, path))
               .collect(Collectors.toSet());
-      return one -> paths.contains(one.member());
+      // The wheel chooses the recipe, and may choose one that makes the commit unstable.
+boolean excused = !paths.isEmpty() && (reference.way().recipe().isEmpty() || compare(RebuildAttempt.NONE).stream().allMatch(Finding::isNote));
+return one -> excused && paths.contains(one.member());
     }
   }
 

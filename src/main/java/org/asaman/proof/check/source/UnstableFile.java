@@ -10,7 +10,7 @@ import org.asaman.proof.tree.WheelTree;
 
 /// A file that two builds of one commit write differently. That excuses only the lines that vary.
 final class UnstableFile {
-  /// Stands for lines that vary. No line has it.
+  /// Stands for lines that vary. No real line can equal it.
   private static final String GAP = "\n";
 
   private UnstableFile() {}
