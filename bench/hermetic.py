@@ -4,7 +4,7 @@
     hermetic.py systems FOLDER    builds hermetic.txt from one lock, here and on a bare Debian 13, and uses each wheel
     hermetic.py survey FOLDER     builds each entry of hermetic-fresh.toml with no setting, and runs its job in a bare Debian 12
     hermetic.py known FOLDER      the same for hermetic-known.toml; this takes more than an hour
-    hermetic.py cost FOLDER       times a first and a second run for four small releases, beside uv
+    hermetic.py cost FOLDER       times a first build and an update of four small releases, beside uv
 
 FOLDER keeps what was built, so you can stop at any time.
 """
@@ -17,11 +17,13 @@ import re
 import socket
 import subprocess
 import tempfile
-import time
 import zipfile
+from collections.abc import Sequence
+from functools import partial
 from pathlib import Path
 
 import tomllib
+from measure import Figures, in_turn, table
 
 HERE = Path(__file__).resolve().parent
 SMALL = "cffi==2.1.1\nmarkupsafe==3.0.4\npsycopg2==2.9.13\npycparser==3.12\n"
@@ -122,17 +124,29 @@ def survey(asaman: Path, folder: Path, sample: str, only: str) -> None:
 
 
 def cost(asaman: Path, folder: Path) -> None:
-    own = project(folder / "cost", SMALL)
-    uv = next(asaman.parent.glob(".tools/uv-*/uv"))
-    print("| run | seconds | MB from conda-forge |\n| --- | --- | --- |")
-    with tempfile.TemporaryDirectory(dir=folder) as cache:
-        ours = (asaman, "build", "--hermetic", "--python", "3.11", "--no-hash", "--cache-dir", f"{cache}/asaman")
-        places = ("--python", "/usr/bin/python3", "--target", f"{cache}/target", "--cache-dir", f"{cache}/uv")
-        peer = (uv, "pip", "install", "--native-tls", "--no-binary", ":all:", "-r", "requirements.txt", *places)
-        for name, words in (("first", ours), ("second", ours), ("uv, with this machine's compiler", peer)):
-            began = time.monotonic()
-            downloads = re.findall(r"conda-forge \((\d+) MB\)", run(*words, cwd=own))
-            print(f"| {name} | {time.monotonic() - began:.1f} | {sum(map(int, downloads))} |", flush=True)
+    own = folder / "cost"
+    ours = [asaman, "build", "--hermetic", "--python", "3.11", "--no-hash", "--cache-dir", "cache"]
+    peer = [next(asaman.parent.glob(".tools/uv-*/uv")), "pip", "install", "--native-tls", "--no-binary", ":all:", "-r", "requirements.txt",
+            "--python", "/usr/bin/python3", "--target", "target", "--cache-dir", "uv"]
+
+    def measure(words: Sequence[object], requirements: str, removed: str, _run: int) -> Figures:
+        run("rm", "-rf", *removed.split(), cwd=project(own, requirements))
+        os.sync()
+        figures = Figures([(own, words)])
+        if "cache" in removed:
+            files = {(facts := path.lstat()).st_ino: facts.st_size for path in (own / "cache").rglob("*") if path.is_file()}
+            print(f"the cache has {sum(files.values()) / 1e6:.0f} MB in {len(files)} files")
+        return figures
+
+    updated = SMALL.replace("2.9.13", "2.9.11")
+    first = {"uv, empty cache": partial(measure, peer, SMALL, "uv target"),
+             "no lock, empty cache": partial(measure, ours, SMALL, "cache wheels requirements.build.toml verified-requirements.txt"),
+             "a lock, empty cache": partial(measure, ours, SMALL, "cache wheels")}
+    later = {"uv, another psycopg2": partial(measure, peer, updated, ""),
+             "tools in the cache, another psycopg2": partial(measure, [asaman, "sync", "--no-install", *ours[2:]], updated, "")}
+    measured = in_turn(3, first | later)
+    for rows in (first, later):
+        print(table({name: measured[name] for name in rows}, next(iter(rows))))
 
 
 if __name__ == "__main__":

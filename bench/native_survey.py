@@ -26,7 +26,7 @@ def reported(report: Path) -> list[str]:
         if proof and wheel["result"] == "differs" and wheel["members"][0]["member"] not in proof[0]:
             proof.append(wheel["summary"].split(";")[0])
         why = "; ".join(proof or [wheel["summary"]]).replace("|", "\\|")
-        cells.append(f"`{wheel['result']}` | {why}")
+        cells.append(f"`{wheel['result']}`{', weaker' if 'other-instructions' in wheel['causes'] else ''} | {why}")
     return cells
 
 

@@ -7,7 +7,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
@@ -24,7 +23,6 @@ import org.asaman.engine.request.Settings;
 import org.asaman.engine.service.BuildService;
 import org.asaman.engine.store.HostFiles;
 import org.asaman.engine.store.Store;
-import org.asaman.formats.config.Config;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.Printable;
 import org.asaman.formats.project.ProjectFiles;
@@ -58,10 +56,10 @@ final class SyncMemory implements Listener {
     // These settings may lie in many files, so they are read each time. Any Python will do for
     // that.
     String installer =
-        InstallerReader.beside(request.input(),
+        InstallerReader.beside(
+                request.input(),
                 service.environment(),
                 LockedInterpreter.hermetic("3.99").linuxMarkers())
-            
             .state();
     key =
         Digest.ofUtf8(

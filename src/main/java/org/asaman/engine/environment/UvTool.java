@@ -1,6 +1,5 @@
 package org.asaman.engine.environment;
 
-import org.asaman.engine.index.LoopbackServer;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Path;
@@ -17,6 +16,7 @@ import java.util.stream.Collectors;
 import org.asaman.engine.index.Index;
 import org.asaman.engine.index.IndexConfiguration;
 import org.asaman.engine.index.IndexRelay;
+import org.asaman.engine.index.LoopbackServer;
 import org.asaman.engine.index.PackageIndex;
 import org.asaman.engine.process.ChildProcess;
 import org.asaman.engine.process.OperatingSystem;

@@ -1,34 +1,25 @@
 package org.asaman.engine.index;
 
 import com.sun.net.httpserver.HttpExchange;
-import com.sun.net.httpserver.HttpServer;
 import java.io.IOException;
-import java.io.OutputStream;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
-import java.nio.file.Files;
 import java.util.List;
 import java.util.Optional;
-import java.util.UUID;
-import java.util.concurrent.atomic.AtomicReference;
 import org.asaman.engine.store.Store;
 import org.asaman.formats.digest.Digest;
-import org.asaman.formats.problem.AsamanException;
-import org.asaman.formats.problem.Problem;
-import org.asaman.formats.problem.SetupException;
-import org.asaman.formats.problem.Wording;
 import org.asaman.formats.requirements.ProjectName;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.ObjectNode;
 
 /// Offers the wheels of a [PackageIndex] as one index on the loopback address, so that a resolver
-/// follows our pins and logins. 
+/// follows our pins and logins.
 public record IndexRelay(PackageIndex index, Store store) {
-public LoopbackServer start() { return new LoopbackServer("uv", (path, exchange) -> answer(path.split("/"), exchange)); }
+  public LoopbackServer start() {
+    return new LoopbackServer("uv", (path, exchange) -> answer(path.split("/"), exchange));
+  }
 
-/// @param path the project, and for a wheel its number and name
-private void answer(String[] path, HttpExchange exchange) throws IOException {
+  /// @param path the project, and for a wheel its number and name
+  private void answer(String[] path, HttpExchange exchange) throws IOException {
     if (exchange.getRequestMethod().equals("HEAD")) {
       exchange.sendResponseHeaders(
           200, -1); // offers no ranges, so the whole wheel is fetched and checked
@@ -70,6 +61,4 @@ private void answer(String[] path, HttpExchange exchange) throws IOException {
     }
     return JsonMapper.shared().writeValueAsBytes(page);
   }
-
-  
 }

@@ -374,6 +374,10 @@ public final class InstallerReader {
     }
   }
 
-/// The settings for a lock or requirements file, without reading that file.
-public static InstallerConfig beside(Path input, Map<String, String> environment, Map<String, String> markers) { return new InstallerReader(input, List.of(), environment, markers).read(Config.NONE, List.of(), Set.of()); }
+  /// The settings for a lock or requirements file, without reading that file.
+  public static InstallerConfig beside(
+      Path input, Map<String, String> environment, Map<String, String> markers) {
+    return new InstallerReader(input, List.of(), environment, markers)
+        .read(Config.NONE, List.of(), Set.of());
+  }
 }

@@ -1,15 +1,9 @@
 package org.asaman.engine.plan;
 
-import org.asaman.engine.environment.AsOf;
-import org.asaman.engine.index.CondaChannel;
-import org.asaman.engine.installer.InstallerReader;
-import org.asaman.formats.config.InstallerSettings;
-import java.time.Instant;
-import org.asaman.engine.index.Lazy;
-import java.util.stream.Stream;
 import static org.asaman.formats.problem.AsamanException.refuseIf;
 
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -21,12 +15,16 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.asaman.engine.environment.AsOf;
 import org.asaman.engine.event.Listener;
 import org.asaman.engine.exec.RootSystem;
 import org.asaman.engine.exec.SandboxChoice;
 import org.asaman.engine.exec.Toolchains;
-import org.asaman.engine.index.IndexOptions;
+import org.asaman.engine.index.CondaChannel;
+import org.asaman.engine.index.Lazy;
 import org.asaman.engine.index.Once;
+import org.asaman.engine.installer.InstallerReader;
 import org.asaman.engine.platform.Platform;
 import org.asaman.engine.process.OperatingSystem;
 import org.asaman.engine.python.Interpreter;
@@ -37,6 +35,7 @@ import org.asaman.engine.system.TargetSystem;
 import org.asaman.engine.toolchain.CondaForge;
 import org.asaman.engine.toolchain.PinnedToolchain;
 import org.asaman.engine.toolchain.Rattler;
+import org.asaman.formats.config.InstallerSettings;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.requirements.Version;
@@ -150,7 +149,10 @@ public final class Systems {
 
   /// conda-forge or its mirror. Its client comes from the plan's index.
   public CondaForge channel(BuildPlan plan) {
-    return channels.get(List.of(plan.index(), plan.request().requirements(), plan.request().projects()), () -> { Optional<String> mirror = plan.request().settings().toolchain().mirror();
+    return channels.get(
+        List.of(plan.index(), plan.request().requirements(), plan.request().projects()),
+        () -> {
+          Optional<String> mirror = plan.request().settings().toolchain().mirror();
           Indexes indexes = Indexes.of(plan, host, listener);
           Rattler client =
               new Rattler(
@@ -158,15 +160,50 @@ public final class Systems {
                   indexes.tools(),
                   plan.python(),
                   indexes.uv()::networkVariables,
-                  mirror, address -> new CondaChannel(address, mirror.isPresent(), indexes.configuration().get(), host.environment(), host.store(), listener)); return new CondaForge(host.store(), client, plan.request().offline(), new Lazy<>(() -> cutoff(plan)), listener); }); }
+                  mirror,
+                  address ->
+                      new CondaChannel(
+                          address,
+                          mirror.isPresent(),
+                          indexes.configuration().get(),
+                          host.environment(),
+                          host.store(),
+                          listener));
+          return new CondaForge(
+              host.store(),
+              client,
+              plan.request().offline(),
+              new Lazy<>(() -> cutoff(plan)),
+              listener);
+        });
+  }
 
-/// `--exclude-newer`, or else the installer's cooldown. The date of a source does not count, as libraries need their security fixes.
-private Optional<Instant> cutoff(BuildPlan plan) {
-BuildRequest request = plan.request(); Map<String, String> markers = plan.python().markers();
-return request.settings().asOf().filter(date -> date.reason() == AsOf.Reason.ASKED).map(AsOf::instant).or(() ->
-Stream.concat(request.requirements().stream().map(file -> InstallerReader.beside(file, host.environment(), markers)),
-(request.requirements().isEmpty() && request.projects().isEmpty() ? Stream.of(Path.of("")) : request.projects().stream()).map(folder -> InstallerReader.ofProject(folder, host.environment(), markers)))
-.map(installer -> new InstallerSettings(installer.shared()).cooldown().cutoff(AsOf.today(Instant.now()).instant())).filter(Instant.MAX::isAfter).min(Comparator.naturalOrder())); }
+  /// `--exclude-newer`, or else the installer's cooldown. The date of a source does not count, as
+  /// libraries need their security fixes.
+  private Optional<Instant> cutoff(BuildPlan plan) {
+    BuildRequest request = plan.request();
+    Map<String, String> markers = plan.python().markers();
+    return request
+        .settings()
+        .asOf()
+        .filter(date -> date.reason() == AsOf.Reason.ASKED)
+        .map(AsOf::instant)
+        .or(() ->
+            Stream.concat(
+                    request.requirements().stream()
+                        .map(file -> InstallerReader.beside(file, host.environment(), markers)),
+                    (request.requirements().isEmpty() && request.projects().isEmpty()
+                            ? Stream.of(Path.of(""))
+                            : request.projects().stream())
+                        .map(folder ->
+                            InstallerReader.ofProject(folder, host.environment(), markers)))
+                .map(installer ->
+                    new InstallerSettings(installer.shared())
+                        .cooldown()
+                        .cutoff(AsOf.today(Instant.now()).instant()))
+                .filter(Instant.MAX::isAfter)
+                .min(Comparator.naturalOrder()));
+  }
 
   /// The interpreters that a verification may run, first the one that the wheels are for.
   public List<Interpreter> toVerify(BuildRequest request, boolean all) {

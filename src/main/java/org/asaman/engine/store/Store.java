@@ -1,9 +1,5 @@
 package org.asaman.engine.store;
 
-import java.util.concurrent.ConcurrentHashMap;
-import java.nio.file.attribute.FileTime;
-import java.time.Instant;
-import java.util.Set;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -17,12 +13,16 @@ import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
 import java.security.DigestOutputStream;
 import java.security.MessageDigest;
+import java.time.Instant;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CancellationException;
+import java.util.concurrent.ConcurrentHashMap;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
 
@@ -39,9 +39,9 @@ public final class Store implements AutoCloseable {
   private static final int SMALL = 1 << 20;
 
   /// A smaller program is copied for each use, as plain files often have the same content.
-private static final int SMALLEST_PROGRAM = 4096;
+  private static final int SMALLEST_PROGRAM = 4096;
 
-/// Bytes of a SHA-256.
+  /// Bytes of a SHA-256.
   private static final int HASH = 32;
 
   private static final String HINT =
@@ -52,8 +52,8 @@ private static final int SMALLEST_PROGRAM = 4096;
   private final Workspace workspace;
   private final Usage usage;
 
-/// The files of toolchains that this run has hashed.
-private final Set<Digest> hashed = ConcurrentHashMap.newKeySet();
+  /// The files of toolchains that this run has hashed.
+  private final Set<Digest> hashed = ConcurrentHashMap.newKeySet();
 
   private Store(StoreAccess access, Workspace workspace) {
     this.root = access.root();
@@ -155,13 +155,22 @@ private final Set<Digest> hashed = ConcurrentHashMap.newKeySet();
   }
 
   /// Takes a file of a toolchain out of a [#temporaryFolder], for [#share].
-public Digest moveIn(Path file, boolean executable) throws IOException { Digest digest = Digest.ofFile(file);
-if (!has(digest)) { Files.setLastModifiedTime(file, FileTime.from(Instant.now())); keep(file, digest, executable && digest.size() >= SMALLEST_PROGRAM); hashed.add(digest); }
-return digest; }
+  public Digest moveIn(Path file, boolean executable) throws IOException {
+    Digest digest = Digest.ofFile(file);
+    if (!has(digest)) {
+      Files.setLastModifiedTime(file, FileTime.from(Instant.now()));
+      keep(file, digest, executable && digest.size() >= SMALLEST_PROGRAM);
+      hashed.add(digest);
+    }
+    return digest;
+  }
 
-private void keep(Path temporary, Digest digest) throws IOException { keep(temporary, digest, false); }
+  private void keep(Path temporary, Digest digest) throws IOException {
+    keep(temporary, digest, false);
+  }
 
-private void keep(Path temporary, Digest digest, boolean executable) throws IOException { Permissions.set(temporary, executable ? "r-xr-xr-x" : "r--r--r--");
+  private void keep(Path temporary, Digest digest, boolean executable) throws IOException {
+    Permissions.set(temporary, executable ? "r-xr-xr-x" : "r--r--r--");
     try {
       move(temporary, file("cas", digest));
     } catch (FileSystemException e) {
@@ -192,16 +201,30 @@ private void keep(Path temporary, Digest digest, boolean executable) throws IOEx
   ///
   /// Where that can be it is a further name of the file in the store: to be read, never written.
   public void place(Digest digest, Path target, boolean executable) throws IOException {
-    place(path(digest), digest.size(), target, executable); }
+    place(path(digest), digest.size(), target, executable);
+  }
 
-/// The same for a file of a toolchain. A run checks it once, and all roots share one copy of a program too.
-public void share(Digest digest, Path target, boolean executable) throws IOException {
-Path content = hashed.contains(digest) ? file("cas", digest) : path(digest); hashed.add(digest);
-if (executable && digest.size() >= SMALLEST_PROGRAM && !Permissions.isExecutable(content)) { keep(Files.copy(content, workspace.newFile()), digest, true); }
-place(content, digest.size(), target, executable); }
+  /// The same for a file of a toolchain. A run checks it once, and all roots share one copy of a
+  /// program too.
+  public void share(Digest digest, Path target, boolean executable) throws IOException {
+    Path content = hashed.contains(digest) ? file("cas", digest) : path(digest);
+    hashed.add(digest);
+    if (executable && digest.size() >= SMALLEST_PROGRAM && !Permissions.isExecutable(content)) {
+      keep(Files.copy(content, workspace.newFile()), digest, true);
+    }
+    place(content, digest.size(), target, executable);
+  }
 
-private static void place(Path content, long size, Path target, boolean executable) throws IOException {
-if (!executable || size >= SMALLEST_PROGRAM) { try { Files.createLink(target, content); if (Permissions.isExecutable(target) == executable) { return; } Files.delete(target); } catch (NoSuchFileException | FileAlreadyExistsException e) {
+  private static void place(Path content, long size, Path target, boolean executable)
+      throws IOException {
+    if (!executable || size >= SMALLEST_PROGRAM) {
+      try {
+        Files.createLink(target, content);
+        if (Permissions.isExecutable(target) == executable) {
+          return;
+        }
+        Files.delete(target);
+      } catch (NoSuchFileException | FileAlreadyExistsException e) {
         throw e;
       } catch (FileSystemException | UnsupportedOperationException _) {
         // No links here, or too many of this one.
@@ -358,7 +381,8 @@ if (!executable || size >= SMALLEST_PROGRAM) { try { Files.createLink(target, co
   /// For a run that lives for long: it no longer needs what it used before, but for what stores
   /// that it opened since have used.
   public void forget() {
-    hashed.clear(); try {
+    hashed.clear();
+    try {
       workspace.renew();
     } catch (IOException _) {
       // Then more is kept than it needs.

@@ -1,9 +1,7 @@
 package org.asaman.engine.toolchain;
 
-import java.time.Instant;
-import java.util.function.Supplier;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Path;
+import java.time.Instant;
 import java.time.LocalDate;
 import java.time.ZoneOffset;
 import java.util.ArrayDeque;
@@ -13,7 +11,6 @@ import java.util.Comparator;
 import java.util.Deque;
 import java.util.HashMap;
 import java.util.HashSet;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -21,9 +18,9 @@ import java.util.SequencedMap;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.asaman.engine.event.Event;
 import org.asaman.engine.event.Listener;
 import org.asaman.engine.exec.RootFolder;
 import org.asaman.engine.index.Once;
@@ -34,7 +31,6 @@ import org.asaman.formats.config.PackageConfig;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
-import org.asaman.formats.problem.Wording;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.Version;
@@ -45,13 +41,19 @@ public final class CondaForge {
   private final Store store;
   private final Rattler client;
   private final Optional<String> offline;
-  private final PackageSupply supply; private final Supplier<Optional<Instant>> cutoff;
+  private final PackageSupply supply;
+  private final Supplier<Optional<Instant>> cutoff;
   private final Once<PinnedToolchain, InstalledToolchain> installed = new Once<>();
   private final Once<PinnedToolchain, RootFolder> roots = new Once<>();
 
   /// @param offline where everything comes from, if no network is used
   /// @param cutoff the user takes no package that is newer
-public CondaForge(Store store, Rattler client, Optional<String> offline, Supplier<Optional<Instant>> cutoff, Listener listener) {
+  public CondaForge(
+      Store store,
+      Rattler client,
+      Optional<String> offline,
+      Supplier<Optional<Instant>> cutoff,
+      Listener listener) {
     if (!Platform.PINNED.isThisMachine()) {
       throw new AsamanException(
           new Problem.Usage(
@@ -61,7 +63,8 @@ public CondaForge(Store store, Rattler client, Optional<String> offline, Supplie
     this.store = store;
     this.client = client;
     this.offline = offline;
-    this.supply = new PackageSupply(store, client, offline, listener); this.cutoff = cutoff;
+    this.supply = new PackageSupply(store, client, offline, listener);
+    this.cutoff = cutoff;
   }
 
   /// The versions on offer, oldest first. The list is cached for a day.
@@ -89,16 +92,30 @@ public CondaForge(Store store, Rattler client, Optional<String> offline, Supplie
 
   /// Chooses the packages, and downloads none. The cache keeps the choice.
   public PinnedToolchain resolve(ToolchainSpec spec) {
-    return solve(spec, withGlibc(spec), false); }
+    return solve(spec, withGlibc(spec), false);
+  }
 
   /// The same within the user's cutoff. With `refresh` it ignores an earlier choice.
-public PinnedToolchain resolve(ToolchainSpec spec, boolean refresh) { return solve(spec, withCutoff(withGlibc(spec), List.of()), refresh); }
+  public PinnedToolchain resolve(ToolchainSpec spec, boolean refresh) {
+    return solve(spec, withCutoff(withGlibc(spec), List.of()), refresh);
+  }
 
-/// What a lock already pins stays allowed, however new it is.
-private List<String> withCutoff(List<String> items, List<CondaPackage> pinned) {
-return Stream.concat(items.stream(), cutoff.get().stream().flatMap(moment -> Stream.concat(Stream.of("@before " + moment.getEpochSecond()), pinned.stream().map(one -> "@pinned " + one.requirement())))).toList(); }
+  /// What a lock already pins stays allowed, however new it is.
+  private List<String> withCutoff(List<String> items, List<CondaPackage> pinned) {
+    return Stream.concat(
+            items.stream(),
+            cutoff.get().stream()
+                .flatMap(moment ->
+                    Stream.concat(
+                        Stream.of("@before " + moment.getEpochSecond()),
+                        pinned.stream().map(one -> "@pinned " + one.requirement()))))
+        .toList();
+  }
 
-private PinnedToolchain solve(ToolchainSpec spec, List<String> items, boolean refresh) { return ask(Rattler.Task.SOLVE, items,
+  private PinnedToolchain solve(ToolchainSpec spec, List<String> items, boolean refresh) {
+    return ask(
+        Rattler.Task.SOLVE,
+        items,
         spec.isHermetic() ? today() : "",
         refresh,
         lines -> new PinnedToolchain(spec, lines.stream().map(CondaPackage::parse).toList()));
@@ -115,12 +132,15 @@ private PinnedToolchain solve(ToolchainSpec spec, List<String> items, boolean re
                     .anyMatch(part -> part.packageName.equals(one.name())))
             .map(CondaPackage::requirement);
     return ask(
-        Rattler.Task.CHOOSE, withCutoff(Stream.concat(
-                Stream.concat(withGlibc(shared.spec()).stream(), exact)
-                    .map(CondaRequest.Kind.SHARED::of),
-                requests.stream())
-            .map(CondaRequest::toString)
-            .toList(), shared.packages()),
+        Rattler.Task.CHOOSE,
+        withCutoff(
+            Stream.concat(
+                    Stream.concat(withGlibc(shared.spec()).stream(), exact)
+                        .map(CondaRequest.Kind.SHARED::of),
+                    requests.stream())
+                .map(CondaRequest::toString)
+                .toList(),
+            shared.packages()),
         today(),
         refresh,
         lines -> Solution.parse(shared.spec(), lines));
@@ -222,7 +242,9 @@ private PinnedToolchain solve(ToolchainSpec spec, List<String> items, boolean re
             new InstalledToolchain(
                 store,
                 new ToolchainLayout(store)
-                    .of(List.copyOf(supply.unpack(toolchain.spec(), toolchain.packages()).values()))));
+                    .of(
+                        List.copyOf(
+                            supply.unpack(toolchain.spec(), toolchain.packages()).values()))));
   }
 
   /// The digest of the root that hermetic packages make. The cache keeps it without the packages.
@@ -246,7 +268,8 @@ private PinnedToolchain solve(ToolchainSpec spec, List<String> items, boolean re
                   RootFolder root =
                       layout.write(
                           layout.of(
-                              supply.unpack(toolchain.spec(), toolchain.packages()), toolchain.spec()));
+                              supply.unpack(toolchain.spec(), toolchain.packages()),
+                              toolchain.spec()));
                   store.cache(rootKey(toolchain), root.digest());
                   return root;
                 }));
@@ -299,8 +322,6 @@ private PinnedToolchain solve(ToolchainSpec spec, List<String> items, boolean re
               "lists an unusable package: " + e.getMessage(),
               "choose other versions, or another --toolchain-mirror"),
           e);
-    } 
+    }
   }
-
-  
 }

@@ -1,6 +1,5 @@
 package org.asaman.engine.toolchain;
 
-import java.util.TreeMap;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
@@ -8,6 +7,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -38,9 +38,11 @@ record PackageTrees(Store store, Rattler client, boolean forRoot) {
 
   private static final long LARGEST_CHANGED = 512L << 20;
 
-  boolean isKnown(CondaPackage one) { return store.cachedDigest(key(one)).isPresent(); }
+  boolean isKnown(CondaPackage one) {
+    return store.cachedDigest(key(one)).isPresent();
+  }
 
-Optional<Digest> cached(CondaPackage one) {
+  Optional<Digest> cached(CondaPackage one) {
     return store.cachedDigest(key(one)).filter(tree -> Tree.isWhole(tree, store));
   }
 
@@ -66,7 +68,8 @@ Optional<Digest> cached(CondaPackage one) {
     Tree tree = new Tree();
     Relocation relocation = forRoot ? Relocation.of(folder) : new Relocation(Map.of());
     // Files can be hard links of each other, so all modes are read before the store changes any.
-Map<String, Boolean> executable = new TreeMap<>(); try (Stream<Path> files = Files.walk(folder)) {
+    Map<String, Boolean> executable = new TreeMap<>();
+    try (Stream<Path> files = Files.walk(folder)) {
       for (Path file : files.toList()) {
         String path = PortablePath.between(folder, file);
         if ((forRoot ? UNUSED_IN_ROOT : UNUSED).matcher(path).matches()) {
@@ -81,12 +84,21 @@ Map<String, Boolean> executable = new TreeMap<>(); try (Stream<Path> files = Fil
     } catch (UncheckedIOException e) {
       throw e.getCause();
     }
-    for (var file : executable.entrySet()) { tree.file(file.getKey(), content(file.getKey(), folder.resolve(file.getKey()), file.getValue(), relocation), file.getValue()); } return tree.store(store);
+    for (var file : executable.entrySet()) {
+      tree.file(
+          file.getKey(),
+          content(file.getKey(), folder.resolve(file.getKey()), file.getValue(), relocation),
+          file.getValue());
+    }
+    return tree.store(store);
   }
 
-  private Digest content(String path, Path file, boolean executable, Relocation relocation) throws IOException {
+  private Digest content(String path, Path file, boolean executable, Relocation relocation)
+      throws IOException {
     if (relocation.changes(path)) {
-      byte[] relocated = relocation.apply(path, whole(file)); Files.delete(file); Files.write(file, relocated);
+      byte[] relocated = relocation.apply(path, whole(file));
+      Files.delete(file);
+      Files.write(file, relocated);
     }
     if (path.startsWith("lib/gcc/") && path.endsWith("/specs") && Files.size(file) < 1 << 20) {
       return withoutRunPath(file);

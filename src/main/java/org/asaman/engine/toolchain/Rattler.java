@@ -1,32 +1,29 @@
 package org.asaman.engine.toolchain;
 
-import java.util.concurrent.CancellationException;
-import org.asaman.engine.index.CondaChannel;
-import java.util.function.Function;
-import java.util.HashMap;
-import org.asaman.engine.process.LinePrograms;
-import org.asaman.engine.index.LoopbackServer;
-import org.asaman.formats.problem.Printable;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.concurrent.TimeoutException;
+import java.util.concurrent.CancellationException;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.asaman.engine.exec.Toolchains;
+import org.asaman.engine.index.CondaChannel;
 import org.asaman.engine.index.DistributionFile;
 import org.asaman.engine.index.Lazy;
+import org.asaman.engine.index.LoopbackServer;
 import org.asaman.engine.index.PackageIndex;
 import org.asaman.engine.platform.Platform;
 import org.asaman.engine.process.ChildProcess;
+import org.asaman.engine.process.LinePrograms;
 import org.asaman.engine.process.SearchPath;
 import org.asaman.engine.python.Interpreter;
 import org.asaman.engine.store.NewFolder;
@@ -34,6 +31,7 @@ import org.asaman.engine.store.Resource;
 import org.asaman.engine.store.Store;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.Printable;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.requirements.Hash;
 import org.asaman.formats.requirements.ProjectName;
@@ -48,7 +46,7 @@ public final class Rattler {
       new Digest("01f325df4a174af9f7ebdc286f2c8dcda71f9719d2c3a96c8d6768aa76714a6d", 26_713_077);
   private static final String CHANNEL = "conda-forge";
   private static final int OLDEST_PYTHON = 10;
-  
+
   private static final Duration LIMIT = Duration.ofMinutes(30);
   private final Store store;
   private final PackageIndex index;
@@ -59,14 +57,22 @@ public final class Rattler {
 
   private final Lazy<CondaChannel> channel;
 
-/// One, so that a run reads the channel's index once.
-private final LinePrograms solver = new LinePrograms(1, this::solver);
+  /// One, so that a run reads the channel's index once.
+  private final LinePrograms solver = new LinePrograms(1, this::solver);
 
-private final LinePrograms unpackers = new LinePrograms(Runtime.getRuntime().availableProcessors(), () -> new LinePrograms.Start(client(Map.of()), Optional::empty, () -> {}));
+  private final LinePrograms unpackers =
+      new LinePrograms(
+          Runtime.getRuntime().availableProcessors(),
+          () -> new LinePrograms.Start(client(Map.of()), Optional::empty, () -> {}));
 
-record Answer(Outcome outcome, List<String> lines) {}
+  record Answer(Outcome outcome, List<String> lines) {}
 
-enum Outcome { DONE, NO_SOLUTION, WITHDRAWN, FAILED }
+  enum Outcome {
+    DONE,
+    NO_SOLUTION,
+    WITHDRAWN,
+    FAILED
+  }
 
   /// What `client.py` can do.
   enum Task {
@@ -75,29 +81,41 @@ enum Outcome { DONE, NO_SOLUTION, WITHDRAWN, FAILED }
     CHOOSE,
     LIBRARIES,
     DEPENDENCIES,
-    ADDRESS, UNPACK
+    ADDRESS,
+    UNPACK
   }
 
-  /// @param network the variables that name proxies and certificates, for shards on another host than the channel
-/// @param open gives the channel at an address
-public Rattler(
+  /// @param network the variables that name proxies and certificates, for shards on another host
+  ///   than the channel
+  /// @param open gives the channel at an address
+  public Rattler(
       Store store,
       PackageIndex index,
       Interpreter interpreter,
       Supplier<SortedMap<String, String>> network,
-      Optional<String> mirror, Function<String, CondaChannel> open) {
+      Optional<String> mirror,
+      Function<String, CondaChannel> open) {
     this.store = store;
     this.index = index;
-    
+
     this.interpreter = interpreter;
     this.network = network;
     this.source =
         mirror
             .map(text ->
                 text.contains("://") ? text : Path.of(text).toAbsolutePath().toUri().toString())
-            .orElse(CHANNEL); this.channel = new Lazy<>(() -> open.apply(mirror.isPresent() ? source : run(unpackers, Task.ADDRESS, List.of(CHANNEL), () -> {}).getFirst())); }
+            .orElse(CHANNEL);
+    this.channel =
+        new Lazy<>(() ->
+            open.apply(
+                mirror.isPresent()
+                    ? source
+                    : run(unpackers, Task.ADDRESS, List.of(CHANNEL), () -> {}).getFirst()));
+  }
 
-CondaChannel channel() { return channel.get(); }
+  CondaChannel channel() {
+    return channel.get();
+  }
 
   /// The channel or its mirror, without a password or token.
   String source() {
@@ -123,47 +141,121 @@ CondaChannel channel() { return channel.get(); }
   }
 
   /// Asks the channel's index, and returns the lines of the answer.
-List<String> ask(Task task, List<String> items) { return run(solver, task, items, () -> {}); }
+  List<String> ask(Task task, List<String> items) {
+    return run(solver, task, items, () -> {});
+  }
 
-/// Unpacks an archive into a new folder.
-///
-/// @param check is called again and again, and may throw to end the work
-void unpack(Path archive, Path target, Runnable check) { var _ = run(unpackers, Task.UNPACK, List.of(archive.toString(), target.toString()), check); }
+  /// Unpacks an archive into a new folder.
+  ///
+  /// @param check is called again and again, and may throw to end the work
+  void unpack(Path archive, Path target, Runnable check) {
+    var _ = run(unpackers, Task.UNPACK, List.of(archive.toString(), target.toString()), check);
+  }
 
-private List<String> run(LinePrograms programs, Task task, List<String> items, Runnable check) {
-JsonMapper json = JsonMapper.shared();
-try { Answer answer = json.readValue(programs.ask(json.writeValueAsString(Map.of("task", task.name().toLowerCase(Locale.ROOT), "items", items)), check), Answer.class);
-if (answer.outcome() != Outcome.DONE) { throw new AsamanException(problem(task, items, answer)); }
-return answer.lines();
-} catch (IOException e) { throw new AsamanException( new Problem.BadTool( "py-rattler", "failed (" + e.getMessage() + ")", "run the command again"), e);
-} catch (InterruptedException _) { Thread.currentThread().interrupt(); throw new CancellationException("interrupted while py-rattler was running"); } }
+  private List<String> run(LinePrograms programs, Task task, List<String> items, Runnable check) {
+    JsonMapper json = JsonMapper.shared();
+    try {
+      Answer answer =
+          json.readValue(
+              programs.ask(
+                  json.writeValueAsString(
+                      Map.of("task", task.name().toLowerCase(Locale.ROOT), "items", items)),
+                  check),
+              Answer.class);
+      if (answer.outcome() != Outcome.DONE) {
+        throw new AsamanException(problem(task, items, answer));
+      }
+      return answer.lines();
+    } catch (IOException e) {
+      throw new AsamanException(
+          new Problem.BadTool(
+              "py-rattler", "failed (" + e.getMessage() + ")", "run the command again"),
+          e);
+    } catch (InterruptedException _) {
+      Thread.currentThread().interrupt();
+      throw new CancellationException("interrupted while py-rattler was running");
+    }
+  }
 
-private Problem problem(Task task, List<String> items, Answer answer) {
-String why = " (" + Printable.cut(answer.lines().getFirst().strip().replaceAll("\\s+", " "), 300) + ")";
-if (task == Task.UNPACK) { return new Problem.BadArchive(String.valueOf(Path.of(items.getFirst()).getFileName()), "", "cannot be unpacked" + why); }
-return switch (answer.outcome()) {
-case WITHDRAWN -> new Problem.BadFile( source(), "no longer lists a package that your lock pins" + why, "run asaman lock --upgrade");
-case NO_SOLUTION -> new Problem.NotFound( "a toolchain with these versions", "in " + source() + why, "choose other versions, or another --toolchain-mirror");
-case FAILED, DONE -> new Problem.IndexFailed( source(), "cannot be read" + why, "check your network and --toolchain-mirror"); }; }
+  private Problem problem(Task task, List<String> items, Answer answer) {
+    String why =
+        " (" + Printable.cut(answer.lines().getFirst().strip().replaceAll("\\s+", " "), 300) + ")";
+    if (task == Task.UNPACK) {
+      return new Problem.BadArchive(
+          String.valueOf(Path.of(items.getFirst()).getFileName()), "", "cannot be unpacked" + why);
+    }
+    return switch (answer.outcome()) {
+      case WITHDRAWN ->
+          new Problem.BadFile(
+              source(),
+              "no longer lists a package that your lock pins" + why,
+              "run asaman lock --upgrade");
+      case NO_SOLUTION ->
+          new Problem.NotFound(
+              "a toolchain with these versions",
+              "in " + source() + why,
+              "choose other versions, or another --toolchain-mirror");
+      case FAILED, DONE ->
+          new Problem.IndexFailed(
+              source(), "cannot be read" + why, "check your network and --toolchain-mirror");
+    };
+  }
 
-private LinePrograms.Start solver() {
-var _ = command.get(); // it may fail, and no relay is open yet
-Map<String, String> variables = new HashMap<>(network.get());
-LoopbackServer relay = channel().relay();
-variables.put("CHANNEL", relay.address().url().toString());
-variables.put("NO_PROXY", relay.address().url().getHost() + "," + variables.getOrDefault("NO_PROXY", variables.getOrDefault("no_proxy", "")));
-ChildProcess client = client(variables);
-return new LinePrograms.Start(client, relay::fault, () -> { relay.close(); store.discard(client.folder()); }); }
+  private LinePrograms.Start solver() {
+    var _ = command.get(); // it may fail, and no relay is open yet
+    Map<String, String> variables = new HashMap<>(network.get());
+    LoopbackServer relay = channel().relay();
+    variables.put("CHANNEL", relay.address().url().toString());
+    variables.put(
+        "NO_PROXY",
+        relay.address().url().getHost()
+            + ","
+            + variables.getOrDefault("NO_PROXY", variables.getOrDefault("no_proxy", "")));
+    ChildProcess client = client(variables);
+    return new LinePrograms.Start(
+        client,
+        relay::fault,
+        () -> {
+          relay.close();
+          store.discard(client.folder());
+        });
+  }
 
-private ChildProcess client(Map<String, String> more) {
-Path home = store.temporaryFolder("rattler");
-SortedMap<String, String> variables = new TreeMap<>(Map.of("HOME", home.toString(), "TMPDIR", home.toString(), "LC_ALL", "C.UTF-8"));
-variables.putAll(more);
-return new ChildProcess(command.get(), interpreterFits() ? interpreter.libraryPath().addTo(variables) : variables, home, "", LIMIT); }
+  private ChildProcess client(Map<String, String> more) {
+    Path home = store.temporaryFolder("rattler");
+    SortedMap<String, String> variables =
+        new TreeMap<>(
+            Map.of("HOME", home.toString(), "TMPDIR", home.toString(), "LC_ALL", "C.UTF-8"));
+    variables.putAll(more);
+    return new ChildProcess(
+        command.get(),
+        interpreterFits() ? interpreter.libraryPath().addTo(variables) : variables,
+        home,
+        "",
+        LIMIT);
+  }
 
-private List<String> command() { String python = python().toString(); NewFolder library = new NewFolder(store.temporaryFolder("rattler")); try (java.util.zip.ZipFile zip = new java.util.zip.ZipFile(store.path(wheel()).toFile())) { for (var entry : zip.stream().filter(one -> !one.isDirectory()).toList()) { Files.copy(zip.getInputStream(entry), library.place(entry.getName())); } } catch (IOException e) { throw AsamanException.badFile(library.path(), "cannot be written", e, "check the disk"); } return List.of( python, "-I", "-S", "-c", Resource.text(Rattler.class, "client.py"), library.path().toString(), Platform.PINNED.condaFolder()); }
+  private List<String> command() {
+    String python = python().toString();
+    NewFolder library = new NewFolder(store.temporaryFolder("rattler"));
+    try (java.util.zip.ZipFile zip = new java.util.zip.ZipFile(store.path(wheel()).toFile())) {
+      for (var entry : zip.stream().filter(one -> !one.isDirectory()).toList()) {
+        Files.copy(zip.getInputStream(entry), library.place(entry.getName()));
+      }
+    } catch (IOException e) {
+      throw AsamanException.badFile(library.path(), "cannot be written", e, "check the disk");
+    }
+    return List.of(
+        python,
+        "-I",
+        "-S",
+        "-c",
+        Resource.text(Rattler.class, "client.py"),
+        library.path().toString(),
+        Platform.PINNED.condaFolder());
+  }
 
-/// The Python of a root never runs the client: other builds use what it unpacks.
+  /// The Python of a root never runs the client: other builds use what it unpacks.
   private boolean interpreterFits() {
     return interpreter.site().identity().isEmpty()
         && interpreter.tags().stream()

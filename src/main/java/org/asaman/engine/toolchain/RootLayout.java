@@ -2,12 +2,9 @@ package org.asaman.engine.toolchain;
 
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.FileSystemException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.Map;
-import java.util.Optional;
 import java.util.SequencedMap;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -147,6 +144,4 @@ record RootLayout(Store store) {
       store.discard(work);
     }
   }
-
-  
 }

@@ -1,6 +1,5 @@
 package org.asaman.proof.evidence;
 
-import java.util.stream.Stream;
 import static org.asaman.formats.evidence.Refusal.unless;
 import static org.asaman.formats.evidence.Statement.text;
 
@@ -10,6 +9,7 @@ import java.time.Instant;
 import java.time.format.DateTimeParseException;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.asaman.engine.toolchain.PinnedToolchain;
 import org.asaman.formats.buildrecord.BuildRecord;
 import org.asaman.formats.digest.Digest;
@@ -109,7 +109,8 @@ public record Provenance(
             .asString("")
             .equals(Imitation.FrontEnd.BDIST_WHEEL.toString())
         && parameters.path("extensions").asBoolean(true)
-        && Stream.of("switches", "options", "mypyc").allMatch(key -> parameters.path(key).isEmpty());
+        && Stream.of("switches", "options", "mypyc")
+            .allMatch(key -> parameters.path(key).isEmpty());
   }
 
   /// The statement on a wheel of `asaman build`.

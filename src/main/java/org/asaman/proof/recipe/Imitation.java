@@ -148,7 +148,8 @@ public record Imitation(
       Optional<Instant> asOf,
       Optional<Compilation> compilation)
       throws InterruptedException {
-    BuildVariant variant = variant(source, listing); RecipeBuilds.Made made =
+    BuildVariant variant = variant(source, listing);
+    RecipeBuilds.Made made =
         compilation
             .flatMap(Compilation::pinned)
             .map(builds::with)

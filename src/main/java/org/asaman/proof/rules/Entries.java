@@ -37,7 +37,8 @@ public final class Entries {
     String top =
         FilePaths.top(
             folder.replaceFirst(
-                "^[^/]+\\.data/(purelib|platlib|scripts|data/bin|data/.*?(site|dist)-packages)/", ""));
+                "^[^/]+\\.data/(purelib|platlib|scripts|data/bin|data/.*?(site|dist)-packages)/",
+                ""));
     return added && top.matches("[^.]+/") && !isExpected.test(top) ? finding : finding.asNote();
   }
 

@@ -1,6 +1,5 @@
 package org.asaman.proof.verify;
 
-import org.asaman.proof.model.Rule;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -38,6 +37,7 @@ import org.asaman.proof.model.Finding;
 import org.asaman.proof.model.NotRun;
 import org.asaman.proof.model.RebuildOutcome;
 import org.asaman.proof.model.RepositoryOutcome;
+import org.asaman.proof.model.Rule;
 import org.asaman.proof.model.Screening;
 import org.asaman.proof.model.VerificationResult;
 import org.asaman.proof.recipe.RebuildAttempt;
@@ -89,7 +89,8 @@ final class SourceCheck {
         more.addAll(
             switch (result.outcome()) {
               case Screening _ -> List.of();
-              case RebuildOutcome _ when result.has(Cause.FROM_COMMIT) -> List.of(Finding.of(Rule.BROKEN_SDIST, proof.file()));
+              case RebuildOutcome _ when result.has(Cause.FROM_COMMIT) ->
+                  List.of(Finding.of(Rule.BROKEN_SDIST, proof.file()));
               case NotRun _ when !result.has(Cause.NO_SDIST) ->
                   proof.notBuilt("the wheel was not rebuilt");
               case NotRun _, RebuildOutcome _ -> proof.compare(result.attempt());

@@ -41,7 +41,8 @@ class Channel:
     pinned: list[Any]
 
     def allows(self, one: Any) -> bool:
-        return not (self.cutoff and one.timestamp and one.timestamp > self.cutoff)
+        published = self.cutoff and (one.indexed_timestamp or one.timestamp)
+        return not published or bool(published <= self.cutoff)
 
 
 @functools.cache
@@ -190,7 +191,11 @@ async def answer(task: str, items: list[str]) -> set[str]:
     if task == "address":
         return {rattler.Channel(*items).base_url}
     cutoffs, pins = ([text.removeprefix(kind) for text in items if text.startswith(kind)] for kind in ("@before ", "@pinned "))
-    channel = Channel(datetime.fromtimestamp(int(cutoffs[0]), timezone.utc) if cutoffs else None, await builds(Channel(None, []), *pins))
+    channel = Channel(datetime.fromtimestamp(int(cutoffs[0]), timezone.utc) if cutoffs else None, [])
+    for one in await builds(Channel(None, []), *pins):
+        if not channel.allows(one):
+            one.timestamp = one.indexed_timestamp = None  # the solver applies the cutoff to locked packages too
+            channel.pinned.append(one)
     tasks = {"solve": solve, "choose": choose, "versions": versions, "libraries": libraries, "dependencies": dependencies}
     return await tasks[task](channel, [text for text in items if not text.startswith("@")])
 

@@ -1,7 +1,5 @@
 package org.asaman.engine.hermetic;
 
-import org.asaman.engine.index.CondaChannel;
-import org.asaman.engine.index.IndexConfiguration;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -9,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -20,6 +19,8 @@ import org.apache.commons.compress.compressors.bzip2.BZip2CompressorOutputStream
 import org.asaman.engine.fetch.SdistRequest;
 import org.asaman.engine.fetch.SourcePackage;
 import org.asaman.engine.fetch.Sources;
+import org.asaman.engine.index.CondaChannel;
+import org.asaman.engine.index.IndexConfiguration;
 import org.asaman.engine.index.PackageIndex;
 import org.asaman.engine.plan.Indexes;
 import org.asaman.engine.plan.Planner;
@@ -57,6 +58,7 @@ final class PinChooserTest {
   @TempDir Path folder;
 
   private final List<String> said = new ArrayList<>();
+  private Optional<Instant> cutoff = Optional.empty();
 
   /// Name, version, requirements, and one file with its text.
   private static final String LIBRARIES =
@@ -101,6 +103,10 @@ final class PinChooserTest {
       packages.put(
           archive.getFileName().toString(),
           Map.of(
+              "timestamp",
+              row[1].equals("1.0") || row[0].startsWith("gxx")
+                  ? 1_600_000_000_000L
+                  : 1_700_000_000_000L,
               "name",
               row[0],
               "version",
@@ -145,7 +151,12 @@ final class PinChooserTest {
                   index(store, ""),
                   PYTHON,
                   TreeMap::new,
-                  Optional.of(scratch.resolve("channel").toString()), address -> new CondaChannel(address, true, IndexConfiguration.of(), Map.of(), store, _ -> {})), Optional.empty(), Optional::empty,
+                  Optional.of(scratch.resolve("channel").toString()),
+                  address ->
+                      new CondaChannel(
+                          address, true, IndexConfiguration.of(), Map.of(), store, _ -> {})),
+              Optional.empty(),
+              () -> cutoff,
               _ -> {});
       PackageIndex index = index(store, "--no-index --find-links " + folder);
       SourcePackage source =
@@ -234,5 +245,13 @@ final class PinChooserTest {
   void refusesTwoPackagesWithOneLibrary() {
     assertThatThrownBy(() -> pins("plain", "a.c", "", "libraries = ['store', 'libstore']"))
         .hasMessageContaining("store 1.0 and libstore 2.0 of conda-forge both have libstore.so");
+  }
+
+  @Test
+  void aCooldownHoldsLibrariesBackAndKeepsTheLockedPython() throws IOException {
+    cutoff = Optional.of(Instant.ofEpochSecond(1_650_000_000));
+    assertThat(pins("plain", "a.c", "", "libraries = ['libxml']"))
+        .contains("libxml")
+        .doesNotContain("libxml-devel");
   }
 }

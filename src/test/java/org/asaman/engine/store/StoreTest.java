@@ -475,4 +475,23 @@ final class StoreTest {
       top = above;
     }
   }
+
+  @Test
+  void aProgramIsStoredOnceAndEachUseGetsItsOwnMode(@TempDir Path work) throws IOException {
+    try (Store own = Store.open(work.resolve("store"))) {
+      Digest moved =
+          own.moveIn(Files.write(own.temporaryFolder("x").resolve("file"), new byte[5000]), true);
+      for (Digest program : List.of(moved, own.put(new byte[6000]))) {
+        Path uses = own.temporaryFolder("uses");
+        own.place(program, uses.resolve("before"), false);
+        own.share(program, uses.resolve("program"), true);
+        own.share(program, uses.resolve("after"), false);
+        assertThat(Files.isSameFile(uses.resolve("program"), own.path(program))).isTrue();
+        for (String name : List.of("before", "program", "after")) {
+          assertThat(Permissions.isExecutable(uses.resolve(name)))
+              .isEqualTo(name.equals("program"));
+        }
+      }
+    }
+  }
 }

@@ -122,9 +122,12 @@ class HostileLayoutTest {
 
   @Test
   void twoMembersMayDifferInCaseOnlyOnLinux() throws IOException {
-Path wheel = new WheelBuilder().file("demo/__INIT__.py", "").in(folder);
-assertThat(Refusals.of(wheel)).isEmpty();
-assertThat(Refusals.of(Files.move(wheel, folder.resolve("demo-1.0-py3-none-win_amd64.whl")))).singleElement().asString().contains("only in case");
+    Path wheel = new WheelBuilder().file("demo/__INIT__.py", "").in(folder);
+    assertThat(Refusals.of(wheel)).isEmpty();
+    assertThat(Refusals.of(Files.move(wheel, folder.resolve("demo-1.0-py3-none-win_amd64.whl"))))
+        .singleElement()
+        .asString()
+        .contains("only in case");
   }
 
   @Test

@@ -71,7 +71,10 @@ record FinalComparison(
           heldToItsPins(judged, remarks)
               .plus(
                   InstallerBuild.notes(
-                      task, result, judged.members(), pythons.of(recipe.pythonMinor()).orElseThrow()));
+                      task,
+                      result,
+                      judged.members(),
+                      pythons.of(recipe.pythonMinor()).orElseThrow()));
     }
     wheel
         .refusal()

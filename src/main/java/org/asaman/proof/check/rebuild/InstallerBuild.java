@@ -26,8 +26,10 @@ final class InstallerBuild {
   /// Builds with the declared backend too, and makes a note of each file that it installs
   /// differently.
   ///
-/// @param found what the wheel has against its rebuild. Machine code that only looks like the rebuild need not equal this build
-static List<Finding> notes(RebuildTask task, Rebuild rebuild, List<Finding> found, RecipeBuilds builds)
+  /// @param found what the wheel has against its rebuild. Machine code that only looks like the
+  ///   rebuild need not equal this build
+  static List<Finding> notes(
+      RebuildTask task, Rebuild rebuild, List<Finding> found, RecipeBuilds builds)
       throws InterruptedException {
     Recipe recipe = rebuild.recipe();
     Imitation way = recipe.imitation();
@@ -39,13 +41,16 @@ static List<Finding> notes(RebuildTask task, Rebuild rebuild, List<Finding> foun
     try {
 
       RecipeBuilds.Made usual =
-          (way.switches().isEmpty() && way.mypyc().isEmpty() ? way.asInstaller() : way.asInstaller().withoutRepair()).build(
-              builds,
-              task.source(),
-              task.listing(),
-              recipe.versions(Instant.now()),
-              task.crates().upload(),
-              recipe.compilation());
+          (way.switches().isEmpty() && way.mypyc().isEmpty()
+                  ? way.asInstaller()
+                  : way.asInstaller().withoutRepair())
+              .build(
+                  builds,
+                  task.source(),
+                  task.listing(),
+                  recipe.versions(Instant.now()),
+                  task.crates().upload(),
+                  recipe.compilation());
       Set<String> optional = new HashSet<>();
       if (way.choosesModules()) {
         Stream.of(made, usual)
@@ -54,8 +59,12 @@ static List<Finding> notes(RebuildTask task, Rebuild rebuild, List<Finding> foun
       return TwoWheels.compare(
               WheelName.parse(made.fileName()), made.wheel(), usual, task.judge().source(), store)
           .stream()
-          .filter(one -> one.rule() != Rule.OTHER_COMPILER || found.stream().noneMatch(other -> other.rule() == one.rule() && other.member().equals(one.member())))
-// The source offers these modules as a choice, and they decide the wheel's layout.
+          .filter(one ->
+              one.rule() != Rule.OTHER_COMPILER
+                  || found.stream()
+                      .noneMatch(other ->
+                          other.rule() == one.rule() && other.member().equals(one.member())))
+          // The source offers these modules as a choice, and they decide the wheel's layout.
           .filter(one ->
               !(optional.contains(one.member()) && one.published() != one.expected())
                   && !(way.choosesModules() && one.rule() == Rule.WHEEL_TAGS))

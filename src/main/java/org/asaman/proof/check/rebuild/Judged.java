@@ -119,7 +119,8 @@ record Judged(
         || path.matches(".*(-nspkg\\.pth|\\.pyc|\\.data/scripts/.*)");
   }
 
-  /// For a hermetic release, or a source that asks for no machine code: what only looks like a rebuild must not pass.
+  /// For a hermetic release, or a source that asks for no machine code: what only looks like a
+  /// rebuild must not pass.
   Judged withProofRequired() {
     return with(
         members.stream()

@@ -232,8 +232,11 @@ public record CommitProof(
               .filter(path -> UnstableFile.explains(first, second, released, path))
               .collect(Collectors.toSet());
       // The wheel chooses the recipe, and may choose one that makes the commit unstable.
-boolean excused = !paths.isEmpty() && (reference.way().recipe().isEmpty() || compare(RebuildAttempt.NONE).stream().allMatch(Finding::isNote));
-return one -> excused && paths.contains(one.member());
+      boolean excused =
+          !paths.isEmpty()
+              && (reference.way().recipe().isEmpty()
+                  || compare(RebuildAttempt.NONE).stream().allMatch(Finding::isNote));
+      return one -> excused && paths.contains(one.member());
     }
   }
 

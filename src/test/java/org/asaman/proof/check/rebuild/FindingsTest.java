@@ -146,9 +146,11 @@ class FindingsTest {
             changed(
                 path,
                 HEAD
-                    + "requires-dist: a (>=1) ;\r\n extra == \"x\"\r\nProvides-Extra: unused\n\nRequires-Dist: b",
+                    + "requires-dist: a (>=1) ; extra == \"x\"\r\nProvides-Extra: unused\n\nRequires-Dist: b",
                 HEAD + needs))
         .isEqualTo(Rule.METADATA);
+    assertThat(changed(path, HEAD + needs.replace("; ", ";\n "), HEAD + needs))
+        .isEqualTo(Rule.REQUIREMENTS);
     for (String before :
         List.of("", "Summary: x\r", "no field\n", "From x\nA: b\r", "A: b\r\r\n")) {
       assertThat(changed(path, HEAD + before + needs, HEAD)).isEqualTo(Rule.REQUIREMENTS);
