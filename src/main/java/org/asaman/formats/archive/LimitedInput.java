@@ -2,6 +2,7 @@ package org.asaman.formats.archive;
 
 import java.io.IOException;
 import java.io.InputStream;
+import java.util.concurrent.CancellationException;
 
 /// A stream within a limit of size; its failures become refusals.
 final class LimitedInput extends BulkInput {
@@ -34,6 +35,9 @@ final class LimitedInput extends BulkInput {
   }
 
   static RuntimeException damaged(ArchiveReading reading, IOException e) {
+    if (Thread.currentThread().isInterrupted()) {
+      return new CancellationException("interrupted while reading an archive");
+    }
     String why = e.getMessage();
     return reading.refused(
         "is damaged or cut short" + (why == null || why.isBlank() ? "" : ": " + why));

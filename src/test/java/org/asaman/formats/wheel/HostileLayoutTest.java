@@ -1,5 +1,9 @@
 package org.asaman.formats.wheel;
 
+import java.util.concurrent.CancellationException;
+import org.asaman.formats.archive.Limits;
+import org.asaman.formats.archive.ZipArchive;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.asaman.formats.wheel.WheelBuilder.INFO;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -218,4 +222,8 @@ class HostileLayoutTest {
     Files.write(wheel, shifted);
     assertThat(Refusals.of(wheel)).hasSize(1);
   }
+
+@Test void anInterruptedReadIsNoDamage() {
+try (ZipArchive wheel = ZipArchive.open("demo", new WheelBuilder().in(folder), Limits.DEFAULT)) { Thread.currentThread().interrupt();
+assertThatThrownBy(() -> wheel.read(wheel.members().getFirst()).readAllBytes()).isInstanceOf(CancellationException.class); } finally { Thread.interrupted(); } }
 }
