@@ -24,7 +24,7 @@ import org.asaman.formats.requirements.Hash;
 /// The files of a conda channel. They get the retries, time limits, logins and proxies of an
 /// index's files.
 public final class CondaChannel {
-  private static final long LARGEST_INDEX = 1L << 30;
+  private static final long LARGEST_FILE = 1L << 30;
   private static final Map<String, String> VALIDATORS =
       Map.of("ETag", "If-None-Match", "Last-Modified", "If-Modified-Since");
 
@@ -82,7 +82,7 @@ public final class CondaChannel {
     Path target = folder.resolve("file");
     try (FileDownload download =
         new FileDownload(file, List.of(new Hash("sha256", content.hash())), target, listener)) {
-      get(file.url(), download);
+      download.limit = LARGEST_FILE; get(file.url(), download);
       if (!download.digest().equals(content)) {
         throw AsamanException.badFile(
             file.filename(), "does not have the pinned size", "run asaman lock --upgrade");
@@ -127,7 +127,7 @@ public final class CondaChannel {
           @Override
           public boolean takes(int status) {
             return (status == 304 && known.isPresent())
-                || (Set.of(400, 403, 501).contains(status) && !path.endsWith(".json"));
+                || (Set.of(400, 403, 405, 501).contains(status) && !path.endsWith(".json"));
           }
 
           @Override
@@ -146,10 +146,10 @@ public final class CondaChannel {
       if (Files.copy(
               BoundedInputStream.builder()
                   .setInputStream(answer.body())
-                  .setMaxCount(LARGEST_INDEX)
+                  .setMaxCount(LARGEST_FILE)
                   .get(),
               file)
-          == LARGEST_INDEX) {
+          == LARGEST_FILE) {
         throw Transport.failed(
             answer.url(), "has more than 1 GiB", "use another --toolchain-mirror");
       }
@@ -207,7 +207,9 @@ public final class CondaChannel {
           Optional<Digest> file =
               Optional.of(path)
                   .filter(_ -> path.matches("(\\w[\\w.-]*/){0,4}\\w[\\w.-]*"))
-                  .flatMap(this::indexFile);
+                  
+// The solver probes each form of the index, and one is enough.
+.filter(_ -> !path.endsWith(".bz2") || indexFile(path.replace(".bz2", ".zst")).isEmpty()).flatMap(this::indexFile);
           if (file.isEmpty() || exchange.getRequestMethod().equals("HEAD")) {
             exchange.sendResponseHeaders(file.isEmpty() ? 404 : 200, -1);
           } else {

@@ -41,7 +41,12 @@ final class FileDownload implements Transport.Exchange<Void>, AutoCloseable {
   private final Hashes hashes;
   private final Listener listener;
   private OutputStream out = OutputStream.nullOutputStream();
-  private long written;
+  
+
+/// The most bytes of a file whose size the index does not state.
+long limit = MOST_BYTES;
+
+private long written;
   private long size;
   private Optional<String> strongTag = Optional.empty();
   private Optional<Digest> right = Optional.empty();
@@ -114,7 +119,7 @@ final class FileDownload implements Transport.Exchange<Void>, AutoCloseable {
   }
 
   private void append(Transport.Answer answer) throws IOException {
-    long most = file.size().orElse(MOST_BYTES);
+    long most = file.size().orElse(limit);
     byte[] buffer = new byte[1 << 14];
     size =
         file.size()

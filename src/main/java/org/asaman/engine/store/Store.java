@@ -210,7 +210,7 @@ public final class Store implements AutoCloseable {
     Path content = hashed.contains(digest) ? file("cas", digest) : path(digest);
     hashed.add(digest);
     if (executable && digest.size() >= SMALLEST_PROGRAM && !Permissions.isExecutable(content)) {
-      keep(Files.copy(content, workspace.newFile()), digest, true);
+      Path copy = Files.copy(content, workspace.newFile()); usage.alone(() -> keep(copy, digest, true));
     }
     place(content, digest.size(), target, executable);
   }
@@ -224,10 +224,10 @@ public final class Store implements AutoCloseable {
           return;
         }
         Files.delete(target);
-      } catch (NoSuchFileException | FileAlreadyExistsException e) {
+      } catch (FileAlreadyExistsException e) {
         throw e;
       } catch (FileSystemException | UnsupportedOperationException _) {
-        // No links here, or too many of this one.
+        // There are no links here, this file has too many, or it was just replaced.
       }
     }
     Files.copy(content, target);

@@ -66,7 +66,7 @@ final class Usage {
     if (facts.used().isBefore(Instant.now().minus(NOTED))) {
       alone(() -> {
         if (isUnix(path)) {
-          Files.setAttribute(path, "unix:mode", facts.mode(), LinkOption.NOFOLLOW_LINKS);
+          Files.setAttribute(path, "unix:mode", Facts.of(path).mode(), LinkOption.NOFOLLOW_LINKS);
         } else {
           Files.setLastModifiedTime(path, FileTime.from(Instant.now()));
         }

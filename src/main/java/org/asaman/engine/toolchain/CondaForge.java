@@ -38,7 +38,9 @@ import org.asaman.formats.requirements.Version;
 /// The toolchains that conda-forge or its mirror offers. Downloads are checked against their
 /// hashes.
 public final class CondaForge {
-  private final Store store;
+  private static final String BEFORE = "@before ";
+
+private final Store store;
   private final Rattler client;
   private final Optional<String> offline;
   private final PackageSupply supply;
@@ -107,7 +109,7 @@ public final class CondaForge {
             cutoff.get().stream()
                 .flatMap(moment ->
                     Stream.concat(
-                        Stream.of("@before " + moment.getEpochSecond()),
+                        Stream.of(BEFORE + moment.getEpochSecond()),
                         pinned.stream().map(one -> "@pinned " + one.requirement()))))
         .toList();
   }
@@ -314,8 +316,9 @@ public final class CondaForge {
       List<String> lines = client.ask(task, items);
       T answer = reader.apply(lines);
       store.cache(key, String.join("\n", lines).getBytes(StandardCharsets.UTF_8));
-      return answer;
-    } catch (IllegalArgumentException e) {
+      return answer; } catch (AsamanException e) {
+if (e.problem() instanceof Problem.NotFound(String what, String where, String hint) && items.stream().anyMatch(item -> item.startsWith(BEFORE))) { throw new AsamanException(new Problem.NotFound(what, where + " before " + cutoff.get().orElseThrow() + ", the limit of your cooldown or --exclude-newer", "allow a later date, or " + hint), e); }
+throw e; } catch (IllegalArgumentException e) {
       throw new AsamanException(
           new Problem.IndexFailed(
               client.source(),

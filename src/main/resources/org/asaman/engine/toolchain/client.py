@@ -105,7 +105,7 @@ async def libraries(channel: Channel, release: list[str]) -> set[str]:
 async def solution(channel: Channel, specs: list[str]) -> dict[str, Any]:
     """A requirement of a virtual package, such as `__glibc 2.28`, states what the system has."""
     stated = dict(spec.split() for spec in specs if spec.startswith("__"))
-    if not await builds(Channel(None, []), "libstdcxx"):  # a mirror for pure packages may lack it, as only the load test needs it
+    if not await builds(channel, "libstdcxx"):  # only the load test needs it, so pure packages get by without
         specs = [spec for spec in specs if spec != "libstdcxx"]
     # The channel's own packages have requirements such as `cmdstan 2.37.0`, which the strict reader refuses.
     specs = [rattler.MatchSpec(spec, strict=False) for spec in specs if not spec.startswith("__")]
