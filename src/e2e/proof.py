@@ -120,7 +120,7 @@ def check_what_installers_read():
         other.gives(f"the marker {form!r} equals only itself", "--strict", 1, "METADATA")
     for folder in ("other/empty/", "tool-1.0.data/data/bin/other/"):
         Release(wheel={folder: ""}).gives(f"the empty folder {folder} adds a package", "", 1, "empty-folder")
-    twins = {"src/tool/Name.txt": "1\n", "src/tool/name.txt": "2\n"}
+    twins = {"backend.py": BACKEND.replace("py3-none-any", "py3-none-linux_x86_64"), "src/tool/Name.txt": "1\n", "src/tool/name.txt": "2\n"}
     Release(twins).gives("two names may differ only in case", "--strict", 0)
     Release(twins, wheel={"tool/Name.txt": "2\n"}).gives("and both files count", "", 1, "tool/Name.txt")
 

@@ -82,7 +82,8 @@ public final class CondaChannel {
     Path target = folder.resolve("file");
     try (FileDownload download =
         new FileDownload(file, List.of(new Hash("sha256", content.hash())), target, listener)) {
-      download.limit = LARGEST_FILE; get(file.url(), download);
+      download.limit = LARGEST_FILE;
+      get(file.url(), download);
       if (!download.digest().equals(content)) {
         throw AsamanException.badFile(
             file.filename(), "does not have the pinned size", "run asaman lock --upgrade");
@@ -207,9 +208,11 @@ public final class CondaChannel {
           Optional<Digest> file =
               Optional.of(path)
                   .filter(_ -> path.matches("(\\w[\\w.-]*/){0,4}\\w[\\w.-]*"))
-                  
-// The solver probes each form of the index, and one is enough.
-.filter(_ -> !path.endsWith(".bz2") || indexFile(path.replace(".bz2", ".zst")).isEmpty()).flatMap(this::indexFile);
+
+                  // The solver probes each form of the index, and one is enough.
+                  .filter(_ ->
+                      !path.endsWith(".bz2") || indexFile(path.replace(".bz2", ".zst")).isEmpty())
+                  .flatMap(this::indexFile);
           if (file.isEmpty() || exchange.getRequestMethod().equals("HEAD")) {
             exchange.sendResponseHeaders(file.isEmpty() ? 404 : 200, -1);
           } else {

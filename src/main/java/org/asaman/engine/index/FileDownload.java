@@ -41,12 +41,11 @@ final class FileDownload implements Transport.Exchange<Void>, AutoCloseable {
   private final Hashes hashes;
   private final Listener listener;
   private OutputStream out = OutputStream.nullOutputStream();
-  
 
-/// The most bytes of a file whose size the index does not state.
-long limit = MOST_BYTES;
+  /// The most bytes of a file whose size the index does not state.
+  long limit = MOST_BYTES;
 
-private long written;
+  private long written;
   private long size;
   private Optional<String> strongTag = Optional.empty();
   private Optional<Digest> right = Optional.empty();

@@ -53,7 +53,11 @@ public final class LinePrograms {
     free.acquire();
     try {
       Idle waiting = idle.poll();
-      if (waiting != null && !waiting.running().process().isAlive()) { waiting.running().end(); waiting = null; } Running running = waiting == null ? start() : waiting.running();
+      if (waiting != null && !waiting.running().process().isAlive()) {
+        waiting.running().end();
+        waiting = null;
+      }
+      Running running = waiting == null ? start() : waiting.running();
       try {
         String answer = answer(running, line, check);
         rest(new Idle(running, System.nanoTime()));

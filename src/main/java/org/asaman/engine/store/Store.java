@@ -210,7 +210,8 @@ public final class Store implements AutoCloseable {
     Path content = hashed.contains(digest) ? file("cas", digest) : path(digest);
     hashed.add(digest);
     if (executable && digest.size() >= SMALLEST_PROGRAM && !Permissions.isExecutable(content)) {
-      Path copy = Files.copy(content, workspace.newFile()); usage.alone(() -> keep(copy, digest, true));
+      Path copy = Files.copy(content, workspace.newFile());
+      usage.alone(() -> keep(copy, digest, true));
     }
     place(content, digest.size(), target, executable);
   }

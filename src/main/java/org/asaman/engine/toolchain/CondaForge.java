@@ -40,7 +40,7 @@ import org.asaman.formats.requirements.Version;
 public final class CondaForge {
   private static final String BEFORE = "@before ";
 
-private final Store store;
+  private final Store store;
   private final Rattler client;
   private final Optional<String> offline;
   private final PackageSupply supply;
@@ -316,9 +316,22 @@ private final Store store;
       List<String> lines = client.ask(task, items);
       T answer = reader.apply(lines);
       store.cache(key, String.join("\n", lines).getBytes(StandardCharsets.UTF_8));
-      return answer; } catch (AsamanException e) {
-if (e.problem() instanceof Problem.NotFound(String what, String where, String hint) && items.stream().anyMatch(item -> item.startsWith(BEFORE))) { throw new AsamanException(new Problem.NotFound(what, where + " before " + cutoff.get().orElseThrow() + ", the limit of your cooldown or --exclude-newer", "allow a later date, or " + hint), e); }
-throw e; } catch (IllegalArgumentException e) {
+      return answer;
+    } catch (AsamanException e) {
+      if (e.problem() instanceof Problem.NotFound(String what, String where, String hint)
+          && items.stream().anyMatch(item -> item.startsWith(BEFORE))) {
+        throw new AsamanException(
+            new Problem.NotFound(
+                what,
+                where
+                    + " before "
+                    + cutoff.get().orElseThrow()
+                    + ", the limit of your cooldown or --exclude-newer",
+                "allow a later date, or " + hint),
+            e);
+      }
+      throw e;
+    } catch (IllegalArgumentException e) {
       throw new AsamanException(
           new Problem.IndexFailed(
               client.source(),

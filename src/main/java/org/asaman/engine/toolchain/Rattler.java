@@ -179,7 +179,13 @@ public final class Rattler {
 
   private Problem problem(Task task, List<String> items, Answer answer) {
     String why =
-        " (" + Printable.cut(CondaChannel.withoutSecrets(answer.lines().getFirst()).strip().replaceAll("\\s+", " "), 300) + ")";
+        " ("
+            + Printable.cut(
+                CondaChannel.withoutSecrets(answer.lines().getFirst())
+                    .strip()
+                    .replaceAll("\\s+", " "),
+                300)
+            + ")";
     if (task == Task.UNPACK) {
       return new Problem.BadArchive(
           String.valueOf(Path.of(items.getFirst()).getFileName()), "", "cannot be unpacked" + why);

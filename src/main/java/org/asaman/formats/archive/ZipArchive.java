@@ -51,7 +51,7 @@ public final class ZipArchive implements AutoCloseable {
     String platforms = name.replaceFirst("(?s).*-([^-/]+)\\.whl|.*", "$1");
     return Stream.of(platforms.split("\\."))
         .allMatch(one ->
-            one.matches("(any)?")
+            one.isEmpty()
                 ? System.getProperty("os.name", "").equals("Linux")
                 : one.contains("linux"));
   }

@@ -21,6 +21,7 @@ import java.util.stream.Stream;
 import org.asaman.engine.event.Event;
 import org.asaman.engine.event.Listener;
 import org.asaman.engine.installer.Installer;
+import org.asaman.engine.lockfile.LockedInterpreter;
 import org.asaman.engine.plan.RequirementsInput;
 import org.asaman.engine.rebuild.RecipeBuilds;
 import org.asaman.engine.records.RecordedWheel;
@@ -313,7 +314,11 @@ public final class VerifyTargets {
       return;
     }
     RecordedWheel wheel = RecordedWheel.read(path, named);
-    if (recorded.stream().anyMatch(other -> other.release().equals(wheel.release()))) {
+    if (recorded.stream()
+        .anyMatch(other ->
+            other.release().equals(wheel.release())
+                && LockedInterpreter.minor(other.record().inputs().python().version())
+                    .equals(LockedInterpreter.minor(wheel.record().inputs().python().version())))) {
       throw AsamanException.badFile(path, "is of the same version as another", "verify it alone");
     }
     recorded.add(wheel);

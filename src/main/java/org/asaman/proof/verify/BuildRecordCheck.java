@@ -160,7 +160,14 @@ record BuildRecordCheck(
     Map<Release, RecordedWheel> given =
         batch.stream()
             .map(RecordedBuild::wheel)
-            .collect(Collectors.toMap(RecordedWheel::release, wheel -> wheel));
+            .collect(
+                Collectors.toMap(
+                    RecordedWheel::release,
+                    wheel -> wheel,
+                    (_, other) -> {
+                      throw AsamanException.badFile(
+                          other.wheel(), "is of the same version as another", "verify it alone");
+                    }));
     boolean sandbox = batch.getFirst().request().sandbox() != SandboxChoice.NONE;
     return service.rebuild(
         batch,

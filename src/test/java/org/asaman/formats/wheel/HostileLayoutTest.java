@@ -1,17 +1,18 @@
 package org.asaman.formats.wheel;
 
-import java.util.concurrent.CancellationException;
-import org.asaman.formats.archive.Limits;
-import org.asaman.formats.archive.ZipArchive;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.asaman.formats.wheel.WheelBuilder.INFO;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
+import java.util.concurrent.CancellationException;
+import org.asaman.formats.archive.Limits;
+import org.asaman.formats.archive.ZipArchive;
+import org.asaman.formats.archive.ZipMember;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -125,13 +126,15 @@ class HostileLayoutTest {
   }
 
   @Test
-  void twoMembersMayDifferInCaseOnlyOnLinux() throws IOException {
+  void twoMembersMayDifferInCaseOnlyOnLinux() {
     Path wheel = new WheelBuilder().file("demo/__INIT__.py", "").in(folder);
-    assertThat(Refusals.of(wheel)).isEmpty();
-    assertThat(Refusals.of(Files.move(wheel, folder.resolve("demo-1.0-py3-none-win_amd64.whl"))))
-        .singleElement()
-        .asString()
-        .contains("only in case");
+    assertThat(Refusals.of(wheel)).singleElement().asString().contains("only in case");
+    try (ZipArchive forLinux =
+        ZipArchive.open("demo-1.0-py3-none-linux_x86_64.whl", wheel, Limits.DEFAULT)) {
+      assertThat(forLinux.members())
+          .map(ZipMember::name)
+          .contains("demo/__init__.py", "demo/__INIT__.py");
+    }
   }
 
   @Test
@@ -223,7 +226,15 @@ class HostileLayoutTest {
     assertThat(Refusals.of(wheel)).hasSize(1);
   }
 
-@Test void anInterruptedReadIsNoDamage() {
-try (ZipArchive wheel = ZipArchive.open("demo", new WheelBuilder().in(folder), Limits.DEFAULT)) { Thread.currentThread().interrupt();
-assertThatThrownBy(() -> wheel.read(wheel.members().getFirst()).readAllBytes()).isInstanceOf(CancellationException.class); } finally { Thread.interrupted(); } }
+  @Test
+  void anInterruptedReadIsNoDamage() {
+    try (ZipArchive wheel =
+        ZipArchive.open("demo", new WheelBuilder().in(folder), Limits.DEFAULT)) {
+      Thread.currentThread().interrupt();
+      assertThatThrownBy(() -> wheel.read(wheel.members().getFirst()).readAllBytes())
+          .isInstanceOf(CancellationException.class);
+    } finally {
+      Thread.interrupted();
+    }
+  }
 }
