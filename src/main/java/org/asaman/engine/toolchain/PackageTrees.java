@@ -1,6 +1,8 @@
 package org.asaman.engine.toolchain;
 
 import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -96,9 +98,12 @@ record PackageTrees(Store store, Rattler client, boolean forRoot) {
   private Digest content(String path, Path file, boolean executable, Relocation relocation)
       throws IOException {
     if (relocation.changes(path)) {
-      byte[] relocated = relocation.apply(path, whole(file));
-      Files.delete(file);
-      Files.write(file, relocated);
+      try (InputStream from = Files.newInputStream(bounded(file))) {
+        Files.delete(file); // it may be a hard link of another file
+        try (OutputStream to = Files.newOutputStream(file)) {
+          relocation.apply(path, from, to);
+        }
+      }
     }
     if (path.startsWith("lib/gcc/") && path.endsWith("/specs") && Files.size(file) < 1 << 20) {
       return withoutRunPath(file);
@@ -109,17 +114,17 @@ record PackageTrees(Store store, Rattler client, boolean forRoot) {
         : store.moveIn(file, executable);
   }
 
-  private static byte[] whole(Path file) throws IOException {
+  private static Path bounded(Path file) throws IOException {
     if (Files.size(file) > LARGEST_CHANGED) {
       throw new IOException(file.getFileName() + " has more than 512 MiB");
     }
-    return Files.readAllBytes(file);
+    return file;
   }
 
   /// Files of the store have any time, so Python must not compare the bytecode with its module (PEP
   /// 552). It ignores an empty file.
   private Digest timeless(Path bytecode, boolean stale) throws IOException {
-    byte[] content = stale ? new byte[0] : whole(bytecode);
+    byte[] content = stale ? new byte[0] : Files.readAllBytes(bounded(bytecode));
     if (content.length > 4) {
       content[4] = 1;
     }

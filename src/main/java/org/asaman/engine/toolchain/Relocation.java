@@ -3,6 +3,8 @@ package org.asaman.engine.toolchain;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
@@ -82,10 +84,25 @@ record Relocation(Map<String, Placeholder> placeholders) {
     return placeholders.containsKey(path);
   }
 
-  byte[] apply(String path, byte[] content) {
+  /// Copies a file in pieces that end with a zero byte, so that no large library is in memory.
+  void apply(String path, InputStream from, OutputStream to) throws IOException {
     Placeholder placeholder = Objects.requireNonNull(placeholders.get(path));
-    String text = new String(content, ISO_8859_1);
-    return (placeholder.binary()
+    StringBuilder piece = new StringBuilder();
+    byte[] buffer = new byte[1 << 16];
+    for (int length = from.read(buffer); length >= 0; length = from.read(buffer)) {
+      String read = new String(buffer, 0, length, ISO_8859_1);
+      int end = read.lastIndexOf(0) + 1;
+      if (end > 0) {
+        to.write(relocated(piece + read.substring(0, end), placeholder));
+        piece.setLength(0);
+      }
+      piece.append(read, end, length);
+    }
+    to.write(relocated(piece.toString(), placeholder));
+  }
+
+  private static byte[] relocated(String text, Placeholder placeholder) {
+    return (placeholder.binary() && text.contains(placeholder.text())
             ? inBinary(text, placeholder.text())
             : text.replace(placeholder.text(), PREFIX))
         .getBytes(ISO_8859_1);
