@@ -29,7 +29,7 @@ HERE = Path(__file__).resolve().parent
 APP = HERE / "web-app.txt"
 BUMPED = "requests"
 MEGABYTE = 1_000_000
-HELP, COLD, WARM, BUMP = "`asaman --help`", "`--quick`, empty cache", "`--quick`, nothing changed", "`--quick`, one package updated"
+COLD, WARM, BUMP = "`--quick`, empty cache", "`--quick`, nothing changed", "`--quick`, one package updated"
 
 
 def publish(index: Path, name: str, sources: dict[str, bytes], weights: Iterable[bytes] = ()) -> str:
@@ -104,7 +104,6 @@ def application(options: argparse.Namespace, work: Path, rows: dict[str, list[Fi
     downloads = []
     for run in range(options.runs):
         cache, older = work / f"cache{run}", work / f"older{run}"
-        rows[HELP].append(Figures([[options.asaman, "--help"]]))
         # Exit code 1: two of its wheels hold files that are not in their source.
         rows[COLD].append(Figures([[*quick, cache, app]], fine=1))
         rows[WARM].append(Figures([[*quick, cache, app]], fine=1))
