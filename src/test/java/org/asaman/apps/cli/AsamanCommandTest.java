@@ -393,6 +393,14 @@ final class AsamanCommandTest {
   }
 
   @Test
+  void theShortHelpOfBuildLeavesOutRareOptions() {
+    assertThat(run("build", "--help").out())
+        .contains("--hermetic", "--python PYTHON", "--help-all")
+        .doesNotContain("--source-date-epoch");
+    assertThat(run("build", "--help-all").out()).contains("--source-date-epoch");
+  }
+
+  @Test
   void aloneItSaysWhatItIsFor() {
     Result result = run();
     assertThat(result.exitCode()).isZero();

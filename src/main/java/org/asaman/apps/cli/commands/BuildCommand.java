@@ -31,10 +31,12 @@ import picocli.CommandLine.Option;
 @Command(
     name = "build",
     customSynopsis = "asaman build [TARGET...] [OPTIONS]",
-    header = "Build wheels from source. The same source gives the same bytes.",
+    header = "Build reproducible wheels from source.",
     description =
-        "Beside each wheel lies a record of everything that went into it. Builds run in a sandbox"
-            + " without a network.",
+        "The same source, build tools, Python and compilers give the same bytes, unless a build"
+            + " writes the time or random values into its wheel. A hermetic lock pins all four."
+            + " Builds run in a sandbox without a network. A record beside each wheel lists its"
+            + " inputs.",
     exitCodeList = {"0:every wheel was built", "1:something was not built, or is not reproducible"},
     footer = {
       "asaman build                  what your lock or requirements file lists",

@@ -87,10 +87,10 @@ public final class CommonOptions {
 
   @Option(
       names = "--python",
-      paramLabel = "PATH",
+      paramLabel = "PYTHON",
       order = Help.BUILD,
       description =
-          "Build for this interpreter or version (default: those of a hermetic lock, or python3). Repeat it for several.")
+          "Build for this Python: a version such as 3.12, or a path (default: those of a hermetic lock, or python3). Repeat it for several.")
   List<String> pythons = List.of();
 
   @Option(

@@ -27,7 +27,7 @@ import picocli.CommandLine.Parameters;
     customSynopsis = "asaman diff A B [--json FILE] [--html FILE]",
     header = "Show how two wheels or source distributions differ.",
     description =
-        "The result is identical, equivalent, metadata-only or different. If both wheels have their"
+        "The result is identical, same files, metadata-only or different. If both wheels have their"
             + " build records beside them, shows first which inputs differ.",
     exitCodeList = {"0:identical", "1:not identical"})
 public final class DiffCommand extends ProgramCommand {

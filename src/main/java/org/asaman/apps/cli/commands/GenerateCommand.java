@@ -101,9 +101,9 @@ public final class GenerateCommand extends ProgramCommand {
 
   @Option(
       names = "--python",
-      paramLabel = "PATH",
+      paramLabel = "PYTHON",
       description =
-          "Evaluate markers for this interpreter (default: that of a hermetic lock, or python3).")
+          "Evaluate markers for this Python: a version such as 3.12, or a path (default: that of a hermetic lock, or python3).")
   private Optional<String> python = Optional.empty();
 
   @Option(

@@ -186,7 +186,7 @@ public class VerifyCommand extends ProgramCommand {
     describe(
         command,
         "--python",
-        "Verify the wheels for this interpreter (default: the project's, or python3). Others are tried too.");
+        "Verify the wheels for this Python: a version such as 3.12, or a path (default: the project's, or python3). Others are tried too.");
     return commandLine;
   }
 
