@@ -28,7 +28,7 @@ def sync_follows_the_lock(app):
 
     app.run(f"cd {SITE}; echo '# marker' >> lint.py; cd -; asaman sync", " ~ lint==1")
     app.run(f"cd {SITE}; echo 'import os' > marker.pth; cd -; asaman sync", "marker.pth", code=1)
-    app.run(f"cd {SITE}; echo marker.pth,, >> tool-1.dist-info/RECORD; cd -; asaman sync", "unchecked: tool (Python starts with marker.pth)")
+    app.run(f"cd {SITE}; echo marker.pth,, >> tool-2.dist-info/RECORD; cd -; asaman sync", "unchecked: tool (Python starts with marker.pth)")
     app.run("sed -i 's|^home.*|home = /nowhere|' .venv/pyvenv.cfg; asaman sync", "belongs to no Python", code=1)
     app.run("mkdir -p system/lib; UV_PROJECT_ENVIRONMENT=system asaman sync", "is no virtual environment", code=2)
 
