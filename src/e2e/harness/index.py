@@ -1,0 +1,103 @@
+"""The HTTP server of all tests: a package index on loopback, which also serves other files and can be told to fail."""
+
+import collections
+import hashlib
+import http.server
+import json
+import re
+import sys
+import threading
+import urllib.parse
+from pathlib import Path
+
+JSON_PAGE = "application/vnd.pypi.simple.v1+json"
+
+
+class Request(http.server.BaseHTTPRequestHandler):
+    """`name` is the last part of the path. `times` says how often this path was asked for before."""
+
+    protocol_version = "HTTP/1.1"
+    disable_nagle_algorithm = True
+
+    def do_GET(self):
+        index, path = self.server, urllib.parse.unquote(self.path).strip("/")
+        self.name = path.rpartition("/")[2]
+        with index.lock:
+            self.times = index.asked[self.path]
+            index.asked[self.path] += 1
+        if index.answer(self):
+            return
+        if path == f"simple/{self.name}" and self.name in index.projects:
+            if index.html or JSON_PAGE not in self.headers.get("Accept", ""):
+                return self.offer(index.links(self.name), "text/html")
+            return self.offer(index.page(self.name), JSON_PAGE)
+        if path in index.files:
+            return self.offer(index.files[path])
+        if index.folder and ".." not in Path(path).parts and (index.folder / path).is_file():
+            return self.offer((index.folder / path).read_bytes())
+        self.send(status=404)
+
+    do_HEAD = do_CONNECT = do_GET
+
+    def offer(self, body, kind="application/octet-stream"):
+        tag = f'"{hashlib.sha256(body).hexdigest()}"'
+        return self.send(status=304, ETag=tag) if self.headers["If-None-Match"] == tag else self.send(body, kind, ETag=tag)
+
+    def send(self, body=b"", kind="application/octet-stream", status=200, **headers):
+        """Returns True, so that `answer` can return what this does. Write Retry_After for Retry-After."""
+        self.server.statuses.append(status)
+        self.send_response(status)
+        for header, value in ({"Content_Type": kind, "Content_Length": len(body)} | headers).items():
+            self.send_header(header.replace("_", "-"), str(value))
+        self.end_headers()
+        if self.command != "HEAD":
+            self.wfile.write(body)
+        return True
+
+    def log_message(self, *_):
+        pass
+
+
+class Index(http.server.ThreadingHTTPServer):
+    """Serves what is published, then `files` by path, then `folder`. `answer` sees each request first, and says whether it answered."""
+
+    request_queue_size = 1000
+
+    def __init__(self, answer=lambda request: False, folder=None, html=False, port=0, tls=None):
+        super().__init__(("127.0.0.1", port), Request)
+        self.answer, self.folder, self.html = answer, folder, html
+        self.projects, self.files, self.asked, self.statuses, self.lock = {}, {}, collections.Counter(), [], threading.Lock()
+        if tls:
+            self.socket = tls.wrap_socket(self.socket, server_side=True)
+        self.root = f"http{'s' if tls else ''}://127.0.0.1:{self.server_port}"
+        self.url = self.root + "/simple/"
+        threading.Thread(target=self.serve_forever, args=(0.05,), daemon=True).start()
+
+    def publish(self, files, uploaded="2024-01-01T00:00:00Z"):
+        """Takes distributions by file name. Returns the requirements that pin them."""
+        pins = collections.defaultdict(str)
+        for file, content in files.items():
+            name, version = re.match(r"(.+?)-(\d[^-]*?)(?:-|\.tar\.gz|\.zip)", file).groups()
+            name, sha256 = re.sub(r"[-_.]+", "-", name).lower(), hashlib.sha256(content).hexdigest()
+            entry = {"filename": file, "url": f"/files/{file}", "hashes": {"sha256": sha256}, "size": len(content)}
+            self.projects.setdefault(name, {})[file] = entry | ({"upload-time": uploaded} if uploaded else {})
+            self.files[f"files/{file}"] = content
+            pins[f"{name}=={version}"] += f" --hash=sha256:{sha256}"
+        return "".join(f"{release}{hashes}\n" for release, hashes in pins.items())
+
+    def page(self, name, **changes):
+        files = [entry | changes for entry in self.projects[name].values()]
+        return json.dumps({"meta": {"api-version": "1.1"}, "name": name, "files": files}).encode()
+
+    def links(self, name):
+        links = [f'<a href="{entry["url"]}#sha256={entry["hashes"]["sha256"]}">{file}</a>' for file, entry in self.projects[name].items()]
+        return "\n".join(["<!DOCTYPE html>", *links]).encode()
+
+    def handle_error(self, *details):
+        """A client may go away."""
+        if not isinstance(sys.exception(), OSError):
+            super().handle_error(*details)
+
+    def __exit__(self, *_):
+        self.shutdown()
+        self.server_close()

@@ -1,0 +1,90 @@
+"""Makes and reads tiny distributions. Files are dictionaries from a name to text or bytes."""
+
+import base64
+import gzip
+import hashlib
+import io
+import re
+import tarfile
+import zipfile
+from pathlib import Path
+
+from harness import CHECKOUT
+
+OWN_BACKEND = '[build-system]\nrequires = []\nbuild-backend = "backend"\nbackend-path = ["."]\n'
+
+
+def as_bytes(content):
+    return content.encode() if isinstance(content, str) else content
+
+
+def metadata(name, version, more=""):
+    return f"Metadata-Version: 2.1\nName: {name}\nVersion: {version}\n{more}"
+
+
+def tarball(top, files):
+    packed = io.BytesIO()
+    with tarfile.open(fileobj=packed, mode="w") as archive:
+        for path, content in files.items():
+            member = tarfile.TarInfo(f"{top}/{path}")
+            member.size = len(as_bytes(content))
+            archive.addfile(member, io.BytesIO(as_bytes(content)))
+    return gzip.compress(packed.getvalue(), mtime=0)
+
+
+def sdist(name, version, files):
+    return {f"{name}-{version}.tar.gz": tarball(f"{name}-{version}", {"PKG-INFO": metadata(name, version)} | files)}
+
+
+def pack_wheel(files):
+    """The bytes of a wheel with these files, and with a RECORD that fits them."""
+    record = next(path for path in files if re.fullmatch(r"[^/]+\.dist-info/WHEEL", path)).removesuffix("WHEEL") + "RECORD"
+    files = {path: as_bytes(content) for path, content in files.items() if path != record}
+    sums = {path: base64.urlsafe_b64encode(hashlib.sha256(content).digest()).decode().rstrip("=") for path, content in files.items()}
+    files[record] = "".join(f"{path},sha256={sums[path]},{len(files[path])}\n" for path in sums) + f"{record},,\n"
+    packed = io.BytesIO()
+    with zipfile.ZipFile(packed, "w") as archive:
+        for path, content in files.items():
+            archive.writestr(zipfile.ZipInfo(path), content)
+    return packed.getvalue()
+
+
+def wheel(name, version, files, more_metadata=""):
+    info = {"METADATA": metadata(name, version, more_metadata), "WHEEL": "Wheel-Version: 1.0\nRoot-Is-Purelib: true\nTag: py3-none-any\n"}
+    return {f"{name}-{version}-py3-none-any.whl": pack_wheel(files | {f"{name}-{version}.dist-info/{file}": info[file] for file in info})}
+
+
+def tiny(*names):
+    """An sdist for each name, of version 1.0, whose build needs no tools."""
+    made = {}
+    for name in names:
+        ((file, content),) = wheel(name, "1.0", {f"{name}.py": "value = 1\n"}).items()
+        backend = f"def build_wheel(folder, *_, **__):\n    open(folder + '/{file}', 'wb').write({content})\n    return '{file}'\n"
+        made |= sdist(name, "1.0", {"pyproject.toml": f'[project]\nname = "{name}"\nversion = "1.0"\n{OWN_BACKEND}', "backend.py": backend})
+    return made
+
+
+def members(archive):
+    """The files of a zip or tar archive."""
+    if not str(archive).endswith((".tar", ".tar.gz")):
+        with zipfile.ZipFile(archive) as opened:
+            return {name: opened.read(name) for name in opened.namelist() if not name.endswith("/")}
+    with tarfile.open(archive) as opened:
+        return {member.name: opened.extractfile(member).read() for member in opened if member.isfile()}
+
+
+def sha256(file):
+    return hashlib.sha256(Path(file).read_bytes()).hexdigest()
+
+
+def hashes(folder, pattern="*.whl"):
+    """Fails on an empty folder, so that two of them are never equal."""
+    found = {file.name: sha256(file) for file in Path(folder).glob(pattern)}
+    assert found, f"{folder} has no {pattern}"
+    return found
+
+
+def example(*names, file="requirements.txt"):
+    """The pins of these projects in a file of examples/."""
+    text = (CHECKOUT / "examples" / file).read_text()
+    return "".join(re.search(rf"(?m)^{name}==(.*\\\n)*.*\n", text)[0] for name in names)
