@@ -26,7 +26,7 @@ def new_folder(name, parent=None):
 
 def pytest_configure(config):
     for name in needs.MARKERS:
-        config.addinivalue_line("markers", f"{name}: needs {name}")
+        config.addinivalue_line("markers", f"{name}(optional=False): needs {name}")
     if RUN not in os.environ:
         os.environ.update({RUN: str(new_folder("asaman")), "E2E_CLEAN": "1"})
         config.add_cleanup(lambda: remove(os.environ[RUN]))
@@ -47,14 +47,15 @@ def pytest_runtest_makereport():
 
 @pytest.hookimpl(tryfirst=True)
 def pytest_runtestloop(session):
-    if session.items and not session.config.option.collectonly:
+    if session.items and not session.config.option.collectonly and session.config.option.part != ["fast"]:
         with Shared(Project(os.environ[RUN], {})).lock("apt"):
             needs.install(set(needs.ALWAYS).union(*map(needs.of, session.items)))
 
 
 def pytest_runtest_setup(item):
-    if lacking := sorted(filter(needs.lacks, needs.of(item))):
-        pytest.skip(f"needs {', '.join(lacking)}")
+    for name in filter(needs.lacks, needs.of(item)):
+        if not item.get_closest_marker(name).kwargs.get("optional"):
+            pytest.skip(f"needs {name}")
 
 
 @pytest.fixture(scope="session")

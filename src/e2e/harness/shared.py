@@ -56,7 +56,7 @@ class Shared:
     def pinned(self, requirements):
         """A folder for PYTHONPATH with the packages of this file."""
         file = CHECKOUT / requirements
-        return self.once(file.stem, [CHECKOUT / "tools/install-pinned.sh", file, "."], sys.version + file.read_text())
+        return self.once(f"pinned-{file.stem}", [CHECKOUT / "tools/install-pinned.sh", file, "."], sys.version + file.read_text())
 
     def program(self, name, version, go_package):
         """A program from conda-forge. Where there is no micromamba, Go builds it."""
