@@ -1,0 +1,90 @@
+"""Crates from git come by their locked commit. Without a lock, the day of the upload chooses the versions."""
+
+import hashlib
+import json
+
+import pytest
+from harness import CHECKOUT
+from harness.index import Index
+from harness.packages import OWN_BACKEND, members, metadata, sdist, tarball
+
+pytestmark = pytest.mark.cargo
+WHEEL = "tool-1.0-py3-none-linux_x86_64.whl"
+BACKEND = (CHECKOUT / "src/test/python/steered_backend.py").read_text() + f"""
+def build_wheel(folder, *_, **__):
+    assert os.system("cargo build --release") == 0
+    files = {{"tool.so": next(pathlib.Path("target").rglob("libtool.so")).read_bytes(), INFO + "METADATA": {metadata("tool", "1.0").encode()!r},
+             INFO + "WHEEL": b"Wheel-Version: 1.0\\nRoot-Is-Purelib: false\\nTag: py3-none-linux_x86_64\\n"}}
+    write(pathlib.Path(folder, "{WHEEL}"), {{name: (content, 0o100644, 3) for name, content in files.items()}})
+    return "{WHEEL}"
+"""
+# The large table keeps symbols off the last page of code, which the proof would refuse.
+LIBRARY = """#![no_std]
+#[panic_handler] fn stop(_: &core::panic::PanicInfo) -> ! { loop {} }
+#[no_mangle] pub static mut TABLE: [usize; 1024] = [1; 1024];
+#[no_mangle] pub extern "C" fn word() -> *const u8 { helper::word() }
+"""
+HELPER = '#![no_std] pub fn word() -> *const u8 { concat!("%s ", file!()).as_ptr() }'
+VERIFY = "verify requirements.txt --machine-code --require equivalent -v"
+
+
+def tool(dependencies):
+    manifest = '[package]\nname = "tool"\nversion = "1.0.0"\nedition = "2021"\n[lib]\ncrate-type = ["cdylib"]\n'
+    manifest += f'[profile.release]\npanic = "abort"\nlto = true\n[dependencies]\n{dependencies}\n'
+    return {"backend.py": BACKEND, "src/lib.rs": LIBRARY, "pyproject.toml": OWN_BACKEND.replace("[]", '["maturin"]'), "Cargo.toml": manifest}
+
+
+def publish(project, source):
+    """The folder `files` gets this source, and the wheel that Cargo builds in the folder `publisher`."""
+    project.write({"requirements.txt": "-f files\ntool==1.0\n"}).at("files").write(sdist("tool", "1.0", source))
+    publisher = project.at("publisher", RUSTFLAGS=f"--remap-path-prefix={project.env['CARGO_HOME']}=/root/.cargo")
+    publisher.run(["python3", "-c", "import backend; backend.build_wheel('../files')"])
+
+
+@pytest.fixture(scope="module")
+def workspace(workspace, shared):
+    """Cargo has a registry in which version 1.0.0 of a crate is of January 2025, 1.0.1 of February, and so on."""
+    with Index() as registry:
+        registry.files["config.json"] = json.dumps({"dl": registry.root}).encode()
+        # The last release of `other` is too new for any upload here, so it must not choose the version of `helper`.
+        for name, patch, needs in [*(("helper", patch, []) for patch in range(4)), ("other", 0, []), ("other", 3, ["=1.0.0"])]:
+            version, page = f"1.0.{patch}", f"{name[:2]}/{name[2:4]}/{name}"
+            manifest = f'[package]\nname = "{name}"\nversion = "{version}"\n' + "".join(f'[dependencies]\nhelper = "{need}"\n' for need in needs)
+            crate = tarball(f"{name}-{version}", {"Cargo.toml": manifest, "src/lib.rs": HELPER % patch})
+            deps = [{"name": "helper", "req": need, "features": [], "optional": False, "default_features": True} for need in needs]
+            entry = {"name": name, "vers": version, "deps": deps, "cksum": hashlib.sha256(crate).hexdigest(), "features": {}, "yanked": False}
+            line = json.dumps(entry | {"pubtime": f"2025-0{patch + 1}-01T00:00:00Z"}) + "\n"
+            registry.files |= {f"{name}/{version}/download": crate, page: registry.files.get(page, b"") + line.encode()}
+        config = f'net.git-fetch-with-cli = true\n[source.crates-io]\nreplace-with = "own"\n[source.own]\nregistry = "sparse+{registry.root}/"\n'
+        yield workspace.write({"cargo/config.toml": config}).at(CARGO_HOME=workspace / "cargo", XDG_CACHE_HOME=shared.conda_cache)
+
+
+def test_a_crate_from_git_has_its_locked_commit_and_is_proven(project, asaman, repository):
+    fork = repository("fork")
+    # The address must be of a well-known host. Git takes the folder in its place.
+    project.env["GIT_ALLOW_PROTOCOL"] = "file"
+    project.run(f"git config --global --add url.file://{fork.path.parent}/.insteadOf https://codeberg.org/owner/")
+    fork.write({
+        "Cargo.toml": '[workspace]\nmembers = ["all/*"]\n[workspace.package]\nversion = "2.0.0"\n',
+        "all/a/Cargo.toml": '[package]\nname = "fork"\nversion.workspace = true\n[dependencies]\nhelper = "1"\n',
+        "all/a/src/lib.rs": HELPER % "locked",
+    }).commit()
+    source = tool('helper = { package = "fork", git = "https://codeberg.org/owner/fork", branch = "main" }')
+    project.at("publisher").write(source).run("cargo generate-lockfile -q")
+    fork.write({"all/a/src/lib.rs": HELPER % "later"}).commit()
+    publish(project, source | {"Cargo.lock": project.read("publisher/Cargo.lock")})
+    asaman("build files/tool-1.0.tar.gz -o built")
+    assert b"locked /" in members(project / "built" / WHEEL)["tool.so"]
+    asaman(VERIFY)
+
+
+@pytest.mark.parametrize(
+    "version, code, text",
+    [("1.0.2", 0, "Cargo chose helper-1.0.2"), ("1.0.1", 0, "Cargo chose helper-1.0.1"), ("1.0.0", 1, "at its upload: helper 1.0.0")],
+)
+def test_without_a_lock_only_the_versions_of_the_uploads_day_and_the_day_before_pass(project, asaman, version, code, text):
+    source = tool('helper = "1"\nother = "1"')
+    publisher = project.at("publisher").write(source)
+    publisher.run(f"cargo generate-lockfile -q; cargo update -q other --precise 1.0.0; cargo update -q helper --precise {version}")
+    publish(project, source)
+    asaman(f"{VERIFY} --exclude-newer 2025-03-01T12:00:00Z", text, code=code)
