@@ -17,7 +17,7 @@ jobs:
         with:
           persist-credentials: false
       - id: list
-        run: echo "parts=$(awk '!/^#/ { print $1 }' tools/parts.txt | jq -Rnc '[inputs]')" >> "$GITHUB_OUTPUT"
+        run: echo "parts=$(./check --list | awk 'NF { print $1 }' | jq -Rnc '[inputs] | unique')" >> "$GITHUB_OUTPUT"
 
   part:
     needs: list
@@ -40,8 +40,6 @@ jobs:
           sudo ln -s /opt/tools/bin/micromamba /usr/local/bin/
           sudo apt-get update -qq && sudo apt-get install -y -qq debian-archive-keyring
           echo "$RUNNER_TOOL_CACHE"/Python/3.11.*/x64/bin >> "$GITHUB_PATH"
-      - if: matrix.part == 'ci'
-        run: JAVA_HOME="$JAVA_HOME_25_X64" ./package
       # Tests also run as other users, who cannot enter the runner's home.
       - run: sudo cp -R . /opt/asaman
       # The runner has no pyenv, so that one test may skip.

@@ -26,11 +26,15 @@ def checkout(shared, workspace):
     return workspace.at(CHECKOUT, PYTHONPATH=linters, PATH=f"{linters}/bin:{workspace.env['PATH']}")
 
 
-def scripts(checkout, suffix, interpreter):
+def is_script(file, suffix, interpreter):
     """A script without a suffix is known by its first line."""
+    return file.suffix == suffix if file.suffix else re.match(interpreter, file.read_bytes())
+
+
+def scripts(checkout, suffix, interpreter):
     names = checkout.run("git ls-files -z --cached --others --exclude-standard ':!src/test/fuzz'").split("\0")
     files = [CHECKOUT / name for name in sorted(set(names) - set(checkout.read("tools/lint-exempt.txt").split("\n")))]
-    found = [file for file in filter(Path.is_file, files) if file.suffix == suffix or not file.suffix and re.match(interpreter, file.read_bytes())]
+    found = [file for file in files if file.is_file() and is_script(file, suffix, interpreter)]
     assert found
     return [str(file.relative_to(CHECKOUT)) for file in found]
 
