@@ -5,17 +5,24 @@ locks.py            time and memory for locks of up to 5,000 packages
 locks.py FOLDER...  compares the selection for each project with a dry run of its own tool; installs none of its packages
 """
 
+import contextlib
 import importlib
+import io
 import json
+import os
 import re
 import shutil
 import sys
 import tempfile
 from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
+from typing import Any
 
-sys.path.insert(0, str(Path(__file__).resolve().parents[1] / "src/e2e"))
-locktools = importlib.import_module("locktools")
+CHECKOUT = Path(__file__).resolve().parents[1]
+sys.path.insert(0, str(CHECKOUT / "src/e2e"))
+locktools = importlib.import_module("harness.locktools")
+Project = importlib.import_module("harness.project").Project
+Shared = importlib.import_module("harness.shared").Shared
 
 SIZES = (1250, 2500, 5000)
 # The command, its options for the default and for everything, and the pattern of a package in its output.
@@ -33,26 +40,39 @@ for line in sys.stdin:
 """
 
 
+def show(line: str) -> None:
+    print(line, file=sys.__stdout__, flush=True)
+
+
+def install_tools(scratch: Path) -> tuple[Any, Any]:
+    """Returns the shared things, and a folder whose commands find the tools."""
+    place = Project(scratch / "tools", os.environ)
+    place.run([CHECKOUT / "asaman", "--version"])
+    uv = (CHECKOUT / ".tools/current").read_text().splitlines()[1]
+    shared = Shared(place.at(PATH=f"{CHECKOUT}/.tools/{uv}:{os.environ['PATH']}"))
+    return shared, Project(scratch, locktools.variables(shared, shared.place))
+
+
 def compare(scratch: Path, projects: list[Path]) -> None:
-    tools = locktools.Tools(scratch)
+    shared, tools = install_tools(scratch)
 
     def dry_run(lock: Path, everything: bool) -> set[str] | str:
         folder = shutil.copytree(lock.parent, Path(tempfile.mkdtemp(dir=scratch), lock.parent.name))
         command, default, full, pattern = DRY_RUNS[lock.name]
         try:
-            tools.run(folder, "uv venv --no-project --no-config")
-            output = tools.run(folder, f"{command} {full if everything else default}")
+            tools.at(folder).run("uv venv --no-project --no-config")
+            output = tools.at(folder).run(f"{command} {full if everything else default}")
             if lock.name == "Pipfile.lock":
-                output = tools.python(APPLY_MARKERS, output)
-        except RuntimeError as error:
+                output = locktools.with_markers(tools, APPLY_MARKERS, output)
+        except AssertionError as error:
             return " ".join(str(error).split())[-160:]
         return set(locktools.pins(re.findall(pattern, output, re.M)))
 
     cases = [(one / name, everything) for one in projects for name in DRY_RUNS if (one / name).exists() for everything in (False, True)]
-    print("| project | lock | groups and extras | tool | asaman | difference |\n" + "| --- " * 6 + "|")
+    show("| project | lock | groups and extras | tool | asaman | difference |\n" + "| --- " * 6 + "|")
     with ThreadPoolExecutor(3) as pool:
         expected = pool.map(lambda case: dry_run(*case), cases)
-        answers = tools.select(tools.query(lock, everything=everything) for lock, everything in cases)
+        answers = locktools.select(shared, tools, [(lock, "--all" if everything else "") for lock, everything in cases])
         for (lock, everything), theirs, answer in zip(cases, expected, answers, strict=True):
             ours = set(answer["packages"])
             if isinstance(theirs, str):
@@ -62,7 +82,7 @@ def compare(scratch: Path, projects: list[Path]) -> None:
                 ours = {bare if (bare := pin.split("==")[0] + "==") in theirs else pin for pin in ours}
                 count, difference = str(len(theirs)), " ".join(("+" if pin in ours else "-") + pin for pin in sorted(ours ^ theirs))
             cells = [lock.parent.name, lock.name, "all" if everything else "none", count, str(len(ours)), difference or "none"]
-            print("| " + " | ".join(cells) + " |", flush=True)
+            show("| " + " | ".join(cells) + " |")
 
 
 def large_locks(size: int) -> dict[str, str]:
@@ -85,21 +105,22 @@ def large_locks(size: int) -> dict[str, str]:
 
 
 def scale(scratch: Path) -> None:
-    tools = locktools.Tools(scratch)
+    shared, tools = install_tools(scratch)
     for size in SIZES:
         (scratch / str(size)).mkdir()
         for name, text in {**large_locks(size), "pyproject.toml": "[project]\ndependencies=['p0']"}.items():
             (scratch / str(size) / name).write_text(text)
     cases = [(name, size) for name in large_locks(1) for size in (SIZES[0], *SIZES)]  # the first run warms up
-    answers = dict(zip(cases, tools.select(tools.query(scratch / str(size) / name) for name, size in cases), strict=True))
+    answers = dict(zip(cases, locktools.select(shared, tools, [(scratch / str(size) / name, "") for name, size in cases]), strict=True))
     assert all(len(answer["packages"]) == size for (_, size), answer in answers.items())
-    print("| packages | " + " | ".join(f"{size:,}" for size in SIZES) + " |\n" + "| --- " * 4 + "|")
+    show("| packages | " + " | ".join(f"{size:,}" for size in SIZES) + " |\n" + "| --- " * 4 + "|")
     for name in large_locks(1):
         cells = [f"{answers[name, size]['seconds']:.2f} s, {answers[name, size]['bytes'] / 1e6:.0f} MB" for size in SIZES]
-        print(f"| `{name}` | " + " | ".join(cells) + " |")
+        show(f"| `{name}` | " + " | ".join(cells) + " |")
 
 
-with tempfile.TemporaryDirectory(prefix="asaman-locks-") as temporary:
+# The harness prints each command, which does not belong in the table.
+with contextlib.redirect_stdout(io.StringIO()), tempfile.TemporaryDirectory(prefix="asaman-locks-") as temporary:
     if sys.argv[1:]:
         compare(Path(temporary), [Path(name).resolve() for name in sys.argv[1:]])
     else:

@@ -1,7 +1,6 @@
-#!/usr/bin/env python3
-"""Verifies the environments of real installers and backends, honest and changed. No change does more than print a word.
+"""The environments of real installers and backends, honest and changed.
 
-Usage: environments.py [TEST]...
+No change does more than print a word.
 """
 
 import importlib.util
@@ -10,14 +9,11 @@ import marshal
 import os
 import re
 import shutil
-import subprocess
 import sys
-import tempfile
-import traceback
-from concurrent.futures import ThreadPoolExecutor
-from pathlib import Path
 
-from locktools import CHECKOUT, Tools, run
+import pytest
+from harness import locktools
+from harness.project import Project
 
 # jmespath has the script jp.py, and tabulate has an entry point.
 PINS = ["jmespath==1.0.1", "tabulate==0.9.0"]
@@ -28,18 +24,35 @@ BACKENDS = {
 MARKER = "print('marker')\n"
 PYTHON = f"python3.{sys.version_info.minor}"
 TOP = "../../../"
+# Installers write another first line into scripts for such a path.
+IN_A_PATH_WITH_SPACES = pytest.mark.parametrize("app", ["with some spaces"], indirect=True)
 
 
-class App:
-    def __init__(self, folder, variables):
-        self.folder, self.variables = folder, variables
-        self.venv = folder / ".venv"
+@pytest.fixture(scope="module")
+def wheels(shared, workspace):
+    for pins in ([*PINS, "six", "editables==0.5"], ["jmespath==1.0.0"]):
+        locktools.download(shared, workspace.at("wheels"), *pins)
+    return workspace / "wheels"
+
+
+@pytest.fixture
+def app(shared, project, wheels, request):
+    tools = locktools.variables(shared, project)
+    env = tools | project.env | {"PATH": f"{tools['PATH']}:{locktools.PYTHON.parent}", "UV_LINK_MODE": "copy", "PYTHONDONTWRITEBYTECODE": None}
+    made = App(project.path.resolve() / getattr(request, "param", "."), env)
+    shutil.copytree(wheels, made / "wheels")
+    return made
+
+
+class App(Project):
+    def __init__(self, path, env):
+        super().__init__(path, env)
+        self.venv = self / ".venv"
         self.site = self.venv / "lib" / PYTHON / "site-packages"
-        shutil.copytree(folder.parent / "wheels", folder / "wheels")
 
     def add(self, path, text):
-        (self.folder / path).parent.mkdir(parents=True, exist_ok=True)
-        with (self.folder / path).open("a") as file:
+        (self / path).parent.mkdir(parents=True, exist_ok=True)
+        with (self / path).open("a") as file:
             file.write(text)
 
     def declare(self, backend, name="app", folder=".", layout=".", more=""):
@@ -62,27 +75,23 @@ scripts = {{ {name} = "{name}:main" }}
         self.add(self.site / path, text)
         self.add(self.site / f"{name}-1.dist-info/RECORD", f"{path},,\n")
 
-    def run(self, commands):
-        return run(["sh", "-ec", commands], cwd=self.folder, env=self.variables, stdin=subprocess.DEVNULL)
-
     def verify(self, *expected, code=0, how="--wheels wheels"):
         """Returns the rule of each finding by its file."""
-        shown = self.run(f"asaman verify .venv {how} -v --json report.json || echo exit $?")
-        words = " ".join(shown.split())
-        assert re.findall(r"(?m)^exit (\d+)", shown) == ([str(code)] if code else []), shown
-        assert all(text in words for text in expected), f"{expected}\n{shown}"
-        wheels = json.loads((self.folder / "report.json").read_text())["wheels"]
+        words = " ".join(self.run(f"asaman verify .venv {how} -v --json report.json", code=code).split())
+        for text in expected:
+            assert text in words
+        wheels = json.loads(self.read("report.json"))["wheels"]
         return {one["member"]: one["rule"] for wheel in wheels for one in wheel["members"] if one["rule"].startswith("installed-")}
 
     def finds(self, rules, *expected):
         for how in ("--wheels wheels", "--quick"):
             found = self.verify(*expected, code=1, how=how)
-            assert found == {path: "installed-" + rule for rule, paths in rules.items() for path in paths}, found
+            assert found == {path: "installed-" + rule for rule, paths in rules.items() for path in paths}
 
     def passes_until_unlocked(self, lock):
         self.run(".venv/bin/app; .venv/bin/tabulate --help")
         self.verify("2 of 2", "1 package of your own", "activation scripts")
-        self.run("uv pip install -p .venv --no-index -f wheels jmespath==1.0.0 six")
+        self.run("uv pip install --python .venv --no-index -f wheels jmespath==1.0.0 six")
         self.verify(f"locked at 1.0.1 in {lock}", f"is not in {lock}", code=1)
 
 
@@ -92,7 +101,7 @@ def replace(file, old, new):
     file.write_text(changed)
 
 
-def workspace(app):
+def declare_workspace(app):
     app.add("pyproject.toml", '[tool.uv.workspace]\nmembers = ["libs/*"]\n[dependency-groups]\nextra = ["editables==0.5"]\n')
     for backend in BACKENDS:
         name = "by_" + re.split("[-_]", backend)[0]
@@ -104,13 +113,13 @@ def workspace(app):
     app.declare("pdm-backend", "mapped", "libs/mapped", more='[tool.pdm.build]\neditable-backend = "editables"\n')
 
 
-def editable_projects_only_lead_into_themselves(app):
-    workspace(app)
+def test_editable_projects_only_lead_into_themselves(app):
+    declare_workspace(app)
     app.run("uv sync --all-packages --all-groups; .venv/bin/flat; .venv/bin/exact; find .venv -name '*.pyc' -delete")
     app.verify("3 of 3", "10 packages of your own")
     app.verify("10 packages of your own", how="--quick")
     finder, older, exact = "__editable___flat_1_finder.py", "__editable___older_1_finder.py", next(app.site.glob("*exact.py")).name
-    (app.venv / "link").symlink_to(app.folder / "libs/flat")
+    (app.venv / "link").symlink_to(app / "libs/flat")
     replace(app.site / finder, "libs/flat/flat", ".venv/link")
     replace(app.site / exact, "libs/exact/exact", "libs/exact/../../.venv/share")
     app.add(app.site / older, MARKER)
@@ -127,8 +136,8 @@ def editable_projects_only_lead_into_themselves(app):
     app.finds({"own-file": [*own, TOP + "bin/re.py", TOP + "bin/tool"], "launcher": [TOP + "bin/by_uv"], "stray": ["jmespath/lexer/__init__.py"]})
 
 
-def copies_equal_the_project(app):
-    workspace(app)
+def test_copies_equal_the_project(app):
+    declare_workspace(app)
     app.add("libs/flat/pyproject.toml", 'ext-modules = [{ name = "flat.fast", sources = ["fast.c"] }]\n')
     app.add("libs/flat/fast.c", "int fast;\n")
     app.run("uv venv --relocatable; uv sync --all-packages --no-editable")
@@ -138,62 +147,59 @@ def copies_equal_the_project(app):
     app.finds({"own-file": ["by_flit/__init__.py", "flat/more.py"]}, "marker")
 
 
-def only_project_files_make_a_project(app):
+def test_only_project_files_make_a_project(app):
     app.declare("flit_core")
     app.declare("flit_core", "sample", "examples/sample")
     app.declare("flit_core", "beside", "../beside")
     app.run("uv add --editable ../beside")
     app.verify("2 packages of your own")
-    app.run("uv pip install -p .venv -e examples/sample")
+    app.run("uv pip install --python .venv -e examples/sample")
     app.claim("forged", "forged-1.dist-info/direct_url.json", (app.site / "app-1.dist-info/direct_url.json").read_text())
-    places = {"inside.pth": app.venv / "share", "wheels.pth": app.folder / "wheels", "zip.pth": next(app.folder.glob("wheels/six*"))}
+    places = {"inside.pth": app.venv / "share", "wheels.pth": app / "wheels", "zip.pth": next(app.path.glob("wheels/six*"))}
     places["process.pth"] = f"/proc/self/cwd{app.venv}/share"
     for name, place in places.items():
         app.claim("app", name, str(place))
     found = app.verify("forged 1 is installed, but is not in uv.lock", "sample 1 is installed, but", code=1)
-    assert found == dict.fromkeys(places, "installed-own-file"), found
+    assert found == dict.fromkeys(places, "installed-own-file")
     app.add("pyproject.toml", '\n[tool.uv.workspace]\nmembers = [".venv"]\n')
     app.add(app.venv / "pyproject.toml", '[project]\nname = "forged"\nversion = "1"\n')
-    replace(app.site / "forged-1.dist-info/direct_url.json", "make_a_project", "make_a_project/.venv")
+    replace(app.site / "forged-1.dist-info/direct_url.json", re.escape(app.path.as_uri()), app.venv.as_uri())
     app.verify("forged 1 is installed, but is not in uv.lock", code=1)
 
 
-def venv_and_its_pip(app):
+@IN_A_PATH_WITH_SPACES
+def test_a_venv_with_its_pip_must_follow_the_requirements(app):
     app.add("setup.py", "import setuptools\nsetuptools.setup(name='app', py_modules=['app'], entry_points={'console_scripts': ['app=app:main']})\n")
     app.add("app.py", "def main():\n    pass\n")
     app.add("requirements.txt", PINS[0])
     app.add("requirements-dev.txt", PINS[1])
-    app.run("$UV_PYTHON -m venv --copies .venv; .venv/bin/pip install --use-pep517 -r requirements.txt -r requirements-dev.txt -e .")
+    app.run("$UV_PYTHON -m venv --copies .venv")
+    app.run(".venv/bin/pip --python .venv install --use-pep517 -r requirements.txt -r requirements-dev.txt -e .")
     app.add("requirements-dev.txt", "\n--extra-index-url ${PRIVATE_INDEX}\n")
     app.passes_until_unlocked("requirements-dev.txt")
 
 
-def virtualenv_and_pylock(app):
+@IN_A_PATH_WITH_SPACES
+def test_a_virtualenv_must_follow_the_pylock(app):
     app.declare("hatchling")
-    app.run("python -m virtualenv .venv; .venv/bin/pip install -e .; uv export -o pylock.toml; rm uv.lock")
+    app.run("virtualenv .venv; .venv/bin/pip --python .venv install -e .; uv export -o pylock.toml; rm uv.lock")
     app.passes_until_unlocked("pylock.toml")
 
 
-def poetry(app):
-    app.declare("poetry-core")
-    app.run("POETRY_VIRTUALENVS_IN_PROJECT=1 poetry install")
-    app.passes_until_unlocked("poetry.lock")
+@pytest.mark.parametrize(("lock", "backend", "layout", "install"), [
+    ("poetry.lock", "poetry-core", ".", "POETRY_VIRTUALENVS_IN_PROJECT=1 poetry install"),
+    ("pdm.lock", "pdm-backend", "src", "pdm venv create $UV_PYTHON; pdm install"),
+    ("Pipfile.lock", "flit_core", ".", "PIPENV_VENV_IN_PROJECT=1 pipenv install --python $UV_PYTHON -e ."),
+], ids=["poetry", "pdm", "pipenv"])
+def test_the_environment_of_a_tool_must_follow_its_lock(app, lock, backend, layout, install):
+    app.declare(backend, layout=layout)
+    app.run(install)
+    app.passes_until_unlocked(lock)
 
 
-def pdm(app):
-    app.declare("pdm-backend", layout="src")
-    app.run("pdm venv create $UV_PYTHON; pdm install")
-    app.passes_until_unlocked("pdm.lock")
-
-
-def pipenv(app):
-    app.declare("flit_core")
-    app.run("PIPENV_VENV_IN_PROJECT=1 pipenv install --python $UV_PYTHON -e .")
-    app.passes_until_unlocked("Pipfile.lock")
-
-
-def everything_that_runs_has_an_origin(app):
-    app.run("uv venv --seed; uv pip install -p .venv " + " ".join(PINS))
+@IN_A_PATH_WITH_SPACES
+def test_everything_that_runs_has_an_origin(app):
+    app.run("uv venv --seed; uv pip install --python .venv " + " ".join(PINS))
     app.add(app.venv / "share/notes.txt", "")
     app.verify("lock (none found)", "outside the path (share/notes.txt)")
     (app.venv / "lib64").unlink()
@@ -227,17 +233,17 @@ def retyped(value, constant, other):
     return other(value) if isinstance(value, constant) else value
 
 
-def a_wheel_extends_the_path(app):
+def test_a_wheel_extends_the_path(app):
     app.declare("hatchling", more='[tool.hatch.build.force-include]\n"more.pth" = "more.pth"\n')
-    app.add("more.pth", f"{TOP}plugins\n{app.folder}/app\n")
-    app.run("uv sync --no-install-project; uv build --wheel -o wheels; uv pip install -p .venv wheels/app*")
+    app.add("more.pth", f"{TOP}plugins\n{app}/app\n")
+    app.run("uv sync --no-install-project; uv build --wheel -o wheels; uv pip install --python .venv wheels/app*")
     app.verify("3 of 3", "what wheels add to the path")
     app.add(app.venv / "plugins/sitecustomize.py", MARKER)
     assert app.verify(code=1) == {TOP + "plugins/sitecustomize.py": "installed-stray"}
 
 
-def pyvenv_cfg_leads_to_a_known_python(app):
-    app.run("uv venv; uv pip install -p .venv " + PINS[0])
+def test_pyvenv_cfg_leads_to_a_known_python(app):
+    app.run("uv venv; uv pip install --python .venv " + PINS[0])
     config = app.venv / "pyvenv.cfg"
     honest = config.read_text()
     replace(config, "include-system-site-packages = false\n", "")
@@ -246,7 +252,7 @@ def pyvenv_cfg_leads_to_a_known_python(app):
     app.verify("a key twice", code=1)
     # A link to the real program is honest, until another library lies beside its folder.
     app.run("mkdir -p other/bin; ln -s $UV_PYTHON other/bin/python3")
-    config.write_text(re.sub("home = .*", f"home = {app.folder}/wheels/../other/bin", honest))
+    config.write_text(re.sub("home = .*", f"home = {app}/wheels/../other/bin", honest))
     app.verify()
     app.add(f"other/lib/{PYTHON}/os.py", MARKER)
     app.verify("belongs to no Python that asaman found", code=1)
@@ -255,37 +261,3 @@ def pyvenv_cfg_leads_to_a_known_python(app):
     real = (app.venv / "bin/python").resolve()
     app.run(f"mkdir .venv/share; ln -s {real.parent} .venv/share/way; ln -sf ../share/way/../bin/{real.name} .venv/bin/python")
     assert app.verify(code=1)[TOP + "bin/python"] == "installed-python"
-
-
-TESTS = [
-    editable_projects_only_lead_into_themselves, everything_that_runs_has_an_origin, venv_and_its_pip, copies_equal_the_project,
-    virtualenv_and_pylock, poetry, pdm, pipenv, only_project_files_make_a_project, a_wheel_extends_the_path, pyvenv_cfg_leads_to_a_known_python,
-]
-
-
-def main(scratch):
-    tools = Tools(scratch)
-    for pins in ([*PINS, "six", "editables==0.5"], ["jmespath==1.0.0"]):
-        run([tools.programs["pip"], "download", "--no-deps", "-d", scratch / "wheels", *pins])
-    folders = [CHECKOUT, tools.programs["uv"].parent, tools.programs["pip"].parent, Path(tools.environment["UV_PYTHON"]).parent, os.environ["PATH"]]
-    variables = {name: value for name, value in (tools.environment | os.environ).items() if name != "VIRTUAL_ENV"}
-    variables |= {"PATH": ":".join(map(str, folders)), "XDG_CACHE_HOME": str(scratch / "cache")}
-    variables |= {"UV_LINK_MODE": "copy", "UV_PYTHON_DOWNLOADS": "never"}
-
-    def attempt(test):
-        # Installers write another first line for a path with spaces.
-        name = test.__name__
-        folder = name.replace("_", " ") if test in (virtualenv_and_pylock, venv_and_its_pip, everything_that_runs_has_an_origin) else name
-        try:
-            test(App(scratch / folder, variables))
-        except (AssertionError, RuntimeError):
-            return f"{traceback.format_exc()}not ok environments: {name}"
-        return f"ok environments: {name}"
-
-    with ThreadPoolExecutor(2) as pool:
-        for line in pool.map(attempt, [test for test in TESTS if test.__name__ in sys.argv or len(sys.argv) == 1]):
-            print(line, flush=True)
-
-
-with tempfile.TemporaryDirectory(prefix="asaman-environments-") as temporary:
-    main(Path(temporary).resolve())

@@ -1,0 +1,112 @@
+"""A team's second week with asaman sync.
+
+Each test starts with `asaman lock`, whose lock downloads no Python. The parts hermetic and pages have the hermetic ones.
+"""
+
+import pytest
+from applications import BACKEND, ORIGIN, POETRY, SITE, application, declare, published
+from harness.packages import OWN_BACKEND
+
+pytestmark = [pytest.mark.main, pytest.mark.faketime, pytest.mark.slow]
+OTHER_HASH = f"s/sha256:.*/sha256:{'0' * 64}/"
+
+
+@pytest.fixture
+def app(shared, project, index):
+    return application(shared, project, index)
+
+
+def test_sync_follows_the_lock(app, asaman):
+    more = '[project.optional-dependencies]\nmore = ["helper==1"]\n[dependency-groups]\ndev = ["tool"]\n'
+    declare(app, ["web"], more)
+    app.run("uv sync; asaman lock --extra more")
+    site = app.at(app.one(SITE))
+    asaman("sync", " ~ web==1", " + helper==1", "unchecked: tool", "checked in .venv")
+    assert asaman("sync").count("\n") == 1
+    app.run(f"uv run {ORIGIN}; asaman-generate --check", "ours")
+
+    declare(app, ["lint", "closed", "member"], more + '[tool.asaman.packages.web]\nenvironment = { MODE = "old" }\n')
+    asaman("sync --no-install", "uv.lock lacks what pyproject.toml requires of lint, closed")
+    app.run("uv lock")
+    lock = app.read("uv.lock")
+    app.at("wheels").write(published("tool", "1"))
+    asaman("sync --locked", "lint==1 is not locked", code=1)
+    advice = asaman("sync", "source distribution of closed, member", code=1).partition(", run ")[2]
+    app.run(advice, " - web==1", "removed wheels/web-1-", "1 kept (as published: closed, member)", "settings for web apply to no locked version")
+    assert app.read("uv.lock") == lock
+    assert (site / "tool.py").exists() and not (site / "web.py").exists()
+    app.one("wheels/tool-1*").unlink()  # sync leaves a wheel that it did not put there
+    asaman("lock", "did not change")
+
+    site.run("rm helper-1.dist-info/{METADATA,RECORD}")  # as after an installation that was stopped
+    asaman("sync --extra :none:", " - helper==1")
+    assert not (site / "helper.py").exists()
+
+    site.run("echo '# marker' >> lint.py")
+    asaman("sync", " ~ lint==1")
+    site.write({"marker.pth": "import os\n"})
+    asaman("sync", "marker.pth", code=1)
+    site.run("echo marker.pth,, >> tool-2.dist-info/RECORD")
+    asaman("sync", "unchecked: tool (Python starts with marker.pth)")
+    app.run("sed -i 's|^home.*|home = /nowhere|' .venv/pyvenv.cfg; asaman sync", "belongs to no Python", code=1)
+    app.run("mkdir -p system/lib; UV_PROJECT_ENVIRONMENT=system asaman sync", "is no virtual environment", code=2)
+
+
+def test_sync_keeps_only_the_wheels_that_are_listed(app, asaman):
+    declare(app, ["web"])
+    app.run("uv lock; asaman lock; asaman sync & asaman sync; wait $!")
+    app.commit()
+    colleague = app.at("../colleague")
+    assert "built" not in colleague.run("git clone -q ../project .; asaman sync --locked --no-index --cache-dir ../empty", "1 kept", " + web==1")
+    assert "??" not in colleague.run("git status --short")
+
+    app.at("wheels").write(published("web", "1"))
+    asaman("sync --locked", "is not the wheel that its inputs give", code=1)
+    app.run("asaman sync; git diff --exit-code", "is replaced")
+    app.run(f"sed -i '{OTHER_HASH}' verified-uv.txt; rm -r wheels; asaman sync", "lists another for the same inputs", code=1)
+    app.run("sed -i /inputs/d verified-uv.txt; asaman sync", "lists another for the same inputs", code=1)
+
+    app.run("git checkout -q verified-uv.txt")
+    declare(app, ["web"], '[tool.asaman.packages.web]\nenvironment = { MODE = "small" }\n')
+    assert "(a setting) in web" in asaman("lock") + asaman("sync --locked", "different hashes", code=1)
+    assert not (app / "wheels").exists()
+    asaman("sync", " ~ web==1")
+    assert "small" in app.read(f"{SITE}/web.py")
+
+    declare(app, ["web"], '[tool.asaman.packages.web]\nenvironment = { LABEL = "+cpu" }\n')
+    app.run("asaman sync; asaman verify wheels; asaman verify .venv --wheels wheels", " + web==1+cpu", "removed wheels/web-1-")
+
+
+def test_sync_resolves_a_merge(app, asaman):
+    declare(app, ["web"])
+    app.run("uv lock; asaman lock; asaman sync --no-install")
+    app.commit()
+    for branch, added in {"lint": "lint", "helper": "helper==1"}.items():
+        app.run(f"git checkout -qb {branch} main; uv add --no-sync {added}; asaman sync --no-install")
+        app.commit()
+    app.run("git -c merge.conflictStyle=diff3 merge lint", "conflict in uv.lock.build.toml", "conflict in verified-uv.txt", code=1)
+    app.run("git checkout --ours uv.lock pyproject.toml; uv add --no-sync lint")
+    asaman("sync --locked", "has a merge conflict", code=2)
+    asaman("sync --no-install", "3 kept")
+    assert not (app / ".venv").exists()
+    asaman("verify wheels", "3 of 3")
+
+    app.write({"wheels/web-1-9-py3-none-any.whl": published("web", "1")["web-1-py3-none-any.whl"]})
+    asaman("sync --no-install", "wheels also has web-1-9-")
+    app.run(f"sed -i '/^web/,$ {{ /inputs/d; {OTHER_HASH} }}' verified-uv.txt")
+    asaman("sync --no-install", "lists another for the same inputs", code=1)
+
+
+def test_sync_serves_a_project_that_moves_from_tool_to_tool(app, index):
+    """The project itself is installed, and a later install by the tool keeps our wheels."""
+    app.write({"app.py": "", "backend.py": BACKEND})
+    declare(app, ["web"], POETRY + OWN_BACKEND)
+    app.run("poetry lock; asaman lock; asaman sync", " + app==1")
+    assert not (app / ".venv").exists()
+    app.run(f"poetry install; poetry run {ORIGIN}", "ours")
+    app.run(f"rm poetry.lock*; uv venv; pdm lock; asaman lock; asaman sync; pdm run {ORIGIN}", " + app==1", "ours")
+    app.write({"Pipfile": f'[[source]]\nname = "local"\nurl = "{index.url}"\nverify_ssl = true\n[packages]\nweb = "*"\n'})
+    app.run(f"rm pdm.lock*; uv venv --clear; pipenv lock; asaman lock; asaman sync; pipenv run {ORIGIN}", " + web==1", "ours")
+    app.run("rm Pipfile*; uv pip compile - --generate-hashes -o requirements.txt", input="web\n-e .")
+    app.run("uv venv ../shared; uv pip install --python ../shared tool")
+    app.run("asaman lock; VIRTUAL_ENV=../shared asaman sync", " + app==1", "checked in ../shared; unchecked: tool")
