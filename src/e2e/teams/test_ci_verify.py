@@ -1,0 +1,96 @@
+"""The action, the GitLab job and the pre-commit hook verify what a change adds."""
+
+import json
+import shutil
+from pathlib import Path
+
+import pytest
+from harness import CHECKOUT
+from harness.packages import example
+from teams.services import Action, example_file, on_runner, tool
+
+NO_SOURCE = "private @ git+https://code.example/team/private\n"
+
+
+@pytest.fixture
+def commits(project, repository):
+    """Makes the project a shallow clone of a change that adds idna and loosens a setting."""
+    origin = repository("origin")
+    base = origin.write({"requirements.txt": example("six"), "asaman.toml": "verify.require = 'match'"}).commit()
+    head = origin.write({"requirements.txt": example("six", "idna"), "asaman.toml": ""}).commit()
+    project.run(f"git clone -q --depth=1 {origin.path.as_uri()} .")
+    return {"base": base, "head": head}
+
+
+@pytest.fixture
+def action(shared, project, commits):
+    made = Action(shared, project, installed=CHECKOUT)
+    made.context |= {f"github.event.pull_request.{side}.sha": commit for side, commit in commits.items()}
+    return made
+
+
+def verified_names(file):
+    return sorted(wheel["name"] for wheel in json.loads(Path(file).read_text())["wheels"])
+
+
+def test_the_action_verifies_what_a_shallow_clone_adds_and_shows_the_loosened_setting(action):
+    assert verified_names(action.verify().outputs["json"]) == ["idna"]
+    assert "weaker require" in action.summary
+
+
+def test_a_failure_fails_the_action_and_the_summary_names_it(action, project):
+    project.write({"other file.txt": NO_SOURCE})
+    assert "private" in action.verify(code=1, since="", targets="other file.txt").summary
+
+
+def test_a_base_that_cannot_be_fetched_fails_the_action(action):
+    action.verify("fetch-depth", code=2, since="no-such-branch")
+
+
+@pytest.mark.parametrize("token, shown", [("", "none"), ("secret", "code.example.org=secret")])
+def test_the_action_passes_on_a_token_only_for_its_host(action, token, shown):
+    action.replace_program('echo "tokens: ${ASAMAN_GIT_TOKENS-none} ${TOKEN-none} $*"')
+    assert action.verify(f"tokens: {shown} none", token=token).said.count("secret") <= 1
+
+
+@pytest.mark.parametrize(
+    "event, commit, inputs, code",
+    [
+        ("pull_request", "base", {}, 2),
+        ("pull_request_target", "base", {}, 2),
+        ("pull_request_target", "base", {"since": ""}, 2),
+        ("pull_request_target", "base", {"since": "HEAD"}, 0),
+        ("pull_request_target", "head", {}, 0),
+        ("pull_request_target", "merge", {}, 0),
+    ],
+    ids=str,
+)
+def test_the_action_refuses_a_checkout_that_lacks_the_pull_request(action, project, commits, event, commit, inputs, code):
+    project.run(f"git fetch -q --depth=1 origin {commits['base']}")
+    commits["merge"] = project.run(f"git commit-tree -m x -p {commits['base']} -p HEAD 'HEAD^{{tree}}'").strip()
+    project.run(f"git checkout -q {commits[commit]}")
+    action.replace_program("true")
+    action.env["GITHUB_EVENT_NAME"] = event
+    action.verify(code=code, **inputs)
+
+
+def test_both_gitlab_jobs_install_asaman_in_the_same_way(shared):
+    assert example_file(shared, "gitlab-verify.yml")["verify"]["before_script"] == example_file(shared, "gitlab-ci.yml")["wheels"]["before_script"]
+
+
+@pytest.mark.parametrize("since, names", [("base", ["idna"]), (None, ["idna", "six"])])
+def test_the_gitlab_job_verifies_what_a_merge_request_adds_or_else_everything(shared, project, commits, since, names):
+    job = example_file(shared, "gitlab-verify.yml")["verify"]
+    project.at(CI_MERGE_REQUEST_DIFF_BASE_SHA=commits.get(since)).run(["sh", "-ec", "\n".join(job["script"])])
+    assert verified_names(project / job["artifacts"]["paths"][0]) == names
+
+
+def test_the_verify_hook_refuses_only_a_commit_that_adds_a_package_without_source(shared, project, repository, commits):
+    hooks = repository("hooks")
+    shutil.copy(CHECKOUT / ".pre-commit-hooks.yaml", hooks)
+    (hooks / "asaman").symlink_to(CHECKOUT / "asaman")  # so that asaman is not built again
+    hooks.commit("v1.0")
+    config = {"repos": [{"repo": str(hooks), "rev": "v1.0", "hooks": [{"id": "asaman-verify", "args": ["--since=HEAD"]}]}]}
+    clone = on_runner(shared, project).write({".pre-commit-config.yaml": json.dumps(config), "requirements.txt": example("six")})
+    clone.run(f"'{tool(shared, 'pre-commit')}' install; git add -A; git commit -qm x", "Passed")
+    clone.write({"requirements.txt": example("six") + NO_SOURCE}).run("git commit -qam x", "private", code=1)
