@@ -1,0 +1,74 @@
+"""Has the release in the folder CHECKOUT write src/test/released/NAME.
+
+Usage, in src/e2e: python3 -m resilience.record CHECKOUT NAME
+"""
+
+import json
+import os
+import re
+import shutil
+import sys
+import tarfile
+import tempfile
+from pathlib import Path
+
+from harness.project import Project, wait_for
+from resilience.releases import SAMPLES, comparisons, prepare, reports, sample_index, server, verify_changed
+
+ROUTES = """/ /search?q=ti /project/tiny /wheel/SHA /badge/tiny /feed.atom /metrics /health /simple/ /simple/tiny/
+/files/tiny/WHEEL /evidence/ /openapi.json /api/state /api/queue /api/wheels /api/wheels?result=match
+/api/wheels/SHA /api/projects /api/projects/tiny /api/projects/nothing"""
+KEPT = """accepted.toml bundle.tar cache.tar.gz data.tar.gz evidence options.json public.pem recipes reports.json requirements.build.toml
+routes.json sample-key.pem sample-token.txt verified-requirements.txt wheels"""
+
+
+def options(project):
+    """The options in the help of each command. Those that take a value end with =."""
+    found = {}
+    for command in [*re.findall(r"(?m)^  ([a-z]+)  +[A-Z]", project.run("asaman --help")), "generate"]:
+        text = project.run("asaman-generate --help-all" if command == "generate" else f"asaman {command} --help-all")
+        listed = re.findall(r"(?m)^ {2,6}(?:(-\w), )?(--[a-z-]+)(\[?[= ]\[?[A-Z<](?![a-z]+ ))?", text)
+        if listed := [each for each in listed if each[1] not in ("--help", "--help-all", "--version")]:
+            found[command] = " ".join(name + "=" * bool(value) for *names, value in listed for name in names if name)
+    return found
+
+
+def pack_cache(project):
+    """Leaves out what describes this machine."""
+    with tarfile.open(project / "cache.tar.gz", "w:gz") as archive:
+        for file in sorted((project / "cache").rglob("*")):
+            name = file.relative_to(project)
+            portable = file.is_file() and not re.search(rb"/(tmp|usr|home|root|work|opt)\b", file.read_bytes())
+            if len(name.parts) <= 3 or (name.parts[2] in ("ac", "cas") and portable):
+                archive.add(file, name, recursive=False)
+
+
+def record(project, target):
+    project.run("asaman lock requirements.txt; asaman bundle -r requirements.txt; asaman -r requirements.txt; asaman-generate requirements.txt")
+    pack_cache(project)
+    project.run("asaman key new sample-key.pem; asaman key show sample-key.pem --pem > public.pem")
+    project.run("asaman serve --data data --new-token > sample-token.txt")
+    with server(project, "-r", "requirements.txt") as ask:
+        wait_for(lambda: ask("/api/wheels/SHA")["answer"].startswith("200"))
+        routes = {route: ask(route) for route in ROUTES.split()}
+    for name, value in {"routes": routes, "reports": comparisons(project) | reports(project), "options": options(project)}.items():
+        project.write({f"{name}.json": json.dumps(value, indent=1) + "\n"})
+    verify_changed(project, "--accept --reason 'a sample'")
+    project.run("mv asaman-accepted.toml accepted.toml; tar -czf data.tar.gz data")
+    for file in (project / "reports.json", project.one("wheels/*.json")):
+        file.write_text(file.read_text().replace(f":{sys.base_prefix}/bin:", ":/opt/python/bin:", 1))
+    target.mkdir()
+    for name in KEPT.split():
+        shutil.move(project / name, target)
+
+
+if __name__ == "__main__":
+    if len(sys.argv) != 3:
+        sys.exit(__doc__)
+    programs = Path(sys.argv[1]).resolve()
+    os.umask(0o022)
+    with tempfile.TemporaryDirectory(prefix="asaman-released.") as folder, sample_index() as index:
+        project = Project(folder, os.environ)
+        project.run([programs / "asaman", "--version"])  # a first start needs the real index
+        prepare(project, index)
+        record(project.at(PATH=f"{programs}:{os.environ['PATH']}", XDG_CACHE_HOME=f"{folder}/cache"), SAMPLES / sys.argv[2])
