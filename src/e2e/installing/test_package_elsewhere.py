@@ -1,0 +1,15 @@
+"""./package gives the same bytes in another place."""
+
+import pytest
+from harness.packages import hashes
+from installations import PYTHON, copy_checkout
+
+pytestmark = pytest.mark.slow
+
+
+def test_the_packages_are_the_same_with_another_folder_umask_time_zone_and_a_python_without_pip(project, shared):
+    project.run(f"uv venv -q --python {PYTHON} bare")
+    copy = copy_checkout(project.at("another pläce"), built=True)
+    copy.at(TZ="Asia/Kathmandu", PATH=f"{project}/bare/bin:{project.env['PATH']}").run("umask 077; ./package")
+    for pattern in ("*.tar.gz", "*.whl"):
+        assert hashes(copy / "dist", pattern) == hashes(shared.dist(), pattern)
