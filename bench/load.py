@@ -17,13 +17,15 @@ import subprocess
 import sys
 import tarfile
 import tempfile
+import time
 import zipfile
 
 from measure import PROCESSORS, RESULTS, Figures, write_section
 
 HOME = pathlib.Path(__file__).resolve().parent.parent
 sys.path.insert(0, str(HOME / "src/e2e"))
-import index  # noqa: E402
+from harness.index import Index  # noqa: E402
+from harness.packages import tiny  # noqa: E402
 
 PROGRAM = HOME / "asaman"
 MANY = 2000
@@ -76,9 +78,9 @@ def rows(work):
         yield f"a 14 MB archive that unpacks to 3 GB, `{name}`: refused", figures, good
 
     names = [f"tiny{number}" for number in range(MANY)]
-    slow = index.Index(delay=DELAY)
+    slow = Index(lambda request: time.sleep(DELAY))
     requirements = work / "many.txt"
-    requirements.write_text(f"--index-url {slow.url}\n" + index.requirements(names))
+    requirements.write_text(f"--index-url {slow.url}\n" + slow.publish(tiny(*names)))
     store = work / "store"
     for what in ("first run", "nothing changed"):
         figures = Figures([build(requirements, work / "many", store)])
@@ -86,7 +88,7 @@ def rows(work):
         yield f"{MANY:,} requirements, {DELAY * 1000:.0f} ms index latency: {what}", figures, good
 
     few = work / "few.txt"
-    few.write_text(f"--index-url {slow.url}\n" + index.requirements(names[:5]))
+    few.write_text(f"--index-url {slow.url}\n" + slow.publish(tiny(*names[:5])))
     shared = work / "shared"
     figures = Figures([build(few, work / f"at-once-{number}", shared) for number in range(AT_ONCE)], wide=AT_ONCE)
     made = [wheels(work / f"at-once-{number}") for number in range(AT_ONCE)]

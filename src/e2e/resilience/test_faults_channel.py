@@ -1,0 +1,74 @@
+"""A conda channel with faults.
+
+Its packages are empty, so a run that got them all ends when it looks for their shell.
+"""
+
+import base64
+import hashlib
+import io
+import json
+import tarfile
+import time
+
+import pytest
+from harness.index import Index
+
+VERSIONS = {"python": "3.12.1", "python_abi": "3.12", "sysroot_linux-64": "2.28",
+            **dict.fromkeys(["bash", "coreutils", "findutils", "grep", "libfaketime", "sed", "tar"], "1.0")}
+LOGIN = "Basic " + base64.b64encode(b"user:secret").decode()
+ARRIVED = "has no program sh"
+
+
+def files():
+    found, records = {}, {}
+    for name, version, days in [*((*one, 900) for one in VERSIONS.items()), ("bash", "2.0", 0)]:
+        packed, file = io.BytesIO(), f"{name}-{version}-0_cp312.tar.bz2"
+        with tarfile.open(fileobj=packed, mode="w:bz2") as archive:
+            archive.addfile(tarfile.TarInfo(f"share/{file}"))
+        content = found[f"linux-64/{file}"] = packed.getvalue()
+        records[file] = {"name": name, "version": version, "build": "0_cp312", "build_number": 0, "depends": [], "subdir": "linux-64",
+                         "size": len(content), "sha256": hashlib.sha256(content).hexdigest(), "timestamp": int(time.time() - days * 86400) * 1000}
+    for folder, packages in (("linux-64", records), ("noarch", {})):
+        found[f"{folder}/repodata.json"] = json.dumps({"info": {"subdir": folder}, "packages": packages}).encode()
+    return found
+
+
+@pytest.fixture
+def mirror():
+    with Index() as server:
+        yield server
+
+
+def test_each_file_of_a_faulty_mirror_comes_once(project, mirror):
+    """The mirror wants a login, has no shards, forbids what it lacks, and fails the first request for most files."""
+    offered, sent = files(), []
+
+    def answer(request):
+        body, package = offered.get(request.path[1:]), request.name.split("-")[0]
+        if request.headers["Authorization"] != LOGIN:
+            return request.send(status=401)
+        if body is None:
+            return request.send(status=403)
+        if package == "sed" and request.times < 2:
+            return request.send(status=404 if request.times else 503, Retry_After=2)
+        if request.headers["If-None-Match"]:
+            return request.send(status=304)
+        if not request.times and package == "grep":
+            return request.send(status=429, Retry_After=1)
+        if not request.times:
+            request.close_connection = package != "tar"  # that one stalls
+            return request.send(body[:20], Content_Length=len(body))
+        sent.append(request.path[1:])
+        return request.send(body, ETag='"1"')
+
+    mirror.answer = answer
+    project.write({"requirements.txt": "", "netrc": "machine 127.0.0.1 login user password secret\n"})
+    project.env |= {"NETRC": project / "netrc", "PIP_TIMEOUT": 5, "PIP_DEFAULT_TIMEOUT": 5}
+    lock = f"asaman lock --hermetic --python 3.12 --toolchain-mirror {mirror.root}/"
+
+    project.run(f"{lock} --exclude-newer '7 days'", "sed-1.0", "is missing", code=1)
+    project.run(f"UV_EXCLUDE_NEWER='3 days' {lock} --upgrade", ARRIVED, code=2)
+    assert sorted(sent) == sorted(name for name in offered if "bash-2.0" not in name)
+    project.run(lock, ARRIVED, code=2)
+    assert "bash-2.0" in sent[-1], "without a cooldown the newest comes"
+    project.run(f"NETRC=/dev/null {lock} --upgrade", "needs a login", code=2)
