@@ -1,0 +1,61 @@
+"""A hermetic lock gives the same wheels in every sandbox, on a second system and on a server."""
+
+import pytest
+from harness.buildbox import build_server
+from harness.packages import example, hashes, sha256
+from hermetic_projects import demo_release, pure_app
+
+pytestmark = [pytest.mark.x86_64, pytest.mark.root, pytest.mark.faketime, pytest.mark.slow]
+
+
+@pytest.fixture(scope="module")
+def built(workspace, shared):
+    """A native package has joined the lock of a pure one. `here` has both wheels."""
+    built = workspace.at("built", XDG_CACHE_HOME=shared.conda_cache)
+    built.run(f"cp -r {pure_app(shared)}/. .; cp {demo_release(shared)}/dist/*.tar.gz app/demo.tar.gz; cp app/*.build.toml before.toml")
+    built.write({"app/requirements.txt": example("six") + f"./app/demo.tar.gz --hash=sha256:{sha256(built / 'app/demo.tar.gz')}\n"})
+    built.run("asaman lock app/requirements.txt; asaman build app/requirements.txt -o here")
+    return built
+
+
+@pytest.fixture
+def project(project, built):
+    project.run(f"cp -r {built}/app .")
+    return built.at(project)
+
+
+def test_a_native_package_joins_the_lock_without_a_change_to_its_lines_or_the_other_wheel(built):
+    assert "\n<" not in built.run("diff before.toml app/requirements.build.toml", code=1)
+    assert hashes(built / "here", "six*.whl") == hashes(built / "pure")
+
+
+def test_unshare_gives_the_same_bytes_also_with_another_clock(asaman):
+    asaman("stress app/requirements.txt --sandbox unshare")
+
+
+@pytest.mark.mmdebstrap
+def test_an_ordinary_user_of_a_bare_debian_13_builds_the_bundle_without_namespaces_or_a_network(built, project, asaman):
+    asaman("bundle app/requirements.txt -o bundle.tar")
+    in_debian = f'"$CHECKOUT/tools/bare-debian.sh" {project.path.with_name("debian")} {project}'
+    project.run(f"{in_debian} --version")  # makes the system, which needs the network
+    project.run(f"unshare --net {in_debian} build app/requirements.txt --bundle bundle.tar --json result.json")
+    assert hashes(project / "wheels") == hashes(built / "here")
+    assert '"sandbox" : "landlock"' in project.read("wheels/asaman_demo*.json")
+    assert '"status" : "loads"' in project.read("result.json")
+
+
+def test_a_build_server_gives_the_same_bytes(project, asaman, shared):
+    with build_server(shared, project.at("server")) as address:
+        asaman(f"stress app/requirements.txt --remote {address}")
+
+
+def test_other_libraries_need_a_new_lock_and_a_missing_header_gives_the_line_to_add(project, asaman):
+    project.write({"app/asaman.toml": '[packages.asaman-demo]\nlibraries = ["!yaml"]\n'})
+    asaman("build app/requirements.txt", "added libraries", code=2)
+    asaman("lock app/requirements.txt")
+    asaman("build app/requirements.txt", 'libraries = ["yaml"]', code=1)
+
+
+def test_an_unknown_library_is_refused(project, asaman):
+    project.write({"app/asaman.toml": '[packages.asaman-demo]\nlibraries = ["no-such-library"]\n'})
+    asaman("lock app/requirements.txt", "no-such-library", code=1)

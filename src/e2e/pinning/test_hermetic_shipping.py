@@ -1,0 +1,114 @@
+"""Hermetic wheels work, and are fit to ship."""
+
+import hashlib
+import json
+import re
+
+import pytest
+from harness.index import Index
+from harness.packages import OWN_BACKEND, hashes, members, sdist
+from hermetic_projects import HERMETIC
+
+pytestmark = pytest.mark.x86_64
+BACKEND = """
+import base64, hashlib, pathlib, subprocess, zipfile
+def build_wheel(folder, config_settings=None, metadata_directory=None):
+    name = pathlib.Path("name").read_text()
+    subprocess.run(["sh", "-e", "build.sh"], check=True)
+    files = {str(file.relative_to("out")): file.read_bytes() for file in pathlib.Path("out").rglob("*") if file.is_file()}
+    files[f"{name}-1.0.dist-info/METADATA"] = pathlib.Path("PKG-INFO").read_bytes()
+    files[f"{name}-1.0.dist-info/WHEEL"] = b"Wheel-Version: 1.0\\nRoot-Is-Purelib: true\\nTag: py3-none-any\\n"
+    record = f"{name}-1.0.dist-info/RECORD,,\\n"
+    with zipfile.ZipFile(f"{folder}/{name}-1.0-py3-none-any.whl", "w") as wheel:
+        for path, data in files.items():
+            wheel.writestr(path, data)
+            record += f"{path},sha256={base64.urlsafe_b64encode(hashlib.sha256(data).digest()).decode()[:-1]},{len(data)}\\n"
+        wheel.writestr(f"{name}-1.0.dist-info/RECORD", record)
+    return f"{name}-1.0-py3-none-any.whl"
+"""
+HARDENED = """
+#if defined __AVX__ || !defined __SSE4_2__ || _FORTIFY_SOURCE != 2 || !__SSP_STRONG__
+#error
+#endif
+#include <yaml.h>
+int major(void) { return *yaml_get_version_string(); }
+"""
+WRAPPED = b"an archive for Meson"
+LOAD = "import ctypes; library = ctypes.CDLL({})"
+
+
+def scripted(name, script, files):
+    """An sdist whose wheel has what the folder `out` holds after the script."""
+    return sdist(name, "1.0", files | {"name": name, "build.sh": script, "backend.py": BACKEND, "pyproject.toml": OWN_BACKEND})
+
+
+def wrap(server, name, content):
+    addresses = f"source_url = {server.root}/gone\nsource_fallback_url = {server.root}/{name}"
+    text = f"[wrap-file]\n{addresses}\nsource_filename = {name}.zip\nsource_hash = {hashlib.sha256(content).hexdigest()}\n"
+    return {f"subprojects/{name}.wrap": text}
+
+
+def names_in(wheel):
+    return "\n".join(members(wheel))
+
+
+@pytest.fixture(scope="module")
+def built(workspace, shared):
+    """A build of five packages has failed for three. The file `log` has what it printed."""
+    built = workspace.at("built", XDG_CACHE_HOME=shared.conda_cache)
+    script = "echo 'void _start(void) {}' | cc -static -nostdlib -xc - -o out/good/static\n"
+    script += "cc -O2 -march=native -shared -fPIC a.c -o out/good/libown.so -lyaml -Wl,--no-as-needed -lreadline"
+    built.write(scripted("Good.One", script, {"a.c": HARDENED, "out/good/__init__.py": LOAD.format("__path__[0] + '/libown.so'")}))
+    built.write(scripted("opens", "", {"a.c": "#include <yaml.h>", "out/opens/__init__.py": LOAD.format("__path__[0] + '/libyaml-0.so.2'")}))
+    built.write(scripted("borrows", "", {"out/borrows.py": LOAD.format("'libssl.so.3'")}))
+    script = "mkdir -p out/embeds-1.0.data/scripts; cc a.c -o out/embeds-1.0.data/scripts/server -lpython3.11"
+    built.write(scripted("embeds", script, {"a.c": "#include <yaml.h>\nvoid Py_Initialize(void); int main(void) { Py_Initialize(); }"}))
+    with Index() as server:
+        server.files["part"] = WRAPPED
+        wraps = wrap(server, "part", WRAPPED) | wrap(server, "spare", b"an archive that no server has")
+        built.write(scripted("wraps", "cp -r subprojects/packagecache out", {"meson.build": ""} | wraps))
+        pins = "".join(f"./{file} --hash=sha256:{digest}\n" for file, digest in sorted(hashes(built, "*.tar.gz").items()))
+        imports = "".join(f"[packages.{name}]\nimports = ['{name}']\n" for name in ("borrows", "opens"))
+        built.write({"requirements.txt": pins, "asaman.toml": "[packages.good-one]\nbuild-tag = '7'\n" + imports})
+        yield built.write({"log": built.run(f"asaman build {HERMETIC}", code=1)})
+
+
+def test_only_wheels_that_load_are_handed_out_with_true_and_normal_names(built):
+    assert re.fullmatch(r"good_one-1.0-7-py3-none-many\S+ wraps\S+", " ".join(sorted(hashes(built / "wheels"))))
+    assert "error: borrows 1.0: does not load: import borrows does not find the library libssl" in built.read("log"), "Python's own OpenSSL counted"
+    assert re.search("error: embeds.*no link to libpython", built.read("log"))
+
+
+def test_a_library_under_the_gpl_is_named(built):
+    assert re.search(r"under the GPL.*: readline \S+ \(GPL[^,]*\n", built.read("log"))
+
+
+def test_a_header_brings_its_library_which_the_wheel_lists_with_its_licence(built):
+    wheel = built.one("wheels/good_one-*.whl")
+    assert "licenses/bundled/yaml/" in names_in(wheel)
+    bill = next(json.loads(content) for name, content in members(wheel).items() if "/sboms/" in name)
+    yaml = next(one for one in bill["components"] if one["name"] == "yaml")
+    assert re.fullmatch(r"pkg:conda/yaml@[\d.]+\?channel=conda-forge", yaml["purl"])
+    assert "MIT" in str(yaml["licenses"])
+
+
+def test_meson_gets_the_archives_that_can_be_had(built):
+    assert "part.zip" in names_in(built.one("wheels/wraps-*.whl"))
+    assert "spare.zip is not pinned" in built.read("log")
+
+
+def test_the_advice_gives_wheels_that_work_and_a_lock_that_takes_no_other_archive(built, project, asaman):
+    project.env = built.env
+    project.run(f"cp -r {built}/. .")
+    advice = dict(re.findall(r"add to asaman.toml.*\n +\[packages.(\w+)\]\n +(.*)", built.read("log")))
+    settings = built.read("asaman.toml").replace("['borrows']", "[]")
+    project.write({"asaman.toml": f"{settings}{advice['opens']}\n[packages.embeds]\n{advice['embeds']}\n"})
+    project.run("asaman lock; asaman build")
+    opens = project.one("wheels/opens-*.whl")
+    assert "licenses/bundled/yaml/" in names_in(opens)
+    installed = project.at("installed").write(members(built.one("wheels/good_one-*.whl")) | members(opens))
+    installed.run(["/usr/bin/python3", "-c", "import good, opens; assert good.library.major() == 48"])
+    asaman("verify wheels/opens-*.whl wheels/wraps-*.whl --strict")
+
+    project.write({"requirements.build.toml": project.read("requirements.build.toml").replace('"part.zip ', '"other.zip ')})
+    asaman("build", "no .wrap file that names", code=1)

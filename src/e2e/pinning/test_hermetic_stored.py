@@ -1,0 +1,56 @@
+"""Hermetic locks from earlier releases give the same bytes, and hold no pin without a reason."""
+
+import re
+import shutil
+
+import pytest
+from frozen_samples import FROZEN, LOCK, RELEASED, assert_frozen
+from hermetic_projects import HERMETIC, demo_release
+
+pytestmark = pytest.mark.x86_64
+
+
+@pytest.fixture(scope="module")
+def workspace(workspace, shared):
+    return workspace.at(XDG_CACHE_HOME=shared.conda_cache)
+
+
+@pytest.fixture
+def lock(project):
+    """The project has what 58ef1363 locked and released. Its wheel with libyaml is stored as a hash and a record."""
+    project.run(f"cp -r {RELEASED}/58ef1363/hermetic/. .; mv wheels records")
+    return project / LOCK
+
+
+def test_locks_records_and_actions_are_frozen(project):
+    assert_frozen(project, "hermetic", HERMETIC)
+
+
+def test_a_released_lock_gives_the_released_wheel_until_a_new_openssl_outdates_it(lock, project, asaman):
+    asaman("build --locked", re.compile("older build rules.*--upgrade"))
+    project.run("sha256sum -c wheels.sha256; cp records/* wheels")
+    asaman("verify wheels --strict")
+    lock.write_text(lock.read_text().replace("/openssl-3", "/openssl-4"))
+    project.run("asaman-generate", "conda package openssl", code=1)
+
+
+@pytest.mark.parametrize("key", ["packages", "toolchain"])
+def test_a_pinned_package_that_nothing_needs_is_refused(lock, asaman, shared, key):
+    perl = re.search(".*/perl-.*\n", (demo_release(shared) / "demo/pyproject.build.toml").read_text())[0]
+    lock.write_text(lock.read_text().replace(f"\n{key} = [\n", f"\n{key} = [\n{perl}"))
+    asaman("build", "leads to conda-forge's perl", code=1)
+
+
+def test_a_switch_that_the_source_lacks_is_refused(lock, asaman):
+    lock.write_text(lock.read_text().replace("\ntoolchain = ", '\nswitches = ["USE_EXTENSIONS"]\ntoolchain = '))
+    asaman("build", "no switch USE_EXTENSIONS", code=1)
+
+
+def test_a_released_hermetic_release_still_matches(lock, asaman):
+    asaman("verify release/*.whl --find-links release --require match --strict")
+
+
+def test_a_lock_with_the_second_build_rules_gives_the_bytes_of_these_rules(lock, project, asaman):
+    shutil.copy(FROZEN / "second-rules.toml", lock)
+    asaman("build --locked")
+    project.run(["sha256sum", "-c", FROZEN / "second-rules.sha256"])
