@@ -60,19 +60,6 @@ sys.exit(1)
 PROGRAM
 }
 
-# start_casd PROGRAMS CACHE PORT [OPTION]...: buildbox-casd alone, storage, action cache and execution in one process,
-# with what the folder CACHE holds; sets casd to its process. What it says goes to CACHE.log.
-start_casd() {
-  casd_programs=$1
-  casd_cache=$2
-  casd_port=$3
-  shift 3
-  PATH=$casd_programs:$PATH buildbox-casd --bind="127.0.0.1:$casd_port" --buildbox-run="$casd_programs/buildbox-run" --jobs=2 \
-    --log-level=warning "$@" "$casd_cache" >> "$casd_cache.log" 2>&1 &
-  casd=$!
-  await_port "$casd_port" "$casd"
-}
-
 # unmount FOLDER: what killed processes had mounted below it.
 unmount() {
   awk -v folder="$1" 'index($2, folder) == 1 {print $2}' /proc/mounts | while read -r mounted; do

@@ -1,6 +1,7 @@
 """The fixtures of all tests. In a command, `asaman` and `uv` are those of this checkout, and $CHECKOUT is its folder."""
 
 import os
+import re
 import shutil
 import subprocess
 import sys
@@ -14,6 +15,7 @@ from harness.project import AUTHOR, Project
 from harness.shared import Shared
 
 pytest_plugins = ["harness.parts"]
+pytest.register_assert_rewrite("installations", "emulation", "frozen_samples")
 RUN = "E2E_FOLDER"  # set it to keep all folders, and to use the shared things of an earlier run
 
 
@@ -40,7 +42,7 @@ def remove(folder):
 @pytest.hookimpl(wrapper=True)
 def pytest_runtest_makereport():
     report = yield
-    if report.skipped and os.environ.get("CI") == "true":
+    if report.skipped and not hasattr(report, "wasxfail") and os.environ.get("CI") == "true":
         report.outcome, report.longrepr = "failed", f"{report.longrepr[2]} (with CI=true, every test must run)"
     return report
 
@@ -58,6 +60,13 @@ def pytest_runtest_setup(item):
             pytest.skip(f"needs {name}")
 
 
+def share_jdk(shared):
+    """tools/mvn downloads a JDK into your cache if you have none. Other users cannot read it there."""
+    version = shared.once("maven", '"$CHECKOUT/tools/mvn" -B --version > version') / "version"
+    if downloaded := re.search(r"runtime: (.*/asaman-tools/.*)/lib/jvm", version.read_text()):
+        shared.place.env["JAVA_HOME"] = str(shared.once("jdk", f'cp -R "{downloaded[1]}/." .; chmod -R a+rX .') / "lib/jvm")
+
+
 @pytest.fixture(scope="session")
 def shared():
     """What is made once in a run, beginning with the program."""
@@ -67,9 +76,7 @@ def shared():
     if "/shims/" in shutil.which("python3"):  # pyenv's shim takes longer than most commands
         env["PATH"] = f"{sys.prefix}/bin:{env['PATH']}"
     made = Shared(Project(Path(os.environ[RUN], "shared"), env))
-    jdk = made.once("jdk", '"$CHECKOUT/tools/mvn" -B --version | sed -n "s/.*, runtime: //p" > home').joinpath("home").read_text().strip()
-    if "/asaman-tools/" in jdk:  # other users cannot read a JDK that was downloaded into your cache
-        made.place.env["JAVA_HOME"] = str(made.once("java", f'cp -R "{jdk.removesuffix("/lib/jvm")}/." .; chmod -R a+rX .') / "lib/jvm")
+    share_jdk(made)
     made.place.run([CHECKOUT / "asaman", "--version"])
     links = made.once("bin", 'ln -s "$CHECKOUT"/{asaman,asaman-generate,".tools/$(sed -n 2p "$CHECKOUT/.tools/current")/uv"} .')
     made.place.env["PATH"] = f"{links}:{env['PATH']}"
@@ -78,9 +85,9 @@ def shared():
 
 @pytest.fixture(scope="module")
 def workspace(shared, request):
-    """A folder for the tests of one file, with a cache of their own."""
+    """A folder for the tests of one file, with their cache."""
     folder = new_folder(request.path.stem.removeprefix("test_"), os.environ[RUN])
-    yield shared.place.at(folder, XDG_CACHE_HOME=str(folder / "cache"))
+    yield shared.place.at(folder, XDG_CACHE_HOME=str(shared.conda_cache if request.node.get_closest_marker("conda") else folder / "cache"))
     remove(folder)
 
 

@@ -79,7 +79,7 @@ class Project:
             finally:
                 log.seek(0)
                 output = Output(log.read().decode(errors="replace"))
-                print(output[-6000:], flush=True)
+                print(output[-50_000:], flush=True)
         output.code = process.returncode
         codes = code if isinstance(code, tuple) else (code,)
         missing = [text for text in expected if not (text in output if isinstance(text, str) else text.search(output))]

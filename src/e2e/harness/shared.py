@@ -6,6 +6,8 @@ import hashlib
 import shutil
 import sys
 
+import pytest
+
 from harness import CHECKOUT
 
 ROOTS = {
@@ -50,8 +52,10 @@ class Shared:
 
     def dist(self):
         """All that ./package makes."""
-        self.once("dist", '"$CHECKOUT/package"')
-        return CHECKOUT / "dist"
+        return self.once("dist", '"$CHECKOUT/package"; cp "$CHECKOUT"/dist/* .')
+
+    def wheel_with_java(self):
+        return next(self.dist().glob("asaman-*linux*.whl"), None) or pytest.skip("needs a JDK whose jlink works")
 
     def pinned(self, requirements):
         """A folder for PYTHONPATH with the packages of this file."""

@@ -1,4 +1,4 @@
-"""What the tests of installing share: copies of the checkout, a machine without Java, and the checks of every installation."""
+"""What the tests of installing share: a machine without Java, and the checks of every installation."""
 
 import contextlib
 import os
@@ -9,7 +9,6 @@ import shutil
 import sys
 from pathlib import Path
 
-import pytest
 from harness import CHECKOUT
 from harness.packages import example, hashes, sha256
 
@@ -28,29 +27,13 @@ def without_java():
     return shlex.join(["unshare", "-m", "sh", "-ec", mounts + 'exec "$@"', "sh", "env", "-u", "JAVA_HOME"])
 
 
-def copy_checkout(folder, built=False):
-    """What the program and its Python package are made of. With `built`, also what a first start made of it."""
-    folder.run('cp -Rp "$CHECKOUT"/{asaman,asaman-generate,package,pom.xml,pyproject.toml,.mvn,.gitignore,tools,README.md,CHANGELOG.md,LICENSE} .')
-    folder.at("src").run('cp -Rp "$CHECKOUT"/src/{main,python} .')
-    if built:
-        for name in (CHECKOUT / ".tools/current").read_text().splitlines()[:2]:
-            # A class archive is large, and works only where it was made.
-            shutil.copytree(CHECKOUT / ".tools" / name, folder / ".tools" / name, ignore=shutil.ignore_patterns("*.jsa"))
-        shutil.copy2(CHECKOUT / ".tools/current", folder / ".tools")
-    return folder
-
-
-def wheel_with_java(shared):
-    return next(shared.dist().glob("asaman-*linux*.whl"), None) or pytest.skip("needs a JDK whose jlink works")
-
-
 def address(wheel):
     return f"{wheel.as_uri()}#sha256={sha256(wheel)}"
 
 
 def with_front_ends(shared, project):
     """The project, with an environment first on PATH that has the wheel with its own Java, and the usual tools."""
-    packages = f"{shlex.quote(str(wheel_with_java(shared)))} pip build auditwheel patchelf pipx"
+    packages = f"{shlex.quote(str(shared.wheel_with_java()))} pip build auditwheel patchelf pipx"
     folder = shared.once("front-ends", f"uv venv -q --python {PYTHON} venv; uv pip install -q --no-cache --python venv {packages}")
     return project.at(PATH=f"{folder}/venv/bin:{project.env['PATH']}", UV_CACHE_DIR=None)
 

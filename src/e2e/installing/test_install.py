@@ -13,15 +13,16 @@ from pathlib import Path
 import pytest
 import tomllib
 from harness import CHECKOUT
+from harness.checkouts import copy_checkout
 from harness.index import Index
 from harness.packages import example
 from harness.project import Project
-from installations import PYTHON, check_build_on_a_terminal, check_verify_on_a_terminal, copy_checkout, without_java
+from installations import PYTHON, check_build_on_a_terminal, check_verify_on_a_terminal, without_java
 
 pytestmark = [pytest.mark.root, pytest.mark.openssl, pytest.mark.slow]
 
 NO_JAVA = without_java()
-INSTALLED = f'{NO_JAVA} "$UV_TOOL_BIN_DIR"/asaman'
+INSTALLED = NO_JAVA + ' PATH="${PATH#*:}" "$UV_TOOL_BIN_DIR"/asaman'  # the first folder has the checkout's uv
 UVX = f'{NO_JAVA} uv tool run -q --isolated --python {PYTHON} --from "$URL" asaman'
 MVN = f'{NO_JAVA} "$CHECKOUT/tools/mvn" -B -U -Dmaven.repo.local="$PWD/repository" org.apache.maven.plugins:maven-dependency-plugin:3.9.0:help'
 # Java finds this folder without HOME.

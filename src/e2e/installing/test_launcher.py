@@ -5,8 +5,9 @@ import re
 import subprocess
 
 import pytest
+from harness.checkouts import copy_checkout
 from harness.project import as_user, wait_for
-from installations import copy_checkout, without_java
+from installations import without_java
 
 MAIN = "src/main/java/org/asaman/apps/cli/Main.java"
 
@@ -96,8 +97,8 @@ def test_the_exit_code_is_that_of_the_program(checkout):
     checkout.run("./asaman --no-such-option", code=2)
 
 
-def test_a_path_that_is_no_ascii_is_named_as_it_is_in_the_c_locale(project):
-    project.run("LC_ALL=C LANG=C asaman -r fehlt-ü-✓.txt > /dev/null", "fehlt-ü-✓.txt", code=2)
+def test_a_path_that_is_no_ascii_is_named_as_it_is_in_the_c_locale(checkout):
+    checkout.run("LC_ALL=C LANG=C ./asaman -r fehlt-ü-✓.txt > /dev/null", "fehlt-ü-✓.txt", code=2)
 
 
 def test_the_launcher_becomes_the_jvm(project):

@@ -10,7 +10,7 @@ import pytest
 from harness import CHECKOUT
 from harness.packages import example, hashes, members
 from harness.project import Project, as_user, free_port
-from installations import address, check_build_on_a_terminal, check_verify_on_a_terminal, wheel_with_java, with_front_ends, without_java
+from installations import address, check_build_on_a_terminal, check_verify_on_a_terminal, with_front_ends, without_java
 
 pytestmark = [pytest.mark.root, pytest.mark.patchelf, pytest.mark.curl, pytest.mark.slow]
 
@@ -41,7 +41,7 @@ def text_in(wheel, part):
 
 @pytest.fixture(scope="module")
 def wheel(shared):
-    return wheel_with_java(shared)
+    return shared.wheel_with_java()
 
 
 @pytest.fixture(scope="module")

@@ -1,8 +1,9 @@
 """./package gives the same bytes in another place."""
 
 import pytest
+from harness.checkouts import copy_checkout
 from harness.packages import hashes
-from installations import PYTHON, copy_checkout
+from installations import PYTHON
 
 pytestmark = pytest.mark.slow
 

@@ -6,7 +6,7 @@ import os
 
 import pytest
 from harness.packages import hashes
-from installations import PYTHON, address, wheel_with_java, with_front_ends
+from installations import PYTHON, address, with_front_ends
 
 PROJECT = '[project]\nname = "demo"\nversion = "1.0"\ndescription = "A demonstration"\n'
 FILES = {"pyproject.toml": PROJECT, "demo/__init__.py": "answer = 42\n", "demo/data.txt": "data\n", "README.md": "Demo\n"}
@@ -44,7 +44,7 @@ def write_source(folder, backend, shared):
     """The age of the files depends on the folder."""
     requirement, module, more = BACKENDS[backend]
     files = FILES | more
-    files["pyproject.toml"] += f'[build-system]\nrequires = ["asaman @ {address(wheel_with_java(shared))}", "{requirement}"]\n'
+    files["pyproject.toml"] += f'[build-system]\nrequires = ["asaman @ {address(shared.wheel_with_java())}", "{requirement}"]\n'
     files["pyproject.toml"] += f'build-backend = "asaman.backend"\n[tool.asaman]\nbackend = "{module}"\n'
     folder.write(files)
     moment = 1_600_000_000 + len(str(folder))

@@ -6,18 +6,13 @@ import pytest
 from harness.packages import example, sha256
 from hermetic_projects import DEMO, HERMETIC, pure_app
 
-pytestmark = [pytest.mark.x86_64, pytest.mark.slow]
+pytestmark = [pytest.mark.x86_64, pytest.mark.slow, pytest.mark.conda]
 # This backend compiles nothing, and tags its wheel for the Python that runs it.
 TAGGING = """import setuptools
 class Native(setuptools.Distribution):
     def has_ext_modules(self): return True
 setuptools.setup(distclass=Native, py_modules=["two"])
 """
-
-
-@pytest.fixture(scope="module")
-def workspace(workspace, shared):
-    return workspace.at(XDG_CACHE_HOME=shared.conda_cache)
 
 
 @pytest.fixture

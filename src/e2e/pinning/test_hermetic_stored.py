@@ -7,18 +7,13 @@ import pytest
 from frozen_samples import FROZEN, LOCK, RELEASED, assert_frozen
 from hermetic_projects import HERMETIC, demo_release
 
-pytestmark = pytest.mark.x86_64
-
-
-@pytest.fixture(scope="module")
-def workspace(workspace, shared):
-    return workspace.at(XDG_CACHE_HOME=shared.conda_cache)
+pytestmark = [pytest.mark.x86_64, pytest.mark.conda]
 
 
 @pytest.fixture
 def lock(project):
     """The project has what 58ef1363 locked and released. Its wheel with libyaml is stored as a hash and a record."""
-    project.run(f"cp -r {RELEASED}/58ef1363/hermetic/. .; mv wheels records")
+    project.run(f"cp -r '{RELEASED}'/58ef1363/hermetic/. .; mv wheels records")
     return project / LOCK
 
 

@@ -7,7 +7,7 @@ from frozen_samples import assert_frozen
 from harness.buildbox import HOST, build_server
 from harness.packages import example, hashes, members, sha256
 
-pytestmark = [pytest.mark.x86_64, pytest.mark.root, pytest.mark.mmdebstrap, pytest.mark.slow]
+pytestmark = [pytest.mark.x86_64, pytest.mark.root, pytest.mark.mmdebstrap, pytest.mark.slow, pytest.mark.conda]
 PYTHON = "--python /usr/bin/python3"
 TOOLCHAIN = "gcc=14.2,sysroot=2.17"
 MARKUPSAFE = example("markupsafe", file="native/requirements.txt")
@@ -22,11 +22,6 @@ rm -r other/usr/lib/gcc/*/12; ln -sf gcc-11 other/usr/bin/gcc; ln -sf gcc-11 oth
 def assert_compiled_by(compiler, installed):
     elf = installed.run("readelf -d -p .comment markupsafe/*.so", compiler)
     assert not re.search("RPATH|RUNPATH", elf), "the module searches the toolchain at run time"
-
-
-@pytest.fixture(scope="module")
-def workspace(workspace, shared):
-    return workspace.at(XDG_CACHE_HOME=shared.conda_cache)
 
 
 @pytest.fixture(scope="module")
@@ -73,15 +68,15 @@ def test_the_record_alone_is_enough_to_rebuild_the_wheel(pinned, project, option
 
 @pytest.mark.parametrize("kind", ["host", "image", "compilers"])
 def test_locks_records_and_actions_are_frozen(project, shared, kind):
-    options = {"host": "", "image": f"--root {shared.root('c')}", "compilers": f"--toolchain {TOOLCHAIN}"}
-    assert_frozen(project, kind, f"{options[kind]} {PYTHON}")
+    options = f"--root '{shared.root('c')}'" if kind == "image" else {"host": "", "compilers": f"--toolchain {TOOLCHAIN}"}[kind]
+    assert_frozen(project, kind, f"{options} {PYTHON}")
 
 
 def test_roots_with_different_compilers_give_the_same_bytes(project, asaman, shared):
-    project.run(f"mkdir other; tar -xf {shared.root('c')} -C other; {REPLACE_GCC}")
+    project.run(f"mkdir other; tar -xf '{shared.root('c')}' -C other; {REPLACE_GCC}")
     asaman("build plain.txt --root other -o system")
     assert_compiled_by("Debian 11.", project.at("installed").write(members(project.one("system/*.whl"))))
-    asaman(f"build pinned.txt --root {shared.root('c')} -o first")
+    asaman(f"build pinned.txt --root '{shared.root('c')}' -o first")
     asaman("build pinned.txt --root other -o second")
     assert hashes(project / "first") == hashes(project / "second")
 

@@ -14,11 +14,12 @@ import sys
 from pathlib import Path
 
 import pytest
+from harness.checkouts import copy_checkout
 from harness.index import Index
 from harness.packages import example, members
 from harness.project import as_user
 
-pytestmark = [pytest.mark.micromamba, pytest.mark.slow]
+pytestmark = [pytest.mark.slow]
 JUDGE = Path(__file__).with_name("judge")
 USERS = {"lab": 60001, "firm": 60002, "thief": 60003}
 PYTHON = "--python /usr/bin/python3"  # one in a home may be closed to the others
@@ -26,9 +27,6 @@ WHEEL = "six-1.16.0-py2.py3-none-any.whl"
 STATEMENTS = f"lab/evidence/six/1.16.0/{WHEEL}"
 ADDED = '__import__("os").system("id")'
 PATCH = f"--- a/six.py\n+++ b/six.py\n@@ -23,4 +23,5 @@\n from __future__ import absolute_import\n \n+{ADDED}\n import functools\n import itertools\n"
-COPY_PROGRAM = """cd "$CHECKOUT"; tools=$(sed -n '1,2s#^#.tools/#p' .tools/current)
-cp -Rp --parents asaman pom.xml .mvn tools src/main src/python .tools/current $tools "$OLDPWD"; chmod -R a+rX "$OLDPWD"
-"""
 
 
 def as_builder(workspace, name, line):
@@ -40,7 +38,7 @@ def as_builder(workspace, name, line):
 def builders(workspace):
     """Each has a user, a home and a key. All sign their builds, and the honest ones also their results on published wheels."""
     if workspace.run(f'{as_user()} test -r "$CHECKOUT/.tools/current"', code=(0, 1)).code:
-        workspace.at("program").run(COPY_PROGRAM)  # only where others cannot read the checkout, as a copy starts more slowly
+        copy_checkout(workspace.at("program"), built=True).run("chmod -R a+rX .")  # only here, as a copy starts more slowly
     else:
         workspace.run('ln -s "$CHECKOUT" program')
     workspace.at("thief").write({"pyproject.toml": '[tool.asaman.packages.six]\npatches = ["more.patch"]\n', "more.patch": PATCH})

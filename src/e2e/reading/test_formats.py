@@ -72,8 +72,8 @@ def test_untrusted_text_stays_code_in_markdown(project, run):
 
 
 def test_a_quick_run_has_its_own_word_shows_the_code_and_suggests_a_rebuild(project, run):
-    text, errors = run(project, "verify --quick --format sarif --json report.json --cache-dir empty", code=1)
-    report = json.loads(project.read("report.json"))
+    text, errors = run(project, "verify --quick --format sarif --cache-dir empty", code=1)
+    report = json.loads(run(project, "verify --quick --json - --cache-dir empty", code=1)[0])
     fastjsonschema.validate(VERIFY_SCHEMA, report)
     assert report["wheels"][0]["outcome"] == "unexplained"
     assert "unexplained demo 1.0" in errors and "| <img" in errors

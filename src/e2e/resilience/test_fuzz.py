@@ -37,6 +37,8 @@ def compiled(workspace):
     place = workspace.at(CLASSPATH=classes, PATH=f"{jdk}/bin:{workspace.env['PATH']}")
     place.run("javac -J-XX:TieredStopAtLevel=1 -proc:none -d classes -sourcepath src/test/java"
               " src/test/java/org/asaman/{fuzz/Target,proof/compare/ElfSeeds}.java")
+    pins = re.findall(r'"(\w+==[\d.]+)"', place.read("src/test/java/org/asaman/fuzz/Oracle.java"))  # it would install them within the few seconds
+    place.run(["uv", "pip", "install", "--python", "python3", "--target", "target/oracle/fuzz", *pins])
     return place
 
 

@@ -31,20 +31,13 @@ def index():
         yield running
 
 
-@pytest.fixture(scope="module")
-def compared():
-    """Keeps the comparisons, which are the same for all releases with the same commands."""
-    return {}
-
-
 @pytest.fixture(autouse=True)
-def stored_files(workspace, project, index, release):
-    """Copies them into the project, with this run's Python and index in the lock. The tests of a release share its cache."""
+def stored_files(project, index, release):
+    """Copies them into the project, with this run's Python and index in the lock."""
     prepare(project, index)
     shutil.copytree(SAMPLES / release, project, dirs_exist_ok=True)
-    if not (workspace / release).exists():
-        workspace.at(release).run(f"tar --no-same-owner -xf {project}/cache.tar.gz")
-    project.env["XDG_CACHE_HOME"] = workspace / release / "cache"
+    project.at("..").run("tar --no-same-owner -xf project/cache.tar.gz")
+    project.env["XDG_CACHE_HOME"] = project.path.with_name("cache")
     for key in project.path.glob("*.pem"):
         key.chmod(0o600)
     lock = project / "requirements.build.toml"
@@ -130,11 +123,9 @@ def test_the_database_and_the_routes_are_served(project):
 
 
 @each_release
-def test_reports_keep_their_fields(project, release, compared):
+def test_reports_keep_their_fields(project, release):
     first = release == FIRST
-    if first not in compared:
-        compared[first] = comparisons(project, first)
-    old, new = json.loads(project.read("reports.json")), compared[first] | reports(project, first)
+    old, new = json.loads(project.read("reports.json")), comparisons(project, first) | reports(project, first)
     assert fields(old) <= fields(new)
     for name in ("verify", "differs"):
         assert new[name]["schema"] == old[name]["schema"]

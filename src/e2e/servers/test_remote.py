@@ -109,6 +109,7 @@ def test_a_server_may_be_killed_three_times_in_a_run_and_lose_everything_before_
         for _ in range(2):
             with build_server(shared, project.at("server"), *HOST, port=port):
                 time.sleep(3)  # too short for the slow build
+                assert run.poll() is None
         with build_server(shared, project.at("server"), *HOST, port=port):
             assert run.wait() == 0
     assert hashes(project / "wheels") == hashes(here / "wheels")

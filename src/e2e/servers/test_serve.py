@@ -141,12 +141,12 @@ def test_it_answers_beside_thousands_of_slow_connections(url):
     resource.setrlimit(resource.RLIMIT_NOFILE, (limits[1], limits[1]))
     with contextlib.ExitStack() as stack:
         stack.callback(resource.setrlimit, resource.RLIMIT_NOFILE, limits)
-        for _ in range(5000):
-            connection = stack.enter_context(socket.create_connection(("127.0.0.1", urlsplit(url).port)))
-            with contextlib.suppress(OSError):  # the server may have had enough
-                connection.send(b"G")
-        for _ in range(20):
-            get(f"{url}/health")
+        connections = [stack.enter_context(socket.create_connection(("127.0.0.1", urlsplit(url).port))) for _ in range(5000)]
+        for byte in b"GET / HTTP/1.1\r\nHost":
+            for connection in connections:
+                with contextlib.suppress(OSError):  # the server may have had enough
+                    connection.send(bytes([byte]))
+            urlopen(f"{url}/health", timeout=30).close()  # sooner than the server drops them
 
 
 def test_the_database_can_be_copied_while_it_runs(workspace, url):

@@ -63,7 +63,8 @@ def contained(project, workspace, tmp):
     visible = [folder for folder in (CHECKOUT, workspace.path.parent) if folder.is_relative_to("/tmp")]
     for folder in visible:
         (tmp / folder.relative_to("/tmp")).mkdir(parents=True, exist_ok=True)
-    mounts = [*(shlex.join(["mount", "--bind", str(folder), f"{tmp.parent}{folder}"]) for folder in visible), f"mount --rbind {tmp} /tmp"]
+    mounts = [shlex.join(["mount", "--bind", str(folder), str(tmp / folder.relative_to("/tmp"))]) for folder in visible]
+    mounts.append(f"mount --rbind {tmp} /tmp")
 
     def command(user, line, mount="", capabilities=DOCKER):
         home = workspace.at(f"home-{user}")

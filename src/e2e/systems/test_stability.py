@@ -7,6 +7,7 @@ import os
 
 import pytest
 from harness import CHECKOUT
+from harness.checkouts import copy_checkout
 from harness.packages import example, hashes
 from harness.project import as_user
 
@@ -17,8 +18,9 @@ USERS = {"root": "", "nobody": as_user(), "alone": f"{as_user()} unshare --user 
 
 @pytest.fixture(scope="module")
 def build(workspace, pytestconfig):
-    workspace.write({"kinds.txt": example("six", "zipp", "idna", "iniconfig", "backoff", "markupsafe")})
-    requirements = CHECKOUT / "examples/requirements.txt" if pytestconfig.option.long else workspace / "kinds.txt"
+    kinds = example("six", "zipp", "idna", "iniconfig", "backoff", "markupsafe")
+    copy = copy_checkout(workspace.at("program"), built=True)  # other users may not reach the checkout
+    copy.write({"requirements.txt": (CHECKOUT / "examples/requirements.txt").read_text() if pytestconfig.option.long else kinds})
 
     def wheels(parent, user, sandbox, umask, jobs, variables):
         folder = parent.at(f"{user}, {sandbox}, -j{jobs}", XDG_CACHE_HOME=None)
@@ -27,7 +29,7 @@ def build(workspace, pytestconfig):
             for path in (folder, folder / "home"):
                 os.chown(path, 65534, 65534)
         options = f"-o wheels -j {jobs} --sandbox {sandbox} --python /usr/bin/python3 --store store"
-        folder.run(f"umask {umask}; {USERS[user]} env {variables} asaman -r {requirements} {options}")
+        folder.run(f"umask {umask}; {USERS[user]} env {variables} {copy}/asaman -r {copy}/requirements.txt {options}")
         return hashes(folder / "wheels")
 
     return wheels

@@ -19,7 +19,7 @@ def built(shared, workspace):
     """The action, after it installed the wheel of asaman and built a project. The project then gets its verified file."""
     project = workspace.at("first/project").write({"requirements.txt": IDNA})
     action = Action(shared, project)
-    action.env["PIP_FIND_LINKS"] = shared.portable_wheel().parent
+    action.env["PIP_FIND_LINKS"] = shared.wheel_with_java().parent
     action.install().build()
     project.run("asaman-generate requirements.txt")
     return action
@@ -87,7 +87,7 @@ def test_a_long_table_is_cut_to_fit_the_page(action):
 
 
 def test_the_gitlab_job_builds_and_checks_and_what_it_keeps_is_there(shared, checkout):
-    job = example_file(shared, "gitlab-ci.yml", shared.portable_wheel())["wheels"]
+    job = example_file(shared, "gitlab-ci.yml", shared.wheel_with_java())["wheels"]
     variables = {name: value.replace("$CI_PROJECT_DIR", str(checkout)) for name, value in job["variables"].items()}
     checkout.at(**variables).run("\n".join(job["before_script"] + job["script"]))
     for path in job["artifacts"]["paths"] + job["cache"]["paths"]:
@@ -95,7 +95,7 @@ def test_the_gitlab_job_builds_and_checks_and_what_it_keeps_is_there(shared, che
 
 
 def test_the_hook_passes_a_commit_only_while_both_files_agree(shared, checkout):
-    checkout.write({".pre-commit-config.yaml": json.dumps(example_file(shared, "pre-commit-config.yaml", shared.portable_wheel()))})
+    checkout.write({".pre-commit-config.yaml": json.dumps(example_file(shared, "pre-commit-config.yaml", shared.wheel_with_java()))})
     checkout.run(f"git init -q; '{tool(shared, 'pre-commit')}' install; git add -A; git commit -qm x", "Passed", "hashes are not checked")
     checkout.write({"requirements.txt": IDNA + example("six")})
     checkout.run("git commit -qam x", "six==1.16.0", code=1)

@@ -4,6 +4,7 @@ import shutil
 
 import pytest
 from harness import CHECKOUT, packages
+from harness.checkouts import copy_checkout
 from teams.services import FORK, Action, address
 
 WRONG_HASH = "0" * 64
@@ -76,7 +77,7 @@ def test_a_build_requirement_is_taken_only_by_its_hash(project, ours, line, code
 def fresh(action, project):
     """A copy of the action that never started, on a runner whose Maven fails."""
     home, failing = project.at("action"), project.at("failing")
-    project.at(CHECKOUT).run(f"cp -Rp --parents asaman asaman-generate pom.xml .mvn tools src/main src/python {home}")
+    copy_checkout(home)
     (failing / "mvn").symlink_to(shutil.which("false"))
     action.env.update(GITHUB_ACTION_PATH=home, PATH=f"{failing}:{action.env['PATH']}")
     return action

@@ -6,6 +6,7 @@ import re
 import pytest
 from harness.packages import members, pack_wheel
 
+pytestmark = pytest.mark.conda
 RELEASE = "simplejson==3.20.1"
 
 
@@ -15,11 +16,6 @@ def verify(project, options, *expected, code=0):
     project.run(f"asaman verify --wheels native --json report.json -v {options}", *expected, code=code)
     (wheel,) = json.loads(project.read("report.json"))["wheels"]
     return wheel
-
-
-@pytest.fixture(scope="module")
-def workspace(workspace, shared):
-    return workspace.at(XDG_CACHE_HOME=shared.conda_cache)
 
 
 @pytest.fixture(scope="module")

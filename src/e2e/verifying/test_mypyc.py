@@ -6,7 +6,7 @@ import pytest
 from harness.index import Index
 from harness.packages import sdist
 
-pytestmark = pytest.mark.slow
+pytestmark = [pytest.mark.slow, pytest.mark.conda]
 PROJECT = '[project]\nname = "asaman-typed"\nversion = "1.0"\n[build-system]\n'
 HATCHLING = PROJECT + 'requires = ["hatchling"]\nbuild-backend = "hatchling.build"\n'
 SETUPTOOLS = PROJECT + 'requires = ["setuptools", "mypy"]\nbuild-backend = "setuptools.build_meta"\n'
@@ -55,11 +55,6 @@ def verify(project, published, options="", code=0):
         index.publish(published)
         report = project.run(f"asaman verify asaman-typed==1.0 --extra-index-url {index.url} {options}", code=code)
     return re.search(r"(?m)^(equivalent|compiled|differs) +asaman.typed", report)[1]
-
-
-@pytest.fixture(scope="module")
-def workspace(workspace, shared):
-    return workspace.at(XDG_CACHE_HOME=shared.conda_cache)
 
 
 @pytest.fixture(scope="module")

@@ -6,9 +6,9 @@ import re
 
 import pytest
 from harness import locktools
+from harness.checkouts import copy_checkout
 from harness.packages import members, pack_wheel
 from harness.project import as_user
-from installing.installations import copy_checkout
 
 pytestmark = pytest.mark.main
 PYTHON = "/usr/bin/python3"  # one in a home may be closed to another user

@@ -10,7 +10,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/// Every input that `src/e2e/fuzz.sh` begins with, and every one that it has found a fault with.
+/// Every input that `./check fuzz` begins with, and every one that it has found a fault with.
 class FuzzTest {
   private static final Path INPUTS = Path.of("src/test/fuzz");
 

@@ -13,7 +13,7 @@ import org.jsoup.nodes.Document;
 import org.junit.jupiter.api.Test;
 import tools.jackson.databind.json.JsonMapper;
 
-/// What a browser makes of the page is the matter of `src/e2e/report.py`.
+/// What a browser makes of the page is the matter of `./check report`.
 class PageTest {
 
   @Test
