@@ -2,7 +2,6 @@
 
 import re
 import time
-import warnings
 from pathlib import Path
 
 import pytest
@@ -12,14 +11,13 @@ from harness.scripted import scripted
 from harness.small_root import small_root
 
 pytestmark = [pytest.mark.root, pytest.mark.mmdebstrap, pytest.mark.slow]
-PORT = free_port()
 
 
 @pytest.fixture
 def farm(project):
     def run(line, *expected, **options):
         """With setsid, what the command starts outlives it."""
-        return project.run(f'setsid --wait "$CHECKOUT/tools/farm/farm" --dir farm --port {PORT} {line}', *expected, **options)
+        return project.run(f'setsid --wait "$CHECKOUT/tools/farm/farm" --dir farm ${{PORT:+--port $PORT}} {line}', *expected, **options)
 
     yield run
     run("stop")
@@ -36,16 +34,17 @@ def second_worker_gets_busy(farm, build):
 def test_a_cluster_gives_the_same_wheels_through_kills_and_restarts(project, shared, farm):
     installation = farm("install", code=(0, 1))
     if installation.code:  # whether a newer Debian's packages can be had says nothing about the program
-        warnings.warn(f"builds on a cluster were not tried: {installation}", stacklevel=1)
-        return
+        pytest.xfail(f"the cluster cannot be installed: {installation}")
+    root = small_root(shared)
+    project.env["PORT"] = free_port()  # only now, or another test could take it meanwhile
     farm("start 2")
     farm("start", "runs already", code=1)
 
-    project.write({"requirements.txt": example("six", "typing-extensions", "markupsafe")})
+    project.write({"requirements.txt": example("six", "markupsafe") + example("cffi", file="native/requirements.txt")})
     for number in range(5):  # these keep the workers busy, and the processors free
-        project.write(scripted(f"slow{number}", "import time; time.sleep(2)"))
-    build = f"asaman build requirements.txt *.tar.gz --root {small_root(shared)} --python /usr/bin/python3"
-    here, there = f"{build} -j 8", f"{build} --remote grpc://127.0.0.1:{PORT}"
+        project.write(scripted(f"slow{number}", "import time; time.sleep(4)"))
+    build = f"asaman build requirements.txt *.tar.gz --root {root} --python /usr/bin/python3"
+    here, there = f"{build} -j 8", f"{build} --remote grpc://127.0.0.1:$PORT"
 
     project.run(f"{here} --sde 1500000000 -o here")
     assert len(hashes(project / "here")) == 8
