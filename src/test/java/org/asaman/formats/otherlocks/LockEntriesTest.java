@@ -26,8 +26,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/// Entries that are no plain release. `./check lockfiles` compares selections with the real
-/// tools.
+/// Entries that are no plain release. `./check lockfiles` compares selections with the real tools.
 final class LockEntriesTest {
   private static final Selection INSTALLED = new Selection(true, Set.of(), Set.of());
   private static final Map<String, String> LOCKS =

@@ -17,8 +17,8 @@ import org.asaman.formats.requirements.Requirement;
 import org.asaman.formats.requirements.Target;
 import tools.jackson.databind.json.JsonMapper;
 
-/// Prints what asaman selects from locks, for `./check lockfiles` and `bench/locks.py`. Each
-/// line of input is a query in JSON.
+/// Prints what asaman selects from locks, for `./check lockfiles` and `bench/locks.py`. Each line
+/// of input is a query in JSON.
 public final class LockSelection {
   public record Query(
       String lock,
