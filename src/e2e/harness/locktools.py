@@ -34,6 +34,7 @@ def variables(shared, project, index=None):
         "PATH": f"{links}:{project.env['PATH']}", "TOOLS": tools, "HOME": project.path.parent, "LC_ALL": "C.UTF-8", "COLUMNS": "200",
         "PIP_CONFIG_FILE": os.devnull, "PIP_DISABLE_PIP_VERSION_CHECK": "1", "PDM_CHECK_UPDATE": "false",
         "UV_PYTHON": PYTHON, "UV_PYTHON_DOWNLOADS": "never", "PYTHON_KEYRING_BACKEND": "keyring.backends.null.Keyring",
+        "PDM_NO_CACHE": "1",  # on a busy machine, PDM's threads lock each other out of its cache
     }
 
 
