@@ -1,8 +1,9 @@
 """A headless Chromium. Its DevTools protocol is JSON on two pipes, with a zero byte after each message."""
 
-import contextlib
 import json
 from subprocess import PIPE
+
+import pytest
 
 from harness import needs
 from harness.project import wait_for
@@ -12,10 +13,10 @@ OPTIONS = """--headless=new --no-sandbox --disable-gpu --no-first-run --hide-scr
     --host-resolver-rules='MAP * ~NOTFOUND' --user-data-dir=profile --remote-debugging-pipe"""
 
 
-@contextlib.contextmanager
-def chromium(place):
+@pytest.fixture(scope="module")
+def browser(workspace):
     find, _ = needs.MARKERS["chromium"]
-    with place.at(TMPDIR=place).start(f'"$({find})" {OPTIONS} about:blank 3<&0 4>&1 &> chromium.log', stdin=PIPE, stdout=PIPE) as process:
+    with workspace.at(TMPDIR=workspace).start(f'"$({find})" {OPTIONS} about:blank 3<&0 4>&1 &> chromium.log', stdin=PIPE, stdout=PIPE) as process:
         yield process
 
 

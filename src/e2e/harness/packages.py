@@ -77,6 +77,11 @@ def sha256(file):
     return hashlib.sha256(Path(file).read_bytes()).hexdigest()
 
 
+def wheels(project):
+    """The hashes of the wheels that a project has so far, perhaps none."""
+    return {file.name: sha256(file) for file in project.path.glob("wheels/*.whl")}
+
+
 def hashes(folder, pattern="*.whl"):
     """Fails on an empty folder, so that two of them are never equal."""
     found = {file.name: sha256(file) for file in Path(folder).glob(pattern)}

@@ -37,7 +37,7 @@ WRAPPED = b"an archive for Meson"
 LOAD = "import ctypes; library = ctypes.CDLL({})"
 
 
-def scripted(name, script, files):
+def shell_sdist(name, script, files):
     """An sdist whose wheel has what the folder `out` holds after the script."""
     return sdist(name, "1.0", files | {"name": name, "build.sh": script, "backend.py": BACKEND, "pyproject.toml": OWN_BACKEND})
 
@@ -58,15 +58,15 @@ def built(workspace, shared):
     built = workspace.at("built", XDG_CACHE_HOME=shared.conda_cache)
     script = "echo 'void _start(void) {}' | cc -static -nostdlib -xc - -o out/good/static\n"
     script += "cc -O2 -march=native -shared -fPIC a.c -o out/good/libown.so -lyaml -Wl,--no-as-needed -lreadline"
-    built.write(scripted("Good.One", script, {"a.c": HARDENED, "out/good/__init__.py": LOAD.format("__path__[0] + '/libown.so'")}))
-    built.write(scripted("opens", "", {"a.c": "#include <yaml.h>", "out/opens/__init__.py": LOAD.format("__path__[0] + '/libyaml-0.so.2'")}))
-    built.write(scripted("borrows", "", {"out/borrows.py": LOAD.format("'libssl.so.3'")}))
+    built.write(shell_sdist("Good.One", script, {"a.c": HARDENED, "out/good/__init__.py": LOAD.format("__path__[0] + '/libown.so'")}))
+    built.write(shell_sdist("opens", "", {"a.c": "#include <yaml.h>", "out/opens/__init__.py": LOAD.format("__path__[0] + '/libyaml-0.so.2'")}))
+    built.write(shell_sdist("borrows", "", {"out/borrows.py": LOAD.format("'libssl.so.3'")}))
     script = "mkdir -p out/embeds-1.0.data/scripts; cc a.c -o out/embeds-1.0.data/scripts/server -lpython3.11"
-    built.write(scripted("embeds", script, {"a.c": "#include <yaml.h>\nvoid Py_Initialize(void); int main(void) { Py_Initialize(); }"}))
+    built.write(shell_sdist("embeds", script, {"a.c": "#include <yaml.h>\nvoid Py_Initialize(void); int main(void) { Py_Initialize(); }"}))
     with Index() as server:
         server.files["part"] = WRAPPED
         wraps = wrap(server, "part", WRAPPED) | wrap(server, "spare", b"an archive that no server has")
-        built.write(scripted("wraps", "cp -r subprojects/packagecache out", {"meson.build": ""} | wraps))
+        built.write(shell_sdist("wraps", "cp -r subprojects/packagecache out", {"meson.build": ""} | wraps))
         pins = "".join(f"./{file} --hash=sha256:{digest}\n" for file, digest in sorted(hashes(built, "*.tar.gz").items()))
         imports = "".join(f"[packages.{name}]\nimports = ['{name}']\n" for name in ("borrows", "opens"))
         built.write({"requirements.txt": pins, "asaman.toml": "[packages.good-one]\nbuild-tag = '7'\n" + imports})

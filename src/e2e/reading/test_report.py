@@ -5,7 +5,7 @@ import runpy
 
 import pytest
 from harness import CHECKOUT, packages
-from harness.browser import SIZES, Complaints, Tab, chromium
+from harness.browser import SIZES, Complaints, Tab
 
 pytestmark = [pytest.mark.chromium, pytest.mark.faketime]
 REQUIREMENTS = """\
@@ -40,12 +40,6 @@ class Report(Tab):
         for width, height in SIZES.values():
             self.size(width, height)
             assert self.ask("document.documentElement.scrollWidth") <= width
-
-
-@pytest.fixture(scope="module")
-def browser(workspace):
-    with chromium(workspace) as process:
-        yield process
 
 
 @pytest.fixture

@@ -4,7 +4,7 @@ import re
 
 import pytest
 from harness import CHECKOUT
-from harness.browser import SIZES, Tab, chromium
+from harness.browser import SIZES, Tab
 
 pytestmark = pytest.mark.chromium
 FOREIGN = re.compile(r"""<(?:script|img|iframe|source)[^>]+src=["'](?:https?:)?//|<link[^>]+href=["'](?:https?:)?//""")
@@ -17,12 +17,6 @@ def pages(workspace):
     """A warning fails the build."""
     workspace.run([CHECKOUT / "tools/site", workspace / "site"])
     return sorted(workspace.path.glob("site/*.html"))
-
-
-@pytest.fixture(scope="module")
-def browser(workspace):
-    with chromium(workspace) as process:
-        yield process
 
 
 def test_it_is_built_without_a_warning(pages):

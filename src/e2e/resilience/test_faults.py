@@ -28,22 +28,18 @@ def clean(workspace):
     """The folder of a run without faults."""
     place = workspace.at("clean")
     place.run(f"asaman {BUILD}")
-    assert len(wheels(place)) == 1
+    assert len(packages.wheels(place)) == 1
     return place
-
-
-def wheels(place):
-    return {wheel.name: packages.sha256(wheel) for wheel in place.path.glob("wheels/*.whl")}
 
 
 def build(place, clean, program="asaman", code=0):
     """Asserts what holds after any run."""
     output = place.run(f"{program} {BUILD}", code=code)
-    made = wheels(place)
+    made = packages.wheels(place)
     if output.code == 0:
-        assert made == wheels(clean)
+        assert made == packages.wheels(clean)
     else:
-        assert made.items() <= wheels(clean).items()
+        assert made.items() <= packages.wheels(clean).items()
         assert re.search(r"(?m)^(error|failed|asaman): ", output)
     assert not re.search(r"\bat org\.|Traceback|this is a bug|\$\{", output)
     assert {file.name.removesuffix(".build.json") for file in place.path.glob("wheels/*")} == set(made)
@@ -128,12 +124,12 @@ def test_a_passing_fault_of_the_index_is_tried_again_and_a_lasting_one_is_told(p
     project.env["REQUIREMENTS"] = project / "requirements.txt"
     clean = project.at("clean")
     clean.run(f"asaman {BUILD}")
-    assert len(wheels(clean)) == len(names)
+    assert len(packages.wheels(clean)) == len(names)
 
     index.asked.clear()
     index.answer = fail
     output = build(project, clean, code=1)
-    made = {file.split("-")[0] for file in wheels(project)}
+    made = {file.split("-")[0] for file in packages.wheels(project)}
     assert made >= {"usual", *once}
     assert {name for name in names if re.search(rf"(?m)^error: .*\b{name}\b", output)} == names - made
 

@@ -31,13 +31,9 @@ def start(place, line):
     return place.start(f"exec env --default-signal asaman {line} --store {place}/store")
 
 
-def wheels(place):
-    return {wheel.name: packages.sha256(wheel) for wheel in place.path.glob("wheels/*.whl")}
-
-
 def finish(place):
     place.run(f"asaman {BUILD} --store store")
-    return wheels(place)
+    return packages.wheels(place)
 
 
 def living(place):
@@ -76,7 +72,7 @@ def test_an_interrupted_run_leaves_only_whole_wheels_and_the_next_one_completes(
         time.sleep(moment)
         (os.kill if how == "SIGKILL" else os.killpg)(process.pid, signal.Signals[how])
         process.wait()
-        assert wheels(project).items() <= expected.items()
+        assert packages.wheels(project).items() <= expected.items()
         with contextlib.suppress(AssertionError):  # the next assertion names them
             wait_for(lambda: not living(project), 10)
         assert living(project) == []
@@ -89,7 +85,7 @@ def test_two_runs_at_once_share_a_cache_and_an_output_folder(project, undisturbe
     expected, _ = undisturbed
     with start(project, BUILD) as first, start(project, BUILD) as second:
         assert (first.wait(), second.wait()) == (0, 0)
-    assert wheels(project) == expected
+    assert packages.wheels(project) == expected
 
 
 @pytest.mark.faketime
