@@ -70,8 +70,8 @@ def share_jdk(shared):
 @pytest.fixture(scope="session")
 def shared():
     """What is made once in a run, beginning with the program."""
-    os.environ.pop("PYTHONPATH", None)  # it has pytest, which no command may see
-    os.environ.pop("VIRTUAL_ENV", None)
+    for name in ("PYTHONPATH", "VIRTUAL_ENV", "COLUMNS", "LINES"):  # these are for pytest, and no command may see them
+        os.environ.pop(name, None)
     env = os.environ | AUTHOR | {"CHECKOUT": str(CHECKOUT), "UV_PYTHON_DOWNLOADS": "never"}
     if "/shims/" in shutil.which("python3"):  # pyenv's shim takes longer than most commands
         env["PATH"] = f"{sys.prefix}/bin:{env['PATH']}"

@@ -41,7 +41,7 @@ class Request(http.server.BaseHTTPRequestHandler):
 
     def offer(self, body, kind="application/octet-stream"):
         tag = f'"{hashlib.sha256(body).hexdigest()}"'
-        return self.send(status=304, ETag=tag) if self.headers["If-None-Match"] == tag else self.send(body, kind, ETag=tag)
+        return self.send(b"", kind, 304, ETag=tag) if self.headers["If-None-Match"] == tag else self.send(body, kind, ETag=tag)
 
     def send(self, body=b"", kind="application/octet-stream", status=200, **headers):
         """Returns True, so that `answer` can return what this does. Write Retry_After for Retry-After."""
