@@ -159,7 +159,7 @@ public final class Console {
   }
 
   private static String shortened(String cell, int width) {
-    int start = (width - 3) / 2;
+    int start = cell.endsWith(".whl") ? 0 : (width - 3) / 2;
     return cell.length() <= width
         ? cell
         : cell.substring(0, start) + "..." + cell.substring(cell.length() - (width - 3 - start));

@@ -32,7 +32,7 @@ class ScreenTest {
         .allMatch(line -> line.length() <= 80)
         .last()
         .asString()
-        .matches("charset-normalizer  w+\\.{3}w+\\.whl  0123456789ab  built, lacks 3 files");
+        .matches("charset-normalizer  \\.{3}w+\\.whl  0123456789ab  built, lacks 3 files");
   }
 
   @Test
