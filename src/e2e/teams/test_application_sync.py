@@ -57,8 +57,10 @@ def test_sync_keeps_only_the_wheels_that_are_listed(app, asaman):
     app.run("uv lock; asaman lock; asaman sync & asaman sync; wait $!")
     app.commit()
     colleague = app.at("../colleague")
-    assert "built" not in colleague.run("git clone -q ../project .; asaman sync --locked --no-index --cache-dir ../empty", "1 kept", " + web==1")
+    colleague.run("git clone -q -c core.autocrlf=true ../project .")
+    assert "built" not in colleague.run("asaman sync --locked --no-index --cache-dir ../empty", "1 kept", " + web==1")
     assert "??" not in colleague.run("git status --short")
+    colleague.run("asaman-generate --check; asaman verify wheels")
 
     app.at("wheels").write(published("web", "1"))
     asaman("sync --locked", "is not the wheel that its inputs give", code=1)

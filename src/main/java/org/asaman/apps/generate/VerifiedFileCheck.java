@@ -19,7 +19,7 @@ import org.asaman.formats.requirements.Hash;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
 
-/// Says whether a generated file is up to date: whether generating it now would change a byte.
+/// Says whether a generated file is up to date: whether generating it now would change a line.
 ///
 /// @param command what writes the file
 public record VerifiedFileCheck(Path file, OutputFormat format, String command) {

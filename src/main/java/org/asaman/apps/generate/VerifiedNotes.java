@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -63,13 +64,14 @@ public final class VerifiedNotes {
     return all;
   }
 
-  /// Whether two texts are equal but for these comments. One that could change how pip reads the
-  /// file counts as a difference.
+  /// Whether two texts are equal but for these comments, and for the line ends that git writes on
+  /// Windows. A comment that could change how pip reads the file counts as a difference.
   public static boolean sameWithout(String one, String other) {
     Pattern notes =
         Pattern.compile(
             "(?<=[^\\\\]\n)(" + OPTIONS + "(?!.*coding=)[\\w =.-]*\n|" + INPUTS + "[\\w ]*\n\n?)");
-    return notes.matcher(one).replaceAll("").equals(notes.matcher(other).replaceAll(""));
+    UnaryOperator<String> bare = text -> notes.matcher(text.replace("\r\n", "\n")).replaceAll("");
+    return bare.apply(one).equals(bare.apply(other));
   }
 
   private static List<String> words(String text, String start) {
