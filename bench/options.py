@@ -31,7 +31,8 @@ def measure(line: list[str], work: str, _run: int) -> Figures:
 def main(runs: str, work: str, *options: str) -> None:
     subprocess.run([HOME / "asaman", "--version"], check=True)
     app, uv, java = (HOME / ".tools/current").read_text().splitlines()
-    usual = launcher.jvm(java, str(HOME / ".tools" / app), f"-Dasaman.uv={HOME}/.tools/{uv}/uv", quick=work == "quick")
+    usual = launcher.jvm(java, str(HOME / ".tools" / app), f"-Dasaman.uv={HOME}/.tools/{uv}/uv", quick=work == "quick",
+                         builds=work not in ("start", "quick"))
     lines = {"the launcher's": usual}
     for option in options:
         without = [word for word in usual if not word.startswith(option)]

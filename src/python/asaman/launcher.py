@@ -27,6 +27,8 @@ QUICK = [
     "-XX:CompileCommand=CompileThresholdScaling,com.sun.crypto.provider.G*::*,0.02",
     "-XX:CompileCommand=CompileThresholdScaling,sun.security.provider.DigestBase::*,0.05",
 ]
+# A build shares the processors with compilers. Of its own work, only deflating is worth optimising too.
+BUILDS = [*SHORT_RUNS, *QUICK, "-XX:CompileCommand=MaxNodeLimit,com.jcraft.jzlib.*::*,80000"]
 BEHAVIOUR = [
     "-Xmx2g",  # with a bound derived from a very large memory, the class archive would not be used
     "-Xlog:disable",  # the JVM would log on standard output
@@ -66,9 +68,9 @@ def class_archive(app: str) -> str:
     return os.path.join(app, f"classes-{binascii.crc32(os.fsencode(os.path.realpath(app))):08x}.jsa")
 
 
-def jvm(home: str, app: str | None, *options: str, server: bool = False, quick: bool = False, main: str = MAIN) -> list[str]:
+def jvm(home: str, app: str | None, *options: str, server: bool = False, quick: bool = False, builds: bool = False, main: str = MAIN) -> list[str]:
     """The command up to the program's arguments. The program is in the folder `app`, or else a module of the Java in `home`."""
-    line = [java.tool(home), *SPEED, *([] if server else QUICK if quick else SHORT_RUNS), *BEHAVIOUR]
+    line = [java.tool(home), *SPEED, *([] if server else QUICK if quick else BUILDS if builds else SHORT_RUNS), *BEHAVIOUR]
     if app is None:
         return [*line, "--enable-native-access=" + MODULE, *options, "-m", f"{MODULE}/{main}"]
     if os.pathsep in app:
@@ -91,7 +93,8 @@ def prepare(program: str, arguments: list[str], home: str, app: str | None, uv: 
         from asaman import windows
 
         properties, arguments = properties + windows.OPTIONS, windows.escape(arguments)
-    line = jvm(home, app, *properties, server=arguments[:1] == ["serve"], quick="--quick" in arguments)
+    first = arguments[0] if arguments else ""
+    line = jvm(home, app, *properties, server=first == "serve", quick="--quick" in arguments, builds=first in ("build", "lock", "sync"))
     options = ["-Xlog:all=warning::none" if word == "-Xlog:disable" else word for word in line[1:]]
     trial = [line[0], "--dry-run", "-XX:ErrorFile=" + os.devnull, *options]
     ended = subprocess.run(trial, env=environment(), stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, stderr=subprocess.STDOUT)
