@@ -147,9 +147,10 @@ def disk(project):
 @pytest.mark.root
 @pytest.mark.parametrize(("limit", "percent"), [("size", 10), ("size", 60), ("nr_inodes", 50)])
 def test_a_full_disk_is_told_and_the_next_run_with_room_succeeds(disk, clean, limit, percent):
+    """The disk may fill up during the build of a package (1), or outside it (2)."""
     needed = int(clean.run("du -sB1" if limit == "size" else "find . | wc -l").split()[0])
     disk.run(f"mount -o remount,{limit}={needed * percent // 100} {disk}")
-    build(disk, clean, code=1)
+    build(disk, clean, code=(1, 2))
     disk.run(f"mount -o remount,size=2g,nr_inodes=1000000 {disk}")
     build(disk, clean)
 
