@@ -21,18 +21,20 @@ sys.path.insert(0, str(HOME / "src/python"))
 from asaman import launcher  # noqa: E402
 
 
+def arguments(work: str) -> list[str]:
+    return {"start": ["--help"], "quick": ["verify", "--quick", str(HOME / "bench/web-app.txt")]}.get(work, ["build", "-d", str(Path(work).resolve())])
+
+
 def measure(line: list[str], work: str, _run: int) -> Figures:
-    arguments = {"start": ["--help"], "quick": ["verify", "--quick", str(HOME / "bench/web-app.txt")]}.get(work, ["-d", str(Path(work).resolve())])
     with tempfile.TemporaryDirectory(prefix="asaman-bench-") as folder:
         more = [] if work == "start" else ["--cache-dir", "cache", "--python", sys.executable]
-        return Figures([(folder, line + arguments + more)], fine=1 if work == "quick" else 0, env=launcher.environment())
+        return Figures([(folder, line + arguments(work) + more)], fine=1 if work == "quick" else 0, env=launcher.environment())
 
 
 def main(runs: str, work: str, *options: str) -> None:
     subprocess.run([HOME / "asaman", "--version"], check=True)
     app, uv, java = (HOME / ".tools/current").read_text().splitlines()
-    usual = launcher.jvm(java, str(HOME / ".tools" / app), f"-Dasaman.uv={HOME}/.tools/{uv}/uv", quick=work == "quick",
-                         builds=work not in ("start", "quick"))
+    usual = launcher.jvm(java, str(HOME / ".tools" / app), f"-Dasaman.uv={HOME}/.tools/{uv}/uv", arguments=tuple(arguments(work)))
     lines = {"the launcher's": usual}
     for option in options:
         without = [word for word in usual if not word.startswith(option)]

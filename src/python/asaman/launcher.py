@@ -68,9 +68,16 @@ def class_archive(app: str) -> str:
     return os.path.join(app, f"classes-{binascii.crc32(os.fsencode(os.path.realpath(app))):08x}.jsa")
 
 
-def jvm(home: str, app: str | None, *options: str, server: bool = False, quick: bool = False, builds: bool = False, main: str = MAIN) -> list[str]:
+def compiler_options(arguments: tuple[str, ...]) -> list[str]:
+    if "--quick" in arguments:
+        return QUICK
+    return BUILDS if arguments and arguments[0] in ("build", "lock", "sync") else SHORT_RUNS
+
+
+def jvm(home: str, app: str | None, *options: str, arguments: tuple[str, ...] = (), main: str = MAIN) -> list[str]:
     """The command up to the program's arguments. The program is in the folder `app`, or else a module of the Java in `home`."""
-    line = [java.tool(home), *SPEED, *([] if server else QUICK if quick else BUILDS if builds else SHORT_RUNS), *BEHAVIOUR]
+    server = arguments[:1] == ("serve",)
+    line = [java.tool(home), *SPEED, *([] if server else compiler_options(arguments)), *BEHAVIOUR]
     if app is None:
         return [*line, "--enable-native-access=" + MODULE, *options, "-m", f"{MODULE}/{main}"]
     if os.pathsep in app:
@@ -93,8 +100,7 @@ def prepare(program: str, arguments: list[str], home: str, app: str | None, uv: 
         from asaman import windows
 
         properties, arguments = properties + windows.OPTIONS, windows.escape(arguments)
-    first = arguments[0] if arguments else ""
-    line = jvm(home, app, *properties, server=first == "serve", quick="--quick" in arguments, builds=first in ("build", "lock", "sync"))
+    line = jvm(home, app, *properties, arguments=tuple(arguments))
     options = ["-Xlog:all=warning::none" if word == "-Xlog:disable" else word for word in line[1:]]
     trial = [line[0], "--dry-run", "-XX:ErrorFile=" + os.devnull, *options]
     ended = subprocess.run(trial, env=environment(), stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, stderr=subprocess.STDOUT)
