@@ -13,13 +13,23 @@ import tempfile
 from pathlib import Path
 
 from harness.project import Project, wait_for
-from resilience.releases import SAMPLES, comparisons, prepare, reports, sample_index, server, verify_changed
+from resilience.releases import SAMPLES, comparisons, prepare, reports, sample_index, server, synced_index, verify_changed
 
 ROUTES = """/ /search?q=ti /project/tiny /wheel/SHA /badge/tiny /feed.atom /metrics /health /simple/ /simple/tiny/
 /files/tiny/WHEEL /evidence/ /openapi.json /api/state /api/queue /api/wheels /api/wheels?result=match
 /api/wheels/SHA /api/projects /api/projects/tiny /api/projects/nothing"""
 KEPT = """accepted.toml bundle.tar cache.tar.gz data.tar.gz evidence options.json public.pem recipes reports.json requirements.build.toml
 routes.json sample-key.pem sample-token.txt verified-requirements.txt wheels"""
+APPLICATION = """[project]
+name = "app"
+version = "1"
+requires-python = ">=3.11"
+dependencies = ["web", "closed", "old; python_version < '3.12'"]
+optional-dependencies = { db = ["driver"] }
+
+[[tool.uv.index]]
+url = "INDEX"
+"""
 
 
 def options(project):
@@ -62,6 +72,14 @@ def record(project, target):
         shutil.move(project / name, target)
 
 
+def record_sync(project, target):
+    """A project with two Pythons, an extra and a published wheel."""
+    with synced_index() as index:
+        project.write({"pyproject.toml": APPLICATION.replace("INDEX", index.url)})
+        project.run("uv lock; asaman sync --no-install --python 3.11 --python 3.12 --extra db --only-binary closed")
+    shutil.copytree(project, target)
+
+
 if __name__ == "__main__":
     if len(sys.argv) != 3:
         sys.exit(__doc__)
@@ -70,5 +88,8 @@ if __name__ == "__main__":
     with tempfile.TemporaryDirectory(prefix="asaman-released.") as folder, sample_index() as index:
         project = Project(folder, os.environ)
         project.run([programs / "asaman", "--version"])  # a first start needs the real index
+        project.env["PATH"] = f"{programs}:{next(programs.glob('.tools/uv-*'))}:{os.environ['PATH']}"
+        application = project.at("application", PIP_FIND_LINKS=None)
         prepare(project, index)
-        record(project.at(PATH=f"{programs}:{os.environ['PATH']}", XDG_CACHE_HOME=f"{folder}/cache"), SAMPLES / sys.argv[2])
+        record(project.at(XDG_CACHE_HOME=f"{folder}/cache"), SAMPLES / sys.argv[2])
+        record_sync(application, SAMPLES / sys.argv[2] / "synced")

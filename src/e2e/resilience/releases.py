@@ -32,6 +32,13 @@ def prepare(project, index):
     project.write({"requirements.txt": f"tiny==1.0 --hash=sha256:{sha256(SDIST)}\n", "projects.txt": "tiny\nmaker  # has no source\n"})
 
 
+def synced_index():
+    """The packages of the project that a release synced. `old` is only for its first Python."""
+    index = Index()
+    index.publish({file.name: file.read_bytes() for file in sorted(SAMPLES.glob("synced-index/*"))}, "2020-01-01T00:00:00Z")
+    return index
+
+
 def report(project, line, code=0):
     project.run(f"rm -f report.json; asaman {line} --json report.json", code=code)
     return json.loads(project.read("report.json"))

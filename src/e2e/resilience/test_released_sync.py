@@ -1,0 +1,32 @@
+"""A project that a release synced keeps its files and its exit codes."""
+
+import pytest
+from harness.packages import hashes
+from resilience.releases import SAMPLES, synced_index
+
+pytestmark = [pytest.mark.x86_64, pytest.mark.conda]
+UNCHANGED = 'git diff --exit-code; test -z "$(git status --porcelain)"'
+
+
+@pytest.fixture(autouse=True, params=sorted(SAMPLES.glob("*/synced")), ids=lambda folder: folder.parent.name)
+def sample(project, request):
+    """The project has the sample's files, committed, with the address of this run's index."""
+    with synced_index() as index:
+        project.run(f"cp -r '{request.param}'/. .; sed -Ei 's|http://127.0.0.1:[0-9]+|{index.root}|' *.toml uv.lock wheels/*.json")
+        project.commit()
+        yield request.param
+
+
+def test_no_command_changes_a_file(project, asaman):
+    asaman("sync --locked", "4 wheels for Python 3.11, 3.12: 4 kept (as published: closed)")
+    project.run(".venv/bin/python -c 'import web, closed, driver'")
+    project.run(f"asaman sync; asaman lock; asaman-generate --check; asaman-generate; {UNCHANGED}")
+
+
+def test_its_wheels_are_proved(asaman):
+    asaman("verify wheels")
+
+
+def test_its_lock_gives_the_same_wheels(project, asaman, sample):
+    project.run("rm -r wheels; asaman sync --locked --no-install; asaman build --locked -o again")
+    assert hashes(project / "wheels") == hashes(project / "again") == hashes(sample / "wheels")
