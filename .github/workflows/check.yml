@@ -33,6 +33,7 @@ jobs:
       - uses: actions/checkout@08c6903cd8c0fde910a37f88322edcfb5dd907a8  # v5.0.0
         with:
           persist-credentials: false
+          fetch-depth: 0  # one test builds a released version
       - run: sudo sysctl -w kernel.apparmor_restrict_unprivileged_userns=0
       - name: Install micromamba, and the Python that the manual shows
         run: |

@@ -2,10 +2,9 @@
 
     RECORD=1 ./check -k frozen    writes src/test/frozen/KIND.*; -k "frozen and KIND" writes one kind
 
-Only a hermetic action has one digest on every machine. The others are compared where Python and compilers are those of the sample.
+Only a hermetic action has one digest on every machine. ./check all compares the others with those of a released version.
 """
 
-import hashlib
 import json
 import os
 import re
@@ -30,32 +29,31 @@ def build(project, kind, options):
     return [json.loads(file.read_text()) for file in sorted(project.path.glob("wheels/*.json"))]
 
 
-def split(project, kind, records):
+def portable(kind, records):
     """Takes out what describes the machine, and what follows from that."""
-    machine, digests = [], []
     for record in records:
         run, inputs = record["run"], record["inputs"]
         del run["program"], run["sandbox"]
         if not record["wheel"]["pure"]:
             del run["raw-sha256"], run["changes"]  # its backend writes the time
         if kind != "hermetic":
-            machine += [run.pop("interpreter"), run.pop("path"), inputs.pop("python"), inputs["toolchain"], inputs.get("root")]
+            del run["interpreter"], run["path"], run["action"], inputs["python"]
             inputs.update(toolchain=bool(inputs["toolchain"]), root="root" in inputs)
-            digests += [run.pop("action"), record["wheel"].pop("sha256"), record["wheel"].pop("size")]
-    if kind == "compilers":  # their digests also cover the system's compilers and libraries, which their records leave out
-        versions = project.run(["/bin/sh", "-c", "cc --version; c++ --version; ld --version; rustc --version; dpkg-query -W"], code=(0, 127))
-        machine.append(versions.removesuffix("\n"))
-    return {"records": records, "machine": hashlib.sha256(json.dumps(machine).encode()).hexdigest(), "digests": digests}
+            if not record["wheel"]["pure"]:
+                del record["wheel"]["sha256"], record["wheel"]["size"]
+    return records
+
+
+def digests(project, kind, options):
+    return [(record["run"]["action"], record["wheel"]) for record in build(project, kind, options)]
 
 
 def assert_frozen(project, kind, options):
-    found = split(project, kind, build(project, kind, options))
+    found = {"records": portable(kind, build(project, kind, options))}
     lock = re.sub(r'(?m)^version = "3\..*', 'version = "3.11"', project.read(LOCK))
     if os.environ.get("RECORD"):
         (FROZEN / f"{kind}.json").write_text(json.dumps(found, indent=1) + "\n")
         (FROZEN / f"{kind}.toml").write_text(lock)
     sample = json.loads((FROZEN / f"{kind}.json").read_text())
     assert lock == (FROZEN / f"{kind}.toml").read_text(), lock
-    assert found["records"] == sample["records"], json.dumps(found["records"], indent=1)
-    assert found["machine"] != sample["machine"] or found["digests"] == sample["digests"], found["digests"]
-    print(kind, "is unchanged,", "with its digests" if found["machine"] == sample["machine"] else "but this machine has other digests")
+    assert found == sample, json.dumps(found, indent=1)

@@ -3,7 +3,7 @@
 import re
 
 import pytest
-from frozen_samples import assert_frozen
+from frozen_samples import assert_frozen, digests
 from harness.buildbox import HOST, build_server
 from harness.packages import example, hashes, members, sha256
 
@@ -66,10 +66,23 @@ def test_the_record_alone_is_enough_to_rebuild_the_wheel(pinned, project, option
     project.run(f"cp -r {pinned}/wheels here; asaman verify here/*.whl --require match {option} {PYTHON}")
 
 
-@pytest.mark.parametrize("kind", ["host", "image", "compilers"])
-def test_locks_records_and_actions_are_frozen(project, shared, kind):
+@pytest.fixture(params=["host", "image", "compilers"])
+def system(shared, request):
+    """A kind of system, and the options that choose it."""
+    kind = request.param
     options = f"--root '{shared.root('c')}'" if kind == "image" else {"host": "", "compilers": f"--toolchain {TOOLCHAIN}"}[kind]
-    assert_frozen(project, kind, f"{options} {PYTHON}")
+    return kind, f"{options} {PYTHON}"
+
+
+def test_locks_and_records_are_frozen(project, system):
+    assert_frozen(project, *system)
+
+
+@pytest.mark.heavy
+def test_actions_and_wheels_have_the_digests_that_a_release_gives_on_this_machine(project, shared, system):
+    release = shared.once("release", 'git -C "$CHECKOUT" archive dfaa0efc | tar -x; ./asaman --version')
+    expected = digests(project.at("released", PATH=f"{release}:{project.env['PATH']}"), *system)
+    assert len(expected) == 2 and digests(project.at("current"), *system) == expected
 
 
 def test_roots_with_different_compilers_give_the_same_bytes(project, asaman, shared):

@@ -3,7 +3,6 @@
 A run gives the right wheels or a line that says what is wrong, never a wrong wheel or half a file. When all is well again, it gives them all.
 """
 
-import os
 import random
 import re
 import socket
@@ -11,7 +10,7 @@ import struct
 from pathlib import Path
 
 import pytest
-from harness import packages
+from harness import packages, seed
 from harness.index import JSON_PAGE
 
 BUILD = 'build "$REQUIREMENTS" -o wheels --cache-dir store'
@@ -130,7 +129,7 @@ def test_a_passing_fault_of_the_index_is_tried_again_and_a_lasting_one_is_told(p
     index.answer = fail
     output = build(project, clean, code=1)
     made = {file.split("-")[0] for file in packages.wheels(project)}
-    assert made >= {"usual", *once}
+    assert made == {"usual", *once}
     assert {name for name in names if re.search(rf"(?m)^error: .*\b{name}\b", output)} == names - made
 
     index.answer = lambda request: False
@@ -150,7 +149,7 @@ def test_a_full_disk_is_told_and_the_next_run_with_room_succeeds(disk, clean, li
     """The disk may fill up during the build of a package (1), or outside it (2)."""
     needed = int(clean.run("du -sB1" if limit == "size" else "find . | wc -l").split()[0])
     disk.run(f"mount -o remount,{limit}={needed * percent // 100} {disk}")
-    build(disk, clean, code=(1, 2))
+    assert re.search("(?i)no space left|disk is full", build(disk, clean, code=(1, 2)))
     disk.run(f"mount -o remount,size=2g,nr_inodes=1000000 {disk}")
     build(disk, clean)
 
@@ -226,9 +225,8 @@ def damage(store, count, chance):
 
 def test_a_damaged_cache_gives_no_wrong_wheel_and_can_be_repaired(project, clean):
     """Chance decides whether a run needs a damaged file, and so its exit code."""
-    seed = os.environ.get("E2E_SEED", str(random.randrange(1_000_000)))
-    print(f"E2E_SEED={seed}")
-    chance = random.Random(seed)
+    print(f"E2E_SEED={seed()}")
+    chance = random.Random(seed())
     project.run(f"cp -a {clean}/store .")
     for _ in range(2):
         damage(project / "store", 20, chance)

@@ -1,16 +1,16 @@
 """Fuzzing of every reader.
 
-Each day another sixth of the readers gets a few seconds; -k chooses among all. With --long each gets five minutes.
+The commit chooses a sixth of the readers, which get a few seconds each; -k chooses among all. With --long each gets five minutes.
 What a reader did not survive is kept in src/test/fuzz/READER, where FuzzTest replays it. After a long run, keep the new inputs too:
     tar czf src/test/fuzz/corpus.tar.gz -C target/fuzz/corpus .
 """
 
-import datetime
+import random
 import re
 import shutil
 
 import pytest
-from harness import CHECKOUT
+from harness import CHECKOUT, seed
 
 JAZZER = "0.30.0"
 READERS = re.findall(r"(?m)^  ([A-Z_]+)\(", (CHECKOUT / "src/test/java/org/asaman/fuzz/Reader.java").read_text())
@@ -23,7 +23,7 @@ FUZZER = f"""-da:org.tomlj... -Xmx1500m -XX:+UseSerialGC -XX:TieredStopAtLevel=1
 
 def pytest_generate_tests(metafunc):
     options = metafunc.config.option
-    metafunc.parametrize("reader", READERS if options.long or options.keyword else READERS[datetime.date.today().toordinal() % 6 :: 6])
+    metafunc.parametrize("reader", READERS if options.long or options.keyword else READERS[random.Random(seed()).randrange(6) :: 6])
 
 
 @pytest.fixture(scope="module")
@@ -56,6 +56,7 @@ def test_every_input_is_read_or_refused(compiled, corpus, project, pytestconfig,
     if reader == "ELF":
         compiled.run(["java", "org.asaman.proof.compare.ElfSeeds", project / "seeds", inputs])
     options = [f"-max_total_time={300 if pytestconfig.option.long else 5}", f"--reproducer_path={project}", f"-artifact_prefix={crashes}/"]
+    options.append(f"-seed={random.Random(seed()).randrange(1, 2**31)}")
     try:
         compiled.run(["java", f"-Dreader={reader}", f"-Djava.io.tmpdir={project}", *FUZZER, *options, inputs, kept], re.compile(r"Done \d+ runs"))
     finally:

@@ -12,7 +12,7 @@ import zipfile
 from pathlib import Path
 
 import pytest
-from harness import packages
+from harness import packages, seed
 from harness.project import wait_for
 
 PROJECTS = ("six", "idna", "zipp", "markupsafe")
@@ -62,12 +62,11 @@ def undisturbed(workspace):
     return made, time.monotonic() - begun
 
 
-def test_an_interrupted_run_leaves_only_whole_wheels_and_the_next_one_completes(project, undisturbed, how):
+def test_an_interrupted_run_leaves_only_whole_wheels_and_the_next_one_completes(project, undisturbed, how, request):
     """kill -9 hits the program alone. The other signals go to its whole group, as from a terminal."""
     expected, seconds = undisturbed
-    seed = os.environ.get("E2E_SEED", str(random.randrange(1_000_000)))
-    moment = random.Random(seed).uniform(0.1, 1) * seconds
-    print(f"E2E_SEED={seed}: after {moment:.1f} of {seconds:.1f} seconds")
+    moment = random.Random(seed() + request.node.name).uniform(0.1, 1) * seconds
+    print(f"E2E_SEED={seed()}: after {moment:.1f} of {seconds:.1f} seconds")
     with start(project, BUILD) as process:
         time.sleep(moment)
         (os.kill if how == "SIGKILL" else os.killpg)(process.pid, signal.Signals[how])

@@ -10,7 +10,7 @@ from harness.project import free_port, wait_for
 from harness.scripted import scripted
 from harness.small_root import small_root
 
-pytestmark = [pytest.mark.root, pytest.mark.mmdebstrap, pytest.mark.slow]
+pytestmark = [pytest.mark.root, pytest.mark.mmdebstrap, pytest.mark.slow, pytest.mark.heavy]
 
 
 @pytest.fixture
@@ -32,9 +32,7 @@ def second_worker_gets_busy(farm, build):
 
 
 def test_a_cluster_gives_the_same_wheels_through_kills_and_restarts(project, shared, farm):
-    installation = farm("install", code=(0, 1))
-    if installation.code:  # whether a newer Debian's packages can be had says nothing about the program
-        pytest.xfail(f"the cluster cannot be installed: {installation}")
+    farm("install")
     root = small_root(shared)
     project.env["PORT"] = free_port()  # only now, or another test could take it meanwhile
     farm("start 2")

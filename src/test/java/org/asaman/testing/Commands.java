@@ -1,6 +1,7 @@
 package org.asaman.testing;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
@@ -10,6 +11,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import org.asaman.apps.cli.terminal.ExitCode;
 
 /// Runs the program's commands with their files in one folder and one index for everything.
 ///
@@ -21,8 +23,13 @@ public record Commands(Path folder, Optional<FakeIndex> index, Entry entry) {
     int run(Map<String, String> environment, PrintStream out, PrintStream err, String... arguments);
   }
 
-  /// How a command ended.
-  public record Result(int exitCode, String out, String err) {}
+  /// How a command ended. A crash fails the test, so that none takes it for a refusal.
+  public record Result(int exitCode, String out, String err) {
+    public Result {
+      assertThat(exitCode).as(err).isNotEqualTo(ExitCode.BUG);
+      assertThat(out + err).doesNotContain("a bug in asaman (", "\n\tat org.asaman.");
+    }
+  }
 
   /// Runs a command with the store of the folder.
   public Result run(String... arguments) {

@@ -125,7 +125,7 @@ class InstallerPropertyTest {
   private static void assertTakenAndRefused(Path input) throws Exception {
     assertThat(installers.takingMarked(input, List.of())).isNotEmpty();
     Commands.Result result = world.verify(input);
-    assertThat(result.exitCode()).as("%s", result).isNotZero();
+    assertThat(result.exitCode()).as("%s", result).isOne();
   }
 
   @Test

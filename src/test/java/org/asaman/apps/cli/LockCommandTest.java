@@ -185,7 +185,7 @@ final class LockCommandTest {
 
     Result result = world.build();
 
-    assertThat(result.exitCode()).isNotZero();
+    assertThat(result.exitCode()).isIn(1, 2);
     assertThat(result.err()).contains(says).doesNotContain("Exception");
     assertThat(result.err().lines().filter(line -> line.startsWith("error: "))).isNotEmpty();
     assertThat(folder.resolve("wheels").resolve(DEMO)).doesNotExist();
@@ -201,7 +201,7 @@ final class LockCommandTest {
 
       Result result = world.build();
 
-      assertThat(result.exitCode()).as("cut at %d", end).isNotZero();
+      assertThat(result.exitCode()).as("cut at %d", end).isIn(1, 2);
       assertThat(result.err()).as("cut at %d", end).startsWith("error: ").hasLineCount(1);
     }
   }

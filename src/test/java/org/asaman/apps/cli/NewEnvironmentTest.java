@@ -31,7 +31,7 @@ final class NewEnvironmentTest {
     String honest = Files.readString(module);
     Files.writeString(module, "MARKER = 1\n", StandardOpenOption.APPEND);
     python("-m", "py_compile", module.toString());
-    assertThat(verify(root).exitCode()).isNotZero();
+    assertThat(verify(root).exitCode()).isOne();
 
     Files.writeString(module, honest);
     Files.writeString(module.resolveSibling("marker.py"), "MARKER = 1\n");

@@ -189,7 +189,7 @@ final class RootTest {
     List<String> line = new ArrayList<>(List.of("-s", sdist.toString()));
     line.addAll(List.of(options));
     Commands.Result result = world.runWithStore("store", line.toArray(String[]::new));
-    assertThat(result.exitCode()).isNotZero();
+    assertThat(result.exitCode()).isIn(1, 2);
     assertThat(result.err().lines()).as(result.err()).hasSize(1);
     return result.err();
   }

@@ -73,7 +73,7 @@ final class VerifyCoverageTest {
     assertThat(export.exitCode()).isZero();
     assertThat(export.out()).contains("the project has no dependencies");
     var empty = world.verify(write("requirements.txt", "\n"));
-    assertThat(empty.exitCode()).isNotZero();
+    assertThat(empty.exitCode()).isEqualTo(2);
     assertThat(empty.err()).contains("lists no package");
     var none = world.verify(write("pylock.toml", "lock-version = '1.0'\npackages = []\n"));
     assertThat(none.exitCode()).isZero();

@@ -45,7 +45,7 @@ class WheelSelectionTest {
   }
 
   private static void assertDiffers(Commands.Result result, Upload wheel) {
-    assertThat(result.exitCode()).as("%s", result).isNotZero();
+    assertThat(result.exitCode()).as("%s", result).isOne();
     assertThat(world.results())
         .filteredOn(one -> one.path("result").asString().equals("differs"))
         .singleElement()
@@ -98,7 +98,7 @@ class WheelSelectionTest {
     assertPasses(world.verify(world.uvLock(List.of(honest, windows), "", HERE)), 1);
     Commands.Result result =
         world.verify(world.uvLock(List.of(honest, windows, renamed), "", HERE));
-    assertThat(result.exitCode()).isNotZero();
+    assertThat(result.exitCode()).isOne();
     assertThat(result.out()).contains(renamed.name());
   }
 

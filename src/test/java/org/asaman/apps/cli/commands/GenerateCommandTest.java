@@ -99,7 +99,7 @@ class GenerateCommandTest {
             folder.resolve("downloaded").toString(),
             "-r",
             folder.resolve("verified-r.txt").toString());
-    assertThat(pip.exitCode()).as(pip.output()).isNotZero();
+    assertThat(pip.exitCode()).as(pip.output()).isOne();
   }
 
   @Test
