@@ -16,6 +16,8 @@
   </licenses>
 
   <properties>
+    <!-- The quick tests have a folder of their own, or a full build would keep their classes unchecked. -->
+    <target>${project.basedir}/target</target>
     <!-- A pattern of the files that Error Prone leaves out. ./check fast sets it. -->
     <unchanged>none</unchanged>
     <maven.compiler.release>25</maven.compiler.release>
@@ -251,6 +253,7 @@
 
   <build>
     <finalName>asaman</finalName>
+    <directory>${target}</directory>
     <resources>
       <resource>
         <directory>src/main/resources</directory>
@@ -336,7 +339,7 @@
         <version>3.6.1</version>
         <configuration>
           <!-- Most tests wait for other programs half of the time. -->
-          <forkCount>3</forkCount>
+          <forkCount>1.5C</forkCount>
           <!-- Without certificates of the platform: the linked run-time image has none either. Only hashing earns the optimising compiler's time. -->
           <argLine>-Djavax.net.ssl.trustStore=/dev/null -Djava.util.logging.config.file=${project.basedir}/src/test/resources/logging.properties -Xmx2g -XX:+UseSerialGC -XX:Tier4InvocationThreshold=5000000 -XX:Tier4MinInvocationThreshold=600000 -XX:Tier4CompileThreshold=15000000 -XX:Tier4BackEdgeThreshold=40000000 -XX:CompileCommand=quiet -XX:CompileCommand=CompileThresholdScaling,sun.security.provider.*::*,0.001 --enable-native-access=ALL-UNNAMED</argLine>
           <includes>

@@ -42,16 +42,9 @@ def remove(folder):
 @pytest.hookimpl(wrapper=True)
 def pytest_runtest_makereport():
     report = yield
-    if report.skipped and not hasattr(report, "wasxfail") and os.environ.get("CI") == "true":
+    if report.skipped and os.environ.get("CI") == "true":
         report.outcome, report.longrepr = "failed", f"{report.longrepr[2]} (with CI=true, every test must run)"
     return report
-
-
-@pytest.hookimpl(tryfirst=True)
-def pytest_runtestloop(session):
-    if session.items and not session.config.option.collectonly and session.config.option.part != ["fast"]:
-        with Shared(Project(os.environ[RUN], {})).lock("apt"):
-            needs.install(set(needs.ALWAYS).union(*map(needs.of, session.items)))
 
 
 def pytest_runtest_setup(item):

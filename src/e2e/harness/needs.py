@@ -1,14 +1,19 @@
-"""What a test may need of the machine. Each name is a marker. All tests need Python, GCC, git and bubblewrap."""
+"""What a test may need of the machine. Each name is a marker. All tests need Python, GCC and git."""
 
 import functools
 import os
 import shutil
 import subprocess
 
+import pytest
+
 # Each has the command that finds it, and the Debian packages that bring it.
 ALWAYS = {
     "gcc": ("command -v gcc", "gcc"),
     "git": ("command -v git", "git"),
+    }
+# Only the tests of plain ./check do without these.
+USUAL = {
     "bubblewrap": ("command -v bwrap", "bubblewrap"),
     "venv": ("/usr/bin/python3 -c 'import ensurepip'", "python3-venv"),
     "headers": ("""/usr/bin/python3 -c 'import os, sysconfig; os.stat(sysconfig.get_path("include") + "/Python.h")'""", "python3-dev"),
@@ -25,7 +30,7 @@ MARKERS = {
     "root": ('test "$(id -u)" = 0', ""),
     "x86_64": ('test "$(uname -m)" = x86_64', ""),
 }
-NEEDS = ALWAYS | MARKERS
+NEEDS = ALWAYS | USUAL | MARKERS
 
 
 def of(test):
@@ -37,7 +42,21 @@ def lacks(name):
     return subprocess.run(NEEDS[name][0], shell=True, capture_output=True).returncode != 0
 
 
-def install(names):
+def provide(tests, install):
+    """Names all that these tests lack, and ends the run if they would only fail."""
+    basic = set(ALWAYS if all(test.get_closest_marker("main") or test.get_closest_marker("fast") for test in tests) else ALWAYS | USUAL)
+    names = sorted(basic.union(*map(of, tests)))
+    if install:
+        apt_install(names)
+    if missing := list(filter(lacks, names)):
+        packages = " ".join(NEEDS[name][1] for name in missing).split()
+        line = f"this machine lacks {', '.join(missing)}" + (f" (on Debian: apt install {' '.join(packages)})" if packages else "")
+        if basic.intersection(missing):
+            pytest.exit(line, 2)
+        print(f"check: {line}; the tests that need them cannot run")
+
+
+def apt_install(names):
     """Only root can, on a system with apt."""
     packages = " ".join(NEEDS[name][1] for name in names if lacks(name)).strip()
     if packages and os.geteuid() == 0 and shutil.which("apt-get"):

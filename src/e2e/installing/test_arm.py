@@ -6,7 +6,7 @@ import pytest
 from emulation import NETWORK, WEB_APP, check_report_of_web_app, collect_wheels, unpack_debian
 from harness.project import Project
 
-pytestmark = [pytest.mark.mmdebstrap, pytest.mark.x86_64]
+pytestmark = [pytest.mark.mmdebstrap, pytest.mark.x86_64, pytest.mark.heavy]
 
 ASAMAN = ["python3", "installed/bin/asaman"]
 

@@ -20,6 +20,7 @@ from harness.project import Project
 from installations import PYTHON, check_build_on_a_terminal, check_verify_on_a_terminal, without_java
 
 pytestmark = [pytest.mark.root, pytest.mark.openssl, pytest.mark.slow]
+HEAVY = {"home"}
 
 NO_JAVA = without_java()
 INSTALLED = NO_JAVA + ' PATH="${PATH#*:}" "$UV_TOOL_BIN_DIR"/asaman'  # the first folder has the checkout's uv

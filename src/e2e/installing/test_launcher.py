@@ -9,6 +9,7 @@ from harness.checkouts import copy_checkout
 from harness.project import as_user, wait_for
 from installations import without_java
 
+HEAVY = {"checkout"}
 MAIN = "src/main/java/org/asaman/apps/cli/Main.java"
 
 

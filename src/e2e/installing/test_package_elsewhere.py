@@ -5,7 +5,7 @@ from harness.checkouts import copy_checkout
 from harness.packages import hashes
 from installations import PYTHON
 
-pytestmark = pytest.mark.slow
+pytestmark = [pytest.mark.slow, pytest.mark.heavy]
 
 
 def test_the_packages_are_the_same_with_another_folder_umask_time_zone_and_a_python_without_pip(project, shared):

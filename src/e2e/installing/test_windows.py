@@ -12,7 +12,7 @@ from harness.packages import example, hashes, members, metadata
 from harness.project import Project
 from installations import ALL_EXAMPLES, KNOWN_HASHES
 
-pytestmark = [pytest.mark.mmdebstrap, pytest.mark.micromamba, pytest.mark.x86_64, pytest.mark.slow]
+pytestmark = [pytest.mark.mmdebstrap, pytest.mark.micromamba, pytest.mark.x86_64, pytest.mark.slow, pytest.mark.heavy]
 
 # Wine fills the certificate store of Windows from the last of these.
 HOST_FILES = ("/etc/passwd", "/etc/hosts", "/etc/resolv.conf", "/etc/ssl/certs/ca-certificates.crt")

@@ -9,7 +9,7 @@ from applications import ORIGIN, POETRY, SITE, application, declare, source
 from harness import CHECKOUT
 from harness.packages import hashes, members
 
-pytestmark = [pytest.mark.main, pytest.mark.faketime, pytest.mark.slow]
+pytestmark = [pytest.mark.faketime, pytest.mark.slow]
 PDM = "[tool.pdm]\ndistribution = false\n"
 SETTINGS = """[tool.uv]
 build-constraint-dependencies = ["tool<2"]

@@ -7,7 +7,7 @@ import pytest
 from applications import BACKEND, ORIGIN, POETRY, SITE, application, declare, published
 from harness.packages import OWN_BACKEND
 
-pytestmark = [pytest.mark.main, pytest.mark.faketime, pytest.mark.slow]
+pytestmark = [pytest.mark.faketime, pytest.mark.slow]
 OTHER_HASH = f"s/sha256:.*/sha256:{'0' * 64}/"
 
 

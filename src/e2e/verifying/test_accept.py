@@ -7,7 +7,6 @@ import pytest
 from harness.index import JSON_PAGE
 from quick_releases import release
 
-pytestmark = pytest.mark.main
 DECISIONS = "asaman-accepted.toml"
 VERIFY = 'asaman verify --quick --index-url "$PIP_INDEX_URL" --cache-dir cache'
 

@@ -8,7 +8,6 @@ import runpy
 import pytest
 from harness import CHECKOUT, packages
 
-pytestmark = pytest.mark.main
 BACKEND = (CHECKOUT / "src/test/python/steered_backend.py").read_text()
 FOR_LINUX = BACKEND.replace("py3-none-any", "py3-none-linux_x86_64")
 AS_HATCHLING = BACKEND.replace("Generator: steered", "Generator: hatchling 1")

@@ -10,7 +10,6 @@ from harness.checkouts import copy_checkout
 from harness.packages import members, pack_wheel
 from harness.project import as_user
 
-pytestmark = pytest.mark.main
 PYTHON = "/usr/bin/python3"  # one in a home may be closed to another user
 SIX = "six-1.16.0-py2.py3-none-any.whl"
 PINS = "idna==3.10\nsix==1.16.0\n"
