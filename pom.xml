@@ -18,6 +18,8 @@
   <properties>
     <!-- The quick tests have a folder of their own, or a full build would keep their classes unchecked. -->
     <target>${project.basedir}/target</target>
+    <!-- SystemPathsTest needs indyWithConstants, which keeps the parts of a text together. -->
+    <concat>inline</concat>
     <!-- A pattern of the files that Error Prone leaves out. ./check fast sets it. -->
     <unchanged>none</unchanged>
     <maven.compiler.release>25</maven.compiler.release>
@@ -278,7 +280,7 @@
           <compilerArgs>
             <arg>-Xlint:all,-processing,-serial,-classfile</arg>
             <!-- Texts put together by plain code: the other way costs a short run a tenth of its time. -->
-            <arg>-XDstringConcat=inline</arg>
+            <arg>-XDstringConcat=${concat}</arg>
           </compilerArgs>
         </configuration>
       </plugin>

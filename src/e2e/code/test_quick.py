@@ -15,7 +15,8 @@ def packages(listing):
 def test_quick_java_tests(shared, pytestconfig, subtests):
     """./check fast adds the format, and Error Prone and all tests for the packages that differ from the last commit."""
     checkout = shared.place.at(CHECKOUT)
-    tests, target, gates = re.findall(r"(?m)^[^#\n].*", checkout.read("tools/fast-tests.txt")), "target/quick", ["-P!gates"]
+    tests = re.findall(r"(?m)^[^#\n].*", checkout.read("tools/fast-tests.txt"))
+    target, gates = "target/quick", ["-P!gates", "-Dconcat=indyWithConstants"]
     if "fast" in pytestconfig.option.part:
         changed = packages(checkout.run("git diff --name-only HEAD; git ls-files --others --exclude-standard"))
         unchanged = packages(checkout.run("git ls-files src/main/java")) - changed

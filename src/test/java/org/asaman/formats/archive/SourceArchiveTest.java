@@ -334,7 +334,8 @@ class SourceArchiveTest {
         with open(sys.argv[1], 'wb') as f, zipfile.ZipFile(Pipe(f), 'w', zipfile.ZIP_DEFLATED) as z:
             z.writestr('p-1/a', 'content')
             z.writestr('p-1/b', '')
-            with z.open('p-1/c', 'w', force_zip64=True) as member:
+            # Older Pythons write a damaged archive with this option.
+            with z.open('p-1/c', 'w', force_zip64=sys.version_info >= (3, 11, 4)) as member:
                 member.write(b'big')
         """;
     run("python3", "-c", script, file.toString());
