@@ -38,7 +38,6 @@ import org.asaman.apps.cli.terminal.Console;
 import org.asaman.apps.cli.terminal.ExitCode;
 import org.asaman.apps.cli.terminal.Help;
 import org.asaman.apps.cli.terminal.Version;
-import org.asaman.engine.store.Owners;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Nearest;
 import org.asaman.formats.problem.Problem;
@@ -178,13 +177,11 @@ public final class Program implements CurrentProgram {
       if (own.isUsageHelpRequested() || !(command.userObject() instanceof ProgramCommand program)) {
         return List.of();
       }
-      return program.project().stream()
-          .flatMap(file -> Owners.settings(file).options().stream())
+      return program.defaults().stream()
           .filter(word -> {
             OptionSpec option = command.findOption(word.replaceFirst("=.*", ""));
             boolean ofOther =
                 (word.startsWith("--output=")
-                        && !(program instanceof SyncCommand)
                         && !(program instanceof BuildCommand build && !build.release))
                     // That setting is for builds: this command is there to renew the lock.
                     || (word.equals("--locked") && program instanceof SyncCommand)

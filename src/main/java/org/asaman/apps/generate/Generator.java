@@ -4,7 +4,6 @@ import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableSet;
@@ -19,7 +18,6 @@ import org.asaman.engine.output.WheelFolder;
 import org.asaman.formats.otherlocks.Selection;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
-import org.asaman.formats.requirements.Hash;
 import org.asaman.formats.requirements.LineOption;
 import org.asaman.formats.requirements.OptionLine;
 import org.asaman.formats.requirements.PortablePath;
@@ -144,10 +142,7 @@ public record Generator(
     if (!wheel.exists() || line.hashes().isEmpty() || WheelFolder.hasRecord(wheel.file())) {
       return wheel.foreign();
     }
-    List<Hash> listed = line.wheelHashes();
-    boolean published =
-        !Collections.disjoint(
-            listed, Hashes.of(wheel.file(), listed.stream().map(Hash::algorithm).toList()));
+    boolean published = Hashes.hasAny(wheel.file(), line.wheelHashes());
     if (wheel.foreign() && !published) {
       throw new AsamanException(
           new Problem.BadWheel(

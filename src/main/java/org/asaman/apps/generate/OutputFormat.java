@@ -7,11 +7,13 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.asaman.engine.store.WholeFile;
 import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.requirements.HashedPins;
 import org.asaman.formats.requirements.RequirementsReader;
 import org.asaman.formats.toml.Table;
 
@@ -69,6 +71,24 @@ public enum OutputFormat {
   /// @param target where it will lie
   String text(VerifiedFile file, Path target) {
     return this == REQUIREMENTS ? file.toText() : file.toPylock(target);
+  }
+
+  /// Whether a text tells an installer the same as this file would.
+  public boolean means(String text, VerifiedFile file, Path target) {
+    String wanted = text(file, target);
+    try {
+      return text.equals(wanted)
+          || switch (this) {
+            case REQUIREMENTS ->
+                HashedPins.of(text)
+                    .filter(pins -> HashedPins.of(wanted).equals(Optional.of(pins)))
+                    .isPresent();
+            case PYLOCK ->
+                Table.parse("", text, "").leaves().equals(Table.parse("", wanted, "").leaves());
+          };
+    } catch (AsamanException _) {
+      return false;
+    }
   }
 
   /// What the text of a file lists.

@@ -1,7 +1,5 @@
 package org.asaman.apps.generate;
 
-import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -16,8 +14,10 @@ import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.problem.Wording;
 import org.asaman.formats.requirements.Hash;
+import org.asaman.formats.requirements.HashedPins;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
+import org.asaman.formats.toml.Table;
 
 /// Says whether a generated file is up to date: whether generating it now would change a line.
 ///
@@ -45,8 +45,9 @@ public record VerifiedFileCheck(Path file, OutputFormat format, String command) 
     try {
       WheelFolder wheels = new WheelFolder(file, "build it with asaman, then run " + command);
       String text = text();
+      Set<String> lines = text.lines().collect(Collectors.toSet());
       for (ListedProject project : format.listed(file, text)) {
-        boolean foreign = text.contains(VerifiedFile.comment(project.release()));
+        boolean foreign = lines.contains(VerifiedFile.comment(project.release()).strip());
         project
             .hashes()
             .forEach(hash ->
@@ -59,22 +60,21 @@ public record VerifiedFileCheck(Path file, OutputFormat format, String command) 
     }
   }
 
-  /// Holds the file against what it would be.
+  /// Compares the file with what it would be.
   ///
   /// @throws AsamanException with what is out of date
   public void check(VerifiedFile expected) {
     String text = text();
-    if (!VerifiedNotes.sameWithout(text, format.text(expected, file))) {
+    if (!format.means(text, expected, file)) {
       throw outdated(differences(expected, text));
     }
   }
 
   private String text() {
-    try {
-      return new String(Files.readAllBytes(file), StandardCharsets.UTF_8);
-    } catch (IOException e) {
-      throw AsamanException.unreadable(file, e);
-    }
+    String hint = "remove it, then run " + command;
+    return format == OutputFormat.PYLOCK
+        ? Table.text(file, MOST_BYTES, hint)
+        : HashedPins.text(file, hint);
   }
 
   private AsamanException outdated(List<String> differences) {
@@ -110,7 +110,7 @@ public record VerifiedFileCheck(Path file, OutputFormat format, String command) 
     });
     return differences.isEmpty()
         ? List.of(
-            "it lists the same wheels with other options, extras or comments, or in another order")
+            "it lists the same wheels with other options or extras, or has text that pip and uv read differently")
         : differences;
   }
 

@@ -3,9 +3,10 @@ package org.asaman.apps.generate;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
-import java.util.function.UnaryOperator;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -19,6 +20,8 @@ import org.asaman.formats.project.ProjectFiles;
 public final class VerifiedNotes {
   private static final String OPTIONS = "# Options: ";
   private static final String INPUTS = "    # inputs:";
+
+  private static final Pattern NAME = Pattern.compile("\\w[\\w-]*+");
 
   private VerifiedNotes() {}
 
@@ -55,23 +58,16 @@ public final class VerifiedNotes {
   public static Map<String, List<String>> inputs(String text) {
     Map<String, List<String>> all = new HashMap<>();
     String project = "";
-    for (String line : text.lines().toList()) {
-      if (line.matches("\\w.*")) {
-        project = line.replaceFirst("[^\\w-].*", "");
+    for (Iterator<String> lines = text.lines().iterator(); lines.hasNext(); ) {
+      String line = lines.next().strip();
+      Matcher name = NAME.matcher(line);
+      if (name.lookingAt()) {
+        project = name.group();
+      } else if (line.startsWith(INPUTS.strip())) {
+        all.computeIfAbsent(project, _ -> new ArrayList<>()).addAll(words(line, INPUTS.strip()));
       }
-      all.computeIfAbsent(project, _ -> new ArrayList<>()).addAll(words(line, INPUTS));
     }
     return all;
-  }
-
-  /// Whether two texts are equal but for these comments, and for the line ends that git writes on
-  /// Windows. A comment that could change how pip reads the file counts as a difference.
-  public static boolean sameWithout(String one, String other) {
-    Pattern notes =
-        Pattern.compile(
-            "(?<=[^\\\\]\n)(" + OPTIONS + "(?!.*coding=)[\\w =.-]*\n|" + INPUTS + "[\\w ]*\n\n?)");
-    UnaryOperator<String> bare = text -> notes.matcher(text.replace("\r\n", "\n")).replaceAll("");
-    return bare.apply(one).equals(bare.apply(other));
   }
 
   private static List<String> words(String text, String start) {

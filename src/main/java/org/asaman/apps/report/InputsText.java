@@ -31,6 +31,12 @@ final class InputsText {
                           + used.file()
                           + ", versions of tools from the build record (asaman lock pins them)");
               case PUBLISHED -> name.accept("the published wheel, not built from your lock");
+              case HASH_ONLY ->
+                  name.accept(
+                      Wording.count(
+                              results.stream().filter(one -> one.hasInputs(used.kind())).count(),
+                              "published wheel")
+                          + " without a source distribution, checked only by hash");
               case NOT_IN_LOCK ->
                   name.accept("not in your lock, so compared only with its source on your index");
               case NO_LOCK ->

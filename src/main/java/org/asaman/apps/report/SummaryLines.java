@@ -39,6 +39,7 @@ import org.asaman.proof.model.Votes;
 import org.asaman.proof.policy.DecidedWheel;
 import org.asaman.proof.policy.Ruling;
 import org.asaman.proof.policy.Verification;
+import org.asaman.proof.recipe.InputsUsed;
 import org.asaman.proof.recipe.Recipe;
 
 /// Writes the lines that say how a verification went as a whole.
@@ -67,7 +68,7 @@ record SummaryLines(Verification run, Counts counts, List<String> lines) {
 
   private void ofSources(List<WheelGroup> repositories) {
     List<VerificationResult> unproven = passing().filter(SummaryLines::lacksProof).toList();
-    lines.add(counts.wheels() == 0 && strays().isEmpty() ? nothing() : total());
+    totals();
     lines.addAll(InputsText.lines(run.results()));
     add(
         unproven.size(),
@@ -172,6 +173,25 @@ record SummaryLines(Verification run, Counts counts, List<String> lines) {
     }
   }
 
+  /// Published wheels among the user's own are counted apart.
+  private void totals() {
+    Map<Boolean, List<DecidedWheel>> published =
+        run.entries().stream()
+            .collect(
+                Collectors.partitioningBy(
+                    one -> one.result().hasInputs(InputsUsed.Kind.PUBLISHED)));
+    published.forEach((taken, entries) -> {
+      Verification part = new Verification(entries, run.coverage());
+      SummaryLines summary = new SummaryLines(part, Counts.of(part), lines);
+      if (summary.counts.wheels() > 0 || !summary.strays().isEmpty()) {
+        lines.add((taken ? "as published: " : "") + summary.total());
+      }
+    });
+    if (lines.isEmpty()) {
+      lines.add(nothing());
+    }
+  }
+
   private String nothing() {
     return run.coverage().noDependencies()
         ? "nothing to verify: the project has no dependencies"
@@ -230,9 +250,11 @@ record SummaryLines(Verification run, Counts counts, List<String> lines) {
     return all()
         .filter(Counts::isStray)
         .map(one ->
-            one.result() == Result.DIFFERS
-                ? "; some files belong to no package"
-                : "; pyvenv.cfg leads to code that was not checked")
+            one.has(Cause.NOT_IN_PLAN)
+                ? "; some generated files do not fit your lock and settings"
+                : one.result() == Result.DIFFERS
+                    ? "; some files belong to no package"
+                    : "; pyvenv.cfg leads to code that was not checked")
         .distinct()
         .collect(Collectors.joining());
   }
@@ -354,7 +376,7 @@ record SummaryLines(Verification run, Counts counts, List<String> lines) {
     Predicate<VerificationResult> built = wheel -> noBinary.contains(wheel.artifact().name());
     name(
         "not counted, as no such wheel is published: ",
-        with(Ruling.NOT_COUNTED).filter(built.negate()));
+        with(Ruling.NOT_COUNTED).filter(wheel -> wheel.has(Cause.NO_WHEEL)).filter(built.negate()));
     name(
         "not counted, as your installer builds the sdist: ",
         with(Ruling.NOT_COUNTED).filter(built));

@@ -20,6 +20,9 @@ public final class WayForward {
 
   private static String advice(WheelGroup group) {
     VerificationResult wheel = group.first();
+    if (wheel.has(Cause.CHANGED) || wheel.has(Cause.NOT_IN_PLAN)) {
+      return "your files do not give it; find out who changed it, and restore or delete it";
+    }
     if (wheel.isAltered() || Counts.isStray(wheel)) {
       return "its files are not the published ones; download or install it again, and check the hashes in your lock";
     }

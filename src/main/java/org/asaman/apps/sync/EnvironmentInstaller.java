@@ -13,23 +13,32 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.TimeoutException;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.asaman.engine.index.ToolSettings;
+import org.asaman.engine.index.UvFiles;
 import org.asaman.engine.installer.Installer;
 import org.asaman.engine.plan.Indexes;
+import org.asaman.engine.plan.OutputInputs;
 import org.asaman.engine.process.ChildProcess;
 import org.asaman.engine.process.SearchPath;
 import org.asaman.engine.python.Interpreter;
 import org.asaman.engine.system.BuildHost;
+import org.asaman.formats.archive.ZipArchive;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.project.RealPath;
 import org.asaman.formats.requirements.LocalFolder;
 import org.asaman.formats.requirements.Release;
+import org.asaman.formats.toml.Table;
 
 /// Changes the project's environment, with asaman's own uv.
 record EnvironmentInstaller(BuildHost host, ProjectEnvironment environment, Interpreter python) {
   private static final Duration LIMIT = Duration.ofHours(1);
   private static final int MOST_LINES = 20;
+  private static final Pattern OF_PYTHON =
+      Pattern.compile(
+          "(?i)[^/]*\\.data/(.*/)?((scripts|bin)/+(python|pypy)[\\d.t]*(\\.exe)?|pyvenv\\.cfg)");
 
   void create() {
     offline(
@@ -50,6 +59,16 @@ record EnvironmentInstaller(BuildHost host, ProjectEnvironment environment, Inte
     Path offered = host.store().temporaryFolder("install");
     StringBuilder lines = new StringBuilder();
     for (SyncedWheel wheel : wheels) {
+      ZipArchive.names(wheel.file()).orElse(List.of()).stream()
+          .filter(OF_PYTHON.asMatchPredicate())
+          .findFirst()
+          .ifPresent(member -> {
+            throw new AsamanException(
+                new Problem.BadWheel(
+                    wheel.file().toString(),
+                    member,
+                    "would replace the environment's Python; find out who added it"));
+          });
       try {
         Files.copy(wheel.file(), offered.resolve(wheel.name().fileName()));
       } catch (IOException e) {
@@ -74,6 +93,9 @@ record EnvironmentInstaller(BuildHost host, ProjectEnvironment environment, Inte
   }
 
   void uninstall(Collection<Release> releases) {
+    if (releases.isEmpty()) {
+      return;
+    }
     offline(
         "uninstalling failed",
         pip("uninstall", releases.stream().map(one -> one.name().value())),
@@ -83,21 +105,24 @@ record EnvironmentInstaller(BuildHost host, ProjectEnvironment environment, Inte
   /// Builds the user's own projects as their installer does: with their settings, and without a
   /// sandbox.
   void installOwn(List<LocalFolder> folders, SyncRequest request, Indexes indexes) {
+    boolean unsafe = searchesWheels(request);
     boolean ofUv =
-        request.installer() == Installer.UV
+        !unsafe
+            && request.installer() == Installer.UV
             && request.build().index().index().isEmpty()
             && request.build().index().findLinks().isEmpty();
     Map<String, String> variables =
         new HashMap<>(ofUv ? indexes.uv().networkVariables() : indexes.uv().indexVariables());
     variables.putAll(host.environment());
+    if (unsafe) {
+      variables.remove("UV_FIND_LINKS");
+      variables.putAll(indexes.uv().indexVariables());
+      variables.put("UV_NO_CONFIG", "1");
+    }
     variables.put("VIRTUAL_ENV", environment.folder().toAbsolutePath().toString());
     String hint = "correct that, and run asaman sync again";
     List<LocalFolder> left = new ArrayList<>(folders);
-    // Poetry installs a project that has no build backend.
-    Optional<Path> poetry =
-        SearchPath.of(variables)
-            .find("poetry")
-            .filter(_ -> request.installer() == Installer.POETRY);
+    Optional<Path> poetry = poetry(folders, request);
     if (poetry.isPresent()
         && left.removeIf(folder -> folder.path().equals(RealPath.of(request.project())))) {
       require(
@@ -111,7 +136,9 @@ record EnvironmentInstaller(BuildHost host, ProjectEnvironment environment, Inte
           hint);
     }
     if (!left.isEmpty()) {
-      List<String> words = new ArrayList<>(List.of("--no-deps", "--reinstall", "--color=never"));
+      List<String> words =
+          new ArrayList<>(
+              List.of("--no-deps", "--reinstall", "--no-compile-bytecode", "--color=never"));
       if (indexes.configuration().get().noIndex()) {
         words.add("--no-index");
       }
@@ -124,9 +151,41 @@ record EnvironmentInstaller(BuildHost host, ProjectEnvironment environment, Inte
     }
   }
 
+  /// Poetry installs its project itself, as that may have no build backend. It starts the
+  /// environment's Python for that.
+  Optional<Path> poetry(List<LocalFolder> folders, SyncRequest request) {
+    return request.installer() == Installer.POETRY
+            && folders.stream()
+                .anyMatch(folder -> folder.path().equals(RealPath.of(request.project())))
+        ? SearchPath.of(host.environment()).find("poetry")
+        : Optional.empty();
+  }
+
+  /// uv would take the build tools of the user's project from there too, and run them.
+  private boolean searchesWheels(SyncRequest request) {
+    Table uv =
+        new UvFiles(ToolSettings.beside(request.input(), host.environment(), python.markers()))
+            .own();
+    return Stream.of(
+            uv.texts("find-links"),
+            uv.tableOrEmpty("pip").texts("find-links"),
+            uv.tables("index").stream().flatMap(index -> index.textIfAny("url").stream()).toList(),
+            List.of(host.environment().getOrDefault("UV_FIND_LINKS", "").split(",")))
+        .flatMap(List::stream)
+        .filter(place -> place.matches("[^:\\p{Cc}]+"))
+        .anyMatch(place ->
+            new OutputInputs(request.wheels(), List.of()).holds(request.project().resolve(place)));
+  }
+
   private List<String> pip(String command, Stream<String> words) {
     return Stream.concat(
-            Stream.of("pip", command, "--python", environment.python().toString()), words)
+            Stream.of(
+                "pip",
+                command,
+                "--python",
+                InertPython.in(host.store().temporaryFolder("python"), environment, python)
+                    .toString()),
+            words)
         .toList();
   }
 

@@ -1,133 +1,54 @@
 package org.asaman.apps.sync;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
-import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.asaman.engine.event.Event;
 import org.asaman.engine.git.Git;
-import org.asaman.engine.lockfile.BuildLock;
 import org.asaman.engine.output.OutputFolder;
 import org.asaman.engine.output.WheelFolder;
+import org.asaman.engine.plan.OutputInputs;
 import org.asaman.engine.plan.ProjectPython;
 import org.asaman.engine.service.BuildService;
 import org.asaman.engine.store.Store;
 import org.asaman.formats.buildrecord.BuildRecord;
-import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
-import org.asaman.formats.problem.Wording;
-import org.asaman.formats.project.ProjectFiles;
-import org.asaman.formats.project.RealPath;
-import org.asaman.formats.requirements.ProjectName;
+import org.asaman.formats.problem.Problem;
+import org.asaman.formats.requirements.RequirementLine;
 import org.asaman.formats.toml.Table;
 
 /// Brings new wheels into the output folder, and removes those that asaman wrote for an earlier
 /// state of this lock.
 record FolderUpdate(
-    BuildService service, SyncRequest request, PresentWheels present, SyncMemory memory) {
-  /// After a pull, no file of the project names the old wheels. So the cache remembers which were
-  /// this lock's.
-  ///
-  /// @param locks as they were when the run began, and as they are now
-  List<SyncedWheel> noteOutdated(
-      List<SyncedWheel> wanted, ListedWheels listed, List<BuildLock> locks) {
-    Digest key =
-        Digest.ofUtf8(
-            "wheels of a lock 1\n" + RealPath.of(request.lockFile()) + "\n" + request.wheels());
-    List<String> earlier =
-        service
-            .store()
-            .cached(key)
-            .map(bytes -> new String(bytes, UTF_8))
-            .orElse("")
-            .lines()
-            .toList();
-    Set<Path> files = wanted.stream().map(this::destination).collect(Collectors.toSet());
-    List<SyncedWheel> outdated =
-        present.all().stream()
-            .filter(wheel -> !files.contains(wheel.file()))
-            .filter(wheel ->
-                earlier.contains(identity(wheel))
-                    || (listed.has(wheel) && WheelFolder.hasRecord(wheel.file()))
-                    || locks.stream().anyMatch(lock -> pins(lock, wheel)))
-            .filter(wheel -> otherUser(wheel).isEmpty())
-            .toList();
-    service
-        .store()
-        .cache(
-            key,
-            Stream.concat(wanted.stream(), outdated.stream())
-                .map(FolderUpdate::identity)
-                .collect(Collectors.joining("\n"))
-                .getBytes(UTF_8));
-    return outdated;
-  }
-
-  private static String identity(SyncedWheel wheel) {
-    return wheel.file().getFileName() + " " + wheel.hash();
-  }
-
-  private static boolean pins(BuildLock lock, SyncedWheel wheel) {
-    return wheel
-        .record()
-        .map(record ->
-            lock.interpreter().installs(wheel.name())
-                && lock.requested().stream()
-                    .anyMatch(entry ->
-                        entry
-                            .sdist()
-                            .sha256()
-                            .equals(Optional.of(record.inputs().sdist().sha256()))))
-        .orElseGet(() ->
-            lock.published().stream()
-                .anyMatch(file ->
-                    wheel.file().endsWith(file.filename())
-                        && file.hashes().contains(wheel.hash())));
-  }
-
-  /// Another verified file that lists the wheel, as several requirements files may share the
-  /// folder.
-  private Optional<Path> otherUser(SyncedWheel wheel) {
-    Stream<Path> below =
-        Stream.of(
-                request.wheels().toAbsolutePath().resolveSibling(""),
-                request.project().toAbsolutePath().resolveSibling(""))
-            .filter(
-                folder -> folder.startsWith(request.wheels().toAbsolutePath().resolveSibling("")))
-            .distinct()
-            .flatMap(folder -> Stream.ofNullable(folder.toFile().listFiles(File::isDirectory)))
-            .flatMap(Stream::of)
-            .map(File::toPath);
-    return Stream.concat(
-            Stream.of(
-                request.project(),
-                request.project().resolve("requirements"),
-                request.wheels().resolveSibling("")),
-            below.filter(Files::isReadable))
-        .flatMap(folder -> ProjectFiles.matching(folder, "verified-*.txt").stream())
-        .filter(file ->
-            !RealPath.of(file).equals(RealPath.of(request.verifiedFile()))
-                && ProjectFiles.start(file, (int) Table.LOCK_LIMIT).contains(wheel.digest().hash()))
-        .findFirst();
-  }
+    BuildService service,
+    SyncRequest request,
+    PresentWheels present,
+    Ownership owner,
+    SyncLog log) {
 
   private Path destination(SyncedWheel wheel) {
     return request.wheels().resolve(wheel.name().fileName());
   }
 
   /// With `--locked` it first makes sure that no committed file is replaced or `outdated`.
-  void place(List<SyncedWheel> wanted, List<SyncedWheel> outdated) {
+  void place(SyncPlan plan, List<SyncedWheel> outdated) {
+    AsamanException.throwIfAny(
+        plan.wheels().stream().flatMap(wheel -> obstacle(wheel).stream()).distinct().toList());
     List<SyncedWheel> fresh =
-        wanted.stream().filter(wheel -> wheel.how() != SyncedWheel.How.KEPT).toList();
+        plan.files().stream().filter(wheel -> wheel.how() != SyncedWheel.How.KEPT).toList();
+    Set<Path> withOwnTools =
+        plan.wheels().stream()
+            .filter(PlannedWheel::usesOwnTool)
+            .map(one -> one.wheel().orElseThrow().file())
+            .collect(Collectors.toSet());
     List<Path> changed = new ArrayList<>(outdated.stream().map(SyncedWheel::file).toList());
     for (SyncedWheel wheel : fresh) {
       present
@@ -136,7 +57,9 @@ record FolderUpdate(
               old -> old.file().equals(destination(wheel)) && !old.digest().equals(wheel.digest()))
           .forEach(old -> {
             changed.add(old.file());
-            warnOfReplacing(old, wheel);
+            if (!withOwnTools.contains(wheel.file())) {
+              warnOfReplacing(old, wheel);
+            }
           });
       if (WheelFolder.hasRecord(destination(wheel)) && !hasItsRecord(wheel)) {
         changed.add(WheelFolder.record(destination(wheel)));
@@ -160,7 +83,29 @@ record FolderUpdate(
                   ? folder.place(name, wheel.digest())
                   : folder.place(name, wheel.digest(), store.put(wheel.record().get().toBytes()));
     }
-    memory.watch(request.wheels());
+    log.memory().wrote(request.wheels());
+  }
+
+  /// A file of somebody else that has the name of a new wheel.
+  private Optional<Problem> obstacle(PlannedWheel planned) {
+    SyncedWheel wheel = planned.wheel().orElseThrow();
+    Path place = destination(wheel);
+    boolean free =
+        Files.notExists(place, LinkOption.NOFOLLOW_LINKS)
+            || present
+                .of(wheel.name().release())
+                .anyMatch(old ->
+                    old.file().equals(place)
+                        && (old.digest().equals(wheel.digest()) || owner.mayReplace(old, planned)));
+    return free
+        ? Optional.empty()
+        : Optional.of(
+            new Problem.BadWheel(
+                place.toString(),
+                "",
+                "is not the wheel that asaman makes for "
+                    + request.input()
+                    + ", and may be the only copy; find out who wrote it, then move or delete it"));
   }
 
   private void warnOfReplacing(SyncedWheel old, SyncedWheel wheel) {
@@ -170,13 +115,14 @@ record FolderUpdate(
       if (request.locked()) {
         throw SyncRequest.wouldChange(request.wheels(), List.of(what));
       }
-      memory.on(new Event.Warning(what + ", and is replaced; find out who changed it"));
+      log.on(new Event.Warning(what + ", and is replaced; find out who changed it"));
     } else if (old.record().isEmpty()) {
-      memory.on(new Event.Note("your own wheel replaces " + old.file()));
+      log.on(new Event.Note("your own wheel replaces " + old.file()));
     }
-    otherUser(old)
+    owner
+        .otherUser(old)
         .ifPresent(file ->
-            memory.on(
+            log.on(
                 new Event.Warning(
                     old.file()
                         + " is replaced, though "
@@ -227,36 +173,27 @@ record FolderUpdate(
       } catch (IOException e) {
         throw AsamanException.badFile(wheel.file(), "cannot be removed", e, "delete it");
       }
-      memory.report(new SyncChange.Removed(wheel.file()));
+      log.report(new SyncChange.Removed(wheel.file()));
     }
     if (!outdated.isEmpty()) {
-      memory.watch(request.wheels());
+      log.memory().wrote(request.wheels());
     }
   }
 
-  /// Nothing shows that these were this lock's, so they stay. An installer could still prefer one.
-  void nameOthers(List<SyncedWheel> wanted) {
-    Set<Path> files = wanted.stream().map(this::destination).collect(Collectors.toSet());
-    Set<ProjectName> names =
-        wanted.stream().map(wheel -> wheel.name().name()).collect(Collectors.toSet());
-    List<String> others =
-        present.all().stream()
-            .filter(wheel ->
-                !files.contains(wheel.file())
-                    && Files.exists(wheel.file())
-                    && names.contains(wheel.name().name())
-                    && otherUser(wheel).isEmpty())
+  /// Nothing shows that these were this lock's, so they stay. An installer could still take one.
+  void nameOthers(List<SyncedWheel> wanted, List<RequirementLine> lines) {
+    Set<String> names =
+        wanted.stream()
             .map(wheel -> wheel.name().fileName())
-            .toList();
+            .collect(Collectors.toCollection(HashSet::new));
+    present.all().stream()
+        .filter(
+            wheel -> !names.contains(wheel.name().fileName()) && owner.otherUser(wheel).isPresent())
+        .toList()
+        .forEach(wheel -> names.add(wheel.name().fileName()));
+    List<Path> others = StrayFiles.in(new OutputInputs(request.wheels(), lines), names);
     if (!others.isEmpty()) {
-      memory.on(
-          new Event.Warning(
-              request.wheels()
-                  + " also has "
-                  + Wording.some(others, 3)
-                  + ", which "
-                  + request.verifiedFile()
-                  + " does not list; delete what you no longer need"));
+      log.on(StrayFiles.warning(others));
     }
   }
 }

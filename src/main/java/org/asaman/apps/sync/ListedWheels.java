@@ -10,14 +10,15 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 import org.asaman.apps.generate.ListedProject;
 import org.asaman.apps.generate.OutputFormat;
+import org.asaman.apps.generate.VerifiedFile;
 import org.asaman.apps.generate.VerifiedNotes;
 import org.asaman.engine.store.Owners;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Wording;
 import org.asaman.formats.project.MergeConflict;
 import org.asaman.formats.requirements.Hash;
+import org.asaman.formats.requirements.HashedPins;
 import org.asaman.formats.requirements.Release;
-import org.asaman.formats.toml.Table;
 
 /// What the verified file said when the run began. In a merge conflict, both sides count.
 ///
@@ -25,20 +26,25 @@ import org.asaman.formats.toml.Table;
 /// @param inputs the digests of what these wheels were built from; none in a file of
 ///   `asaman-generate`
 record ListedWheels(String text, Map<Release, Set<Hash>> hashes, Map<String, List<String>> inputs) {
+  static final ListedWheels NONE = new ListedWheels("", Map.of(), Map.of());
+
   private static final String HINT =
       "restore it from your history, or delete it to list new hashes";
 
-  static ListedWheels read(SyncRequest request) {
-    Path file = request.verifiedFile();
+  static ListedWheels read(Path file, Path input) {
     if (Files.notExists(file)) {
-      return new ListedWheels("", Map.of(), Map.of());
+      return NONE;
     }
-    Owners.require(file, request.input());
-    String text = Table.text(file, Table.LOCK_LIMIT, HINT);
+    Owners.require(file, input);
+    String text = HashedPins.text(file, HINT);
     try {
       List<ListedProject> all =
           MergeConflict.sides(text).stream()
-              .flatMap(side -> OutputFormat.REQUIREMENTS.listed(file, side).stream())
+              .flatMap(side ->
+                  (file.toString().endsWith(".toml")
+                          ? OutputFormat.PYLOCK
+                          : OutputFormat.REQUIREMENTS)
+                      .listed(file, side).stream())
               .toList();
       return new ListedWheels(
           text,
@@ -64,6 +70,15 @@ record ListedWheels(String text, Map<Release, Set<Hash>> hashes, Map<String, Lis
     return hashes.containsKey(release.withoutLocal());
   }
 
+  Set<Hash> all() {
+    return hashes.values().stream().flatMap(Set::stream).collect(Collectors.toSet());
+  }
+
+  /// The inputs that it names for the wheels of this wheel's project.
+  List<String> inputsOf(SyncedWheel wheel) {
+    return inputs.getOrDefault(wheel.name().name().value(), List.of());
+  }
+
   /// The releases that stay, but whose hashes change.
   Set<Release> changedBy(List<SyncedWheel> wheels) {
     Map<Release, Set<Hash>> now =
@@ -75,5 +90,12 @@ record ListedWheels(String text, Map<Release, Set<Hash>> hashes, Map<String, Lis
     return now.keySet().stream()
         .filter(one -> has(one) && !Objects.equals(now.get(one), hashes.get(one)))
         .collect(Collectors.toCollection(TreeSet::new));
+  }
+
+  /// Whether it needs no writing. Of its comments only the notes on inputs count, if it has any.
+  boolean says(VerifiedFile verified, Path file) {
+    return !text.isEmpty()
+        && OutputFormat.REQUIREMENTS.means(text, verified, file)
+        && (inputs.isEmpty() || inputs.equals(VerifiedNotes.inputs(verified.toText())));
   }
 }

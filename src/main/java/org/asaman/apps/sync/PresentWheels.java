@@ -4,35 +4,26 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.asaman.engine.index.DistributionFile;
-import org.asaman.engine.lockfile.LockedPackage;
-import org.asaman.engine.output.WheelFolder;
 import org.asaman.engine.process.Parallel;
-import org.asaman.engine.records.ExpectedInputs;
 import org.asaman.engine.records.RecordedWheel;
-import org.asaman.engine.request.BuildDeps;
-import org.asaman.engine.request.Settings;
-import org.asaman.engine.system.Repair;
-import org.asaman.formats.buildrecord.BuildRecord;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.project.ProjectFiles;
+import org.asaman.formats.requirements.Hash;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.wheel.WheelName;
 
 /// The wheels that the output folder had when the run began.
 final class PresentWheels {
-  private final SyncRequest request;
-  private final ListedWheels listed;
+
   private final Map<Release, List<SyncedWheel>> byRelease;
 
-  PresentWheels(SyncRequest request, ListedWheels listed) throws InterruptedException {
-    this.request = request;
-    this.listed = listed;
+  PresentWheels(Path folder) throws InterruptedException {
     List<Path> files =
-        ProjectFiles.matching(request.wheels(), "*.whl").stream()
+        ProjectFiles.matching(folder, "*.whl").stream()
             .filter(file -> WheelName.tryParse(String.valueOf(file.getFileName())).isPresent())
             .toList();
     this.byRelease =
@@ -65,51 +56,7 @@ final class PresentWheels {
     return byRelease.getOrDefault(release.withoutLocal(), List.of()).stream();
   }
 
-  /// The wheel whose hash is listed, and whose record fits the lock.
-  Optional<SyncedWheel> kept(LockedPackage entry, SyncTarget target) {
-    return of(entry.release())
-        .filter(listed::has)
-        .filter(wheel -> fits(wheel, entry, target))
-        .findFirst();
-  }
-
-  Optional<SyncedWheel> kept(DistributionFile published) {
-    return of(WheelName.parse(published.filename()).release())
-        .filter(listed::has)
-        .filter(wheel ->
-            wheel.file().endsWith(published.filename())
-                && published.hashes().equals(List.of(wheel.hash()))
-                && !WheelFolder.hasRecord(wheel.file()))
-        .findFirst();
-  }
-
-  private boolean fits(SyncedWheel wheel, LockedPackage entry, SyncTarget target) {
-    if (wheel.record().isEmpty() || !target.lock().interpreter().installs(wheel.name())) {
-      return false;
-    }
-    BuildRecord record = wheel.record().get();
-    Settings settings = request.build().settings();
-    ExpectedInputs expected =
-        ExpectedInputs.of(
-            wheel.name(),
-            request.input(),
-            target.input().lines(),
-            Optional.of(target.lock()),
-            target.input().installer());
-    Repair asked = request.isHermetic() ? settings.repair().grafting() : settings.repair();
-    return expected
-            .locked()
-            .filter(pins -> pins.entry().release().equals(entry.release()))
-            .isPresent()
-        && expected.differences(record.inputs()).isEmpty()
-        && record.inputs().sourceDateEpoch() == settings.epoch()
-        && record
-            .inputs()
-            .repair()
-            .map(done -> new Repair(done.asked(), done.strip()).equals(asked))
-            .orElse(record.wheel().pure() || settings.repair().isNone())
-        && (!settings.fromSource()
-            || new RecordedWheel(wheel.file(), wheel.digest(), record, false).buildDeps(expected)
-                == BuildDeps.SOURCE);
+  Set<Hash> hashes() {
+    return all().stream().map(SyncedWheel::hash).collect(Collectors.toSet());
   }
 }

@@ -95,6 +95,6 @@ record ProjectEnvironment(Path folder, boolean isOwn) {
   }
 
   Path python() {
-    return folder.resolve(OperatingSystem.current().script("python")).toAbsolutePath();
+    return folder.resolve(OperatingSystem.current().script("python")).toAbsolutePath().normalize();
   }
 }

@@ -1,82 +1,100 @@
 package org.asaman.apps.sync;
 
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
-import java.util.function.Supplier;
+import java.util.function.Function;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.asaman.engine.event.Event;
+/// Runs the steps of `asaman sync`. Each does only what is left to do, so the next run finishes one
+/// that was stopped.
 import org.asaman.engine.event.Listener;
-import org.asaman.engine.index.Lazy;
-import org.asaman.engine.lockfile.LockFile;
+import org.asaman.engine.installer.InstallerReader;
+import org.asaman.engine.lockfile.LockKind;
 import org.asaman.engine.lockfile.LockTargets;
 import org.asaman.engine.lockfile.LockedInterpreter;
+import org.asaman.engine.output.RunMemory;
 import org.asaman.engine.plan.Planner;
+import org.asaman.engine.plan.ProjectPython;
 import org.asaman.engine.python.Interpreter;
+import org.asaman.engine.request.BuildRequest;
+import org.asaman.engine.request.LockChoice;
+import org.asaman.engine.request.Settings;
 import org.asaman.engine.service.BuildService;
 import org.asaman.engine.store.FolderLock;
 import org.asaman.formats.problem.Wording;
+import org.asaman.formats.project.ProjectFiles;
 import org.asaman.formats.requirements.ProjectName;
-import org.asaman.formats.requirements.Release;
+import org.asaman.formats.requirements.Target;
 
-/// Runs the steps of `asaman sync`. Each does only what is left to do, so the next run finishes one
-/// that was stopped.
 public record Sync(BuildService service, Listener shown, Consumer<SyncChange> changes) {
+  private static final Pattern VARIABLES =
+      Pattern.compile("VIRTUAL_ENV|UV_PROJECT_ENVIRONMENT|WORKON_HOME|(POETRY|PDM|PIPENV)_.*");
+
   /// Gives the line that sums up the run.
   ///
-  /// @param asked reads the lock's options, which another run may change while this one waits
-  public String run(Supplier<SyncRequest> asked) throws InterruptedException {
-    SyncRequest request = asked.get();
-    Optional<String> known = new SyncMemory(service, request, shown, changes).find();
+  /// @param words the whole command line
+  /// @param asked makes the request. Another run may change the settings while this one waits
+  public String run(
+      SyncProject project, List<String> words, Function<SyncProject, SyncRequest> asked)
+      throws InterruptedException {
+    RunMemory memory = memory(project, words);
+    Optional<String> known = memory.find(Optional::of);
     if (known.isPresent()) {
       return known.get();
     }
     try (FolderLock _ =
         FolderLock.await(
-            request.project(),
+            project.root(),
             () -> shown.on(new Event.Note("waiting for another run in this project")))) {
-      return steps(asked.get());
+      watch(project, memory);
+      SyncRequest request = asked.apply(SyncProject.of(project.input()));
+      memory.watch(request.wheels());
+      SyncLog log = new SyncLog(memory, shown, changes);
+      return apply(SyncState.read(request, service, log), log);
     }
   }
 
-  private String steps(SyncRequest request) throws InterruptedException {
-    SyncMemory memory = new SyncMemory(service, request, shown, changes);
-    memory.watchProject();
-    Planner planner = service.planner(request.build(), BuildService.once(memory));
-    Optional<LockTargets> before = planner.files().lockOf(request.input()).readable();
-    Lazy<ProjectEnvironment> environment =
-        new Lazy<>(() -> ProjectEnvironment.find(request, service.environment()));
-    SyncPythons pythons = new SyncPythons(request, planner, before);
-    List<LockedInterpreter> wanted = pythons.wanted(environment);
-    Optional<Interpreter> installFor =
-        request.install()
-            ? Optional.of(pythons.toInstall(environment.get(), wanted))
-            : Optional.empty();
-    boolean otherSelection =
-        !LockFile.choice(request.lockFile())
-            .selection()
-            .equals(request.build().packages().selection());
+  private String apply(SyncState state, SyncLog log) throws InterruptedException {
+    Planner planner = state.planner();
+    SyncPlan plan = state.plan();
+    SyncRequest request = plan.request();
+    watch(plan, planner, log.memory());
+    Optional<Interpreter> installFor = state.pythonToInstall();
+    Set<ProjectName> deselected = state.deselected();
 
-    List<SyncTarget> targets = new LockStep(service, planner, request, pythons, memory).run(wanted);
+    if (plan.lock().isEmpty() && !request.choice().isUpgrade()) {
+      planner.warnOfUnusedSettings(request.build(), state.before().orElseThrow());
+    } else {
+      plan = state.planFor(new LockStep(service, planner, request, state.before(), log).run(plan));
+      request = plan.request();
+      watch(plan, planner, log.memory());
+    }
+    SettingsUpdate update = SettingsUpdate.of(request);
+    if (request.isStated() && !request.locked() && !update.edit().isEmpty()) {
+      log.report(update.write());
+      log.memory().wrote(update.file());
+    }
     List<SyncedWheel> wheels =
-        new WheelStep(service, planner, request, pythons, memory).run(targets, before);
+        new WheelStep(
+                service, planner, request, state.before(), state.listed(), state.present(), log)
+            .run(plan, state.owner(plan));
+
     String installed = "";
     if (installFor.isPresent()) {
-      Set<ProjectName> deselected =
-          before.filter(_ -> otherSelection).stream()
-              .flatMap(lock -> lock.all().stream())
-              .flatMap(lock -> lock.releases().stream())
-              .map(Release::name)
-              .collect(Collectors.toSet());
       InstallStep.Unchecked others =
-          new InstallStep(planner, request, environment.get(), installFor.get(), memory)
-              .run(targets, wheels, deselected);
+          new InstallStep(planner, request, state.environment().get(), installFor.get(), log)
+              .run(plan.targets(), wheels, deselected);
       installed =
           "; checked in "
-              + environment.get().folder()
+              + state.environment().get().folder()
               + (others.packages().isEmpty()
                   ? ""
                   : "; unchecked: " + Wording.some(others.packages(), 4))
@@ -84,8 +102,105 @@ public record Sync(BuildService service, Listener shown, Consumer<SyncChange> ch
                   ? ""
                   : " (Python starts with " + Wording.some(others.atStart(), 10) + ")");
     }
-    memory.keep(summary(targets, wheels.stream().map(SyncedWheel::asKept).toList()) + installed);
-    return summary(targets, wheels) + installed;
+    if (!request.choice().isUpgrade()) {
+      log.finish(
+          summary(plan.targets(), wheels.stream().map(SyncedWheel::asKept).toList()) + installed);
+    }
+    return summary(plan.targets(), wheels) + installed;
+  }
+
+  /// Writes the options of `asaman lock` into the table of a synced project. Otherwise the next
+  /// sync would undo them.
+  public void record(BuildRequest build, LockTargets lock) {
+    SyncProject project = SyncProject.of(build.requirements().getFirst());
+    Settings settings =
+        build
+            .settings()
+            .with(project.settings())
+            .withOutput(project.output())
+            .withEpoch(build.settings().epoch());
+    LockKind made = LockKind.of(lock);
+    SyncRequest request =
+        new SyncRequest(
+                project,
+                build.with(build.requirements(), settings),
+                LockChoice.USUAL,
+                false,
+                false,
+                "")
+            .with(
+                made.withPythons(
+                    build
+                        .packages()
+                        .stated()
+                        .orElseThrow()
+                        .kind()
+                        .forMinors(made.minors())
+                        .pythons()));
+    SettingsUpdate update =
+        SettingsUpdate.of(
+            request.with(
+                new SyncPythons(request, request.planner(service, _ -> {}))
+                    .targets()
+                    .exact(request, lock)));
+    if (!update.edit().isEmpty()) {
+      changes.accept(update.write());
+    }
+  }
+
+  private RunMemory memory(SyncProject project, List<String> words) {
+    Map<String, String> variables = new TreeMap<>(service.environment());
+    variables.keySet().removeIf(VARIABLES.asMatchPredicate().negate());
+    // These settings may lie in many files, so they are read each time. Any Python will do for
+    // that.
+    String installer =
+        InstallerReader.beside(
+                project.input(),
+                service.environment(),
+                LockedInterpreter.hermetic("3.99").linuxMarkers())
+            .state();
+    return new RunMemory(
+        service.store(),
+        List.of(service.program(), words, project.input(), project.output(), variables, installer),
+        shown);
+  }
+
+  private static void watch(SyncProject project, RunMemory memory) {
+    Stream.of(
+            project.input(),
+            project.lockFile(),
+            project.verifiedFile(),
+            Path.of(project.ofRoot().file()))
+        .forEach(memory::watch);
+    ProjectFiles.ofAllGroups(project.root()).forEach(memory::watch);
+    for (Path folder : ProjectPython.projectFolders(project.input())) {
+      Stream.of(
+              "pyproject.toml",
+              "asaman.toml",
+              "poetry.toml",
+              "Pipfile",
+              ".python-version",
+              ".pdm-python",
+              ".venv/pyvenv.cfg")
+          .map(folder::resolve)
+          .forEach(memory::watch);
+    }
+  }
+
+  /// The input's own files, the members of its workspace, and the folders of its own build tools.
+  private static void watch(SyncPlan plan, Planner planner, RunMemory memory) {
+    planner.files().buildable(plan.request().input()).stream()
+        .flatMap(line ->
+            line.target() instanceof Target.OwnProject own ? own.folder().stream() : Stream.empty())
+        .forEach(member -> memory.watch(member.path().resolve("pyproject.toml")));
+    for (SyncTarget target : plan.targets()) {
+      target.input().read().forEach(memory::watch);
+      target.status().stream()
+          .flatMap(status -> status.lock().requirements().keySet().stream())
+          .flatMap(
+              tool -> Stream.ofNullable(target.input().installer().elsewhere().get(tool.name())))
+          .forEach(place -> place.folder().ifPresent(memory::watch));
+    }
   }
 
   private static String summary(List<SyncTarget> targets, List<SyncedWheel> wheels) {

@@ -3,36 +3,97 @@ package org.asaman.apps.sync;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import org.asaman.apps.generate.OutputFormat;
+import java.util.Optional;
+import java.util.Set;
+import org.asaman.engine.event.Listener;
 import org.asaman.engine.installer.Installer;
-import org.asaman.engine.lockfile.LockFile;
+import org.asaman.engine.lockfile.LockAuthor;
+import org.asaman.engine.lockfile.LockKind;
+import org.asaman.engine.lockfile.PackageChoice;
+import org.asaman.engine.plan.Planner;
+import org.asaman.engine.request.BuildDeps;
 import org.asaman.engine.request.BuildRequest;
 import org.asaman.engine.request.LockChoice;
+import org.asaman.engine.request.Settings;
+import org.asaman.engine.service.BuildService;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
-import org.asaman.formats.project.ProjectFiles;
+import org.asaman.formats.requirements.ProjectName;
 
 /// What the user asks of `asaman sync`.
 ///
 /// @param build names one lock or requirements file
 /// @param locked whether no committed file may change
 /// @param command what the user typed, for advice that adds an option to it
+/// @param kind is chosen by [#with]
 public record SyncRequest(
-    BuildRequest build, LockChoice choice, boolean locked, boolean install, String command) {
+    SyncProject source,
+    BuildRequest build,
+    LockChoice choice,
+    LockKind kind,
+    boolean locked,
+    boolean install,
+    String command) {
+
+  public SyncRequest(
+      SyncProject source,
+      BuildRequest build,
+      LockChoice choice,
+      boolean locked,
+      boolean install,
+      String command) {
+    this(source, build, choice, LockKind.PLAIN, locked, install, command);
+  }
+
+  /// The same for this kind of lock.
+  ///
+  /// @param stated false for a project whose choices stay in its lock
+  SyncRequest with(LockKind chosen, Set<ProjectName> published, boolean stated) {
+    Settings settings = build.settings();
+    PackageChoice packages =
+        new PackageChoice(
+            build.packages().selection(),
+            published,
+            stated ? LockAuthor.SYNC : LockAuthor.EARLIER_SYNC,
+            stated ? Optional.of(new PackageChoice.Stated(chosen, wheels())) : Optional.empty());
+    BuildDeps tools = chosen.fromSource() ? BuildDeps.SOURCE : BuildDeps.BINARY;
+    return new SyncRequest(
+        source,
+        build
+            .with(packages)
+            .with(
+                List.of(input()),
+                settings.toRebuild(wheels(), settings.epoch(), tools, settings.repair())),
+        choice,
+        chosen,
+        locked,
+        install,
+        command);
+  }
+
+  SyncRequest with(LockKind chosen) {
+    return with(chosen, build.packages().onlyBinary(), isStated());
+  }
+
+  /// Whether the settings hold its choices, or will.
+  boolean isStated() {
+    return build.packages().stated().isPresent();
+  }
+
   Path input() {
-    return build.requirements().getFirst();
+    return source.input();
   }
 
   Path project() {
-    return ProjectFiles.folderOf(input());
+    return source.root();
   }
 
   Path lockFile() {
-    return LockFile.of(input());
+    return source.lockFile();
   }
 
   Path verifiedFile() {
-    return OutputFormat.REQUIREMENTS.beside(input());
+    return source.verifiedFile();
   }
 
   Path wheels() {
@@ -43,8 +104,11 @@ public record SyncRequest(
     return Installer.of(input());
   }
 
-  boolean isHermetic() {
-    return build.settings().toolchain().hermetic();
+  /// A planner that reads the input as part of its project.
+  Planner planner(BuildService service, Listener listener) {
+    Planner planner = service.planner(build, BuildService.once(listener));
+    planner.files().open(input(), project(), source.settings());
+    return planner;
   }
 
   /// The error of `--locked`.

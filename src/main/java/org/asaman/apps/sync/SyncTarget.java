@@ -1,8 +1,22 @@
 package org.asaman.apps.sync;
 
 import java.util.Map;
+import java.util.Optional;
 import org.asaman.engine.lockfile.BuildLock;
+import org.asaman.engine.lockfile.LockedInterpreter;
+import org.asaman.engine.plan.LockStatus;
 import org.asaman.engine.plan.RequirementsInput;
 
-/// One Python of the lock, with the lines that apply to it.
-record SyncTarget(BuildLock lock, RequirementsInput input, Map<String, String> markers) {}
+/// One Python of the settings, with the lines that apply to it.
+///
+/// @param status empty without a lock that can be read
+
+record SyncTarget(
+    LockedInterpreter python,
+    RequirementsInput input,
+    Map<String, String> markers,
+    Optional<LockStatus> status) {
+  BuildLock lock() {
+    return status.orElseThrow().lock();
+  }
+}

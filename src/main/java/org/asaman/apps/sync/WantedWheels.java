@@ -16,7 +16,6 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.asaman.engine.environment.WheelChoice;
 import org.asaman.engine.lockfile.BuildLock;
-import org.asaman.engine.lockfile.LockCheck;
 import org.asaman.engine.lockfile.LockedInterpreter;
 import org.asaman.engine.lockfile.LockedPackage;
 import org.asaman.engine.plan.RequirementsInput;
@@ -52,8 +51,7 @@ record WantedWheels(Map<ProjectName, Wanted> all) {
               .map(file -> WheelName.parse(file.filename()).release())
               .or(() ->
                   entries.stream()
-                      .filter(
-                          entry -> LockCheck.isAbout(entry, line) && LockCheck.isMeant(entry, line))
+                      .filter(entry -> entry.meets(line))
                       .findFirst()
                       .map(LockedPackage::release))
               .flatMap(release ->

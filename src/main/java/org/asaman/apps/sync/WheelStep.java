@@ -2,154 +2,114 @@ package org.asaman.apps.sync;
 
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.asaman.apps.generate.Generator;
 import org.asaman.apps.generate.OutputFormat;
 import org.asaman.apps.generate.VerifiedFile;
-import org.asaman.apps.generate.VerifiedFileCheck;
-import org.asaman.engine.index.DistributionFile;
 import org.asaman.engine.lockfile.BuildLock;
 import org.asaman.engine.lockfile.LockTargets;
-import org.asaman.engine.lockfile.LockedPackage;
 import org.asaman.engine.output.WheelFolder;
 import org.asaman.engine.plan.Planner;
 import org.asaman.engine.request.BuildRequest;
 import org.asaman.engine.run.Outcome;
+/// Builds the wheels that are missing, and lists all in the verified file. Nothing in the project
+/// changes until every wheel is there.
+///
+/// @param before the lock as it was when the run began
 import org.asaman.engine.service.BuildService;
 import org.asaman.formats.buildrecord.BuildRecord;
+import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.Version;
 
-/// Builds the wheels that are missing, and lists all in the verified file. Nothing in the project
-/// changes until every wheel is there.
-final class WheelStep {
-  private final BuildService service;
-  private final Planner planner;
-  private final SyncRequest request;
-  private final SyncPythons pythons;
-  private final SyncMemory memory;
-  private final ListedWheels listed;
-  private final PresentWheels present;
+record WheelStep(
+    BuildService service,
+    Planner planner,
+    SyncRequest request,
+    Optional<LockTargets> before,
+    ListedWheels listed,
+    PresentWheels present,
+    SyncLog log) {
 
-  /// By their file names.
-  private final Map<String, SyncedWheel> wheels = new TreeMap<>();
-
-  private final List<Problem> problems = new ArrayList<>();
-
-  WheelStep(
-      BuildService service,
-      Planner planner,
-      SyncRequest request,
-      SyncPythons pythons,
-      SyncMemory memory)
-      throws InterruptedException {
-    this.service = service;
-    this.planner = planner;
-    this.request = request;
-    this.pythons = pythons;
-    this.memory = memory;
-    this.listed = ListedWheels.read(request);
-    this.present = new PresentWheels(request, listed);
-  }
-
-  List<SyncedWheel> run(List<SyncTarget> targets, Optional<LockTargets> before)
-      throws InterruptedException {
-    Optional<VerifiedFileCheck> check =
-        Optional.of(request.verifiedFile())
-            .filter(_ -> request.locked())
-            .map(file ->
-                new VerifiedFileCheck(
-                    file, OutputFormat.REQUIREMENTS, "asaman sync without --locked"));
-    List<String> unlisted =
-        targets.stream()
-            .flatMap(target -> target.lock().releases().stream())
-            .filter(release -> !listed.has(release))
-            .map(release -> release + " is missing")
-            .distinct()
-            .toList();
-    if (request.locked() && !unlisted.isEmpty()) {
-      throw SyncRequest.wouldChange(request.verifiedFile(), unlisted);
-    }
-    for (SyncTarget target : targets) {
-      Map<Release, Path> given = keep(target);
-      if (!given.keySet().containsAll(target.lock().releases())) {
-        build(target, given, before.flatMap(lock -> lock.find(target.lock().python())));
+  List<SyncedWheel> run(SyncPlan first, Ownership owner) throws InterruptedException {
+    SyncPlan plan = first;
+    Map<String, List<SyncedWheel>> made = new HashMap<>();
+    for (SyncTarget target : first.targets()) {
+      List<PlannedWheel> own =
+          plan.wheels().stream()
+              .filter(wheel -> wheel.target().python().equals(target.python()))
+              .toList();
+      if (own.stream().anyMatch(PlannedWheel::isMissing)) {
+        made.put(target.python().minor(), build(target, own));
+        // Only now is it known which of these wheels fit the later Pythons too.
+        plan =
+            SyncPlan.of(
+                request,
+                first.targets(),
+                planner.files().lockOf(request.input()),
+                listed,
+                present,
+                made);
       }
-      AsamanException.throwIfAny(problems);
     }
-    VerifiedFile verified = generate(targets);
-    check.ifPresent(there -> there.check(verified));
-    List<SyncedWheel> all = List.copyOf(wheels.values());
-    FolderUpdate update = new FolderUpdate(service, request, present, memory);
-    List<SyncedWheel> outdated =
-        update.noteOutdated(
-            all,
-            listed,
-            Stream.concat(
-                    before.stream().flatMap(lock -> lock.all().stream()),
-                    targets.stream().map(SyncTarget::lock))
-                .toList());
-    update.place(all, outdated);
-    if (!request.locked() && !verified.withInputs().toText().equals(listed.text())) {
-      OutputFormat.REQUIREMENTS.write(verified.withInputs(), request.verifiedFile());
-      memory.watch(request.verifiedFile());
-      memory.report(new SyncChange.Listed(request.verifiedFile(), listed.changedBy(all)));
+    List<SyncedWheel> all = plan.files();
+    requireOneOfEachName(all);
+    VerifiedFile verified = plan.verified(request.verifiedFile()).withInputs();
+    if (request.locked()) {
+      plan.requireListed();
+    }
+    FolderUpdate update = new FolderUpdate(service, request, present, owner, log);
+    List<SyncedWheel> outdated = owner.outdated(plan, present);
+    update.place(plan, outdated);
+    owner.remember(Stream.concat(all.stream(), outdated.stream()));
+    if (!request.locked() && !listed.says(verified, request.verifiedFile())) {
+      OutputFormat.REQUIREMENTS.write(verified, request.verifiedFile());
+      log.memory().wrote(request.verifiedFile());
+      log.report(new SyncChange.Listed(request.verifiedFile(), listed.changedBy(all)));
     }
     update.remove(outdated);
-    update.nameOthers(all);
+    update.nameOthers(all, planner.files().buildable(request.input()));
     return all;
   }
 
-  /// The wheel of an earlier Python comes first, so that every machine lets the same Python build
-  /// it.
-  private Map<Release, Path> keep(SyncTarget target) {
-    Map<Optional<String>, List<SyncedWheel>> earlier =
-        wheels.values().stream()
-            .filter(wheel -> target.lock().interpreter().installs(wheel.name()))
-            .collect(
-                Collectors.groupingBy(
-                    wheel -> wheel.record().map(record -> record.inputs().sdist().sha256())));
-    Map<Release, Path> given = new TreeMap<>();
-    for (LockedPackage entry : target.lock().requested()) {
-      earlier.getOrDefault(entry.sdist().sha256(), List.of()).stream()
-          .filter(wheel -> wheel.name().release().isBuildOf(entry.release()))
-          .findFirst()
-          .or(() -> present.kept(entry, target))
-          .ifPresent(wheel -> given.put(entry.release(), add(wheel)));
+  private static void requireOneOfEachName(List<SyncedWheel> wheels) {
+    Map<String, Digest> byName = new HashMap<>();
+    for (SyncedWheel wheel : wheels) {
+      if (!byName
+          .computeIfAbsent(wheel.name().fileName(), _ -> wheel.digest())
+          .equals(wheel.digest())) {
+        throw new AsamanException(
+            new Problem.BadWheel(
+                wheel.name().fileName(),
+                "",
+                "has another source for each Python; lock one source for all"));
+      }
     }
-    for (DistributionFile file : target.lock().published()) {
-      Optional.ofNullable(wheels.get(file.filename()))
-          .or(() -> present.kept(file))
-          .ifPresent(wheel -> given.put(wheel.name().release(), add(wheel)));
-    }
-    return given;
   }
 
-  private Path add(SyncedWheel wheel) {
-    SyncedWheel other = wheels.putIfAbsent(wheel.name().fileName(), wheel);
-    if (other != null && !other.digest().equals(wheel.digest())) {
-      problems.add(
-          new Problem.BadWheel(
-              wheel.name().fileName(),
-              "",
-              "has another source for each Python; lock one source for all"));
-    }
-    return wheel.file();
-  }
-
-  private void build(SyncTarget target, Map<Release, Path> given, Optional<BuildLock> before)
+  private List<SyncedWheel> build(SyncTarget target, List<PlannedWheel> planned)
       throws InterruptedException {
-    BuildRequest build = pythons.request(List.of(target.lock().interpreter()));
+    Map<Release, Path> given = new TreeMap<>();
+    planned.stream()
+        .filter(one -> !one.isMissing())
+        .forEach(one -> given.put(one.release().orElseThrow(), one.wheel().orElseThrow().file()));
+    Set<Release> withOwnTools =
+        planned.stream()
+            .filter(PlannedWheel::usesOwnTool)
+            .flatMap(one -> one.release().stream())
+            .collect(Collectors.toSet());
+    BuildRequest build = new SyncPythons(request, planner).request(List.of(target.python()));
+    List<SyncedWheel> wheels = new ArrayList<>();
+    List<Problem> problems = new ArrayList<>();
     for (Outcome outcome :
         service.runWithout(
             planner,
@@ -161,7 +121,7 @@ final class WheelStep {
         case Outcome.Failed(_, Problem.Bug bug, _, _) -> throw bug.cause();
         case Outcome.Failed failed -> problems.add(failed.problem());
         case Outcome.Published wheel ->
-            add(
+            wheels.add(
                 new SyncedWheel(
                     wheel.file(), wheel.digest(), Optional.empty(), SyncedWheel.How.DOWNLOADED));
         case Outcome.Wheel made -> {
@@ -172,14 +132,9 @@ final class WheelStep {
                   Optional.of(BuildRecord.read(WheelFolder.record(made.file()))),
                   made.cached() ? SyncedWheel.How.CACHED : SyncedWheel.How.BUILT);
           Release release = new Release(ProjectName.of(made.name()), Version.parse(made.version()));
-          boolean samePins =
-              before
-                  .filter(old ->
-                      old.toolchain().equals(target.lock().toolchain())
-                          && Objects.equals(
-                              old.packages().get(release), target.lock().packages().get(release)))
-                  .isPresent();
-          if (!listed.has(wheel) && hasListedInputs(wheel, samePins)) {
+          if (!listed.has(wheel)
+              && !withOwnTools.contains(release)
+              && hasListedInputs(wheel, hasSamePins(release, target.lock()))) {
             problems.add(
                 new Problem.BadWheel(
                     wheel.name().fileName(),
@@ -191,10 +146,19 @@ final class WheelStep {
                             request.input(),
                             release.name())));
           }
-          add(wheel);
+          wheels.add(wheel);
         }
       }
     }
+    AsamanException.throwIfAny(problems);
+    return wheels;
+  }
+
+  private boolean hasSamePins(Release release, BuildLock now) {
+    return before
+        .flatMap(lock -> lock.find(now.python()))
+        .filter(old -> old.pinsAlike(release, now))
+        .isPresent();
   }
 
   /// The verified file says so, or the record of the listed wheel. Without either, only new pins
@@ -203,33 +167,10 @@ final class WheelStep {
     Release release = wheel.name().release().withoutLocal();
     List<String> known =
         Stream.concat(
-                listed.inputs().getOrDefault(release.name().value(), List.of()).stream(),
+                listed.inputsOf(wheel).stream(),
                 present.of(release).filter(listed::has).flatMap(old -> old.inputs().stream()))
             .toList();
     return listed.has(release)
         && (known.isEmpty() ? samePins : known.contains(wheel.inputs().orElseThrow()));
-  }
-
-  private VerifiedFile generate(List<SyncTarget> targets) {
-    WheelFolder folder = new WheelFolder(request.wheels(), "run asaman sync --upgrade");
-    wheels
-        .values()
-        .forEach(wheel ->
-            folder.add(
-                wheel.name().release(),
-                () ->
-                    new WheelFolder.Checked(
-                        wheel.file(),
-                        wheel.digest().size(),
-                        wheel.hash(),
-                        wheel.record().isEmpty())));
-    return VerifiedFile.join(
-        targets.stream()
-            .map(target ->
-                new Generator(folder, Set.of(), target::markers, _ -> {})
-                    .generate(target.input().file(), request.verifiedFile()))
-            .toList(),
-        index -> targets.get(index).markers(),
-        request.build().packages().selection());
   }
 }

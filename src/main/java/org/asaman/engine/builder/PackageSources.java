@@ -93,9 +93,9 @@ public record PackageSources(
   private SourcePackage withNewPins(SourcePackage source) {
     SourcePackage pinned =
         system.withPins(source, Optional.empty(), sources.index(), refresh, listener);
-    return system.rules().isFirst()
-        ? pinned
-        : new MesonWraps(sources, pinned, true).choose(listener);
+    return system.rules().pinsMesonWraps()
+        ? new MesonWraps(sources, pinned, true).choose(listener)
+        : pinned;
   }
 
   /// Checks a pinned sdist with the index, unless the user's own line identifies it.

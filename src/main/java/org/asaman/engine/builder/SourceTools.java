@@ -35,7 +35,6 @@ import org.asaman.engine.index.PinnedFiles;
 import org.asaman.engine.index.SdistFinder;
 import org.asaman.engine.installer.InstallerConfig;
 import org.asaman.engine.lockfile.BuildLock;
-import org.asaman.engine.lockfile.LockCheck;
 import org.asaman.engine.lockfile.LockedPackage;
 import org.asaman.engine.lockfile.LockedRequirement;
 import org.asaman.engine.plan.PackagePlan;
@@ -228,9 +227,7 @@ public final class SourceTools {
     LockedRequirement tool = pins.lock().requirement(pin.release());
     if (installer.elsewhere().containsKey(name)
         && !isCopy(name, installer, line -> isListed(line, pins))) {
-      if (!tool.isSource()) {
-        throw pins.stale();
-      }
+
       BuildPin own = fromElsewhere(user, name, installer, Optional.of(pins)).pin();
       if (!own.version().equals(pin.version())) {
         throw pins.stale();
@@ -254,7 +251,7 @@ public final class SourceTools {
   private boolean isListed(RequirementLine line, LockedTool pins) {
     Optional<DistributionFile> dated =
         pins.lock().requested().stream()
-            .filter(one -> LockCheck.isAbout(one, line) && LockCheck.isMeant(one, line))
+            .filter(one -> one.meets(line))
             .map(LockedPackage::sdist)
             .filter(file -> file.uploadTime().isPresent())
             .findFirst();

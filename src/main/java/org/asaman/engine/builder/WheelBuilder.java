@@ -105,7 +105,7 @@ public record WheelBuilder(
     Backend.Built plain =
         raw
             ? built
-            : system.rules().isFirst()
+            : !system.rules().normalizesWheelNames()
                 ? form.wheel()
                 : new Backend.Built(
                     WheelName.parse(form.fileName()).normalized().fileName(), form.digest());
@@ -120,7 +120,7 @@ public record WheelBuilder(
         wheel,
         system.bundlesLibraries() ? wheel : plain,
         repaired,
-        last.filter(_ -> !system.rules().isFirst()).orElse(form));
+        last.filter(_ -> system.rules().shipsFiles()).orElse(form));
   }
 
   public BuildRecord record(BuiltWheel wheel) {
@@ -133,7 +133,7 @@ public record WheelBuilder(
       SourcePackage source, Frontend.Attempt attempt, CanonicalForms.Form form) {
     // The pinned GCC and Rust take "native" for a fixed processor, but Clang does not.
     boolean fixed =
-        !system.rules().isFirst()
+        system.rules().configuresCompilers()
             && source.pins().packages().stream().noneMatch(one -> one.name().startsWith("clang"));
     if (form.pure() || fixed) {
       return form.remarks();

@@ -218,7 +218,7 @@ public record UvTool(
 
   private static String input(IndexConfiguration configuration, List<String> requirements) {
     String findLinks =
-        configuration.findLinks().stream()
+        configuration.linksForUv().stream()
             .map(URI::toString)
             .map(link -> "--find-links " + link + "\n")
             .collect(Collectors.joining());
@@ -237,7 +237,7 @@ public record UvTool(
     all.indexes(variables);
     indexes
         .get()
-        .findLinks()
+        .linksForUv()
         .forEach(link ->
             variables.merge("UV_FIND_LINKS", link.toString(), (first, next) -> first + "," + next));
     return variables;

@@ -43,4 +43,7 @@ public sealed interface Event {
     DIFFERENT,
     FAILED
   }
+
+  /// A line below a warning, which the user may copy.
+  record Detail(String text) implements Event {}
 }

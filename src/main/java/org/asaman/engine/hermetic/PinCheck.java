@@ -102,7 +102,7 @@ public final class PinCheck {
           release -> channel.librariesOfAnyRelease(release.name(), refresh);
       libraries.addAll(wanted.found(ofChannel, true));
       all.addAll(names(libraries));
-      if (pinned.spec().rules().isFirst()) {
+      if (pinned.spec().rules().allowsUnmappedLibraries()) {
         all.addAll(names(wanted.unmapped(ofChannel)));
       }
     }

@@ -15,6 +15,7 @@ import org.asaman.engine.fetch.SourcePackage;
 import org.asaman.engine.index.Lazy;
 import org.asaman.engine.lockfile.LockFile;
 import org.asaman.engine.lockfile.LockReader;
+import org.asaman.engine.lockfile.LockSummary;
 import org.asaman.engine.lockfile.LockTargets;
 import org.asaman.engine.store.Store;
 import org.asaman.engine.toolchain.PackagePins;
@@ -82,7 +83,7 @@ public final class SourceNeeds {
     try {
       return text.isEmpty() ? Optional.empty() : Optional.of(LockReader.readProject(text));
     } catch (AsamanException e) {
-      if (LockFile.namesHermetic(text)) {
+      if (LockSummary.isHermetic(text)) {
         throw e;
       }
       return Optional.empty();

@@ -7,6 +7,7 @@ import java.nio.file.Path;
 import java.security.DigestOutputStream;
 import java.security.MessageDigest;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.SortedMap;
@@ -73,5 +74,12 @@ public final class Hashes {
                   .map(Hash::toString)
                   .collect(Collectors.joining(", "))));
     }
+  }
+
+  /// Whether a file has one of these hashes.
+  public static boolean hasAny(Path file, List<Hash> hashes) {
+    return !hashes.isEmpty()
+        && !Collections.disjoint(
+            hashes, of(file, hashes.stream().map(Hash::algorithm).distinct().toList()));
   }
 }

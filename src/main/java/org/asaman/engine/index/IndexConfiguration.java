@@ -1,6 +1,7 @@
 package org.asaman.engine.index;
 
 import java.net.URI;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -153,5 +154,15 @@ public record IndexConfiguration(
         notTaken,
         rules,
         logins);
+  }
+
+  /// uv takes folders and pages as links, and no single archive.
+  public List<URI> linksForUv() {
+    return findLinks.stream()
+        .filter(link ->
+            IndexOptions.path(link)
+                .filter(file -> Files.isRegularFile(file) && !file.toString().matches(".*\\.html?"))
+                .isEmpty())
+        .toList();
   }
 }

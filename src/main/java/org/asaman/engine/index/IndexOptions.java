@@ -37,7 +37,12 @@ public record IndexOptions(
 
   /// The folder on this machine that such a location names, if it names one.
   public static Optional<Path> folder(URI location) {
-    return Optional.of(location).filter(Urls::isFile).map(Urls::path).filter(Files::isDirectory);
+    return path(location).filter(Files::isDirectory);
+  }
+
+  /// The same for any path, which need not exist.
+  public static Optional<Path> path(URI location) {
+    return Optional.of(location).filter(Urls::isFile).map(Urls::path);
   }
 
   /// The address of a file below such a location.

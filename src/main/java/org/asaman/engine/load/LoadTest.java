@@ -106,7 +106,7 @@ public record LoadTest(
     if (fault.isPresent()) {
       LoadResult fails = new LoadResult(LoadResult.Status.FAILS, fault.get().toString(), imported);
       String what = "does not load: " + fault.get();
-      if (!system.rules().isFirst() && !switchedOff) {
+      if (system.rules().requiresLoading() && !switchedOff) {
         return new Tried(
             fails,
             Optional.of(

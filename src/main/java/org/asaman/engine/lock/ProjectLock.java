@@ -25,9 +25,11 @@ import org.asaman.engine.lockfile.BuildLock;
 import org.asaman.engine.lockfile.LockMaker;
 import org.asaman.engine.lockfile.LockedPackage;
 import org.asaman.engine.lockfile.LockedRequirement;
+import org.asaman.engine.plan.LockStatus;
 import org.asaman.engine.plan.ProjectPlan;
 import org.asaman.engine.project.ProjectBuild;
 import org.asaman.engine.project.ProjectSdist;
+import org.asaman.engine.request.Settings;
 import org.asaman.engine.source.BuildSystem;
 import org.asaman.engine.system.TargetSystem;
 import org.asaman.formats.problem.AsamanException;
@@ -39,7 +41,7 @@ import org.asaman.formats.requirements.Requirement;
 /// neither, so it holds for later commits.
 public record ProjectLock(
     TargetSystem target,
-    Optional<AsOf> asked,
+    Settings settings,
     ProjectBuild build,
     PackageSources sources,
     BuildTools buildTools,
@@ -55,7 +57,7 @@ public record ProjectLock(
   public BuildLock make(ProjectPlan plan) throws InterruptedException {
     Optional<BuildLock> old = plan.lock();
     ProjectBuild.Folder folder = build.read(plan.folder());
-    AsOf moment = asked.orElse(AsOf.today(Instant.now()));
+    AsOf moment = settings.asOf().orElse(AsOf.today(Instant.now()));
     if (old.isPresent() && holds(plan, folder, moment)) {
       return old.get().with(target.toolchain());
     }
@@ -110,10 +112,10 @@ public record ProjectLock(
   private boolean holds(ProjectPlan plan, ProjectBuild.Folder folder, AsOf moment)
       throws InterruptedException {
     BuildLock lock = plan.lock().orElseThrow();
-    if (!lock.isFor(target.python())
-        || !plan.settings().equals(plan.currentSettings())
-        || !lock.holdsWith(target.toolchain())
-        || (asked.isPresent() && !asked.equals(lock.project().asOf()))) {
+    // Other compilers need no other build tools.
+    if (!lock.holdsWith(target.toolchain())
+        || LockStatus.of(plan, target.python(), settings).differences().stream()
+            .anyMatch(one -> one.reason() != LockStatus.Reason.TOOLCHAIN)) {
       return false;
     }
     try {

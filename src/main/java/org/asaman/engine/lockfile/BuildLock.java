@@ -1,8 +1,12 @@
 package org.asaman.engine.lockfile;
 
+import java.util.ArrayDeque;
 import java.util.Collection;
 import java.util.Comparator;
+import java.util.Deque;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
@@ -174,5 +178,23 @@ public record BuildLock(
         || toolchain.stream()
             .flatMap(pinned -> pinned.packages().stream())
             .anyMatch(one -> one.isAmong(Set.of(name)));
+  }
+
+  /// Whether another lock builds a package from the same inputs, down to those of its build tools.
+  public boolean pinsAlike(Release release, BuildLock other) {
+    Set<Release> seen = new HashSet<>(Set.of(release));
+    for (Deque<Release> open = new ArrayDeque<>(seen); !open.isEmpty(); ) {
+      Release next = open.remove();
+      LockedPackage entry = packages.get(next);
+      if (!Objects.equals(entry, other.packages.get(next))
+          || (entry != null && !pins(entry).equals(other.pins(entry)))) {
+        return false;
+      }
+      Stream.ofNullable(entry)
+          .flatMap(one -> one.buildRequirements().stream())
+          .filter(tool -> (fromSource || requirement(tool).isSource()) && seen.add(tool))
+          .forEach(open::add);
+    }
+    return toolchain.equals(other.toolchain) && fromSource == other.fromSource;
   }
 }

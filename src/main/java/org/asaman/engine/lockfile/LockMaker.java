@@ -83,20 +83,4 @@ public final class LockMaker {
       assumed.add(seed);
     }
   }
-
-  /// The packages of an old lock that still hold, by their releases.
-  ///
-  /// @param renewed projects that are locked anew, as packages and as build requirements
-  public static SortedMap<Release, LockedPackage> kept(
-      BuildLock old, LockCheck check, Interpreter interpreter, Set<ProjectName> renewed) {
-    SortedMap<Release, LockedPackage> kept = new TreeMap<>();
-    if (old.interpreter().fits(LockedInterpreter.of(interpreter))) {
-      old.packages().values().stream()
-          .filter(locked -> !locked.needsAnyOf(renewed))
-          .filter(locked -> !locked.requested() || check.found().containsValue(locked))
-          .filter(locked -> !check.changed().contains(locked.release()))
-          .forEach(locked -> kept.put(locked.release(), locked.withRequested(false)));
-    }
-    return kept;
-  }
 }

@@ -21,7 +21,7 @@ final class LockMerge {
                 ours.all().stream(),
                 theirs.all().stream()
                     .filter(one ->
-                        !ours.first().rules().isFirst() && ours.find(one.python()).isEmpty()))
+                        ours.first().rules().hasLockTargets() && ours.find(one.python()).isEmpty()))
             .map(one ->
                 of(
                     one,

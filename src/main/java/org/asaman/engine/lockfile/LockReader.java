@@ -82,7 +82,7 @@ public record LockReader(Path folder, boolean ofProject, boolean partial) {
                 Long.toString(root.numberIfAny("build-rules").orElse(0)),
                 BuildRules::parse)
             : BuildRules.FIRST;
-    if (hasTargets && rules.isFirst()) {
+    if (hasTargets && !rules.hasLockTargets()) {
       throw root.refuse("build-rules", "the first build rules have no lock in this format", HINT);
     }
     String ofTarget = "interpreter toolchain " + (ofProject ? "project" : "packages only-binary");
@@ -125,7 +125,9 @@ public record LockReader(Path folder, boolean ofProject, boolean partial) {
     Table interpreter = root.table("interpreter");
     interpreter.allowOnly("implementation version platform", HINT);
     Optional<PinnedToolchain> toolchain =
-        (rules.isFirst() ? root.tableIfAny("toolchain") : Optional.of(root.table("toolchain")))
+        (!rules.hasLockTargets()
+                ? root.tableIfAny("toolchain")
+                : Optional.of(root.table("toolchain")))
             .map(table -> toolchain(table, rules));
     SortedMap<Release, LockedPackage> packages = new TreeMap<>();
     SortedMap<Release, LockedRequirement> requirements = new TreeMap<>();
@@ -140,7 +142,7 @@ public record LockReader(Path folder, boolean ofProject, boolean partial) {
           lockedPackage(
               table,
               toolchain,
-              rules.isFirst()
+              !rules.hasLockTargets()
                   ? table.parsedAll("build-requirements", Release::parse)
                   : ownTools(table, requirements));
       if (packages.putIfAbsent(locked.release(), locked) != null) {
@@ -265,7 +267,7 @@ public record LockReader(Path folder, boolean ofProject, boolean partial) {
             table.parsedAll("switches", PackagePins::checked),
             table.parsedAll("wraps", WrapFile::parse));
     if (!pins.wraps().isEmpty()
-        && toolchain.map(shared -> shared.spec().rules().isFirst()).orElse(true)) {
+        && toolchain.map(shared -> !shared.spec().rules().pinsMesonWraps()).orElse(true)) {
       throw table.refuse("wraps", "this format has no 'wraps'", HINT);
     }
     if (pins.equals(PackagePins.NONE)) {

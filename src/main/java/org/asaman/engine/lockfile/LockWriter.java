@@ -25,8 +25,6 @@ public final class LockWriter {
   /// own tools. So changes to two packages share no line.
   static final String WITH_TARGETS = "2.0";
 
-  static final String SYNC = "asaman sync";
-
   private static final String HEADER =
       """
       # Every input of the builds of a requirements file: made by asaman lock, used by asaman build.
@@ -45,7 +43,7 @@ public final class LockWriter {
   private LockWriter(BuildLock lock, Optional<Path> folder) {
     this.lock = lock;
     this.folder = folder;
-    this.hasTargets = !lock.rules().isFirst();
+    this.hasTargets = lock.rules().hasLockTargets();
   }
 
   /// The text of a lock.
@@ -73,7 +71,7 @@ public final class LockWriter {
             ? PROJECT_HEADER
             : HEADER);
     string("lock-version", hasTargets ? WITH_TARGETS : FORMAT);
-    string("created-by", choice.synced() ? SYNC : "asaman");
+    string("created-by", choice.author());
     string("build-deps", lock.fromSource() ? "source" : "binary");
     if (hasTargets) {
       line("build-rules", lock.rules().toString());

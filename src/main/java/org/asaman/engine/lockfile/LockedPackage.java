@@ -1,5 +1,7 @@
 package org.asaman.engine.lockfile;
 
+import java.io.IOException;
+import java.nio.file.Files;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
@@ -7,10 +9,15 @@ import java.util.SortedSet;
 import org.asaman.engine.crates.LockedCrates;
 import org.asaman.engine.environment.AsOf;
 import org.asaman.engine.index.DistributionFile;
+import org.asaman.engine.index.PackageIndex;
 import org.asaman.engine.toolchain.PackagePins;
 import org.asaman.formats.config.InstallerSettings;
+import org.asaman.formats.digest.Digest;
+import org.asaman.formats.requirements.Hash;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
+import org.asaman.formats.requirements.RequirementLine;
+import org.asaman.formats.requirements.Target;
 
 /// A package that is built from its sdist, with all that its build needs.
 ///
@@ -64,13 +71,7 @@ public record LockedPackage(
         installer);
   }
 
-  /// Whether it was locked with these settings of the installer, and as of the date that the user
-  /// names, if any.
-  public boolean holdsWith(InstallerSettings settings, Optional<AsOf> named) {
-    return installer.equals(settings) && (named.isEmpty() || asOf.isEmpty() || asOf.equals(named));
-  }
-
-  boolean needsAnyOf(Collection<ProjectName> names) {
+  public boolean needsAnyOf(Collection<ProjectName> names) {
     return names.contains(release.name())
         || buildRequirements.stream().map(Release::name).anyMatch(names::contains)
         || pins.packages().stream().anyMatch(one -> one.isAmong(names));
@@ -78,5 +79,40 @@ public record LockedPackage(
 
   public DistributionFile sdist() {
     return source.orElseThrow();
+  }
+
+  /// Whether a line names this package, in any version.
+  public boolean isAbout(RequirementLine line) {
+    Optional<ProjectName> name = line.target().name();
+    return name.isPresent()
+        ? name.get().equals(release.name())
+        : line.target().fileName().equals(Optional.of(sdist().filename()));
+  }
+
+  /// Whether it has the version and the sdist that a line asks for.
+  public boolean meets(RequirementLine line) {
+    return isAbout(line)
+        && line.target().allows(release.version())
+        && (line.hashes().isEmpty()
+            ? isSame(sdist(), line.target())
+            : line.hashes().stream().anyMatch(sdist().hashes()::contains));
+  }
+
+  /// Whether a target without a hash is what was locked.
+  private static boolean isSame(DistributionFile sdist, Target target) {
+    return switch (target) {
+      case Target.Named _ -> true;
+      case Target.NoArchive _ -> false;
+      case Target.Git git -> sdist.filename().endsWith(git.source().archiveSuffix());
+      case Target.Url url -> PackageIndex.place(url.uri()).equals(sdist.url());
+      case Target.ArchivePath path -> {
+        try {
+          Digest digest = Digest.of(Files.readAllBytes(path.path()));
+          yield sdist.hashes().contains(new Hash("sha256", digest.hash()));
+        } catch (IOException _) {
+          yield true; // that it cannot be read is told when it is built
+        }
+      }
+    };
   }
 }

@@ -3,6 +3,7 @@ package org.asaman.engine.lockfile;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.asaman.engine.store.Store;
 import org.asaman.formats.config.InstallerSettings;
 import org.asaman.formats.digest.Digest;
@@ -68,8 +69,17 @@ public record LockedSettings(Store store, PinFile file) {
             new Problem.StaleLock(
                 file,
                 "it has extra settings, or lacks yours ("
-                    + LockCheck.difference(locked.facts(), now.facts())
+                    + difference(locked.facts(), now.facts())
                     + ")",
                 ""));
+  }
+
+  public static String difference(List<String> before, List<String> now) {
+    List<String> words =
+        Stream.concat(
+                now.stream().filter(fact -> !before.contains(fact)).map(fact -> "added " + fact),
+                before.stream().filter(fact -> !now.contains(fact)).map(fact -> "removed " + fact))
+            .toList();
+    return words.isEmpty() ? "in a different order" : Wording.some(words, 10);
   }
 }

@@ -1,33 +1,73 @@
 package org.asaman.engine.lockfile;
 
+import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.asaman.engine.store.Owners;
 import org.asaman.formats.config.Config;
+import org.asaman.formats.config.SyncTable;
 import org.asaman.formats.otherlocks.Selection;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.RequirementLine;
 
 /// Which packages of the user's lock are wanted, and which of them are not built.
 ///
-/// @param onlyBinary those that the command line adds to the setting
-/// @param synced whether `asaman sync` keeps the lock. Then all commands start from this choice
-public record PackageChoice(Selection selection, Set<ProjectName> onlyBinary, boolean synced) {
+/// @param onlyBinary those that sync's table or the command line add to the setting
+/// @param stated what else the settings of a synced project demand
+public record PackageChoice(
+    Selection selection, Set<ProjectName> onlyBinary, LockAuthor author, Optional<Stated> stated) {
   public static final PackageChoice DEFAULT =
-      new PackageChoice(Selection.TO_BUILD, Set.of(), false);
+      new PackageChoice(Selection.TO_BUILD, Set.of(), LockAuthor.LOCK, Optional.empty());
+
+  /// @param output the folder of the wheels, which must supply no input of a build
+  public record Stated(LockKind kind, Path output) {}
+
+  /// What the settings choose for a file or, without a table there, what an earlier sync recorded.
+  public static PackageChoice of(Path input) {
+    Config settings = Owners.settings(input);
+    return settings
+        .tableOf(input)
+        .map(table -> of(table, settings))
+        .or(() ->
+            Optional.of(LockFile.choice(LockFile.of(input)))
+                .filter(recorded -> recorded.author == LockAuthor.EARLIER_SYNC))
+        .orElse(DEFAULT);
+  }
+
+  public static PackageChoice of(SyncTable table, Config settings) {
+    return new PackageChoice(
+        table.selection(),
+        table.onlyBinary(),
+        LockAuthor.SYNC,
+        Optional.of(
+            new Stated(LockKind.of(table, settings), settings.forInput(table.input()).output())));
+  }
+
+  /// Whether `asaman sync` keeps the lock.
+  public boolean synced() {
+    return author != LockAuthor.LOCK;
+  }
+
+  public PackageChoice with(Selection chosen, Set<ProjectName> published) {
+    return new PackageChoice(chosen, published, author, stated);
+  }
 
   private static final String ONLY_BINARY = "--only-binary=";
 
   /// Reads what [#options] gives.
-  static PackageChoice parse(List<String> options, boolean synced) {
+  static PackageChoice parse(List<String> options, LockAuthor author) {
     return new PackageChoice(
         Selection.parse(options.stream().filter(word -> !word.startsWith(ONLY_BINARY)).toList()),
         options.stream()
             .filter(word -> word.startsWith(ONLY_BINARY))
             .map(word -> ProjectName.of(word.substring(ONLY_BINARY.length())))
-            .collect(Collectors.toSet()),
-        synced);
+            .collect(Collectors.toCollection(TreeSet::new)),
+        author,
+        Optional.empty());
   }
 
   /// The options that choose it.
@@ -43,5 +83,14 @@ public record PackageChoice(Selection selection, Set<ProjectName> onlyBinary, bo
     return line.project()
         .filter(name -> onlyBinary.contains(name) || config.onlyBinary().contains(name))
         .isPresent();
+  }
+
+  /// The same with those of the lines whose published wheels a lock pins.
+  public PackageChoice withPublishedOf(List<BuildLock> targets, List<RequirementLine> lines) {
+    Set<ProjectName> names = new TreeSet<>(onlyBinary);
+    lines.stream()
+        .filter(line -> targets.stream().anyMatch(lock -> lock.published(line).isPresent()))
+        .forEach(line -> line.project().ifPresent(names::add));
+    return with(selection, names);
   }
 }

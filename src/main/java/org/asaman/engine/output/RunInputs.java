@@ -41,8 +41,7 @@ public record RunInputs(BuildPlan plan, HostFiles files) {
     }
     List<String> state = new ArrayList<>();
     state.add("on " + LocalDate.now(ZoneOffset.UTC)); // some answers of an index hold for a day
-    state.add("locked by " + request.lockedBy());
-    state.add(request.packages().selection().options() + " " + request.packages().onlyBinary());
+
     try {
       for (RequirementsInput input : plan.inputs()) {
         for (RequirementLine line : input.lines()) {

@@ -55,7 +55,7 @@ public record WheelWarnings(
               + Wording.some(made.copied(), MOST_SHOWN));
     }
     WheelSettings settings = made.source().config().wheel();
-    if (rules.isFirst()
+    if (!rules.shipsFiles()
         && (settings.include().isPresent() || settings.systemLibraries().isPresent())) {
       warnings.add(
           "'include' and 'system-libraries' change nothing here; run asaman lock --hermetic --upgrade");

@@ -17,6 +17,7 @@ import org.asaman.engine.installer.InstallerConfig;
 import org.asaman.engine.installer.InstallerReader;
 import org.asaman.engine.lockfile.BuildLock;
 import org.asaman.engine.lockfile.LockFile;
+import org.asaman.engine.lockfile.LockSummary;
 import org.asaman.engine.lockfile.LockTargets;
 import org.asaman.engine.lockfile.PackageChoice;
 import org.asaman.engine.python.Interpreter;
@@ -40,6 +41,7 @@ import org.asaman.formats.requirements.Target;
 /// use it.
 public final class InputFiles {
   private final Once<Path, InputReader.Parsed> parsed = new Once<>();
+  private final Once<Path, List<RequirementLine>> buildable = new Once<>();
   private final Once<Path, Config> settings = new Once<>();
   private final Once<Path, BuildLock> bundles = new Once<>();
   private final Map<Path, Lock> locks = new ConcurrentHashMap<>();
@@ -53,13 +55,17 @@ public final class InputFiles {
 
   /// A lock of asaman, which may be missing or damaged.
   ///
-  /// @param hermetic its toolchains if it is hermetic, which are found without parsing the rest
   /// @param toRenew its content or, after a merge, what still holds of it
   public record Lock(
       PinFile file,
-      List<ToolchainSpec> hermetic,
+      Supplier<LockSummary> summary,
       Supplier<Optional<LockTargets>> content,
       Supplier<Optional<LockTargets>> toRenew) {
+    /// Its toolchains, if it is hermetic.
+    public List<ToolchainSpec> hermetic() {
+      return summary.get().hermetic();
+    }
+
     /// A lock that is replaced need not be sound.
     public Optional<LockTargets> readable() {
       try {
@@ -90,7 +96,7 @@ public final class InputFiles {
           Lazy<Optional<LockTargets>> content = new Lazy<>(() -> LockFile.read(file, input, false));
           return new Lock(
               pins,
-              LockFile.saysHermetic(file),
+              new Lazy<>(() -> LockFile.summary(file, content)),
               content,
               new Lazy<>(() -> {
                 try {
@@ -147,6 +153,36 @@ public final class InputFiles {
     return parsed.get(file, () -> new InputReader(environment, Map::of, selection).parse(file));
   }
 
+  /// Reads a file as part of the project at `root`, with these settings. Call it before the file is
+  /// used. If its relative paths lead nowhere from the root, they begin at the current folder, as
+  /// with pip.
+  public void open(Path file, Path root, Config config) {
+    Config _ = settings.get(file, () -> config);
+    InputReader reader = new InputReader(environment, Map::of, selection);
+    InputReader.Parsed _ =
+        parsed.get(
+            file,
+            () -> {
+              InputReader.Parsed read = reader.parse(file, root);
+              boolean sound =
+                  read.lock().isPresent()
+                      || (read.problems().isEmpty()
+                          && read.all().stream()
+                              .noneMatch(line ->
+                                  line.target() instanceof Target.ArchivePath archive
+                                      && Files.notExists(archive.path())));
+              return sound ? read : reader.parse(file);
+            });
+  }
+
+  public List<RequirementLine> buildable(Path file) {
+    return buildable.get(file, parsed(file)::buildable);
+  }
+
+  Config settings(Path file) {
+    return settings.get(file, () -> Owners.settings(file));
+  }
+
   /// What applies to an interpreter. Throws with everything that is wrong in all the files.
   public List<RequirementsInput> select(
       List<Path> paths, boolean noHash, Map<String, String> markers) {
@@ -164,7 +200,7 @@ public final class InputFiles {
         if (!selection.installed()) {
           problems.addAll(unbuildable(path, lines, !noHash || file.options().requireHashes()));
         }
-        Config config = settings.get(path, () -> Owners.settings(path));
+        Config config = settings(path);
         InstallerConfig installer =
             selection.installed()
                 ? InstallerConfig.NONE

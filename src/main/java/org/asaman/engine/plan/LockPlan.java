@@ -5,7 +5,6 @@ import static org.asaman.formats.problem.AsamanException.refuseIf;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -13,13 +12,10 @@ import org.asaman.engine.environment.ToolWheel;
 import org.asaman.engine.fetch.SdistRequest;
 import org.asaman.engine.installer.InstallerConfig;
 import org.asaman.engine.lockfile.BuildLock;
-import org.asaman.engine.lockfile.LockCheck;
-import org.asaman.engine.lockfile.LockFile;
-import org.asaman.engine.lockfile.LockMaker;
+import org.asaman.engine.lockfile.LockTargets;
 import org.asaman.engine.lockfile.LockedInterpreter;
 import org.asaman.engine.lockfile.LockedPackage;
 import org.asaman.engine.lockfile.LockedRequirement;
-import org.asaman.engine.python.Interpreter;
 import org.asaman.engine.request.BuildDeps;
 import org.asaman.engine.request.LockChoice;
 import org.asaman.formats.config.Config;
@@ -71,62 +67,48 @@ public record LockPlan(
         new TreeMap<>());
   }
 
-  /// Unless the user says otherwise, a lock with tools from source stays one, also after an
-  /// upgrade.
-  static LockPlan ofRequirements(BuildPlan plan, InputFiles.Lock beside, LockChoice choice) {
+  static LockPlan ofRequirements(
+      BuildPlan plan, InputFiles.Lock beside, LockChoice choice, boolean fromSource) {
     RequirementsInput input = plan.inputs().getFirst();
-    Interpreter interpreter = plan.python();
-    Optional<BuildLock> there =
-        (choice.upgradeAll() ? beside.readable() : beside.toRenew().get())
-            .map(lock -> lock.nearest(interpreter.minorVersion()));
-    boolean fromSource =
-        choice
-            .from()
-            .map(BuildDeps.SOURCE::equals)
-            .or(() -> there.map(BuildLock::fromSource))
-            .orElseGet(() -> LockFile.saysFromSource(input.path()));
-    Optional<BuildLock> old = there.filter(_ -> !choice.upgradeAll());
-    Config config = input.config().with(choice.seeds(), choice.binaries());
-    Map<RequirementLine, LockedPackage> found = Map.of();
-    SortedMap<Release, LockedPackage> kept = new TreeMap<>();
-    if (old.isPresent()) {
-      BuildLock lock = old.get();
-      config =
-          config.with(
-              lock.binaries(ToolWheel.Origin.SEED), lock.binaries(ToolWheel.Origin.ALLOWED));
-      LockCheck check =
-          LockCheck.of(
-              lock, input.lines(), _ -> false, input.config(), LockedInterpreter.of(interpreter));
-      if (lock.holdsWith(plan.system().toolchain())) {
-        kept.putAll(LockMaker.kept(lock, check, interpreter, choice.upgrades()));
-      }
+    Optional<LockStatus> status =
+        (choice.upgradeAll() ? Optional.<LockTargets>empty() : beside.toRenew().get())
+            .map(lock ->
+                LockStatus.of(lock, LockedInterpreter.of(plan.python()), input, plan.request()));
+    Optional<BuildLock> old = status.map(LockStatus::lock);
+    Optional<LockStatus> usable =
+        status.filter(one ->
+            !one.has(LockStatus.Reason.PYTHON) && one.lock().holdsWith(plan.system().toolchain()));
+    Config named = input.config().with(choice.seeds(), choice.binaries());
+    Config config =
+        old.map(lock ->
+                named.with(
+                    lock.binaries(ToolWheel.Origin.SEED), lock.binaries(ToolWheel.Origin.ALLOWED)))
+            .orElse(named);
 
-      InstallerConfig installer = input.installer();
-      kept.values()
-          .removeIf(locked ->
-              !locked.holdsWith(
-                      installer.of(locked.release().name()), plan.request().settings().asOf())
-                  || locked.buildRequirements().stream()
-                      .map(Release::name)
-                      .anyMatch(installer.elsewhere().keySet()::contains));
-      found = check.found();
-    }
+    // Only a build tells the version of a tool from a folder or a commit, so its users are asked
+    // again.
+    SortedMap<Release, LockedPackage> kept = new TreeMap<>();
+    usable.stream()
+        .flatMap(one -> one.lock().packages().values().stream().filter(one::holds))
+        .filter(entry -> !entry.needsAnyOf(choice.upgrades()))
+        .filter(entry ->
+            entry.buildRequirements().stream()
+                .map(Release::name)
+                .noneMatch(input.installer().elsewhere()::containsKey))
+        .forEach(entry -> kept.put(entry.release(), entry.withRequested(false)));
+
     List<PackagePlan> lines = new ArrayList<>();
     List<LockedPackage> requested = new ArrayList<>();
     List<PublishedPlan> published = new ArrayList<>();
     for (RequirementLine line : input.lines()) {
       Optional<LockedPackage> before =
-          Optional.ofNullable(found.get(line)).map(locked -> kept.get(locked.release()));
-      if (plan.request().packages().isBinary(line, config)) {
+          usable.map(one -> one.entries().get(line)).map(entry -> kept.get(entry.release()));
+      if (input.takesPublished(line, plan.request().packages())) {
+        boolean renewed = choice.upgrades().contains(line.project().orElseThrow());
         published.add(
             new PublishedPlan(
                 line,
-                old.filter(lock ->
-                        lock.isFor(interpreter)
-                            && lock.holdsWith(plan.system().toolchain())
-                            && !choice.upgrades().contains(line.project().orElseThrow()))
-                    .flatMap(lock -> lock.published(line))
-                    .filter(wheel -> wheel.mayHave(line.wheelHashes())),
+                renewed ? Optional.empty() : usable.map(one -> one.published().get(line)),
                 Optional.of(beside.file())));
       } else if (before.isPresent()) {
         requested.add(before.get());
@@ -145,7 +127,7 @@ public record LockPlan(
         config,
         requested,
         kept,
-        old.filter(lock -> lock.rules().isFirst() || lock.isFor(interpreter))
+        old.filter(lock -> !lock.rules().hasLockTargets() || lock.isFor(plan.python()))
             .map(BuildLock::requirements)
             .orElseGet(TreeMap::new));
   }

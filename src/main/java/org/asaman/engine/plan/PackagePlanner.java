@@ -10,17 +10,17 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.Predicate;
 import org.asaman.engine.environment.AsOf;
 import org.asaman.engine.event.Event;
 import org.asaman.engine.event.Listener;
 import org.asaman.engine.fetch.SdistRequest;
 import org.asaman.engine.index.DistributionFile;
 import org.asaman.engine.lockfile.BuildLock;
-import org.asaman.engine.lockfile.LockCheck;
 import org.asaman.engine.lockfile.LockFile;
+import org.asaman.engine.lockfile.LockTargets;
 import org.asaman.engine.lockfile.LockWriter;
 import org.asaman.engine.lockfile.LockedInterpreter;
+import org.asaman.engine.lockfile.PackageChoice;
 import org.asaman.engine.python.Interpreter;
 import org.asaman.engine.request.BuildRequest;
 import org.asaman.engine.request.ToolchainOptions;
@@ -53,11 +53,16 @@ record PackagePlanner(
     if (!request.packages().synced()) {
       nameIdle(lock, listener);
     }
+    // Without a table in the settings, the lock may choose published wheels.
+    PackageChoice choice =
+        request.packages().stated().isPresent()
+            ? request.packages()
+            : request.packages().withPublishedOf(lock.stream().toList(), input.lines());
     List<RequirementLine> lines = new ArrayList<>();
     List<PublishedPlan> published = new ArrayList<>();
     for (RequirementLine line : input.lines()) {
       Optional<DistributionFile> wheel = lock.flatMap(one -> one.published(line));
-      if (wheel.isPresent() || request.packages().isBinary(line, input.config())) {
+      if (input.takesPublished(line, choice)) {
         published.add(new PublishedPlan(line, wheel, Optional.of(pinFile())));
       } else {
         lines.add(line);
@@ -88,49 +93,42 @@ record PackagePlanner(
         request.settings().asOf().filter(asked -> !isHermeticAsOf(lock.get(), asked)).isPresent(),
         "--exclude-newer has no effect with the lock file " + shown,
         "use it with asaman lock");
-    Predicate<Release> leftOut =
-        release ->
-            input.omissions().has(release)
-                || published.stream()
-                    .anyMatch(one -> one.line().project().equals(Optional.of(release.name())));
-    LockCheck check =
-        LockCheck.of(lock.get(), lines, leftOut, input.config(), LockedInterpreter.of(interpreter));
-    AsamanException.throwIfAny(
-        check.differences().stream()
-            .<Problem>map(what -> new Problem.StaleLock(pinFile(), what, ""))
-            .toList());
-    requireToolchain(shown, lock.get());
+    LockStatus status =
+        LockStatus.of(
+            bundled.map(one -> new LockTargets(List.of(one))).or(beside.content()).orElseThrow(),
+            LockedInterpreter.of(interpreter),
+            input,
+            request.with(choice));
+    if (status.has(LockStatus.Reason.TOOLCHAIN)) {
+      throw otherToolchain(shown, lock.get());
+    }
+    status.requireUsable(pinFile());
     if (!request.packages().synced()) {
       listener.on(new Event.Note("using the build tools pinned in " + shown));
     }
     lock.get()
         .otherPython(interpreter)
         .ifPresent(text -> listener.on(new Event.Warning(shown + " " + text)));
-    check.found().values().stream()
-        .flatMap(one ->
-            LockCheck.otherSettings(shown, one, input.installer().of(one.release().name()))
-                .stream())
-        .distinct()
-        .forEach(text -> listener.on(new Event.Warning(text)));
+    status.warnings(shown).forEach(text -> listener.on(new Event.Warning(text)));
     lines.forEach(line ->
         built.add(
             plan(
                 line,
                 Optional.of(
                     new Pins.Locked(
-                        pinFile(), lock.get(), Objects.requireNonNull(check.found().get(line)))))));
+                        pinFile(),
+                        lock.get(),
+                        Objects.requireNonNull(status.entries().get(line)))))));
   }
 
-  private void requireToolchain(Path shown, BuildLock lock) {
+  private AsamanException otherToolchain(Path shown, BuildLock lock) {
     ToolchainOptions asked = request.settings().toolchain();
-    if (!asked.allows(lock.toolchain())) {
-      throw AsamanException.badFile(
-          shown,
-          asked.hermetic() && lock.hermetic().isEmpty()
-              ? "is not hermetic"
-              : "does not pin the toolchain " + asked.spec().orElseThrow(),
-          "run " + command() + " " + asked.options());
-    }
+    return AsamanException.badFile(
+        shown,
+        asked.hermetic() && lock.hermetic().isEmpty()
+            ? "is not hermetic"
+            : "does not pin the toolchain " + asked.spec().orElseThrow(),
+        "run " + command() + " " + asked.options());
   }
 
   private PackagePlan plan(RequirementLine line, Optional<Pins.Locked> locked) {

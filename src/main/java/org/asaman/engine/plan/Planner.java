@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.asaman.engine.event.Event;
@@ -21,11 +22,12 @@ import org.asaman.engine.installer.InstallerConfig;
 import org.asaman.engine.installer.InstallerReader;
 import org.asaman.engine.lockfile.BuildLock;
 import org.asaman.engine.lockfile.LockFile;
+import org.asaman.engine.lockfile.LockKind;
 import org.asaman.engine.lockfile.LockTargets;
 import org.asaman.engine.plan.ToolchainPlanner.Wanted;
+import org.asaman.engine.python.Interpreter;
 import org.asaman.engine.request.BuildRequest;
 import org.asaman.engine.request.LockChoice;
-import org.asaman.engine.store.Owners;
 import org.asaman.engine.system.BuildHost;
 import org.asaman.engine.system.TargetSystem;
 import org.asaman.engine.toolchain.BuildRules;
@@ -137,7 +139,7 @@ public record Planner(BuildHost host, InputFiles files, Systems systems, Listene
       return LockPlan.ofProject(plan, folder, installer(plan, folder), before, choice);
     }
     nameWhatIsLeftOut(plan);
-    return LockPlan.ofRequirements(plan, before, choice);
+    return LockPlan.ofRequirements(plan, before, choice, kindToLock(request, choice).fromSource());
   }
 
   /// For `verify` of the user's own wheels, whose packages are already planned.
@@ -183,11 +185,22 @@ public record Planner(BuildHost host, InputFiles files, Systems systems, Listene
   /// For `verify` of published wheels: a plan for each Python, without packages. The search for a
   /// recipe chooses their tools.
   public List<BuildPlan> toVerify(BuildRequest request, boolean allPythons) {
+    return toVerify(request, allPythons, system -> select(request, system));
+  }
+
+  /// The same for an input that is already selected, and names the indexes.
+  public List<BuildPlan> toVerify(BuildRequest request, RequirementsInput input) {
+    return toVerify(
+        request.only(List.of(), List.of()), true, system -> plan(request, system, List.of(input)));
+  }
+
+  private List<BuildPlan> toVerify(
+      BuildRequest request, boolean allPythons, Function<TargetSystem, BuildPlan> plan) {
     List<TargetSystem> targets =
         systems.toVerify(request, allPythons).stream()
             .map(python -> TargetSystem.of(python, host, request.sandbox()))
             .toList();
-    return targets.stream().map(select(request, targets.getFirst())::withSystem).toList();
+    return targets.stream().map(plan.apply(targets.getFirst())::withSystem).toList();
   }
 
   /// The inputs and the index of a request, on this machine or its image.
@@ -221,7 +234,7 @@ public record Planner(BuildHost host, InputFiles files, Systems systems, Listene
   /// An update can leave a setting behind, such as a patch for one version.
   public void warnOfUnusedSettings(BuildRequest request, LockTargets lock) {
     for (Path file : request.requirements()) {
-      Config config = Owners.settings(file);
+      Config config = files.settings(file);
       Set<Release> known = new HashSet<>();
       lock.all().forEach(target -> known.addAll(target.packages().keySet()));
       lock.all().forEach(target -> known.addAll(target.releases()));
@@ -261,9 +274,15 @@ public record Planner(BuildHost host, InputFiles files, Systems systems, Listene
     }
   }
 
-  /// The minor versions that a hermetic lock would be for. Nothing is downloaded.
-  public List<String> pythonsToLock(BuildRequest request) {
-    return toolchains(request).pythonsToLock();
+  /// The kind of lock that the settings, or else the old lock, and the options ask for. Nothing is
+  /// downloaded.
+  public LockKind kindToLock(BuildRequest request, LockChoice choice) {
+    return toolchains(request).kindToLock(choice);
+  }
+
+  /// The Pythons that may rebuild a wheel, the default first.
+  public List<Interpreter> pythonsToVerify(BuildRequest request) {
+    return systems.toVerify(request.only(List.of(), List.of()), true);
   }
 
   /// The indexes of these inputs, without the Python that builds them.
@@ -332,9 +351,15 @@ public record Planner(BuildHost host, InputFiles files, Systems systems, Listene
       TargetSystem system,
       List<RequirementsFile> read,
       List<RequirementLine> lines) {
+    IndexOptions index =
+        request
+            .index()
+            .sdists(read, ProjectIndexes.read(request, lines, host, system.python().markers()));
     return request
-        .index()
-        .sdists(read, ProjectIndexes.read(request, lines, host, system.python().markers()));
+        .packages()
+        .stated()
+        .map(stated -> new OutputInputs(stated.output(), lines).limit(index))
+        .orElse(index);
   }
 
   private ProjectPlan project(

@@ -10,7 +10,6 @@ import org.asaman.engine.event.Event;
 import org.asaman.engine.event.Listener;
 import org.asaman.engine.installer.InstallerConfig;
 import org.asaman.engine.lockfile.BuildLock;
-import org.asaman.engine.lockfile.LockCheck;
 import org.asaman.engine.python.Interpreter;
 import org.asaman.engine.request.Settings;
 import org.asaman.formats.problem.AsamanException;
@@ -61,7 +60,9 @@ record ProjectPlanner(Settings settings, Interpreter python, Listener listener) 
     if (plan.lock().isPresent()) {
       listener.on(new Event.Note("using the build tools pinned in " + file));
       lock.otherPython(python).ifPresent(text -> warn(file + " " + text));
-      LockCheck.otherSettings(file, lock.project(), plan.currentSettings()).ifPresent(this::warn);
+      LockStatus status = LockStatus.of(plan, python, settings);
+      status.requireUsable(found.file());
+      status.warnings(file).forEach(this::warn);
     } else if (lockedBy.isPresent() || lock.toolchain().isPresent()) {
       throw new AsamanException(
           new Problem.StaleLock(found.file(), "it is for " + lock.interpreter(), ""));

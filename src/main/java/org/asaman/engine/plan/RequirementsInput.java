@@ -3,13 +3,18 @@ package org.asaman.engine.plan;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import org.asaman.engine.installer.InstallerConfig;
 import org.asaman.engine.lockfile.LockFile;
+import org.asaman.engine.lockfile.PackageChoice;
 import org.asaman.formats.config.Config;
 import org.asaman.formats.otherlocks.Omissions;
+import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.requirements.Requirement;
 import org.asaman.formats.requirements.RequirementLine;
 import org.asaman.formats.requirements.RequirementsFile;
 import org.asaman.formats.requirements.Target;
+import org.asaman.formats.requirements.Version;
 
 /// A requirements file, or the lock file of another program, as far as it applies to an
 /// interpreter, and the settings beside it.
@@ -22,6 +27,28 @@ public record RequirementsInput(
     Config config,
     Omissions omissions,
     InstallerConfig installer) {
+
+  /// Whether the published wheel of a line is taken. No patch can apply to that.
+  public boolean takesPublished(RequirementLine line, PackageChoice choice) {
+    if (!choice.isBinary(line, config)) {
+      return false;
+    }
+    Optional<Version> version =
+        line.target() instanceof Target.Named(Requirement named)
+            ? named.specifier().pin()
+            : Optional.empty();
+    for (Config.Entry entry : config.entries()) {
+      if (line.project().equals(Optional.of(entry.name()))
+          && !entry.settings().patches().isEmpty()
+          && version.map(entry.versions()::contains).orElse(true)) {
+        throw AsamanException.badFile(
+            config.file(),
+            "has a patch for " + entry.name() + ", whose published wheel is taken",
+            "remove the patch, or take the package out of only-binary");
+      }
+    }
+    return true;
+  }
 
   /// Every file that has a say in what is built, whether it is there or not.
   public List<Path> read() {

@@ -4,7 +4,6 @@ import static org.asaman.formats.problem.AsamanException.refuseIf;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.regex.Matcher;
@@ -12,8 +11,11 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.asaman.engine.lockfile.BuildLock;
+import org.asaman.engine.lockfile.LockKind;
 import org.asaman.engine.lockfile.LockTargets;
+import org.asaman.engine.lockfile.PackageChoice;
 import org.asaman.engine.python.Interpreter;
+import org.asaman.engine.request.BuildDeps;
 import org.asaman.engine.request.BuildRequest;
 import org.asaman.engine.request.LockChoice;
 import org.asaman.engine.request.ToolchainOptions;
@@ -21,6 +23,7 @@ import org.asaman.engine.toolchain.BuildRules;
 import org.asaman.engine.toolchain.PinnedToolchain;
 import org.asaman.engine.toolchain.ToolchainSpec;
 import org.asaman.engine.toolchain.ToolchainSpec.Component;
+import org.asaman.formats.config.SyncTable;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.requirements.Version;
 
@@ -142,31 +145,21 @@ record ToolchainPlanner(BuildRequest request, List<InputFiles.Lock> locks, Other
     ToolchainOptions asked = request.settings().toolchain();
     InputFiles.Lock before = locks.getFirst();
     Optional<LockTargets> there = before.readable();
-    if (!asked.hermetic() && before.hermetic().isEmpty()) {
-      refuseIf(
-          request.pythons().size() > 1,
-          "only a hermetic lock holds several Pythons",
-          "add --hermetic, or name one");
+    LockKind kind = kindToLock(choice);
+    if (!kind.hermetic()) {
       return there
           .flatMap(lock -> lock.first().toolchain())
-          .filter(old -> asked.allows(Optional.of(old)))
+          .filter(old -> !old.spec().isHermetic() && asked.allows(Optional.of(old)))
           .map(old -> choice.upgradeAll() ? Wanted.of(old.spec()) : Wanted.exactly(old))
           .or(() -> asked.spec().map(Wanted::of))
           .stream()
           .toList();
     }
     Optional<ToolchainSpec> stated = before.hermetic().stream().findFirst();
-    BuildRules rules =
-        there
-            .flatMap(lock -> lock.first().hermetic())
-            .map(PinnedToolchain::spec)
-            .or(() -> stated)
-            .filter(_ -> !choice.upgradeAll())
-            .map(ToolchainSpec::rules)
-            .orElse(BuildRules.NEWEST);
-    List<String> pythons = pythonsToLock();
+    BuildRules rules = kind.rules();
+    List<String> pythons = kind.minors();
     refuseIf(
-        pythons.size() > 1 && rules.isFirst(),
+        pythons.size() > 1 && !rules.hasLockTargets(),
         "a lock with the first build rules holds one Python",
         "run asaman lock " + before.file().input() + " --upgrade first, which changes your wheels");
     refuseIf(
@@ -185,16 +178,30 @@ record ToolchainPlanner(BuildRequest request, List<InputFiles.Lock> locks, Other
         .toList();
   }
 
-  /// New Pythons come last, so that they change no wheel. The oldest comes first among them, as its
-  /// `abi3` wheels fit the others.
-  List<String> pythonsToLock() {
-    List<String> had = locks.getFirst().hermetic().stream().map(ToolchainSpec::python).toList();
-    List<String> wanted = request.pythons().isEmpty() && !had.isEmpty() ? had : pythons();
-    return Stream.concat(
-            had.stream().filter(wanted::contains),
-            wanted.stream().sorted(Comparator.comparing(Version::parse)))
-        .distinct()
-        .toList();
+  /// The options, over what the settings or else the old lock say. A full upgrade takes the newest
+  /// build rules.
+  LockKind kindToLock(LockChoice choice) {
+    LockKind had =
+        request
+            .packages()
+            .stated()
+            .map(PackageChoice.Stated::kind)
+            .or(() -> locks.getFirst().summary().get().kind())
+            .orElse(LockKind.PLAIN);
+    boolean hermetic = had.hermetic() || request.settings().toolchain().hermetic();
+    refuseIf(
+        !hermetic && Math.max(request.pythons().size(), had.pythons().size()) > 1,
+        "only a hermetic lock holds several Pythons",
+        "add --hermetic, or name one");
+    LockKind kind =
+        new LockKind(
+            had.pythons().stream().filter(SyncTable::isPython).toList(),
+            hermetic,
+            hermetic && (!had.hermetic() || choice.upgradeAll()) ? BuildRules.NEWEST : had.rules(),
+            choice.from().map(BuildDeps.SOURCE::equals).orElse(had.fromSource()));
+    return !hermetic || (request.pythons().isEmpty() && !kind.pythons().isEmpty())
+        ? kind
+        : kind.forMinors(pythons());
   }
 
   /// The minor versions that the request names. They need not be installed.

@@ -7,7 +7,6 @@ import java.util.Optional;
 import java.util.SortedMap;
 import org.asaman.engine.installer.InstallerConfig;
 import org.asaman.engine.lockfile.BuildLock;
-import org.asaman.engine.lockfile.LockCheck;
 import org.asaman.engine.lockfile.LockFile;
 import org.asaman.engine.lockfile.LockedPackage;
 import org.asaman.engine.lockfile.LockedSettings;
@@ -60,11 +59,11 @@ public record ExpectedInputs(
                     && !(one.target() instanceof Target.OwnProject))
             .filter(one ->
                 entry
-                    .map(found -> LockCheck.isAbout(found, one))
+                    .map(found -> found.isAbout(one))
                     // A line without a version means the one that the lock has for it.
                     .orElseGet(() ->
                         one.project().equals(Optional.of(wheel.name()))
-                            && entries.stream().noneMatch(other -> LockCheck.isMeant(other, one))))
+                            && entries.stream().noneMatch(other -> other.meets(one))))
             .findFirst();
     PinFile pins = new PinFile(LockFile.of(file), PinFile.Kind.REQUIREMENTS_LOCK, true);
     return new ExpectedInputs(

@@ -19,7 +19,6 @@ import org.asaman.engine.environment.ToolWheel;
 import org.asaman.engine.frontend.BuildVariables;
 import org.asaman.engine.frontend.BuildVariant;
 import org.asaman.engine.lockfile.BuildLock;
-import org.asaman.engine.lockfile.LockCheck;
 import org.asaman.engine.lockfile.LockedPackage;
 import org.asaman.engine.lockfile.LockedRequirement;
 import org.asaman.engine.request.BuildDeps;
@@ -32,7 +31,6 @@ import org.asaman.formats.config.Config;
 import org.asaman.formats.config.InstallerSettings;
 import org.asaman.formats.config.PackageConfig;
 import org.asaman.formats.digest.Digest;
-import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Printable;
 import org.asaman.formats.requirements.GitSource;
 import org.asaman.formats.requirements.Hash;
@@ -103,10 +101,7 @@ public final class RecordComparison {
     boolean otherCommit =
         line.target() instanceof Target.Git git
             && !recorded.sdist().filename().endsWith(git.source().archiveSuffix());
-    if (expected
-        .locked()
-        .map(one -> !LockCheck.isMeant(one.entry(), line))
-        .orElse(otherHash || otherCommit)) {
+    if (expected.locked().map(one -> !one.entry().meets(line)).orElse(otherHash || otherCommit)) {
       found.add(new Mismatch("sdist", sdist(), "that of " + line.origin()));
     }
   }
@@ -190,7 +185,7 @@ public final class RecordComparison {
   /// No lock has the hash of a tool that asaman builds.
   private static boolean isLocked(BuildRecord.Requirement tool, BuildPin pin, BuildLock lock) {
     LockedRequirement locked = lock.requirement(pin.release());
-    return locked.isFromProject()
+    return (locked.isFromProject() && !tool.from().equals(ToolWheel.Origin.INDEX.toString()))
         || (tool.from().equals(ToolWheel.Origin.SOURCE.toString())
             ? locked.isSource() || lock.fromSource()
             : lock.files(pin).orElseThrow().stream()
@@ -257,18 +252,8 @@ public final class RecordComparison {
   /// No lock pins these, so only a setting takes the choice from the builder.
   List<Mismatch> overriddenSettings() {
     Config config = expected.installer().config();
-    config
-        .option("--source-date-epoch")
-        .ifPresent(time -> {
-          try {
-            compare("source-date-epoch", recorded.sourceDateEpoch(), Settings.parseEpoch(time));
-          } catch (IllegalArgumentException _) {
-            throw AsamanException.badFile(
-                config.file(),
-                "has a source-date-epoch that is no time",
-                "write seconds, or a date such as 2024-01-31");
-          }
-        });
+    Settings.epochIn(config)
+        .ifPresent(time -> compare("source-date-epoch", recorded.sourceDateEpoch(), time));
     if (config.option("--build-deps").equals(Optional.of(BuildDeps.SOURCE.toString()))
         && recorded.buildRequirements().stream()
             .anyMatch(tool -> tool.from().equals(ToolWheel.Origin.INDEX.toString()))) {

@@ -1,12 +1,17 @@
 package org.asaman.engine.records;
 
 import java.nio.file.Path;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import org.asaman.engine.lockfile.LockedInterpreter;
 import org.asaman.engine.plan.PackagePlan;
 import org.asaman.engine.plan.RequirementsInput;
+import org.asaman.engine.python.Interpreter;
 import org.asaman.engine.request.BuildRequest;
 import org.asaman.engine.toolchain.PinnedToolchain;
+import org.asaman.formats.buildrecord.BuildRecord;
 import org.asaman.formats.requirements.Target;
 
 /// The rebuild of a wheel that has a build record.
@@ -19,6 +24,28 @@ public record RecordedBuild(
     List<RequirementsInput> inputs) {
   /// What the wheels of one run must have in common.
   public record Batch(BuildRequest request, Path decidedBy, Optional<PinnedToolchain> toolchain) {}
+
+  /// A rebuild with the one of these `pythons` that is nearest to the builder's.
+  public static RecordedBuild of(
+      RecordedWheel wheel,
+      ExpectedInputs expected,
+      BuildRequest request,
+      List<Interpreter> pythons,
+      List<RequirementsInput> files) {
+    BuildRecord.Inputs inputs = wheel.record().inputs();
+    String version =
+        expected
+            .locked()
+            .map(one -> one.lock().interpreter().version())
+            .orElse(inputs.python().version());
+    Interpreter python =
+        Collections.min(
+            pythons,
+            Comparator.comparing((Interpreter one) ->
+                    !one.minorVersion().equals(LockedInterpreter.minor(version)))
+                .thenComparing(one -> !one.version().equals(inputs.python().version())));
+    return new RecordedBuild(wheel, expected, request.withPython(python.executable()), files);
+  }
 
   public Batch batch() {
     return new Batch(request, expected.deciding(), plan().toolchain());

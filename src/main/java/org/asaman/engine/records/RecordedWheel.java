@@ -49,6 +49,23 @@ public record RecordedWheel(Path wheel, Digest digest, BuildRecord record, boole
 
   /// Reads the record of a wheel, and compares the wheel with it.
   public static RecordedWheel read(Path wheel, boolean named) {
+    RecordedWheel read = claimed(wheel, named);
+    if (!read.hasRecordedHash()) {
+      throw new AsamanException(
+          new Problem.HashMismatch(
+              wheel.toString(),
+              List.of("sha256:" + read.record.wheel().sha256()),
+              "sha256:" + read.digest.hash()));
+    }
+    return read;
+  }
+
+  public boolean hasRecordedHash() {
+    return record.wheel().sha256().equals(digest.hash());
+  }
+
+  /// The same for a wheel that may have changed since its record was written.
+  public static RecordedWheel claimed(Path wheel, boolean named) {
     Path file = Path.of(wheel + BuildRecord.SUFFIX);
     if (!Files.isRegularFile(file)) {
       throw refused(
@@ -58,13 +75,7 @@ public record RecordedWheel(Path wheel, Digest digest, BuildRecord record, boole
     }
     BuildRecord record = BuildRecord.read(file);
     Digest digest = digest(wheel);
-    if (!record.wheel().sha256().equals(digest.hash())) {
-      throw new AsamanException(
-          new Problem.HashMismatch(
-              wheel.toString(),
-              List.of("sha256:" + record.wheel().sha256()),
-              "sha256:" + digest.hash()));
-    }
+
     if (!record.wheel().filename().equals(String.valueOf(wheel.getFileName()))) {
       throw refused(
           wheel,
@@ -169,7 +180,7 @@ public record RecordedWheel(Path wheel, Digest digest, BuildRecord record, boole
                 expected.switches(inputs),
                 inputs
                     .wraps()
-                    .filter(_ -> !ExpectedInputs.rules(inputs).isFirst())
+                    .filter(_ -> ExpectedInputs.rules(inputs).pinsMesonWraps())
                     .orElse(List.of())
                     .stream()
                     .map(WrapFile::parse)
@@ -178,6 +189,12 @@ public record RecordedWheel(Path wheel, Digest digest, BuildRecord record, boole
         new SdistRequest.Line(line, installer.config(), sdist),
         locked.isPresent() ? locked.get() : recorded,
         installer);
+  }
+
+  /// A run's settings, with the options that the record names.
+  public Settings settings(Settings run, ExpectedInputs expected) {
+    return run.toRebuild(
+        wheel.resolveSibling(""), record.inputs().sourceDateEpoch(), buildDeps(expected), repair());
   }
 
   /// What the builder asked for. A hermetic build repairs unasked.

@@ -2,8 +2,6 @@ package org.asaman.engine.records;
 
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Collections;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -14,7 +12,6 @@ import org.asaman.engine.installer.InstallerReader;
 import org.asaman.engine.lockfile.BuildLock;
 import org.asaman.engine.lockfile.LockFile;
 import org.asaman.engine.lockfile.LockTargets;
-import org.asaman.engine.lockfile.LockedInterpreter;
 import org.asaman.engine.plan.InputFiles;
 import org.asaman.engine.plan.ProjectPython;
 import org.asaman.engine.plan.RequirementsInput;
@@ -97,7 +94,7 @@ public final class UserLocks {
     return hasRecords(folder) || (!LockFile.lockedIn(project()).isEmpty() && isOutput(folder));
   }
 
-  private static boolean hasRecords(Path folder) {
+  public static boolean hasRecords(Path folder) {
     return !ProjectFiles.matching(folder, "*.whl" + BuildRecord.SUFFIX).isEmpty();
   }
 
@@ -139,32 +136,11 @@ public final class UserLocks {
   /// How a wheel is rebuilt.
   public RecordedBuild build(RecordedWheel wheel) {
     ExpectedInputs expected = expected(wheel.name(), Optional.of(wheel.record()));
-    BuildRecord.Inputs inputs = wheel.record().inputs();
-    String version =
-        expected
-            .locked()
-            .map(one -> one.lock().interpreter().version())
-            .orElse(inputs.python().version());
-    Interpreter python =
-        Collections.min(
-            pythons,
-            Comparator.comparing((Interpreter one) ->
-                    !one.minorVersion().equals(LockedInterpreter.minor(version)))
-                .thenComparing(one -> !one.version().equals(inputs.python().version())));
-    BuildRequest own =
-        request.with(
-            List.of(),
-            request
-                .settings()
-                .toRebuild(
-                    wheel.wheel().resolveSibling(""),
-                    inputs.sourceDateEpoch(),
-                    wheel.buildDeps(expected),
-                    wheel.repair()));
-    return new RecordedBuild(
+    return RecordedBuild.of(
         wheel,
         expected,
-        own.withPython(python.executable()),
+        request.with(List.of(), wheel.settings(request.settings(), expected)),
+        pythons,
         sources.stream()
             .map(Source::input)
             .filter(input -> expected.line().isEmpty() || input.path().equals(expected.file()))

@@ -85,7 +85,7 @@ public record RepairActions(
     Map<String, Object> request = new TreeMap<>(asked);
     request.put("wheel", wheel.fileName());
     request.put("umask", variant.umask());
-    if (!system.rules().isFirst()) {
+    if (system.rules().shipsFiles()) {
       request.put("include", source.config().wheel().included());
       request.put("system-libraries", system.leftToSystem(source));
     }
@@ -95,7 +95,7 @@ public record RepairActions(
     system.compilers().ifPresent(tools -> tools.get().addTo(root, work));
     root.file(work + "/" + wheel.fileName(), wheel.wheel(), false);
     List<String> scripts =
-        !system.rules().isFirst()
+        system.rules().shipsFiles()
             ? List.of("shipping.py", "repair.py", "portable.py", "certificates.c")
             : system.bundlesLibraries()
                 ? List.of("repair.py", "portable.py")

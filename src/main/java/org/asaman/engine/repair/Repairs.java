@@ -74,7 +74,7 @@ public record Repairs(
       throws InterruptedException {
     Repair repair = target.bundlesLibraries() ? asked.grafting() : asked;
     boolean byContent =
-        !target.rules().isFirst() && (compiled || !source.config().wheel().included().isEmpty());
+        target.rules().shipsFiles() && (compiled || !source.config().wheel().included().isEmpty());
     return repair.isNone() || (wheel.isForAnyPlatform() && !byContent)
         ? Optional.empty()
         : Optional.of(of(source, wheel, repair, variant, fresh));

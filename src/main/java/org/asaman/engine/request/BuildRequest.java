@@ -103,11 +103,15 @@ public record BuildRequest(
   }
 
   public BuildRequest with(PackageChoice other) {
+    return with(other, noHash);
+  }
+
+  public BuildRequest with(PackageChoice other, boolean withoutHashes) {
     return new BuildRequest(
         requirements,
         sources,
         projects,
-        noHash,
+        withoutHashes,
         lockedBy,
         bundle,
         settings,

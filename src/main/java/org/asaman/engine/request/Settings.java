@@ -5,6 +5,8 @@ import java.time.Duration;
 import java.util.Optional;
 import org.asaman.engine.environment.AsOf;
 import org.asaman.engine.system.Repair;
+import org.asaman.formats.config.Config;
+import org.asaman.formats.problem.AsamanException;
 
 /// What the user asked for, for every package of a run.
 ///
@@ -40,6 +42,28 @@ public record Settings(
   public Settings toRebuild(Path folder, long time, BuildDeps tools, Repair done) {
     return new Settings(
         time, folder, jobs, asOf, timeout, raw, isolation, tools, layout, done, toolchain);
+  }
+
+  /// The same with the time and the repair that a project's settings ask for.
+  public Settings with(Config config) {
+    return toRebuild(
+        output,
+        epochIn(config).orElse(DEFAULT_EPOCH),
+        buildDeps,
+        new Repair(
+            config.option("--repair").map(_ -> config.option("--plat").orElse(Repair.AUTO)),
+            config.option("--strip").isPresent()));
+  }
+
+  public static Optional<Long> epochIn(Config config) {
+    try {
+      return config.option("--source-date-epoch").map(Settings::parseEpoch);
+    } catch (IllegalArgumentException _) {
+      throw AsamanException.badFile(
+          config.file(),
+          "has a source-date-epoch that is no time",
+          "write seconds, or a date such as 2024-01-31");
+    }
   }
 
   public Settings withOutput(Path folder) {

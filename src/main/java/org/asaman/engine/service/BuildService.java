@@ -25,6 +25,7 @@ import org.asaman.engine.lockfile.LockedSettings;
 import org.asaman.engine.output.BuildResult;
 import org.asaman.engine.output.EarlierWheels;
 import org.asaman.engine.output.MissingDependencies;
+import org.asaman.engine.output.RememberedWheels;
 import org.asaman.engine.output.RunInputs;
 import org.asaman.engine.output.RunMemory;
 import org.asaman.engine.output.WheelOutput;
@@ -114,9 +115,9 @@ public final class BuildService implements AutoCloseable {
       return new BuildResult(List.of(), inputs);
     }
     Optional<ServerChoice.Server> server = server(plans.getFirst());
-    Optional<RunMemory> memory =
+    Optional<RememberedWheels> memory =
         plans.size() == 1 && server.isEmpty() ? memory(plans.getFirst(), said) : Optional.empty();
-    Optional<List<Outcome>> known = memory.flatMap(RunMemory::find);
+    Optional<List<Outcome>> known = memory.flatMap(RememberedWheels::find);
     if (known.isPresent()) {
       return new BuildResult(
           List.of(new BuildResult.Python(plans.getFirst().python(), known.get())), inputs);
@@ -124,7 +125,7 @@ public final class BuildService implements AutoCloseable {
     if (server.isEmpty()) {
       requireSandbox(request);
     }
-    Listener listener = memory.<Listener>map(heard -> heard).orElse(said);
+    Listener listener = memory.<Listener>map(RememberedWheels::memory).orElse(said);
     int atOnce = atOnce(request, server);
     try (Servers servers = Servers.open(server.stream().toList(), false, host, listener)) {
       // The memory repeats what is said from here on.
@@ -214,16 +215,18 @@ public final class BuildService implements AutoCloseable {
   }
 
   /// What such a plan gave before; empty where it may give something else each time.
-  private Optional<RunMemory> memory(BuildPlan plan, Listener listener) {
+  private Optional<RememberedWheels> memory(BuildPlan plan, Listener listener) {
     RunInputs read = new RunInputs(plan, host.files());
     Optional<String> before = read.state();
     return before.map(state ->
-        new RunMemory(
+        new RememberedWheels(
+            new RunMemory(
+                store(),
+                List.of(plan.request(), here(plan, _ -> {}).conditions(), state),
+                listener),
             store(),
             plan.request().settings().output(),
-            here(plan, _ -> {}).conditions() + "\n" + state,
-            () -> read.state().equals(before),
-            listener));
+            () -> read.state().equals(before)));
   }
 
   /// Builds, and gives each wheel to be built again.
@@ -404,10 +407,21 @@ public final class BuildService implements AutoCloseable {
       BuildRequest request, Selection selection, boolean allPythons, Listener listener)
       throws InterruptedException {
     begin(request, listener);
-    Listener once = once(listener);
-    Planner planner = new Planner(host, selection, once);
-    List<BuildPlan> plans = planner.toVerify(request, allPythons);
+    Planner planner = new Planner(host, selection, once(listener));
+    return hosted(planner, planner.toVerify(request, allPythons));
+  }
+
+  /// The same with the indexes of an input that is already read.
+  public HostedBuilds hosted(BuildRequest request, RequirementsInput input, Listener listener)
+      throws InterruptedException {
+    Planner planner = planner(request, once(listener));
+    return hosted(planner, planner.toVerify(request, input));
+  }
+
+  private HostedBuilds hosted(Planner planner, List<BuildPlan> plans) throws InterruptedException {
     BuildPlan first = plans.getFirst();
+    BuildRequest request = first.request();
+    Listener once = planner.listener();
     Servers servers =
         Servers.open(
             request.servers().equals(ServerChoice.NONE)

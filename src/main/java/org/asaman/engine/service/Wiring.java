@@ -313,7 +313,7 @@ final class Wiring {
             .run()
         : new ProjectLock(
                 system,
-                settings.asOf(),
+                settings,
                 projects(),
                 sources,
                 tools,
@@ -339,9 +339,6 @@ final class Wiring {
         actions.salt(runner.toolchains()),
         plan.python().markers().toString(),
         indexes.sdists().places(),
-        indexes.tools().places(),
-        String.valueOf(settings.epoch()),
-        settings.asOf().toString(),
-        settings.buildDeps() + (settings.raw() ? " raw" : ""));
+        indexes.tools().places());
   }
 }

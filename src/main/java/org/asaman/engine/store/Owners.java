@@ -29,7 +29,12 @@ public final class Owners {
     return ConfigReader.beside(named, found -> require(found, named));
   }
 
-  /// The same with the findings that the project accepts.
+  /// The settings in a project's folder.
+  public static Config settingsIn(Path folder) {
+    return ConfigReader.in(folder, found -> require(found, folder));
+  }
+
+  /// The settings beside a file, with the findings that the project accepts.
   public static Config settingsToVerify(Path named) {
     Config config = settings(named);
     Path file = AcceptedFile.beside(named);

@@ -48,6 +48,15 @@ public final class WholeFile {
         (_, made) -> made.setPermissions(PosixFilePermissions.fromString("rw-r--r--")));
   }
 
+  /// Writes a file that the user edits too. A link stays a link.
+  public static void save(Path target, Content content) throws IOException {
+    if (Files.exists(target)) {
+      replace(target.toRealPath(), content);
+    } else {
+      write(target, content);
+    }
+  }
+
   /// Puts other content into a file that is there: its mode stays, and its owner where that can be.
   public static void replace(Path target, Content content) throws IOException {
     write(target, content, WholeFile::copyModes);

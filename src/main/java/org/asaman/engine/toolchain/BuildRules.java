@@ -37,7 +37,42 @@ public enum BuildRules {
                     + "; upgrade asaman"));
   }
 
-  public boolean isFirst() {
+  /// Whether a toolchain names this revision. One that names none has the first.
+  public boolean isNamed() {
+    return this != FIRST;
+  }
+
+  /// Whether its lock has format 2.0, with a target for each Python.
+  public boolean hasLockTargets() {
+    return this != FIRST;
+  }
+
+  /// Whether the compilers harden their code, and build for one fixed processor.
+  public boolean configuresCompilers() {
+    return this != FIRST;
+  }
+
+  /// Whether `shipping.py` adds licences and data files to a wheel, and leaves out system
+  /// libraries.
+  public boolean shipsFiles() {
+    return this != FIRST;
+  }
+
+  public boolean pinsMesonWraps() {
+    return this != FIRST;
+  }
+
+  public boolean normalizesWheelNames() {
+    return this != FIRST;
+  }
+
+  /// Whether a wheel that does not load is a failed build, and not just a warning.
+  public boolean requiresLoading() {
+    return this != FIRST;
+  }
+
+  /// Whether a lock may pin a library by the very name that the source gives it.
+  public boolean allowsUnmappedLibraries() {
     return this == FIRST;
   }
 

@@ -46,7 +46,7 @@ record RootLayout(Store store) {
   /// Changes with each file that asaman adds to a root.
   static String additions(BuildRules rules) {
     return RootFolder.listings()
-        + (rules.isFirst() ? "" : text("hardening.specs") + text("rustc.sh"));
+        + (rules.configuresCompilers() ? text("hardening.specs") + text("rustc.sh") : "");
   }
 
   private static String text(String name) {
@@ -60,7 +60,7 @@ record RootLayout(Store store) {
     SequencedMap<CondaPackage, Digest> packages = new LinkedHashMap<>();
     unpacked.forEach((one, files) -> {
       SortedMap<String, Node> top = folders.read(files);
-      if (top.remove("info") instanceof Node.Folder(Digest info) && !spec.rules().isFirst()) {
+      if (top.remove("info") instanceof Node.Folder(Digest info) && spec.rules().shipsFiles()) {
         added.directory("usr/conda-info/" + one.name(), info);
       }
       packages.put(one, store.put(new Directory(top).toBytes()));
@@ -74,7 +74,7 @@ record RootLayout(Store store) {
     }
     Tree root = new Tree();
     root.directory("usr", folders.merge(names.store(store), merged));
-    if (!spec.rules().isFirst()) {
+    if (spec.rules().configuresCompilers()) {
       configureCompilers(merged, added);
     }
     LINKS.forEach(added::symlink);

@@ -57,7 +57,7 @@ public record ToolchainSpec(SortedMap<Component, String> versions, BuildRules ru
   /// @throws IllegalArgumentException if a version is malformed
   public ToolchainSpec {
     versions = Collections.unmodifiableSortedMap(new TreeMap<>(versions));
-    if (!rules.isFirst() && !versions.containsKey(Component.PYTHON)) {
+    if (rules.isNamed() && !versions.containsKey(Component.PYTHON)) {
       throw new IllegalArgumentException("only hermetic builds have build rules");
     }
     versions.forEach((component, version) -> {
@@ -151,7 +151,7 @@ public record ToolchainSpec(SortedMap<Component, String> versions, BuildRules ru
       all.add("python_abi * *_cp" + python().replace(".", "")); // neither PyPy nor free-threaded
       all.addAll(SHELL);
     }
-    if (!rules.isFirst()) {
+    if (rules.requiresLoading()) {
       all.add("libstdcxx"); // every Linux has it, so the load test must too
     }
     return all;
@@ -167,6 +167,6 @@ public record ToolchainSpec(SortedMap<Component, String> versions, BuildRules ru
     return versions.entrySet().stream()
             .map(one -> one.getKey() + "=" + one.getValue())
             .collect(Collectors.joining(","))
-        + (rules.isFirst() ? "" : RULES + rules);
+        + (rules.isNamed() ? RULES + rules : "");
   }
 }

@@ -1,11 +1,14 @@
 package org.asaman.formats.config;
 
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import org.asaman.formats.project.ProjectRoot;
+import org.asaman.formats.project.RealPath;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.SpecifierSet;
 import org.asaman.formats.requirements.Version;
@@ -26,7 +29,8 @@ public record Config(
     VerifyConfig verify,
     Optional<TrustConfig> trust,
     List<String> options,
-    Optional<RemoteConfig> remote) {
+    Optional<RemoteConfig> remote,
+    List<SyncTable> sync) {
 
   public static final Config NONE = empty("");
 
@@ -41,7 +45,8 @@ public record Config(
         VerifyConfig.NONE,
         Optional.empty(),
         List.of(),
-        Optional.empty());
+        Optional.empty(),
+        List.of());
   }
 
   /// The settings of one table, and the versions of the project that they are for.
@@ -72,6 +77,34 @@ public record Config(
         .findFirst();
   }
 
+  /// The table of `asaman sync` for a lock or requirements file.
+  public Optional<SyncTable> tableOf(Path input) {
+    return sync.stream()
+        .filter(table -> RealPath.ofEntry(table.input()).equals(RealPath.ofEntry(input)))
+        .findFirst();
+  }
+
+  /// These settings with the options of that table, if there is one. Its wheels lie at the
+  /// project's root.
+  public Config forInput(Path input) {
+    return tableOf(input)
+        .map(table -> {
+          List<String> words = new ArrayList<>(options);
+          words.removeIf(table::hides);
+          words.addAll(table.options());
+          if (words.stream().noneMatch(word -> word.startsWith("--output="))) {
+            words.add("--output=" + ProjectRoot.of(input).resolve("wheels"));
+          }
+          return with(words, sync);
+        })
+        .orElse(this);
+  }
+
+  Config with(List<String> words, List<SyncTable> tables) {
+    return new Config(
+        file, entries, seeds, binaries, onlyBinary, verify, trust, words, remote, tables);
+  }
+
   /// Where `asaman build` writes its wheels.
   public Path output() {
     return Path.of(option("--output").orElse("./wheels"));
@@ -83,7 +116,8 @@ public record Config(
   }
 
   public Config with(VerifyConfig other) {
-    return new Config(file, entries, seeds, binaries, onlyBinary, other, trust, options, remote);
+    return new Config(
+        file, entries, seeds, binaries, onlyBinary, other, trust, options, remote, sync);
   }
 
   /// These settings with what the command line adds to them.
@@ -97,7 +131,8 @@ public record Config(
         verify,
         trust,
         options,
-        remote);
+        remote,
+        sync);
   }
 
   private static Set<ProjectName> union(Set<ProjectName> one, Set<ProjectName> other) {

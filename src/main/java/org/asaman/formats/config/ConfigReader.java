@@ -27,6 +27,7 @@ import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.problem.Wording;
 import org.asaman.formats.project.InlineScript;
+import org.asaman.formats.project.ProjectRoot;
 import org.asaman.formats.requirements.Hash;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Requirement;
@@ -53,7 +54,7 @@ public record ConfigReader(Path folder) {
   private static final String KEYS =
       String.join(
           " ",
-          "packages seed allow-binary only-binary remote verify trust python timeout",
+          "packages seed allow-binary only-binary remote verify trust sync python timeout",
           TEXTS,
           PATHS,
           SWITCHES);
@@ -72,7 +73,7 @@ public record ConfigReader(Path folder) {
 
   private static final Pattern VARIABLE = Pattern.compile("[A-Za-z_][A-Za-z0-9_]*");
 
-  /// The settings that stand beside a file; none where there are none.
+  /// The settings that stand beside a file, or else those of the project that syncs it.
   ///
   /// @param trust refuses a settings file that a stranger may have put there, before it is parsed
   public static Config beside(Path requirements, Consumer<Path> trust) {
@@ -82,8 +83,28 @@ public record ConfigReader(Path folder) {
             .filter(found -> found.metadata().at("tool").has("asaman"));
     if (script.isPresent()) {
       trust.accept(script.get().file());
-      return new ConfigReader(folder).read(script.get().metadata().at("tool.asaman"), KEYS);
+      Config inline =
+          new ConfigReader(folder).read(script.get().metadata().at("tool.asaman"), KEYS);
+      return inline.with(
+          inline.options(), syncing(requirements, trust).map(Config::sync).orElse(List.of()));
     }
+    return ProjectRoot.settingsFolder(requirements).equals(folder)
+        ? in(folder, trust)
+        : syncing(requirements, trust).orElseGet(() -> in(folder, trust));
+  }
+
+  private static Optional<Config> syncing(Path input, Consumer<Path> trust) {
+    try {
+      return Optional.of(in(ProjectRoot.settingsFolder(input), trust))
+          .filter(root -> root.tableOf(input).isPresent());
+    } catch (AsamanException _) {
+      return Optional
+          .empty(); // only asaman sync and its verification need that file, and they report this
+    }
+  }
+
+  /// The settings in a folder; none where there are none.
+  public static Config in(Path folder, Consumer<Path> trust) {
     Path own = folder.resolve(FILE);
     Path pyproject = folder.resolve(PYPROJECT);
     Optional<Table> tool =
@@ -132,6 +153,7 @@ public record ConfigReader(Path folder) {
   private Config read(Table table, String keys) {
     table.allowOnly(keys, "");
     Table packages = table.tableOrEmpty("packages");
+    Table sync = table.tableOrEmpty("sync");
     return new Config(
         table.file(),
         packages.keys().stream().map(key -> entry(packages, key, PACKAGE_KEYS)).toList(),
@@ -143,8 +165,11 @@ public record ConfigReader(Path folder) {
             .map(new VerifyConfigReader(folder)::read)
             .orElse(VerifyConfig.NONE),
         table.tableIfAny("trust").map(this::trust),
-        options(table),
-        table.tableIfAny("remote").map(this::remote));
+        Stream.concat(options(table).stream(), python(table).stream()).toList(),
+        table.tableIfAny("remote").map(this::remote),
+        sync.keys().stream()
+            .map(name -> SyncTable.read(folder, sync, name, this::options))
+            .toList());
   }
 
   private List<String> options(Table table) {
@@ -160,15 +185,16 @@ public record ConfigReader(Path folder) {
         .forEach(words::add);
     Stream.of(SWITCHES.split(" ")).filter(table::isTrue).forEach(key -> words.add("--" + key));
     timeout(table).ifPresent(time -> words.add("--timeout=" + time.toSeconds()));
-    if (table.has("python")) {
-      String python = table.text("python");
-      if (!python.matches("[A-Za-z0-9.]+")) {
-        throw table.refuse(
-            "python", "'" + python + "' is not the name of a program", "write python3.12");
-      }
-      words.add("--python=" + python);
-    }
     return words;
+  }
+
+  private static Optional<String> python(Table table) {
+    Optional<String> python = table.textIfAny("python");
+    if (python.isPresent() && !python.get().matches("[A-Za-z0-9.]+")) {
+      throw table.refuse(
+          "python", "'" + python.get() + "' is not the name of a program", "write python3.12");
+    }
+    return python.map("--python="::concat);
   }
 
   /// A URL as it is; paths begin at the folder of the settings.

@@ -7,17 +7,14 @@ import java.util.ArrayList;
 import java.util.Deque;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.asaman.formats.requirements.ProjectName;
-import org.asaman.formats.requirements.RequirementLine;
-import org.asaman.formats.requirements.Target;
 import org.asaman.formats.toml.Table;
 
 /// The dependencies in the `pyproject.toml` beside a lock.
-public record DeclaredProject(Table root) {
+record DeclaredProject(Table root) {
   /// Empty if there is no such file, or it describes no project.
   static Optional<DeclaredProject> beside(Path lock) {
     return Optional.of(lock.resolveSibling("pyproject.toml"))
@@ -26,32 +23,27 @@ public record DeclaredProject(Table root) {
         .filter(found -> found.root.has("project") || !found.tool("poetry").keys().isEmpty());
   }
 
-  /// The dependencies that the lock has in no fitting version. None if the project overrides any.
-  public static List<String> unmetBy(
-      Path lock, List<RequirementLine> locked, Map<String, String> markers) {
-    return beside(lock)
-        .filter(project ->
-            !project.tool("pdm").has("resolution")
-                && !project.tool("uv").has("override-dependencies")
-                && !project.tool("uv").has("exclude-dependencies"))
-        .stream()
-        .flatMap(project -> project.dependencies().stream())
-        .filter(edge -> edge.applies().test(markers))
-        .filter(edge ->
-            locked.stream()
-                .map(RequirementLine::target)
-                .noneMatch(target ->
-                    target.name().equals(Optional.of(edge.name()))
-                        && (!(target instanceof Target.Named named)
-                            || named
-                                .requirement()
-                                .specifier()
-                                .pin()
-                                .map(edge.allows()::test)
-                                .orElse(true))))
-        .map(edge -> edge.name().value())
-        .distinct()
+  /// Its dependencies, with those of all extras and groups.
+  List<DependencyEdge> all() {
+    return Stream.of(
+            dependencies(),
+            extras().stream().flatMap(name -> extra(name).stream()).toList(),
+            ofGroups(Set.copyOf(groups())),
+            DependencyEdge.parseAll(tool("uv"), "dev-dependencies"))
+        .flatMap(List::stream)
         .toList();
+  }
+
+  /// Whether its lock may have other versions than it requires.
+  boolean hasOverrides() {
+    return Stream.of("overrides", "excludes").anyMatch(tool("pdm").tableOrEmpty("resolution")::has)
+        || Stream.of("override-dependencies", "exclude-dependencies").anyMatch(tool("uv")::has);
+  }
+
+  /// Whether only a build tells some of its dependencies.
+  boolean isDynamic() {
+    return project().texts("dynamic").stream().anyMatch(key -> key.endsWith("dependencies"))
+        && !tool("poetry").has("dependencies");
   }
 
   Optional<ProjectName> name() {

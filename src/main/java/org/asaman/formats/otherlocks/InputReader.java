@@ -19,6 +19,7 @@ import org.asaman.formats.problem.Problem;
 import org.asaman.formats.project.LocalProjects;
 import org.asaman.formats.project.ProjectFiles;
 import org.asaman.formats.requirements.LocalFolder;
+import org.asaman.formats.requirements.Marker;
 import org.asaman.formats.requirements.PipedInput;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.RequirementLine;
@@ -52,6 +53,17 @@ public record InputReader(
       return lock.map(LockContents::all).orElseGet(() -> requirements.orElseThrow().lines());
     }
 
+    /// The same as a build reads them, with the paths and hashes of their archives.
+    public List<RequirementLine> buildable() {
+      try {
+        return lock.map(contents ->
+                contents.select(Selection.TO_BUILD.withAll(true, true), () -> Marker.ANY_PLATFORM))
+            .orElseGet(this::all);
+      } catch (AsamanException _) {
+        return all(); // a group that nobody chose must not stop a run
+      }
+    }
+
     /// The user's own projects that it lists for an installation.
     public List<LocalFolder> folders(Selection selection, Map<String, String> markers) {
       return lock
@@ -73,12 +85,17 @@ public record InputReader(
 
   /// Reads a file once, for any interpreter.
   public Parsed parse(Path file) {
+    return parse(file, Path.of(""));
+  }
+
+  /// The same, where the relative paths of a requirements file begin at `here`.
+  public Parsed parse(Path file, Path here) {
     List<Problem> problems = new ArrayList<>();
     Optional<LockContents> lock = ParsedLock.Format.of(file).map(format -> format.read(file));
     return new Parsed(
         file,
         lock,
-        lock.isPresent() ? Optional.empty() : Optional.of(requirements(file, problems)),
+        lock.isPresent() ? Optional.empty() : Optional.of(requirements(file, here, problems)),
         problems);
   }
 
@@ -202,7 +219,7 @@ public record InputReader(
     }
   }
 
-  private RequirementsFile requirements(Path file, List<Problem> problems) {
+  private RequirementsFile requirements(Path file, Path here, List<Problem> problems) {
     if (selection.hasNames()) {
       throw AsamanException.badFile(
           file, "has no groups or extras", "name a lock file, or leave out --group and --extra");
@@ -213,7 +230,6 @@ public record InputReader(
           "lists the wheels that you built, not their sources",
           "name the file that it was made from");
     }
-    Path here = Path.of("");
     return new RequirementsReader(
             environment, here, selection.installed(), new LocalProjects(here, file)::identify)
         .read(file, problems);

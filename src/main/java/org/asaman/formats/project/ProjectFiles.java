@@ -100,7 +100,9 @@ public final class ProjectFiles {
   /// The folder of the project that a file belongs to.
   public static Path folderOf(Path file) {
     Path folder = file.resolveSibling("");
-    return folder.endsWith(FOLDER) ? folder.resolveSibling("") : folder;
+    return folder.toAbsolutePath().normalize().endsWith(FOLDER)
+        ? folder.resolve("..").normalize()
+        : folder;
   }
 
   /// A path beside the settings that decide the file's verification. A `requirements` folder

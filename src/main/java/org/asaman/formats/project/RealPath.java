@@ -18,6 +18,12 @@ public final class RealPath {
     }
   }
 
+  /// The same, where the last name stays even if it is a link.
+  public static Path ofEntry(Path path) {
+    Path absolute = path.toAbsolutePath().normalize();
+    return of(absolute.resolveSibling("")).resolve(String.valueOf(absolute.getFileName()));
+  }
+
   /// Whether a path passes through a folder whose links lead elsewhere for each process.
   public static boolean dependsOnProcess(Path path) {
     return Stream.iterate(path, Objects::nonNull, Path::getParent)

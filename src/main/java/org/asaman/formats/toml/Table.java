@@ -104,6 +104,15 @@ public final class Table {
     return new Table(file, result, TomlPosition.positionAt(1, 1));
   }
 
+  /// The same for a text that may be damaged. It lacks what cannot be parsed.
+  public static Table parseWhatItCan(String file, String text) {
+    try {
+      return new Table(file, Toml.parse(text, TomlVersion.V1_1_0), TomlPosition.positionAt(1, 1));
+    } catch (RuntimeException _) {
+      return parse(file, "", "");
+    }
+  }
+
   public String file() {
     return file;
   }

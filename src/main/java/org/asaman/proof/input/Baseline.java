@@ -43,7 +43,7 @@ public record Baseline(String reference, Map<String, String> environment) {
   ///
   /// @param file it need not exist
   /// @param root holds the copies of the revision's files
-  record Earlier(Path file, Path root, Optional<Revision> revision) {
+  public record Earlier(Path file, Path root, Optional<Revision> revision) {
     /// Replaces the paths of copies with those of today's files.
     String relocate(String text) {
       return revision
@@ -55,7 +55,7 @@ public record Baseline(String reference, Map<String, String> environment) {
     }
 
     /// Copies the files that a requirements file includes, level by level.
-    void completeIncludes(InputReader reader) {
+    public void completeIncludes(InputReader reader) {
       if (revision.isPresent() && !InputReader.isLock(file)) {
         Set<Path> asked = new HashSet<>(Set.of(file));
         List<Path> open;
@@ -68,7 +68,11 @@ public record Baseline(String reference, Map<String, String> environment) {
 
     /// The settings of the revision, with the patches that they name.
     Config settings() {
-      Path beside = ProjectFiles.besideSettings(file);
+      return settings(ProjectFiles.besideSettings(file));
+    }
+
+    /// The same for those beside a path of the copy.
+    public Config settings(Path beside) {
       for (String name : List.of("asaman.toml", "pyproject.toml")) {
         Path path = beside.resolveSibling(name);
         if (Files.isRegularFile(path)) {
@@ -97,7 +101,7 @@ public record Baseline(String reference, Map<String, String> environment) {
   ///
   /// @param input its folder is a real path
   /// @param scratch an empty folder
-  Earlier of(Path input, Path scratch) throws IOException {
+  public Earlier of(Path input, Path scratch) throws IOException {
     Revision revision;
     try {
       revision = Revision.find(input.resolveSibling(""), reference, environment);

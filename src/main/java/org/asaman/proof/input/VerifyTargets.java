@@ -24,6 +24,7 @@ import org.asaman.engine.installer.Installer;
 import org.asaman.engine.lockfile.LockedInterpreter;
 import org.asaman.engine.plan.RequirementsInput;
 import org.asaman.engine.rebuild.RecipeBuilds;
+import org.asaman.engine.records.RecordedBuild;
 import org.asaman.engine.records.RecordedWheel;
 import org.asaman.engine.records.UserLocks;
 import org.asaman.engine.service.BuildService;
@@ -60,7 +61,7 @@ public final class VerifyTargets {
       Pattern.compile(
           "(?i).*\\.(txt|in|lock|toml|json|gz|zip)|v?env|dist|wheels|wheelhouse|downloads|requirements");
 
-  private static final Pattern WHEEL = Pattern.compile(".*\\.whl");
+  private static final Pattern WHEEL = Pattern.compile("(?s).*\\.whl");
 
   /// Locks and requirements files.
   public final List<Path> files = new ArrayList<>();
@@ -79,6 +80,12 @@ public final class VerifyTargets {
 
   /// Wheels with their build records.
   public final List<RecordedWheel> recorded = new ArrayList<>();
+
+  /// The planned wheels of synced projects.
+  public final List<SyncedWheels> synced = new ArrayList<>();
+
+  /// Their Pythons, and what `--since` left out of them.
+  public Coverage ofSynced = Coverage.NONE;
 
   public final List<VirtualEnvironment> environments = new ArrayList<>();
 
@@ -308,7 +315,7 @@ public final class VerifyTargets {
   }
 
   /// @param named whether the user named the wheel, and not its folder
-  private void wheel(Path path, boolean named) {
+  public void wheel(Path path, boolean named) {
     if (Files.notExists(Path.of(path + BuildRecord.SUFFIX))) {
       originals.add(Original.OnDisk.of(path));
       return;
@@ -482,5 +489,13 @@ public final class VerifyTargets {
                 && file.sdist().isPresent()
                 && file.name().fileName().equals(wheel.filename())
                 && file.digest().hash().equals(wheel.sha256()));
+  }
+
+  /// All wheels that asaman built.
+  public List<RecordedWheel> ownWheels() {
+    return Stream.concat(
+            recorded.stream(),
+            synced.stream().flatMap(one -> one.built().stream()).map(RecordedBuild::wheel))
+        .toList();
   }
 }

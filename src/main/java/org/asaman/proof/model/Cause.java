@@ -34,6 +34,8 @@ public enum Cause {
   NO_RECORD("it has no build record, so asaman did not build it"),
   OTHER_INPUTS(
       "its build record, recipe or lock names inputs that your files or its source do not give"),
+  CHANGED("it was changed after its build: two rebuilds agree with each other, and not with it"),
+  NOT_IN_PLAN("a generated file is not what your lock and your settings ask for"),
   NO_WHEEL("no such wheel is published: pip builds it from the source distribution"),
   UNREADABLE("the wheel or the source distribution is damaged, or has another hash"),
   NO_ANSWER("an index or a tool did not answer: run it again"),

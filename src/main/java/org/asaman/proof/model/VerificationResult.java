@@ -8,6 +8,7 @@ import org.asaman.formats.requirements.Origin;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Version;
 import org.asaman.formats.requirements.Whence;
+import org.asaman.proof.recipe.InputsUsed;
 import org.asaman.proof.recipe.RebuildAttempt;
 
 /// All that the checks found out about one wheel.
@@ -169,5 +170,23 @@ public record VerificationResult(
   public VerificationResult at(Optional<Origin> other) {
     return new VerificationResult(
         artifact, outcome, source, screening, attempt, publication, votes, other);
+  }
+
+  /// Whether it is among the user's own wheels, and their files say this much of it.
+  public boolean hasInputs(InputsUsed.Kind kind) {
+    return attempt.inputs().filter(used -> used.kind() == kind).isPresent();
+  }
+
+  /// The result of a generated file that contradicts the plan of a synced project. Nothing can let
+  /// it pass.
+  public static VerificationResult notInPlan(Artifact file, String why) {
+    return of(
+        file,
+        WheelOutcome.of(
+            file.release().isPresent() ? Result.UNKNOWN : Result.DIFFERS,
+            why,
+            List.of(Cause.NOT_IN_PLAN),
+            List.of(),
+            List.of()));
   }
 }

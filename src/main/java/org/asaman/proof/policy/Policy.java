@@ -23,15 +23,18 @@ import org.asaman.proof.model.Strictness;
 import org.asaman.proof.model.VerificationResult;
 import org.asaman.proof.model.Votes;
 import org.asaman.proof.model.WheelOutcome;
+import org.asaman.proof.recipe.InputsUsed;
 
 /// Turns outcomes, settings and accepted findings into decisions. Exit codes and the server follow
 /// these alone. It reads and writes nothing.
 ///
 /// @param require the worst result that passes
 public record Policy(Result require, VerifyConfig config) {
-  /// These are or may be faults of the run, or files that the index has withdrawn.
+  /// These are or may be faults of the run, files that the index has withdrawn, or own wheels that
+  /// somebody changed.
   private static final Set<Cause> NEVER_ACCEPTED =
-      Set.of(Cause.NO_ANSWER, Cause.UNREADABLE, Cause.NOT_IN_INDEX, Cause.OLD_PYTHON);
+      Set.of(
+          Cause.NO_ANSWER, Cause.UNREADABLE, Cause.NOT_IN_INDEX, Cause.OLD_PYTHON, Cause.CHANGED);
 
   /// The policy of the settings; a `require` from the command line overrides theirs.
   public static Policy of(Optional<ResultWord> require, VerifyConfig config) {
@@ -127,7 +130,8 @@ public record Policy(Result require, VerifyConfig config) {
               && confirmed
               && bestWithoutRebuild(!pure).isAsGoodAs(require) ->
           Ruling.PASSES;
-      case NotRun _ when wheel.has(Cause.NO_WHEEL) -> Ruling.NOT_COUNTED;
+      case NotRun _ when wheel.has(Cause.NO_WHEEL) || wheel.hasInputs(InputsUsed.Kind.HASH_ONLY) ->
+          Ruling.NOT_COUNTED;
       case NotRun _ ->
           confirmed || wheel.votes().orElseThrow().fromHere() ? Ruling.FAILS : Ruling.UNCONFIRMED;
     };
@@ -171,6 +175,7 @@ public record Policy(Result require, VerifyConfig config) {
         || (wheel.artifact().release().isPresent()
             && !wheel.has(Cause.QUARANTINED)
             && !wheel.has(Cause.OTHER_INPUTS)
+            && !wheel.has(Cause.NOT_IN_PLAN)
             && !wheel.isAltered()
             && !disputed);
   }

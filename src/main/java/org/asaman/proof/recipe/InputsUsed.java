@@ -22,6 +22,9 @@ public record InputsUsed(
     SOURCE_ONLY,
     /// The user's lock has it, and it is the published wheel.
     PUBLISHED,
+    /// The settings choose the published wheel, and it has no sdist. It has the hash in the user's
+    /// lock.
+    HASH_ONLY,
     /// The project has a lock, without this wheel.
     NOT_IN_LOCK,
     NO_LOCK;

@@ -157,9 +157,14 @@ public record Rebuilder(
     }
 
     /// What is built of the record's inputs is not the wheel that was given.
-    private Verdict otherThan(RecordedWheel wheel, String fileName) {
+    private Verdict otherThan(RecordedWheel wheel, String fileName) throws InterruptedException {
       Rebuilt.Wheel then = new Rebuilt.Wheel(fileName, store.putFile(wheel.wheel()), ready.raw());
       made.add(new Rebuild("nothing", ready.digest().hash()));
+      made.add(
+          comparer.told(
+              "nothing",
+              new VariedRebuilds(rebuilds, ready, false)
+                  .of(Set.of(), Round.values()[0], false, 1)));
       List<StressFinding> causes =
           explained(
               RecordInputs.between(wheel.record(), rebuilds.record(ready)),

@@ -3,13 +3,14 @@ package org.asaman.proof.verify;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.HashMap;
+import java.util.IdentityHashMap;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.asaman.engine.event.Listener;
@@ -60,32 +61,32 @@ record BuildRecordCheck(
 
   private static final int MOST_SHOWN = 20;
 
-  Map<RecordedWheel, VerificationResult> rebuild(List<RecordedBuild> builds)
+  Map<RecordedBuild, VerificationResult> rebuild(List<RecordedBuild> builds)
       throws InterruptedException {
-    Map<RecordedWheel, VerificationResult> results = new HashMap<>();
-    Map<RecordedWheel, Votes> votes = new HashMap<>();
+    Map<RecordedBuild, VerificationResult> results = new IdentityHashMap<>();
+    Map<RecordedBuild, Votes> votes = new IdentityHashMap<>();
     Map<RecordedBuild.Batch, List<RecordedBuild>> batches = new LinkedHashMap<>();
     for (RecordedBuild build : builds) {
       RecordedWheel wheel = build.wheel();
       Optional<VerificationResult> settled =
           refusal(build)
               .map(outcome -> result(build, outcome, RebuildAttempt.NONE, Optional.empty()));
-      if (settled.isEmpty() && witnesses.isPresent()) {
+      if (settled.isEmpty() && witnesses.isPresent() && wheel.hasRecordedHash()) {
         Votes said = witnesses.get().ask(Witnesses.Question.of(wheel.record(), build.expected()));
-        votes.put(wheel, said);
+        votes.put(build, said);
         settled = signed(build, said);
       }
       settled.ifPresentOrElse(
-          result -> results.put(wheel, result),
+          result -> results.put(build, result),
           () -> batches.computeIfAbsent(build.batch(), _ -> new ArrayList<>()).add(build));
     }
     for (List<RecordedBuild> batch : batches.values()) {
       Iterator<List<Verdict>> verdicts = verdicts(batch).iterator();
       for (RecordedBuild build : batch) {
         VerificationResult result = rebuilt(build, verdicts.next().getFirst());
-        Votes said = votes.get(build.wheel());
+        Votes said = votes.get(build);
         results.put(
-            build.wheel(),
+            build,
             said == null
                 ? result
                 : compared(result.countedWith(said), said, build.wheel().wheel()));
@@ -235,16 +236,25 @@ record BuildRecordCheck(
                                 ? ""
                                 : " (in " + String.join(", ", cause.members()) + ")"))
                     .toList());
+    if (same && !build.wheel().hasRecordedHash()) {
+      return VerificationResult.notInPlan(
+          Artifact.of(build.wheel().name(), verdict.sha256()),
+          "its build record has another hash; run asaman sync");
+    }
     return result(
         build,
-        WheelOutcome.of(
-            same ? Result.MATCH : verdict.problem().isPresent() ? Result.UNKNOWN : Result.DIFFERS,
-            !detail.isEmpty()
-                ? detail.getFirst()
-                : same ? "" : "your files give " + verdict.filename(),
-            verdict.problem().map(BuildRecordCheck::cause).stream().toList(),
-            Stream.concat(detail.stream(), verdict.notes().stream()).toList(),
-            List.of()),
+        wasChanged(build, verdict)
+            ? changed(build.wheel(), verdict)
+            : WheelOutcome.of(
+                same
+                    ? Result.MATCH
+                    : verdict.problem().isPresent() ? Result.UNKNOWN : Result.DIFFERS,
+                !detail.isEmpty()
+                    ? detail.getFirst()
+                    : same ? "" : "your files give " + verdict.filename(),
+                verdict.problem().map(BuildRecordCheck::cause).stream().toList(),
+                Stream.concat(detail.stream(), verdict.notes().stream()).toList(),
+                List.of()),
         new RebuildAttempt(
             "",
             Optional.empty(),
@@ -253,6 +263,38 @@ record BuildRecordCheck(
             verdict.rebuilds().size(),
             verdict.time()),
         verdict.record().filter(_ -> same));
+  }
+
+  /// Two rebuilds agree, and no other compiler or Python can explain the difference.
+  private static boolean wasChanged(RecordedBuild build, Verdict verdict) {
+    List<String> hashes = verdict.rebuilds().stream().map(Verdict.Rebuild::sha256).toList();
+    return hashes.size() > 1
+        && Set.copyOf(hashes).size() == 1
+        && !hashes.contains(verdict.sha256())
+        && verdict
+            .record()
+            .filter(first -> first.wheel().sha256().equals(hashes.getFirst()))
+            .isPresent()
+        && (build.plan().toolchain().filter(pinned -> pinned.spec().isHermetic()).isPresent()
+            || verdict.causes().stream().allMatch(cause -> cause.inputs().isEmpty()));
+  }
+
+  private static WheelOutcome changed(RecordedWheel wheel, Verdict verdict) {
+    List<Finding> files = new ArrayList<>();
+    verdict.causes().stream()
+        .flatMap(cause -> cause.differences().stream())
+        .distinct()
+        .filter(
+            one -> one.kind() != Difference.Kind.ARCHIVE && one.kind() != Difference.Kind.RECORD)
+        .collect(Collectors.groupingBy(Difference::member, TreeMap::new, Collectors.toList()))
+        .forEach(
+            (path, lines) -> files.add(new Finding(Rule.CHANGED_FILE, path, true, true, lines)));
+    return WheelOutcome.of(
+        Result.DIFFERS,
+        wheel.wheel() + " was changed: two rebuilds agree with each other, and not with it",
+        List.of(Cause.CHANGED),
+        List.of(),
+        files);
   }
 
   private static Cause cause(Problem problem) {

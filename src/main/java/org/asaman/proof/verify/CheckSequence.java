@@ -1,7 +1,7 @@
 package org.asaman.proof.verify;
 
 import java.util.ArrayList;
-import java.util.HashMap;
+import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -14,7 +14,6 @@ import org.asaman.engine.event.Listener;
 import org.asaman.engine.fetch.SourcePackage;
 import org.asaman.engine.process.Parallel;
 import org.asaman.engine.records.RecordedBuild;
-import org.asaman.engine.records.RecordedWheel;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.requirements.Version;
 import org.asaman.proof.check.rebuild.Siblings;
@@ -84,7 +83,7 @@ record CheckSequence(
 
     // Then check both links. A quick run does so at once, and any other shows all screens before it
     // builds.
-    Map<RecordedWheel, VerificationResult> rebuilt = new HashMap<>();
+    Map<RecordedBuild, VerificationResult> rebuilt = new IdentityHashMap<>();
     Parallel.Work<ReleasePlan, List<VerificationResult>> check =
         plan -> progress.finished(plan, check(plan, screened, rebuilt, depth));
     if (options.quick()) {
@@ -115,15 +114,12 @@ record CheckSequence(
   private List<VerificationResult> check(
       ReleasePlan plan,
       Map<Original, VerificationResult> screened,
-      Map<RecordedWheel, VerificationResult> rebuilt,
+      Map<RecordedBuild, VerificationResult> rebuilt,
       Function<Original, Depth> depth)
       throws InterruptedException {
     List<VerificationResult> results = new ArrayList<>();
     for (VerificationResult result :
-        plan.recorded()
-            .map(build -> rebuilt.get(build.wheel()))
-            .map(List::of)
-            .orElse(plan.settled())) {
+        plan.recorded().map(rebuilt::get).map(List::of).orElse(plan.settled())) {
       // Without a published wheel, the lock or the build record names the sdist.
       boolean fromSdist =
           result.has(Cause.NO_WHEEL)

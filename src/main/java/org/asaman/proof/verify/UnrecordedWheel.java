@@ -1,6 +1,5 @@
 package org.asaman.proof.verify;
 
-import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import org.asaman.engine.index.Hashes;
@@ -26,9 +25,7 @@ record UnrecordedWheel(Original.OnDisk wheel, ExpectedInputs expected) {
           "has no build record, and %s builds it from source; delete it and run asaman build, or run asaman lock --only-binary %s"
               .formatted(expected.deciding(), wheel.name().name()));
     }
-    return allowed.isEmpty()
-            || !Collections.disjoint(
-                allowed, Hashes.of(wheel.path(), allowed.stream().map(Hash::algorithm).toList()))
+    return allowed.isEmpty() || Hashes.hasAny(wheel.path(), allowed)
         ? Optional.empty()
         : refusal(
             "has neither a build record nor a hash of "

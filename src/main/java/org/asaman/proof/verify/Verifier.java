@@ -9,12 +9,15 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.asaman.engine.event.Listener;
 import org.asaman.engine.index.Lazy;
 import org.asaman.engine.index.PackageIndex;
 import org.asaman.engine.output.WheelFolder;
+import org.asaman.engine.process.Parallel;
 import org.asaman.engine.python.Interpreter;
 import org.asaman.engine.rebuild.RecipeBuilds;
 import org.asaman.engine.records.RecordedWheel;
@@ -35,7 +38,9 @@ import org.asaman.proof.evidence.Witnesses;
 import org.asaman.proof.input.HostedWheels;
 import org.asaman.proof.input.LockDiff;
 import org.asaman.proof.input.Original;
+import org.asaman.proof.input.SyncedWheels;
 import org.asaman.proof.input.VerifyTargets;
+import org.asaman.proof.input.WheelSelector;
 import org.asaman.proof.model.Coverage;
 import org.asaman.proof.model.Dependency;
 import org.asaman.proof.model.Finding;
@@ -44,6 +49,7 @@ import org.asaman.proof.model.RepositoryOutcome;
 import org.asaman.proof.model.VerificationResult;
 import org.asaman.proof.model.Votes;
 import org.asaman.proof.policy.Verification;
+import org.asaman.proof.recipe.InputsUsed;
 import org.asaman.proof.verify.CheckSequence.Depth;
 
 /// The one way to verify wheels, for `asaman verify`, `evidence` and `serve`.
@@ -54,6 +60,7 @@ public record Verifier(BuildService service, VerifyOptions options, Listener lis
     refuseIf(
         options.quick()
             && (!targets.recorded.isEmpty()
+                || !targets.synced.isEmpty()
                 || targets.originals.stream().anyMatch(Original.ByRecipe.class::isInstance)),
         "recipes and wheels with a build record need a rebuild",
         "leave out --quick");
@@ -67,7 +74,7 @@ public record Verifier(BuildService service, VerifyOptions options, Listener lis
         "a virtual environment is for one platform",
         "leave out --all-platforms, or name a lock file");
     List<VerificationResult> results = new ArrayList<>();
-    Coverage coverage = Coverage.NONE;
+    Coverage coverage = targets.ofSynced;
     Lazy<UserLocks> locks = new Lazy<>(() -> service.userLocks(request, listener));
     List<UnrecordedWheel> unrecorded = unrecorded(targets, locks);
     unrecorded.forEach(one ->
@@ -107,7 +114,41 @@ public record Verifier(BuildService service, VerifyOptions options, Listener lis
           new Verifier(service, options, BuildService.once(listener))
               .verifyRecorded(targets.recorded, locks.get()));
     }
+    for (SyncedWheels wheels : targets.synced) {
+      results.addAll(
+          new Verifier(service, options, BuildService.once(listener)).verifySynced(wheels));
+    }
     return options.policy().decide(onceEach(results), coverage);
+  }
+
+  private List<VerificationResult> verifySynced(SyncedWheels wheels) throws InterruptedException {
+    try (BuildService.HostedBuilds builds =
+        service.hosted(wheels.request(), wheels.input(), listener)) {
+      WheelSelector selector =
+          new WheelSelector(
+              service.store(),
+              builds.index(),
+              builds.builds().getFirst().interpreter(),
+              HostedWheels.Kind.BEST,
+              true);
+      List<ReleasePlan> plans =
+          new ArrayList<>(wheels.built().stream().map(ReleasePlan::of).toList());
+      plans.addAll(
+          Parallel.fetch(
+              wheels.published(),
+              wheel ->
+                  new TakenWheel(wheel).plan(selector, options.policy().requiresRepository())));
+      Set<String> taken =
+          wheels.published().stream()
+              .map(wheel -> wheel.name().name().value())
+              .collect(Collectors.toSet());
+      return checks(builds).run(plans, _ -> Depth.REBUILD, listener).stream()
+          .map(result ->
+              taken.contains(result.artifact().project())
+                  ? TakenWheel.marked(result, InputsUsed.Kind.PUBLISHED)
+                  : result)
+          .toList();
+    }
   }
 
   private static List<UnrecordedWheel> unrecorded(

@@ -56,7 +56,7 @@ class LockTargetsTest {
         Files.writeString(
             folder.resolve("r.build.toml"),
             (START + text).replace("@", "1 sha256:" + "0".repeat(64)));
-    return LockFile.read(file, folder.resolve("r.txt"), true).orElseThrow();
+    return LockFile.read(file, folder.resolve("r.txt"), LockAuthor.SYNC).orElseThrow();
   }
 
   private static String conflict(String ours, String theirs) {
@@ -93,12 +93,13 @@ class LockTargetsTest {
                 + target("3.11", "3-0")
                 + entry("a", "1", ""));
     PackageChoice choice =
-        PackageChoice.parse(List.of("--extra=db", "--all-groups", "--only-binary=b"), true);
+        PackageChoice.parse(
+            List.of("--extra=db", "--all-groups", "--only-binary=b"), LockAuthor.SYNC);
     Path file = folder.resolve("r.build.toml");
     assertThat(LockFile.write(lock, choice, file)).isTrue();
     assertThat(LockFile.read(folder.resolve("r.txt"))).contains(lock);
     assertThat(LockFile.choice(file)).isEqualTo(choice);
-    assertThatThrownBy(() -> PackageChoice.parse(List.of("--sandbox=none"), true))
+    assertThatThrownBy(() -> PackageChoice.parse(List.of("--sandbox=none"), LockAuthor.SYNC))
         .hasMessageContaining("chooses no packages");
   }
 

@@ -24,10 +24,11 @@ public final class AcceptedFiles {
   private AcceptedFiles() {}
 
   /// Reads them as they are now. Inputs whose files lead to the same place are one project.
-  static Projects read(VerifyTargets targets, Policy policy) {
+  ///
+  /// @param settings a path beside those that count if no file is named
+  static Projects read(VerifyTargets targets, Path settings, Policy policy) {
     Map<Path, List<Path>> inputs = new LinkedHashMap<>();
-    for (Path input :
-        targets.files.isEmpty() ? List.of(Path.of("pyproject.toml")) : targets.files) {
+    for (Path input : targets.files.isEmpty() ? List.of(settings) : targets.files) {
       inputs.computeIfAbsent(target(of(input)), _ -> new ArrayList<>()).add(input);
     }
     return new Projects(
@@ -69,11 +70,7 @@ public final class AcceptedFiles {
     }
     byte[] text = AcceptedFile.read(file).changed(added, dropped).getBytes(UTF_8);
     try {
-      if (Files.exists(file)) {
-        WholeFile.replace(target(file), out -> out.write(text));
-      } else {
-        WholeFile.write(file, out -> out.write(text));
-      }
+      WholeFile.save(file, out -> out.write(text));
     } catch (IOException e) {
       throw AsamanException.badFile(file, "cannot be written", e, "check its folder's permissions");
     }

@@ -92,8 +92,8 @@ public final class BuildCommand extends ProgramCommand {
   @Mixin RemoteOptions remote = new RemoteOptions();
 
   @Override
-  public Optional<Path> project() {
-    return Optional.of(what.first());
+  public List<String> defaults() {
+    return what.defaults(release);
   }
 
   @Override

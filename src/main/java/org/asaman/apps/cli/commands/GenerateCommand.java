@@ -20,13 +20,14 @@ import org.asaman.apps.generate.RecordCheck;
 import org.asaman.apps.generate.VerifiedFile;
 import org.asaman.apps.generate.VerifiedFileCheck;
 import org.asaman.apps.generate.VerifiedNotes;
+import org.asaman.apps.sync.SyncProject;
 import org.asaman.engine.event.Event;
 import org.asaman.engine.event.Listener;
 import org.asaman.engine.index.Lazy;
 import org.asaman.engine.index.PackageIndex;
-import org.asaman.engine.lockfile.LockFile;
 import org.asaman.engine.lockfile.PackageChoice;
 import org.asaman.engine.output.WheelFolder;
+import org.asaman.engine.plan.InputFiles;
 import org.asaman.engine.python.Interpreter;
 import org.asaman.engine.request.BuildRequest;
 import org.asaman.engine.service.BuildService;
@@ -160,7 +161,7 @@ public final class GenerateCommand extends ProgramCommand {
         inputs.size() > 1 && output.isPresent(),
         "-o names one file, and several are checked",
         "leave it out");
-    Path usual = Owners.settings(inputs.getFirst()).output();
+    Path usual = Owners.settings(inputs.getFirst()).forInput(inputs.getFirst()).output();
     // A pylock.toml is of no use without the wheels that it names by their paths.
     boolean unseen =
         wheels.isEmpty() && format == OutputFormat.REQUIREMENTS && Files.notExists(usual);
@@ -206,6 +207,7 @@ public final class GenerateCommand extends ProgramCommand {
   private record Selected(RequirementsFile file, Supplier<Map<String, String>> markers) {}
 
   private List<Selected> read(Path requirement, Selection chosen) {
+    SyncProject.requireUsableLock(requirement, console.environment());
     List<Selected> all = new ArrayList<>();
     for (Supplier<Map<String, String>> markers : pythons(requirement)) {
       List<Problem> problems = new ArrayList<>();
@@ -224,9 +226,11 @@ public final class GenerateCommand extends ProgramCommand {
     Lazy<Interpreter> here =
         new Lazy<>(() ->
             Interpreter.probe(python.orElse(BuildRequest.DEFAULT_PYTHON), console.environment()));
-    return python.isPresent() || LockFile.saysHermetic(LockFile.of(requirement)).isEmpty()
+    InputFiles.Lock beside =
+        new InputFiles(console.environment(), Selection.TO_BUILD).lockOf(requirement);
+    return python.isPresent() || beside.hermetic().isEmpty()
         ? List.of(() -> here.get().markers())
-        : LockFile.read(requirement).orElseThrow().all().stream()
+        : beside.content().get().orElseThrow().all().stream()
             .<Supplier<Map<String, String>>>map(
                 lock -> new Lazy<>(() -> lock.interpreter().markers(here)))
             .toList();
@@ -234,7 +238,7 @@ public final class GenerateCommand extends ProgramCommand {
 
   /// What `asaman sync` chose for this file.
   private static Optional<Selection> synced(Path requirement) {
-    return Optional.of(LockFile.choice(LockFile.of(requirement)))
+    return Optional.of(PackageChoice.of(requirement))
         .filter(PackageChoice::synced)
         .map(PackageChoice::selection);
   }
@@ -246,7 +250,8 @@ public final class GenerateCommand extends ProgramCommand {
           throw AsamanException.badFile(folder, "not found", "name the folder of your wheels");
         });
     return WheelFolder.in(
-        wheels.orElseGet(() -> Owners.settings(requirement).output()), requirement);
+        wheels.orElseGet(() -> Owners.settings(requirement).forInput(requirement).output()),
+        requirement);
   }
 
   private VerifiedFile generate(

@@ -1,11 +1,14 @@
 package org.asaman.apps.cli.commands;
 
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import org.asaman.apps.cli.terminal.ChangeText;
 import org.asaman.apps.cli.terminal.ExitCode;
+import org.asaman.apps.sync.Sync;
+import org.asaman.apps.sync.SyncChange;
 import org.asaman.engine.lockfile.BuildLock;
 import org.asaman.engine.lockfile.GraphFormat;
 import org.asaman.engine.lockfile.LockFile;
@@ -111,9 +114,19 @@ public final class LockCommand extends ProgramCommand {
         LockFile.choice(file).options().stream()
             .filter(option -> !request.packages().options().contains(option))
             .toList();
+    List<SyncChange> changes = new ArrayList<>();
     BuildService.Locked locked =
-        engine(common, (service, progress) -> service.lock(request, choice, progress));
+        engine(
+            common,
+            (service, progress) -> {
+              BuildService.Locked made = service.lock(withStatedPython(request), choice, progress);
+              if (request.packages().stated().isPresent()) {
+                new Sync(service, progress, changes::add).record(request, made.lock());
+              }
+              return made;
+            });
     if (!common.quiet) {
+      changes.stream().flatMap(ChangeText::of).forEach(console::note);
       ChangeText.of(locked.changes()).forEach(console::note);
       if (!dropped.isEmpty() && !request.packages().synced()) {
         console.note(
@@ -124,6 +137,16 @@ public final class LockCommand extends ProgramCommand {
       report(locked.lock(), file + (locked.written() ? ": " : ": did not change: "));
     }
     return ExitCode.OK;
+  }
+
+  private static BuildRequest withStatedPython(BuildRequest request) {
+    return request.pythons().isEmpty() && request.root().isEmpty()
+        ? request
+            .packages()
+            .stated()
+            .map(stated -> request.withPythons(stated.kind().minors()))
+            .orElse(request)
+        : request;
   }
 
   private void report(LockTargets lock, String start) {

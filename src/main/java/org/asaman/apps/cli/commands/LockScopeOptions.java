@@ -1,7 +1,7 @@
 package org.asaman.apps.cli.commands;
 
 import java.util.List;
-import java.util.Set;
+import java.util.TreeSet;
 import org.asaman.formats.otherlocks.Selection;
 import picocli.CommandLine.Option;
 
@@ -14,6 +14,7 @@ final class LockScopeOptions {
   boolean allExtras;
 
   Selection selection(boolean installed, List<String> groups, List<String> extras) {
-    return new Selection(installed, Set.copyOf(groups), Set.copyOf(extras), allGroups, allExtras);
+    return new Selection(
+        installed, new TreeSet<>(groups), new TreeSet<>(extras), allGroups, allExtras);
   }
 }

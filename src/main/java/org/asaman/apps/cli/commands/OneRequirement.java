@@ -6,6 +6,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
+import org.asaman.apps.sync.SyncProject;
 import org.asaman.formats.project.ProjectFiles;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -34,7 +35,7 @@ final class OneRequirement {
   /// Where the settings are that count for this.
   Path first() {
     return isEmpty()
-        ? Path.of("pyproject.toml")
+        ? usual().orElse(Path.of("pyproject.toml"))
         : project().map(folder -> folder.resolve("pyproject.toml")).orElse(all().getFirst());
   }
 
@@ -42,20 +43,24 @@ final class OneRequirement {
     refuseIf(all().size() > 1, "this takes one requirements file", "name one of them");
     return all().stream()
         .findFirst()
-        .or(() -> ProjectFiles.preferred(Path.of("")))
-        .or(() -> ProjectFiles.otherLock(Path.of("")))
+        .or(OneRequirement::usual)
         .orElseThrow(
             () -> CommonOptions.usage("this folder has no requirements or lock file", "name one"));
   }
 
   /// The project that is named instead of a file, or this one if it has no such file.
   public Optional<Path> project() {
-    Path here = Path.of("");
+
     if (isEmpty()) {
-      return ProjectFiles.preferred(here).or(() -> ProjectFiles.otherLock(here)).isPresent()
-          ? Optional.empty()
-          : SourceOptions.project(Path.of("."));
+      return usual().isPresent() ? Optional.empty() : SourceOptions.project(Path.of("."));
     }
     return all().size() == 1 ? SourceOptions.project(all().getFirst()) : Optional.empty();
+  }
+
+  /// The file of the current folder.
+  private static Optional<Path> usual() {
+    return SyncProject.onlyInput()
+        .or(() -> ProjectFiles.preferred(Path.of("")))
+        .or(() -> ProjectFiles.otherLock(Path.of("")));
   }
 }

@@ -5,7 +5,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
-import org.asaman.engine.lockfile.LockFile;
 import org.asaman.engine.lockfile.PackageChoice;
 import org.asaman.formats.requirements.ProjectName;
 import picocli.CommandLine.Mixin;
@@ -24,27 +23,19 @@ final class PackageOptions {
           "Take the published wheel of this package, checked by its hash. May be repeated.")
   List<String> onlyBinary = List.of();
 
-  /// Set by `asaman sync`.
-  boolean syncs;
+  /// Set by `asaman sync`, which also takes over the choice of `asaman lock`.
+  Optional<PackageChoice> stored = Optional.empty();
 
-  /// The options, over those that `asaman sync` recorded. That command also takes those of `asaman
-  /// lock`.
+  /// The options, over the choice of a synced project.
   PackageChoice of(List<Path> files) {
-    PackageChoice recorded =
-        Optional.of(files)
-            .filter(_ -> files.size() == 1)
-            .map(_ -> LockFile.choice(LockFile.of(files.getFirst())))
-            .filter(choice -> syncs || choice.synced())
-            .orElse(PackageChoice.DEFAULT);
+    PackageChoice before =
+        stored.orElseGet(
+            () -> files.size() == 1 ? PackageChoice.of(files.getFirst()) : PackageChoice.DEFAULT);
     Set<ProjectName> published =
         new TreeSet<>(CommonOptions.projects(SelectionOptions.names(onlyBinary)));
     if (!onlyBinary.contains(SelectionOptions.NONE)) {
-      published.addAll(recorded.onlyBinary());
-      if (syncs && !recorded.synced()) {
-        published.addAll(LockFile.published(LockFile.of(files.getFirst())));
-      }
+      published.addAll(before.onlyBinary());
     }
-    return new PackageChoice(
-        selection.over(recorded.selection(), files), published, syncs || recorded.synced());
+    return before.with(selection.over(before.selection(), files), published);
   }
 }

@@ -1,6 +1,7 @@
 package org.asaman.apps.cli.commands;
 
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
@@ -9,6 +10,7 @@ import org.asaman.apps.cli.terminal.Interruption;
 import org.asaman.apps.cli.terminal.Progress;
 import org.asaman.apps.cli.terminal.Version;
 import org.asaman.engine.service.BuildService;
+import org.asaman.engine.store.Owners;
 import picocli.CommandLine;
 
 /// A command of the program: its options are fields that picocli fills in.
@@ -24,6 +26,11 @@ public abstract class ProgramCommand implements Callable<Integer> {
   /// A file beside which the settings of the project are that this is about, if it is about one.
   public Optional<Path> project() {
     return Optional.empty();
+  }
+
+  /// The options that those settings give.
+  public List<String> defaults() {
+    return project().map(file -> Owners.settings(file).forInput(file).options()).orElse(List.of());
   }
 
   /// What a command has the engine do.

@@ -5,7 +5,6 @@ import static org.asaman.formats.problem.AsamanException.refuseIf;
 import java.util.Map;
 import java.util.Optional;
 import org.asaman.proof.input.Baseline;
-import org.asaman.proof.input.VerifyTargets;
 import picocli.CommandLine.Option;
 
 /// The option that limits a verification to what a change adds.
@@ -17,10 +16,10 @@ final class SinceOption {
           "Verify only the files that are new since this git revision or older lock file.")
   Optional<String> reference = Optional.empty();
 
-  Optional<Baseline> baseline(VerifyTargets targets, Map<String, String> environment) {
+  Optional<Baseline> baseline(boolean applies, Map<String, String> environment) {
     refuseIf(
-        reference.isPresent() && targets.files.isEmpty(),
-        "--since is for lock and requirements files, and none is named",
+        reference.isPresent() && !applies,
+        "--since is for lock and requirements files or synced wheels, and none is named",
         "name one");
     refuseIf(
         reference.filter(String::isBlank).isPresent(),

@@ -10,8 +10,11 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.asaman.apps.cli.terminal.Help;
+import org.asaman.apps.sync.SyncProject;
 import org.asaman.engine.request.BuildDeps;
 import org.asaman.engine.store.NamedFiles;
+import org.asaman.engine.store.Owners;
+import org.asaman.formats.config.Config;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.project.ProjectFiles;
 import org.asaman.formats.requirements.PipedInput;
@@ -110,13 +113,26 @@ public final class SourceOptions {
   }
 
   /// Where the settings are that count for this.
-  Path first() {
+  private Path first() {
     return Stream.of(requirements, targets)
         .flatMap(List::stream)
         .filter(path -> !PipedInput.isPipe(path))
         .findFirst()
         .map(path -> isProject(path) ? path.resolve("pyproject.toml") : path)
         .orElse(Path.of("pyproject.toml"));
+  }
+
+  /// The options of those settings. Sync's table counts only if its file is the one target.
+  ///
+  /// @param project as for [#resolve]
+  List<String> defaults(boolean project) {
+    int named = Stream.of(targets, requirements, sources, directories).mapToInt(List::size).sum();
+    Path file =
+        named == 0 && !project
+            ? SyncProject.onlyInput().or(() -> ProjectFiles.preferred(Path.of(""))).orElse(first())
+            : first();
+    Config settings = Owners.settings(file);
+    return (named > 1 ? settings : settings.forInput(file)).options();
   }
 
   private static boolean isProject(Path folder) {
@@ -135,7 +151,7 @@ public final class SourceOptions {
     if (Stream.of(requirements, sources, directories, projects).allMatch(List::isEmpty)) {
       Optional<Path> here = Optional.of(Path.of(".")).filter(SourceOptions::isProject);
       Path folder = Path.of("");
-      Optional<Path> file = ProjectFiles.preferred(folder);
+      Optional<Path> file = SyncProject.onlyInput().or(() -> ProjectFiles.preferred(folder));
       add(
           (project ? here.or(() -> file) : file.or(() -> here))
               .or(() -> ProjectFiles.otherLock(folder))

@@ -77,8 +77,8 @@ public final class StressCommand extends ProgramCommand {
   @Mixin RemoteOptions remote = new RemoteOptions();
 
   @Override
-  public Optional<Path> project() {
-    return Optional.of(what.first());
+  public List<String> defaults() {
+    return what.defaults(true);
   }
 
   @Override

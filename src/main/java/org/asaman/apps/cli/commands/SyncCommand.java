@@ -7,6 +7,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.asaman.apps.cli.terminal.ChangeText;
 import org.asaman.apps.cli.terminal.ExitCode;
@@ -14,13 +15,13 @@ import org.asaman.apps.cli.terminal.Help;
 import org.asaman.apps.cli.terminal.Progress;
 import org.asaman.apps.sync.Sync;
 import org.asaman.apps.sync.SyncChange;
+import org.asaman.apps.sync.SyncPreview;
+import org.asaman.apps.sync.SyncProject;
 import org.asaman.apps.sync.SyncRequest;
 import org.asaman.engine.event.Event;
-import org.asaman.engine.lockfile.LockFile;
+import org.asaman.engine.index.Lazy;
 import org.asaman.engine.request.BuildDeps;
 import org.asaman.engine.request.OutputLayout;
-import org.asaman.formats.problem.Wording;
-import org.asaman.formats.project.ProjectFiles;
 import org.asaman.formats.requirements.ShellWords;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -34,7 +35,7 @@ import picocli.CommandLine.Spec;
     customSynopsis = "asaman sync [FILE] [OPTIONS]",
     header = "Build the wheels of your lock from source, and install them.",
     description =
-        "Locks what changed, builds what is missing, lists the hashes, installs and checks. A new lock is hermetic, and records --group, --extra, --only-binary and --python. Name others to change them, or :none: to drop groups, extras or published wheels.",
+        "Locks what changed, builds what is missing, lists the hashes, installs and checks. A new lock is hermetic. Your choices, such as --group, --extra, --only-binary and --python, go into your settings. Name others to change them, or :none: to drop groups, extras or published wheels.",
     exitCodeList = {
       "0:the wheels and the environment fit your lock",
       "1:a build or the check failed, or with --locked a file is out of date"
@@ -58,20 +59,25 @@ public final class SyncCommand extends ProgramCommand {
       description = "Write the lock, the wheels and their hashes, and use no environment.")
   boolean noInstall;
 
+  @Option(
+      names = "--dry-run",
+      description = "Show what would change, and download and write nothing.")
+  boolean dryRun;
+
   @Mixin UpgradeOption upgrade = new UpgradeOption();
 
   @Option(
       names = {"-o", "--output"},
       paramLabel = "DIR",
-      description = "Keep the wheels here (default: ./wheels).")
-  Path output = Path.of("wheels");
+      description = "Keep the wheels here (default: wheels in the project's root).")
+  Optional<Path> output = Optional.empty();
 
   @Option(
       names = "--build-deps",
       paramLabel = "FROM",
       order = Help.RARE,
       description =
-          "Install build tools from wheels (binary), or build them too (source). Default: as in the lock file, else binary.")
+          "Install build tools from wheels (binary), or build them too (source). Default: as in your settings, else binary.")
   Optional<BuildDeps> buildDeps = Optional.empty();
 
   @Mixin PackageOptions packages = new PackageOptions();
@@ -80,9 +86,14 @@ public final class SyncCommand extends ProgramCommand {
   @Mixin CommonOptions common = new CommonOptions();
   @Mixin RemoteOptions remote = new RemoteOptions();
 
+  private final Supplier<SyncProject> project = new Lazy<>(this::find);
+
+  /// The output folder comes from [SyncProject#output].
   @Override
-  public Optional<Path> project() {
-    return Optional.of(named.first());
+  public List<String> defaults() {
+    return project.get().settings().options().stream()
+        .filter(word -> !word.startsWith("--output="))
+        .toList();
   }
 
   @Override
@@ -91,7 +102,14 @@ public final class SyncCommand extends ProgramCommand {
     repair.checkUsage(false);
     refuseIf(
         locked && !upgrade.names.isEmpty(), "--locked and --upgrade cannot be combined", "use one");
-    Path file = file();
+    if (dryRun) {
+      ChangeText.of(
+              this.<SyncPreview>engine(
+                  common,
+                  (service, progress) -> SyncPreview.of(request(project.get()), service, progress)))
+          .forEach(console::line);
+      return ExitCode.OK;
+    }
     List<SyncChange> changes = new ArrayList<>();
     String summary;
     try {
@@ -100,7 +118,10 @@ public final class SyncCommand extends ProgramCommand {
               common,
               (service, progress) ->
                   new Sync(service, event -> show(event, progress), changes::add)
-                      .run(() -> request(file)));
+                      .run(
+                          project.get(),
+                          spec.commandLine().getParseResult().originalArgs(),
+                          this::request));
     } finally {
       changes.stream().filter(_ -> !common.quiet).flatMap(ChangeText::of).forEach(console::line);
     }
@@ -110,42 +131,30 @@ public final class SyncCommand extends ProgramCommand {
     return ExitCode.OK;
   }
 
-  private Path file() {
+  private SyncProject find() {
+    upgrade.moveFilesTo(named);
     Path given = named.isEmpty() ? Path.of("") : named.file().normalize();
-    List<Path> files = Files.isDirectory(given) ? filesIn(given) : List.of(given);
+    if (Files.isDirectory(given)) {
+      return SyncProject.find(given);
+    }
     refuseIf(
-        files.size() != 1,
-        "this folder has "
-            + (files.isEmpty() ? "no lock or requirements file" : "several requirements files"),
-        files.isEmpty()
-            ? "run this where yours is, or make one, as with uv lock"
-            : "name one of " + Wording.some(files.stream().map(Path::toString).toList(), 5));
-    refuseIf(
-        !Files.isRegularFile(files.getFirst()) || files.getFirst().endsWith("pyproject.toml"),
+        !Files.isRegularFile(given) || given.endsWith("pyproject.toml"),
         "'" + given + "' is no lock or requirements file",
         "name one");
-    return files.getFirst();
+    return SyncProject.of(given);
   }
 
-  /// A file that already has asaman's lock comes first.
-  private static List<Path> filesIn(Path folder) {
-    List<Path> locked = LockFile.lockedIn(folder);
-    return locked.size() == 1 ? locked : ProjectFiles.of(folder);
-  }
-
-  private SyncRequest request(Path file) {
+  private SyncRequest request(SyncProject source) {
     SourceOptions what = new SourceOptions();
-    what.requirements = List.of(file);
-    what.buildDeps =
-        buildDeps.orElse(LockFile.saysFromSource(file) ? BuildDeps.SOURCE : BuildDeps.BINARY);
+    what.requirements = List.of(source.input());
     what.toolchain = toolchain;
     what.packages = packages;
-    packages.syncs = true;
-    toolchain.hermetic |= !LockFile.saysNotHermetic(LockFile.of(file));
+    packages.stored = Optional.of(source.stored());
     return new SyncRequest(
+        source,
         common.request(
             what,
-            output,
+            output.orElseGet(source::output),
             false,
             OutputLayout.WHEELS,
             repair.repair(),
@@ -154,6 +163,7 @@ public final class SyncCommand extends ProgramCommand {
         locked,
         !noInstall,
         spec.commandLine().getParseResult().originalArgs().stream()
+            .filter(word -> !defaults().contains(word))
             .map(word -> ShellWords.quote(word.replaceFirst("://[^/]*@", "://LOGIN@")))
             .collect(Collectors.joining(" ", "asaman ", "")));
   }

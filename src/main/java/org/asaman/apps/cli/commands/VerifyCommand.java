@@ -5,8 +5,11 @@ import static org.asaman.formats.problem.AsamanException.refuseIf;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.asaman.apps.cli.terminal.Console;
@@ -17,7 +20,10 @@ import org.asaman.apps.cli.terminal.ResultFiles;
 import org.asaman.apps.cli.terminal.Version;
 import org.asaman.apps.report.Report;
 import org.asaman.apps.report.WayForward;
+import org.asaman.apps.sync.FolderProof;
+import org.asaman.apps.sync.SyncedFolder;
 import org.asaman.engine.event.Event;
+import org.asaman.engine.index.Lazy;
 import org.asaman.engine.output.WheelFolder;
 import org.asaman.engine.request.ServerChoice;
 import org.asaman.engine.service.BuildService;
@@ -32,6 +38,7 @@ import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.project.ProjectFiles;
 import org.asaman.formats.requirements.PipedInput;
 import org.asaman.proof.evidence.EvidenceFolder;
+import org.asaman.proof.input.Baseline;
 import org.asaman.proof.input.HostedWheels;
 import org.asaman.proof.input.VerifyTargets;
 import org.asaman.proof.model.VerificationResult;
@@ -196,9 +203,45 @@ public class VerifyCommand extends ProgramCommand {
     command.addOption(option.toBuilder().description(description).build());
   }
 
+  /// The targets that are the output folder of a project with generated files.
+  private final Supplier<Map<String, SyncedFolder>> folders =
+      new Lazy<>(() -> {
+        Map<String, SyncedFolder> found = new LinkedHashMap<>();
+        targets.stream()
+            .filter(word ->
+                !word.matches("(?s).*[<>=|*?\"\\p{Cc}].*")
+                    && !Files.isRegularFile(Path.of(word))
+                    && !PipedInput.isPipe(Path.of(word)))
+            .forEach(word ->
+                SyncedFolder.find(Path.of(word)).ifPresent(folder -> found.put(word, folder)));
+        return found;
+      });
+
+  private Stream<SyncedFolder> synced() {
+    return folders.get().values().stream().filter(SyncedFolder::hasPlan);
+  }
+
+  /// The targets that no plan covers.
+  private List<String> unplanned() {
+    return targets.stream()
+        .filter(word ->
+            Optional.ofNullable(folders.get().get(word)).filter(SyncedFolder::hasPlan).isEmpty())
+        .toList();
+  }
+
+  private Path usualSettings() {
+    return synced().findFirst().map(SyncedFolder::settings).orElse(Path.of("pyproject.toml"));
+  }
+
+  /// Sync's table says nothing of published wheels.
+  @Override
+  public List<String> defaults() {
+    return Owners.settings(project().orElseThrow()).options();
+  }
+
   @Override
   public Optional<Path> project() {
-    return Stream.of(targets, requirements)
+    return Stream.of(unplanned(), requirements)
         .flatMap(List::stream)
         .filter(name -> !name.endsWith(".whl") && !name.endsWith(Recipe.SUFFIX))
         .map(Path::of)
@@ -208,7 +251,7 @@ public class VerifyCommand extends ProgramCommand {
         .findFirst()
         .map(ProjectFiles::toRead)
         .map(ProjectFiles::besideSettings)
-        .or(() -> Optional.of(Path.of("pyproject.toml")));
+        .or(() -> Optional.of(usualSettings()));
   }
 
   @Override
@@ -251,7 +294,7 @@ public class VerifyCommand extends ProgramCommand {
     }
     targets = Stream.of(targets, requirements).flatMap(List::stream).toList();
     accept.checkUsage(targets);
-    VerifyTargets named = new VerifyTargets(targets, System.in);
+    VerifyTargets named = new VerifyTargets(unplanned(), System.in);
     if (targets.isEmpty()) {
       named.addProject(Path.of(""));
     }
@@ -261,8 +304,13 @@ public class VerifyCommand extends ProgramCommand {
             .findFirst();
     Optional<WheelFolder> ours =
         kind.isPresent() ? Optional.empty() : Optional.of(ownWheels(named));
-    since.baseline(named, console.environment()).ifPresent(named::since);
-    Path project = named.files.isEmpty() ? Path.of("pyproject.toml") : named.files.getFirst();
+    Optional<Baseline> baseline =
+        since.baseline(
+            !named.files.isEmpty() || synced().findAny().isPresent(), console.environment());
+    if (!named.files.isEmpty()) {
+      baseline.ifPresent(named::since);
+    }
+    Path project = named.files.isEmpty() ? usualSettings() : named.files.getFirst();
     Config config = Owners.settingsToVerify(ProjectFiles.besideSettings(project));
     refuseIf(rebuild && noRebuild, "--rebuild and --no-rebuild cannot be combined", "use one");
     refuseIf(
@@ -272,7 +320,7 @@ public class VerifyCommand extends ProgramCommand {
     Optional<SigningKey> key = evidence.key(console);
 
     refuseIf(
-        named.files.stream()
+        Stream.concat(named.files.stream(), synced().map(SyncedFolder::settings))
             .map(ProjectFiles::besideSettings)
             .map(Owners::settingsToVerify)
             .anyMatch(other -> !other.judgesLike(config)),
@@ -286,6 +334,7 @@ public class VerifyCommand extends ProgramCommand {
     Projects projects =
         AcceptedFiles.read(
             named,
+            project,
             Policy.of(
                 required,
                 config
@@ -322,12 +371,16 @@ public class VerifyCommand extends ProgramCommand {
               if (ours.isPresent()) {
                 return verifier.compare(named.environments.getFirst(), ours.get());
               }
+              for (SyncedFolder folder : folders.get().values()) {
+                new FolderProof(folder, service, named, progress)
+                    .addTargets(options.request(), baseline);
+              }
               Verification done = projects.decide(verifier.verify(named));
               finish(
                   service,
                   progress,
                   done,
-                  new SignedResults(done.results(), named.recorded, service.store()),
+                  new SignedResults(done.results(), named.ownWheels(), service.store()),
                   key);
               return done;
             });
@@ -337,7 +390,7 @@ public class VerifyCommand extends ProgramCommand {
             wheel -> wheel.attempt().recipe().ifPresent(recipe -> write(recipe, folder))));
     if (accept.enabled) {
       accept.run(projects, verification, console);
-      verification = AcceptedFiles.read(named, options.policy()).decide(verification);
+      verification = AcceptedFiles.read(named, project, options.policy()).decide(verification);
       WayForward.of(Report.of(verification)).forEach(console::note);
     }
     report.print(

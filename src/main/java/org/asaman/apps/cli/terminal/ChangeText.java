@@ -1,15 +1,18 @@
 package org.asaman.apps.cli.terminal;
 
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.asaman.apps.sync.SyncChange;
+import org.asaman.apps.sync.SyncPreview;
 import org.asaman.engine.lockfile.LockChanges;
 import org.asaman.formats.problem.Wording;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
+import org.asaman.formats.toml.TomlEdit;
 
 /// Lists changes as uv does.
 public final class ChangeText {
@@ -19,6 +22,8 @@ public final class ChangeText {
 
   public static Stream<String> of(SyncChange change) {
     return switch (change) {
+      case SyncChange.Chosen(Path file, TomlEdit edit) ->
+          Stream.concat(Stream.of("wrote to " + file), edit.lines().stream().map("   "::concat));
       case SyncChange.Locked(Path file, LockChanges changes) ->
           Stream.concat(Stream.of("wrote " + file), of(changes).stream());
       case SyncChange.Listed(Path file, Set<Release> changed) ->
@@ -27,6 +32,30 @@ public final class ChangeText {
       case SyncChange.Installed(Path environment, Set<Release> removed, Set<Release> added) ->
           Stream.concat(Stream.of("updated " + environment), of(removed, added).stream());
     };
+  }
+
+  public static List<String> of(SyncPreview plan) {
+    List<String> lines = new ArrayList<>();
+    plan.settings()
+        .ifPresent(chosen ->
+            list(lines, "would write to " + chosen.settings(), "   ", chosen.edit().lines()));
+    list(lines, "would write " + plan.lockFile(), "   ", plan.lock());
+    list(lines, "would build", " + ", plan.build());
+    list(lines, "would take as published", " + ", plan.fetch());
+    list(lines, "would remove", " - ", plan.remove());
+    plan.verifiedFile().ifPresent(file -> lines.add("would write " + file));
+    lines.add(
+        "would keep the wheels of "
+            + Wording.count(plan.keep().size(), "package")
+            + plan.environment().map(folder -> ", and bring " + folder + " up to date").orElse(""));
+    return lines;
+  }
+
+  private static void list(List<String> lines, String title, String mark, List<?> items) {
+    if (!items.isEmpty()) {
+      lines.add(title);
+      items.forEach(item -> lines.add(mark + item));
+    }
   }
 
   public static List<String> of(LockChanges changes) {

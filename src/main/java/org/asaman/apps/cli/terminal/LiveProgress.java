@@ -125,7 +125,7 @@ final class LiveProgress implements Progress {
         }
       }
       case Event.Warning _ -> style = style.foreground(AttributedStyle.YELLOW);
-      case Event.Note _, Event.Provisional _, Event.Replaced _ -> {}
+      case Event.Note _, Event.Detail _, Event.Provisional _, Event.Replaced _ -> {}
     }
     String line = Console.printable(Progress.line(event, verbose));
     if (shown && !line.isEmpty() && !(event instanceof Event.Download)) {

@@ -46,6 +46,7 @@ public interface Progress extends Listener, AutoCloseable {
           received == 0 && (verbose || size >= 10_000_000)
               ? "note: downloading " + file + " (" + Wording.megabytes(size) + ")"
               : "";
+      case Event.Detail(String text) -> "  " + text;
       case Event.Phase phase -> verbose ? phase.phase() + "  " + phase.subject() : "";
       case Event.Finished finished ->
           switch (finished.outcome()) {

@@ -5,6 +5,7 @@ import java.util.HashSet;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.asaman.engine.lockfile.LockFile;
+import org.asaman.engine.lockfile.LockSummary;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Wording;
 import org.asaman.formats.toml.Table;
@@ -188,7 +189,7 @@ record SdistComparison(SdistTree sdist, CommitFiles commit, Project trusted, Lef
         && commit
             .content(path)
             .map(bytes -> new String(bytes, StandardCharsets.ISO_8859_1))
-            .map(LockFile::namesHermetic)
+            .map(LockSummary::isHermetic)
             .orElse(true)) {
       left.ledger.missing(Rule.ONLY_IN_COMMIT, path);
     }

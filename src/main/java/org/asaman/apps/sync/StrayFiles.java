@@ -1,0 +1,72 @@
+package org.asaman.apps.sync;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Set;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.asaman.engine.event.Event;
+/// Finds what else an output folder has. pip and uv take wheels, sdists and pages of links under
+// many names, so
+/// only a closed list of files counts as harmless.
+import org.asaman.engine.plan.OutputInputs;
+import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.Printable;
+import org.asaman.formats.problem.Wording;
+import org.asaman.formats.requirements.ArchiveName;
+
+final class StrayFiles {
+  /// Build records, signatures and notes.
+  private static final Pattern HARMLESS =
+      Pattern.compile(
+          "[\\w.+!-]+\\.(json|md|rst)|README(\\.txt)?|\\.(git(ignore|attributes|keep)|keep|DS_Store)");
+
+  private StrayFiles() {}
+
+  /// @param wanted the names of the planned wheels
+  static List<Path> in(OutputInputs folder, Set<String> wanted) {
+    if (Files.notExists(folder.output())) {
+      return List.of();
+    }
+    try (Stream<Path> entries = Files.list(folder.output())) {
+      return entries
+          .filter(entry -> {
+            String name = String.valueOf(entry.getFileName());
+            return !Files.isRegularFile(entry, LinkOption.NOFOLLOW_LINKS)
+                || !(wanted.contains(name)
+                    || HARMLESS.matcher(name).matches()
+                    || isSource(entry, folder));
+          })
+          .sorted()
+          .toList();
+    } catch (IOException e) {
+      throw AsamanException.unreadable(folder.output(), e);
+    }
+  }
+
+  /// The application's lock also has the hashes of published wheels, which must not lie beside the
+  /// built ones.
+  private static boolean isSource(Path file, OutputInputs folder) {
+    String name = String.valueOf(file.getFileName());
+    return name.matches("[\\w.+!-]+")
+        && folder
+            .pinning(file)
+            .filter(line -> ArchiveName.isSdist(name) || folder.supplies(line))
+            .isPresent();
+  }
+
+  static Event warning(List<Path> files) {
+    return new Event.Warning(
+        "%s also has %s, which no verified file lists; an installer could take such files, so move or delete them"
+            .formatted(
+                files.getFirst().resolveSibling(""),
+                Wording.some(
+                    files.stream()
+                        .map(file -> Printable.of(String.valueOf(file.getFileName())))
+                        .toList(),
+                    3)));
+  }
+}

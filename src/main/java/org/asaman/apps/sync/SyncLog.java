@@ -1,0 +1,51 @@
+package org.asaman.apps.sync;
+
+import java.util.function.Consumer;
+import org.asaman.engine.event.Event;
+/// Takes what a sync says and changes. The messages of a run that had work must not come again, so
+// such a run is
+/// remembered only if it had no warning.
+import org.asaman.engine.event.Listener;
+import org.asaman.engine.output.RunMemory;
+
+final class SyncLog implements Listener {
+  private final RunMemory memory;
+  private final Listener shown;
+  private final Consumer<SyncChange> changes;
+  private volatile boolean worked;
+  private volatile boolean warned;
+
+  SyncLog(RunMemory memory, Listener shown, Consumer<SyncChange> changes) {
+    this.memory = memory;
+    this.shown = shown;
+    this.changes = changes;
+  }
+
+  RunMemory memory() {
+    return memory;
+  }
+
+  void report(SyncChange change) {
+    worked = true;
+    changes.accept(change);
+  }
+
+  @Override
+  public void on(Event event) {
+    if (event instanceof Event.Warning || event instanceof Event.Detail) {
+      warned = true;
+      memory.on(event);
+      return;
+    }
+    if (event instanceof Event.Finished) {
+      worked = true;
+    }
+    shown.on(event);
+  }
+
+  void finish(String summary) {
+    if (!worked || !warned) {
+      memory.keep(summary);
+    }
+  }
+}

@@ -1,0 +1,227 @@
+package org.asaman.apps.sync;
+
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.LinkedHashSet;
+/// What the reviewed files ask for, compared with the generated ones. Making it downloads and
+// writes nothing.
+/// `asaman sync` applies it, `--locked` refuses to, `--dry-run` prints it, and `asaman verify
+// wheels` rebuilds it.
+///
+/// @param lock why asaman's lock must be renewed
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+import org.asaman.apps.generate.Generator;
+import org.asaman.apps.generate.OutputFormat;
+import org.asaman.apps.generate.VerifiedFile;
+import org.asaman.apps.generate.VerifiedFileCheck;
+import org.asaman.engine.lockfile.PackageChoice;
+import org.asaman.engine.output.WheelFolder;
+import org.asaman.engine.plan.InputFiles;
+import org.asaman.engine.plan.LockStatus;
+import org.asaman.engine.records.ExpectedInputs;
+import org.asaman.engine.records.RecordedWheel;
+import org.asaman.engine.request.BuildDeps;
+import org.asaman.engine.request.Settings;
+import org.asaman.engine.system.Repair;
+import org.asaman.formats.buildrecord.BuildRecord;
+import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.Wording;
+import org.asaman.formats.requirements.ProjectName;
+import org.asaman.formats.requirements.RequirementLine;
+
+record SyncPlan(
+    SyncRequest request,
+    List<SyncTarget> targets,
+    List<LockStatus.Difference> lock,
+    List<PlannedWheel> wheels) {
+
+  /// @param made the wheels that this run has built or fetched so far, by the minor version of
+  ///   their Python
+  static SyncPlan of(
+      SyncRequest request,
+      List<SyncTarget> targets,
+      InputFiles.Lock lock,
+      ListedWheels listed,
+      PresentWheels present,
+      Map<String, List<SyncedWheel>> made) {
+    SyncPlan plan =
+        new SyncPlan(request, targets, differences(request, targets, lock), new ArrayList<>());
+    for (SyncTarget target : targets) {
+      List<PlannedWheel> earlier = List.copyOf(plan.wheels);
+      for (RequirementLine line : target.input().lines()) {
+        boolean published = target.input().takesPublished(line, request.build().packages());
+        PlannedWheel open =
+            new PlannedWheel(
+                target,
+                line,
+                published ? PlannedWheel.Step.FETCH : PlannedWheel.Step.BUILD,
+                Optional.empty());
+        plan.wheels.add(
+            open.release()
+                .map(release ->
+                    shared(open, earlier)
+                        .or(() ->
+                            made.getOrDefault(target.python().minor(), List.of()).stream()
+                                .filter(wheel -> wheel.name().release().isBuildOf(release))
+                                .findFirst()
+                                .map(
+                                    wheel -> open.with(PlannedWheel.Step.KEEP, Optional.of(wheel))))
+                        .orElseGet(() -> plan.fromFolder(open, present.of(release), listed)))
+                .orElse(open));
+      }
+    }
+    return plan;
+  }
+
+  private static List<LockStatus.Difference> differences(
+      SyncRequest request, List<SyncTarget> targets, InputFiles.Lock lock) {
+    try {
+      if (lock.content().get().isEmpty()) {
+        return List.of(new LockStatus.Difference(LockStatus.Reason.UNREADABLE, "it is missing"));
+      }
+    } catch (AsamanException e) {
+      if (request.locked() || (lock.readable().isEmpty() && !request.choice().upgradeAll())) {
+        throw e;
+      }
+      return List.of(
+          new LockStatus.Difference(LockStatus.Reason.UNREADABLE, Wording.oneLine(e.problem())));
+    }
+    Set<LockStatus.Difference> found = new LinkedHashSet<>();
+    PackageChoice recorded = lock.summary().get().recorded();
+    PackageChoice chosen = request.build().packages();
+    // The first versions of `asaman lock` recorded no options.
+    if ((recorded.synced() || !recorded.options().isEmpty())
+        && (!recorded.selection().equals(chosen.selection())
+            || (!request.isStated()
+                && recorded.synced()
+                && !recorded.onlyBinary().equals(chosen.onlyBinary())))) {
+      found.add(
+          new LockStatus.Difference(
+              LockStatus.Reason.CHOICES,
+              "it records "
+                  + (recorded.options().isEmpty()
+                      ? "no options"
+                      : String.join(" ", recorded.options()))));
+    }
+    targets.forEach(target -> found.addAll(target.status().orElseThrow().differences()));
+    return List.copyOf(found);
+  }
+
+  /// The wheel of an earlier Python comes first, so that every machine lets the same Python build
+  /// it.
+  private static Optional<PlannedWheel> shared(PlannedWheel open, List<PlannedWheel> earlier) {
+    Optional<ProjectName> name = open.line().project();
+    return earlier.stream()
+        .filter(other -> other.line().project().equals(name) && source(other).equals(source(open)))
+        .flatMap(other -> other.wheel().stream())
+        .filter(wheel -> open.target().python().installs(wheel.name()))
+        .findFirst()
+        .map(wheel -> open.with(PlannedWheel.Step.SHARE, Optional.of(wheel)));
+  }
+
+  private static List<?> source(PlannedWheel wheel) {
+    return List.of(
+        wheel.release(),
+        wheel.entry().flatMap(entry -> entry.sdist().sha256()),
+        wheel.published().map(file -> List.of(file.filename(), file.hashes())));
+  }
+
+  /// A wheel is kept if its hash is listed, and if it is what the lock describes.
+  private PlannedWheel fromFolder(
+      PlannedWheel open, Stream<SyncedWheel> ofRelease, ListedWheels listed) {
+    List<SyncedWheel> candidates =
+        ofRelease
+            .filter(wheel ->
+                open.published()
+                    .map(file -> wheel.file().endsWith(file.filename()))
+                    .orElseGet(() -> open.target().lock().interpreter().installs(wheel.name())))
+            .sorted(
+                Comparator.comparing((SyncedWheel wheel) -> !listed.has(wheel))
+                    .thenComparing(wheel -> wheel.record().isEmpty()))
+            .toList();
+    return candidates.stream()
+        .filter(wheel -> listed.has(wheel) && fits(wheel, open))
+        .findFirst()
+        .map(wheel -> open.with(PlannedWheel.Step.KEEP, Optional.of(wheel)))
+        .orElseGet(() -> open.with(open.step(), candidates.stream().findFirst()));
+  }
+
+  private boolean fits(SyncedWheel wheel, PlannedWheel open) {
+    if (open.published().isPresent()) {
+      return open.published().get().hashes().equals(List.of(wheel.hash()))
+          && !WheelFolder.hasRecord(wheel.file());
+    }
+    ExpectedInputs expected = open.expected(wheel.name());
+    return (request.locked()
+            || (!open.usesOwnTool()
+                && open.target().status().orElseThrow().holds(open.entry().orElseThrow())))
+        && wheel
+            .record()
+            .filter(record ->
+                expected.differences(record.inputs()).isEmpty()
+                    && hasOptions(
+                        new RecordedWheel(wheel.file(), wheel.digest(), record, false), expected))
+            .isPresent();
+  }
+
+  /// Whether a record names the request's time, repair and kind of build tools. No lock pins these.
+  boolean hasOptions(RecordedWheel wheel, ExpectedInputs expected) {
+    Settings settings = request.build().settings();
+    BuildRecord record = wheel.record();
+    Repair asked = request.kind().hermetic() ? settings.repair().grafting() : settings.repair();
+    return record.inputs().sourceDateEpoch() == settings.epoch()
+        && record
+            .inputs()
+            .repair()
+            .map(done -> new Repair(done.asked(), done.strip()).equals(asked))
+            .orElse(record.wheel().pure() || settings.repair().isNone())
+        && (!settings.fromSource() || wheel.buildDeps(expected) == BuildDeps.SOURCE);
+  }
+
+  List<PlannedWheel> with(PlannedWheel.Step step) {
+    return wheels.stream().filter(wheel -> wheel.step() == step).toList();
+  }
+
+  /// Each wheel that it has found, once.
+  List<SyncedWheel> files() {
+    Map<Path, SyncedWheel> byFile = new TreeMap<>();
+    wheels.forEach(one -> one.wheel().ifPresent(wheel -> byFile.put(wheel.file(), wheel)));
+    return List.copyOf(byFile.values());
+  }
+
+  /// The verified file for those wheels.
+  VerifiedFile verified(Path target) {
+    WheelFolder folder = new WheelFolder(request.wheels(), "run asaman sync --upgrade");
+    for (SyncedWheel wheel : files()) {
+      folder.add(
+          wheel.name().release(),
+          () ->
+              new WheelFolder.Checked(
+                  wheel.file(),
+                  wheel.digest().size(),
+                  wheel.hash(),
+                  !WheelFolder.hasRecord(wheel.file())));
+    }
+    return VerifiedFile.join(
+        targets.stream()
+            .map(one ->
+                new Generator(folder, Set.of(), one::markers, _ -> {})
+                    .generate(one.input().file(), target))
+            .toList(),
+        index -> targets.get(index).markers(),
+        request.build().packages().selection());
+  }
+
+  /// The check of `--locked` for that file.
+  void requireListed() {
+    new VerifiedFileCheck(
+            request.verifiedFile(), OutputFormat.REQUIREMENTS, "asaman sync without --locked")
+        .check(verified(request.verifiedFile()));
+  }
+}

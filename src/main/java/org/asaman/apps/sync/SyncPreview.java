@@ -1,0 +1,61 @@
+package org.asaman.apps.sync;
+
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+/// What `asaman sync` would do.
+///
+/// @param lock why the lock would be renewed
+/// @param verifiedFile present if it would be written, or may be once the wheels are there
+/// @param environment where the wheels would be installed
+import org.asaman.engine.event.Listener;
+import org.asaman.engine.plan.LockStatus;
+import org.asaman.engine.service.BuildService;
+
+public record SyncPreview(
+    Optional<SyncChange.Chosen> settings,
+    Path lockFile,
+    List<String> lock,
+    List<String> keep,
+    List<String> fetch,
+    List<String> build,
+    List<Path> remove,
+    Optional<Path> verifiedFile,
+    Optional<Path> environment) {
+
+  public static SyncPreview of(SyncRequest asked, BuildService service, Listener listener)
+      throws InterruptedException {
+    SyncState state = SyncState.read(asked, service, listener);
+    SyncPlan plan = state.plan();
+    SyncRequest request = plan.request();
+    SettingsUpdate update = SettingsUpdate.of(request);
+    Path file = request.verifiedFile();
+    boolean complete = plan.wheels().stream().noneMatch(PlannedWheel::isMissing);
+    if (request.locked() && complete) {
+      plan.requireListed();
+    }
+    boolean listed =
+        complete
+            ? state.listed().says(plan.verified(file).withInputs(), file)
+            : plan.lock().isEmpty() && Files.exists(file);
+    return new SyncPreview(
+        request.isStated() && !request.locked() && !update.edit().isEmpty()
+            ? Optional.of(new SyncChange.Chosen(update.file(), update.edit()))
+            : Optional.empty(),
+        request.lockFile(),
+        request.choice().isUpgrade()
+            ? List.of("--upgrade may change pins, and then their wheels are built again")
+            : plan.lock().stream().map(LockStatus.Difference::text).distinct().toList(),
+        names(plan, PlannedWheel.Step.KEEP),
+        names(plan, PlannedWheel.Step.FETCH),
+        names(plan, PlannedWheel.Step.BUILD),
+        state.owner(plan).outdated(plan, state.present()).stream().map(SyncedWheel::file).toList(),
+        listed || request.locked() ? Optional.empty() : Optional.of(file),
+        state.pythonToInstall().map(_ -> state.environment().get().folder()));
+  }
+
+  private static List<String> names(SyncPlan plan, PlannedWheel.Step step) {
+    return plan.with(step).stream().map(PlannedWheel::subject).distinct().sorted().toList();
+  }
+}

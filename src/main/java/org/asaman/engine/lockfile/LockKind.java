@@ -1,0 +1,92 @@
+package org.asaman.engine.lockfile;
+
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.asaman.engine.toolchain.BuildRules;
+/// The choices that hold for a whole lock.
+///
+/// @param pythons their versions, in the order in which they build; empty while none is chosen
+/// @param fromSource whether build tools are built from source
+import org.asaman.formats.config.Config;
+import org.asaman.formats.config.SyncTable;
+import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.requirements.Version;
+
+public record LockKind(
+    List<String> pythons, boolean hermetic, BuildRules rules, boolean fromSource) {
+  /// That of `asaman lock` without options.
+  public static final LockKind PLAIN = new LockKind(List.of(), false, BuildRules.FIRST, false);
+
+  public static LockKind of(LockTargets lock) {
+    return new LockKind(
+        lock.all().stream()
+            .map(one -> one.hermetic().map(pinned -> pinned.spec().python()).orElse(one.python()))
+            .toList(),
+        lock.first().hermetic().isPresent(),
+        lock.first().rules(),
+        lock.first().fromSource());
+  }
+
+  /// What the settings ask for.
+  public static LockKind of(SyncTable table, Config settings) {
+    try {
+      Config config = settings.forInput(table.input());
+      LockKind kind =
+          new LockKind(
+              table.pythons().isEmpty() ? usualPython(config) : table.pythons(),
+              table.hermetic(),
+              table.hermetic()
+                  ? BuildRules.parse(Long.toString(table.buildRules()))
+                  : BuildRules.FIRST,
+              config.option("--build-deps").equals(Optional.of("source")));
+      if (Set.copyOf(kind.minors()).size() < kind.pythons.size()) {
+        throw new IllegalArgumentException("it names two releases of one Python");
+      }
+      return kind;
+    } catch (IllegalArgumentException e) {
+      throw AsamanException.badFile(
+          settings.file(), String.valueOf(e.getMessage()), "check the table of " + table.name());
+    }
+  }
+
+  /// The version that `[tool.asaman]` names, if it names one.
+  public static List<String> usualPython(Config config) {
+    return config
+        .option("--python")
+        .map(name -> name.replaceFirst("^python", ""))
+        .filter(name -> name.matches("3\\.[1-9]\\d?"))
+        .stream()
+        .toList();
+  }
+
+  public List<String> minors() {
+    return pythons.stream().map(LockedInterpreter::minor).toList();
+  }
+
+  public LockKind withPythons(List<String> versions) {
+    return new LockKind(versions, hermetic, rules, fromSource);
+  }
+
+  /// The same for these minor versions. New ones come last, so that they change no wheel. The
+  /// oldest comes first among them, as its `abi3` wheels fit the others.
+  public LockKind forMinors(List<String> wanted) {
+    return withPythons(
+        Stream.concat(
+                pythons.stream().filter(one -> wanted.contains(LockedInterpreter.minor(one))),
+                wanted.stream()
+                    .filter(one -> !minors().contains(one))
+                    .sorted(Comparator.comparing(Version::parse)))
+            .toList());
+  }
+
+  @Override
+  public String toString() {
+    return "Python "
+        + String.join(" and ", minors())
+        + (hermetic ? ", hermetic with build rules " + rules : ", not hermetic")
+        + (fromSource ? ", with build tools from source" : "");
+  }
+}

@@ -1,0 +1,273 @@
+package org.asaman.engine.plan;
+
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.EnumSet;
+import java.util.IdentityHashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.asaman.engine.index.DistributionFile;
+import org.asaman.engine.installer.InstallerConfig;
+import org.asaman.engine.lockfile.BuildLock;
+import org.asaman.engine.lockfile.LockKind;
+import org.asaman.engine.lockfile.LockTargets;
+import org.asaman.engine.lockfile.LockedInterpreter;
+import org.asaman.engine.lockfile.LockedPackage;
+import org.asaman.engine.lockfile.LockedRequirement;
+import org.asaman.engine.lockfile.LockedSettings;
+import org.asaman.engine.lockfile.PackageChoice;
+import org.asaman.engine.python.Interpreter;
+import org.asaman.engine.request.BuildRequest;
+import org.asaman.engine.request.Settings;
+import org.asaman.formats.config.InstallerSettings;
+import org.asaman.formats.config.PackageConfig;
+import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.PinFile;
+import org.asaman.formats.problem.Problem;
+import org.asaman.formats.requirements.ProjectName;
+/// The one answer to "what is outdated in this lock?", for one Python. It downloads nothing and
+// starts no program.
+///
+/// @param entries the entry of each line that is built, if the lock has its sdist
+/// @param published the wheel of each line that is taken as published, if the lock has one that the
+// line permits
+import org.asaman.formats.requirements.Release;
+import org.asaman.formats.requirements.RequirementLine;
+
+public record LockStatus(
+    BuildLock lock,
+    Map<RequirementLine, LockedPackage> entries,
+    Map<RequirementLine, DistributionFile> published,
+    List<Difference> differences) {
+
+  /// Why a lock is outdated.
+  public enum Reason {
+    /// It is missing, or cannot be read.
+    UNREADABLE,
+    /// It has other Pythons, build rules, groups or extras than the settings choose.
+    CHOICES,
+    PYTHON,
+    TOOLCHAIN,
+    /// It lacks a line, or has a package that the input lacks.
+    PACKAGES,
+    /// It has a package of the input that this run does not build.
+    UNSELECTED,
+    PUBLISHED,
+    SETTINGS,
+    INSTALLER_SETTINGS,
+    /// The date of the build tools.
+    DATE,
+    /// The project takes a build tool from another place.
+    TOOL_SOURCE
+  }
+
+  /// @param entry the package that must be locked again, if it is one alone
+  public record Difference(Reason reason, Optional<Release> entry, String text) {
+    public Difference(Reason reason, String text) {
+      this(reason, Optional.empty(), text);
+    }
+  }
+
+  /// Compares the lock of a requirements file with the lines that apply to `python`.
+  public static LockStatus of(
+      LockTargets all, LockedInterpreter python, RequirementsInput input, BuildRequest request) {
+    LockStatus status = start(all.nearest(python.minor()), python, request.settings());
+    LockKind kind = LockKind.of(all);
+    request
+        .packages()
+        .stated()
+        .map(PackageChoice.Stated::kind)
+        .filter(wanted ->
+            request.bundle().isEmpty() && !wanted.withPythons(wanted.minors()).equals(kind))
+        .ifPresent(
+            wanted -> status.add(Reason.CHOICES, "it is for " + kind + "; you chose " + wanted));
+    status.compareLines(input, request.packages());
+    status.entries.forEach(
+        (line, entry) -> status.compare(entry, Optional.of(line), input, request.settings()));
+    status.lock.packages().values().stream()
+        .filter(entry -> !entry.requested())
+        .forEach(tool -> status.compare(tool, Optional.empty(), input, request.settings()));
+    return status;
+  }
+
+  /// The same for the lock of a project's own build tools.
+  public static LockStatus of(ProjectPlan project, Interpreter python, Settings settings) {
+    LockStatus status = start(project.lock().orElseThrow(), LockedInterpreter.of(python), settings);
+    status.compareTools(
+        status.lock.project(), project.installer(), project.currentSettings(), settings);
+    return status;
+  }
+
+  public boolean has(Reason reason) {
+    return differences.stream().anyMatch(one -> one.reason() == reason);
+  }
+
+  /// Whether an entry needs no new pins.
+  public boolean holds(LockedPackage entry) {
+    return !has(Reason.PYTHON)
+        && (!entry.requested() || entries.containsValue(entry))
+        && differences.stream().noneMatch(one -> one.entry().equals(Optional.of(entry.release())));
+  }
+
+  /// Throws unless wheels may come from this lock as it is. That allows a part of its packages, and
+  /// other settings of the installer.
+  public void requireUsable(PinFile file) {
+    Set<Reason> tolerated =
+        EnumSet.of(Reason.UNSELECTED, Reason.PUBLISHED, Reason.INSTALLER_SETTINGS, Reason.DATE);
+    AsamanException.throwIfAny(
+        differences.stream()
+            .filter(one -> !tolerated.contains(one.reason()))
+            .<Problem>map(one -> new Problem.StaleLock(file, one.text(), ""))
+            .distinct()
+            .toList());
+  }
+
+  private static LockStatus start(BuildLock lock, LockedInterpreter python, Settings settings) {
+    LockStatus status =
+        new LockStatus(lock, new LinkedHashMap<>(), new LinkedHashMap<>(), new ArrayList<>());
+    if (!lock.interpreter().fits(python)) {
+      status.add(Reason.PYTHON, "it is for " + lock.interpreter() + ", and this is " + python);
+    }
+    if (!settings.toolchain().allows(lock.toolchain())) {
+      status.add(Reason.TOOLCHAIN, "it has another toolchain");
+    }
+    return status;
+  }
+
+  private void compareLines(RequirementsInput input, PackageChoice choice) {
+    List<LockedPackage> requested = lock.requested();
+    Set<LockedPackage> ofBuilt = Collections.newSetFromMap(new IdentityHashMap<>());
+    for (RequirementLine line : input.lines()) {
+      if (input.takesPublished(line, choice)) {
+        lock.published(line)
+            .filter(wheel -> wheel.mayHave(line.wheelHashes()))
+            .ifPresentOrElse(
+                wheel -> published.put(line, wheel),
+                () -> add(Reason.PUBLISHED, "it lacks the published wheel of " + line.target()));
+        continue;
+      }
+      List<LockedPackage> named = requested.stream().filter(entry -> entry.isAbout(line)).toList();
+      ofBuilt.addAll(named);
+      named.stream()
+          .filter(entry -> entry.meets(line))
+          .findFirst()
+          .ifPresentOrElse(
+              entry -> entries.put(line, entry), () -> add(Reason.PACKAGES, whyNot(named, line)));
+    }
+    Set<Release> used =
+        entries.values().stream().map(LockedPackage::release).collect(Collectors.toSet());
+    for (LockedPackage entry : requested) {
+      boolean replaced = ofBuilt.contains(entry) && has(Reason.PACKAGES);
+      if (!used.contains(entry.release()) && !replaced) {
+        boolean ofInput =
+            input.omissions().has(entry.release())
+                || input.lines().stream().anyMatch(entry::isAbout);
+        add(
+            ofInput ? Reason.UNSELECTED : Reason.PACKAGES,
+            entry.release().subject() + " is locked, and no line asks for it");
+      }
+    }
+    lock.published().stream()
+        .filter(wheel -> !published.containsValue(wheel))
+        .forEach(wheel ->
+            add(
+                Reason.PUBLISHED,
+                "it takes the published " + wheel.filename() + ", and you did not choose that"));
+  }
+
+  private static String whyNot(List<LockedPackage> others, RequirementLine line) {
+    if (others.isEmpty()) {
+      return line.target() + " is not locked";
+    }
+    Release release = others.getFirst().release();
+    return line.target().allows(release.version())
+        ? release.subject() + " is locked with another sdist than the requirements name"
+        : release.subject() + " is locked, and " + line.target() + " is asked for";
+  }
+
+  /// @param line it may add to the settings file
+  private void compare(
+      LockedPackage entry,
+      Optional<RequirementLine> line,
+      RequirementsInput input,
+      Settings settings) {
+    Release release = entry.release();
+    PackageConfig named = input.config().of(release.name(), release.version());
+    List<String> now =
+        lock.rules()
+            .defaults()
+            .under(line.map(named::withLine).orElse(named), entry.installer(), release)
+            .facts();
+    if (!entry.settings().equals(now)) {
+      add(
+          Reason.SETTINGS,
+          entry,
+          release.subject()
+              + " has different settings: "
+              + LockedSettings.difference(entry.settings(), now));
+    }
+    compareTools(entry, input.installer(), input.installer().of(release.name()), settings);
+  }
+
+  private void compareTools(
+      LockedPackage entry, InstallerConfig installer, InstallerSettings now, Settings settings) {
+    if (!entry.installer().equals(now)) {
+      add(
+          Reason.INSTALLER_SETTINGS,
+          entry,
+          "the settings of your installer changed ("
+              + LockedSettings.difference(entry.installer().facts(), now.facts())
+              + ")");
+    }
+    if (settings.asOf().isPresent()
+        && entry.asOf().isPresent()
+        && !settings.asOf().equals(entry.asOf())) {
+      add(Reason.DATE, entry, "its build tools are of another date");
+    }
+    entry.buildRequirements().stream()
+        .filter(tool -> hasMoved(lock.requirement(tool), installer))
+        .forEach(tool ->
+            add(
+                Reason.TOOL_SOURCE,
+                entry,
+                "its build tool " + tool.subject() + " is not the one that your project names"));
+  }
+
+  /// An archive has an upload time if the index has it too. Then the index's wheels may stand for
+  /// it.
+  private boolean hasMoved(LockedRequirement tool, InstallerConfig installer) {
+    ProjectName name = tool.release().name();
+    InstallerConfig.Place place = installer.elsewhere().get(name);
+    if (place == null || place.folder().isPresent()) {
+      return tool.isFromProject() != (place != null);
+    }
+    return !tool.isSource()
+        && installer
+            .line(name)
+            .map(entries::get)
+            .flatMap(entry -> entry.sdist().uploadTime())
+            .isEmpty();
+  }
+
+  private void add(Reason reason, String text) {
+    differences.add(new Difference(reason, text));
+  }
+
+  private void add(Reason reason, LockedPackage entry, String text) {
+    differences.add(new Difference(reason, Optional.of(entry.release()), text));
+  }
+
+  /// What a build says if it keeps the installer's settings of the lock.
+  Stream<String> warnings(Path file) {
+    return differences.stream()
+        .filter(one -> one.reason() == Reason.INSTALLER_SETTINGS)
+        .map(one -> file + " decides, though " + one.text() + "; to apply them, run asaman lock")
+        .distinct();
+  }
+}

@@ -1,0 +1,101 @@
+package org.asaman.engine.plan;
+
+import static org.asaman.formats.problem.AsamanException.refuseIf;
+/// Keeps the output folder of a synced project from supplying inputs. Nobody reviews that folder,
+// so a file
+/// there counts only if a line pins it by its hash.
+
+import java.net.URI;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.asaman.engine.index.DistributionFile;
+import org.asaman.engine.index.Hashes;
+import org.asaman.engine.index.Index;
+import org.asaman.engine.index.IndexOptions;
+import org.asaman.formats.project.ProjectFiles;
+import org.asaman.formats.project.RealPath;
+import org.asaman.formats.requirements.LockedIndex;
+import org.asaman.formats.requirements.RequirementLine;
+import org.asaman.formats.requirements.Target;
+
+public record OutputInputs(Path output, List<RequirementLine> lines) {
+
+  /// Replaces each place inside the folder with its pinned files.
+  IndexOptions limit(IndexOptions index) {
+    List<URI> inside =
+        Stream.concat(
+                index.findLinks().stream(),
+                Stream.of(
+                        index.index().stream(),
+                        index.extraIndexes().stream(),
+                        index.sources().stream().flatMap(source -> source.index().stream()))
+                    .flatMap(all -> all)
+                    .map(Index::url))
+            .filter(this::holds)
+            .toList();
+    if (inside.isEmpty()) {
+      return index;
+    }
+    refuseIf(
+        index.index().filter(main -> holds(main.url())).isPresent(),
+        "the index lies in " + output + ", which must supply no input",
+        "move it to another folder");
+    return new IndexOptions(
+        index.index(),
+        index.extraIndexes().stream().filter(extra -> !holds(extra.url())).toList(),
+        index.trustedHosts(),
+        index.noIndex(),
+        Stream.concat(
+                index.findLinks().stream().filter(link -> !holds(link)),
+                inside.stream()
+                    .flatMap(place -> IndexOptions.folder(place).stream())
+                    .flatMap(folder -> ProjectFiles.matching(folder, "*").stream())
+                    .filter(file -> pinning(file).isPresent())
+                    .map(Path::toUri))
+            .distinct()
+            .toList(),
+        index.sources().stream()
+            .filter(source -> source.index().filter(one -> holds(one.url())).isEmpty())
+            .toList());
+  }
+
+  /// The line that has the hash of a file.
+  public Optional<RequirementLine> pinning(Path file) {
+    DistributionFile named = DistributionFile.of(file.toUri());
+    return lines.stream()
+        .filter(line ->
+            line.project().flatMap(named::version).filter(line.target()::allows).isPresent()
+                || line.target().fileName().equals(Optional.of(named.filename())))
+        .filter(
+            line -> Hashes.hasAny(file, line.hashes()) || Hashes.hasAny(file, line.wheelHashes()))
+        .findFirst();
+  }
+
+  /// Whether a line names a place in the folder as its source.
+  public boolean supplies(RequirementLine line) {
+    return switch (line.target()) {
+      case Target.ArchivePath archive -> holds(archive.path());
+      case Target.Url url -> holds(url.uri());
+      case Target.Named _ ->
+          line.index()
+              .flatMap(LockedIndex::address)
+              .filter(address -> address.matches("[^:\\p{Cc}]+"))
+              .filter(path -> holds(Path.of(line.origin().file()).resolveSibling(path)))
+              .isPresent();
+      case Target.Git _, Target.NoArchive _ -> false;
+    };
+  }
+
+  public boolean holds(URI place) {
+    return IndexOptions.path(place).filter(this::holds).isPresent();
+  }
+
+  /// A link in the folder may lead out of it, and one outside may lead in.
+  public boolean holds(Path path) {
+    return Stream.iterate(path.toAbsolutePath().normalize(), Objects::nonNull, Path::getParent)
+        .anyMatch(one -> RealPath.of(one).startsWith(RealPath.of(output)));
+  }
+}

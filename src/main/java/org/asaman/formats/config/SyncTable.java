@@ -1,0 +1,86 @@
+package org.asaman.formats.config;
+
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Function;
+import org.asaman.formats.otherlocks.Selection;
+import org.asaman.formats.requirements.ProjectName;
+import org.asaman.formats.toml.Table;
+
+/// What a project has chosen for one lock or requirements file, in `[tool.asaman.sync."FILE"]`.
+///
+/// @param name the file as the table's header spells it
+/// @param pythons in the order in which they build. A full version decides markers on the patch
+///   release
+/// @param keys all that the table has. They hide the keys of `[tool.asaman]`
+/// @param options those of its keys that are defaults for options, as the command line words them
+
+public record SyncTable(
+    String name,
+    Path input,
+    Selection selection,
+    Set<ProjectName> onlyBinary,
+    List<String> pythons,
+    boolean hermetic,
+    long buildRules,
+    List<String> keys,
+    List<String> options) {
+
+  /// The revision of a table that names none. It never changes, or such a table would give other
+  /// wheels.
+  private static final long USUAL_RULES = 2;
+
+  static SyncTable read(
+      Path folder, Table all, String name, Function<Table, List<String>> options) {
+    Table table = all.table(name);
+    if (!ConfigReader.isPlainPath(name)) {
+      throw all.refuse(
+          name,
+          "'" + name + "' is no file of this project",
+          "write a path such as \"requirements/prod.txt\"");
+    }
+    table.allowOnly(
+        "python groups extras all-groups all-extras only-binary hermetic build-rules output no-hash build-deps source-date-epoch repair plat strip",
+        name.contains(".") ? "" : "put the file's name in quotes, as in sync.\"uv.lock\"");
+    Optional<Path> _ = table.parsedIfAny("output", Path::of);
+    return new SyncTable(
+        name,
+        folder.resolve(name),
+        new Selection(
+            false,
+            new TreeSet<>(table.texts("groups")),
+            new TreeSet<>(table.texts("extras")),
+            table.isTrue("all-groups"),
+            table.isTrue("all-extras")),
+        new TreeSet<>(table.parsedAll("only-binary", ProjectName::of)),
+        table.textOrTexts("python").stream()
+            .map(text -> table.parse("python", text, SyncTable::python))
+            .distinct()
+            .toList(),
+        !table.has("hermetic") || table.isTrue("hermetic"),
+        table.numberIfAny("build-rules").orElse(USUAL_RULES),
+        table.keys(),
+        options.apply(table));
+  }
+
+  private static String python(String text) {
+    if (!isPython(text)) {
+      throw new IllegalArgumentException("'" + text + "' is no version such as \"3.12\"");
+    }
+    return text;
+  }
+
+  /// Whether it overrides an option of `[tool.asaman]`. Unless it is hermetic, `python` there still
+  /// names the program.
+  boolean hides(String option) {
+    String key = option.replaceAll("(?s)^--|=.*", "");
+    return keys.contains(key) && (hermetic || !key.equals("python"));
+  }
+
+  public static boolean isPython(String text) {
+    return text.matches("3\\.[1-9]\\d?(\\.\\d{1,2}((a|b|rc)\\d)?)?");
+  }
+}

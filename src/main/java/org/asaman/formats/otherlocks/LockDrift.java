@@ -1,0 +1,168 @@
+package org.asaman.formats.otherlocks;
+
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Collection;
+import java.util.LinkedHashSet;
+/// Compares the lock of uv, Poetry, PDM or Pipenv with what its project declares. It runs none of
+// these tools.
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.asaman.formats.requirements.ProjectName;
+import org.asaman.formats.requirements.RequirementLine;
+import org.asaman.formats.requirements.Target;
+import org.asaman.formats.toml.Table;
+
+public final class LockDrift {
+  private final List<RequirementLine> locked;
+  private final Map<String, String> markers;
+  private final Set<String> unmet = new LinkedHashSet<>();
+  private final Set<String> unneeded = new LinkedHashSet<>();
+
+  public LockDrift(InputReader.Parsed input, Map<String, String> markers) {
+    this.locked = input.all();
+    this.markers = markers;
+    Path file = input.file();
+    switch (input.lock().orElse(null)) {
+      case UvLock lock when file.endsWith("uv.lock") ->
+          DeclaredProject.beside(file)
+              .ifPresentOrElse(
+                  root -> compare(lock, file, root.hasOverrides()),
+                  () -> compare(lock, file, true));
+      case PoetryLock lock ->
+          DeclaredProject.beside(file)
+              .ifPresent(project -> {
+                require(project.all(), project);
+                findUnneeded(
+                    project,
+                    lock.entries(),
+                    entry -> DependencyEdge.ofPoetry(entry.tableOrEmpty("dependencies")));
+              });
+      // PDM locks only the groups that it is asked for.
+      case PdmLock lock ->
+          DeclaredProject.beside(file)
+              .filter(project -> !project.hasOverrides())
+              .ifPresent(project -> {
+                require(project.dependencies(), project);
+                findUnneeded(
+                    project,
+                    lock.entries(),
+                    entry -> DependencyEdge.parseAll(entry, "dependencies"));
+              });
+      case PipfileLock _ when Files.isRegularFile(file.resolveSibling("Pipfile")) ->
+          compare(
+              Table.readSettings(file.resolveSibling("Pipfile"), Table.LOCK_LIMIT)
+                  .tableOrEmpty("packages"));
+      case null, default -> {}
+    }
+  }
+
+  /// The dependencies that the lock has in no fitting version.
+  public List<String> unmet() {
+    return List.copyOf(unmet);
+  }
+
+  /// The locked packages that the project no longer asks for.
+  public List<String> unneeded() {
+    return List.copyOf(unneeded);
+  }
+
+  /// uv writes down what each member of a workspace required.
+  private void compare(UvLock lock, Path file, boolean overridden) {
+    for (Table member : lock.projects()) {
+      Table source = member.table("source");
+      DeclaredProject project =
+          DeclaredProject.beside(
+                  source.parsed(source.keys().getFirst(), file::resolveSibling).resolve("uv.lock"))
+              .orElse(null);
+      if (project == null || !project.root().has("project")) {
+        continue;
+      }
+      if (!overridden) {
+        require(project.all(), project);
+      }
+      if (project.isDynamic() || (!member.has("metadata") && member.has("dependencies"))) {
+        continue;
+      }
+      Table groups = member.at("metadata.requires-dev");
+      List<Table> stated =
+          Stream.concat(
+                  member.at("metadata").tables("requires-dist").stream(),
+                  groups.keys().stream().flatMap(name -> groups.tables(name).stream()))
+              .toList();
+      Set<String> then = new TreeSet<>();
+      Set<String> now = new LinkedHashSet<>();
+      stated.forEach(one ->
+          then.addAll(
+              withExtras(one.parsed("name", ProjectName::of), one.texts("extras"), project)));
+      project.all().forEach(edge -> now.addAll(withExtras(edge.name(), edge.extras(), project)));
+      now.stream().filter(name -> !then.contains(name)).forEach(unmet::add);
+      then.stream().filter(name -> !now.contains(name)).forEach(unneeded::add);
+    }
+  }
+
+  private static List<String> withExtras(
+      ProjectName name, Collection<String> extras, DeclaredProject project) {
+    return project.name().equals(Optional.of(name))
+        ? List.of()
+        : Stream.concat(
+                Stream.of(name.value()),
+                extras.stream().map(extra -> name + "[" + ProjectName.normalise(extra) + "]"))
+            .toList();
+  }
+
+  /// A table of a Pipfile may hold conditions, so only plain versions count.
+  private void compare(Table packages) {
+    packages.keys().stream()
+        .filter(key -> packages.isText(key) && packages.text(key).matches("\\*|[<>=!~].*"))
+        .map(key ->
+            DependencyEdge.parse(packages, key + packages.text(key).replaceFirst("^\\*$", "")))
+        .forEach(this::require);
+  }
+
+  private void require(List<DependencyEdge> edges, DeclaredProject project) {
+    edges.stream()
+        .filter(edge -> !project.name().equals(Optional.of(edge.name())))
+        .forEach(this::require);
+  }
+
+  private void require(DependencyEdge edge) {
+    if (edge.applies().test(markers)
+        && locked.stream()
+            .map(RequirementLine::target)
+            .noneMatch(target ->
+                target.name().equals(Optional.of(edge.name()))
+                    && (!(target instanceof Target.Named named)
+                        || named
+                            .requirement()
+                            .specifier()
+                            .pin()
+                            .map(edge.allows()::test)
+                            .orElse(true)))) {
+      unmet.add(edge.name().value());
+    }
+  }
+
+  private void findUnneeded(
+      DeclaredProject project,
+      List<Table> entries,
+      Function<Table, List<DependencyEdge>> dependencies) {
+    Set<ProjectName> needed =
+        Stream.concat(
+                project.all().stream(), entries.stream().map(dependencies).flatMap(List::stream))
+            .map(DependencyEdge::name)
+            .collect(Collectors.toSet());
+    if (!project.isDynamic()) {
+      entries.stream()
+          .flatMap(entry -> LockedLines.nameIfValid(entry).stream())
+          .filter(name -> !needed.contains(name))
+          .forEach(name -> unneeded.add(name.value()));
+    }
+  }
+}

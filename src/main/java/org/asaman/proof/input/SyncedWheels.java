@@ -1,0 +1,25 @@
+package org.asaman.proof.input;
+
+import java.nio.file.Path;
+import java.util.List;
+import org.asaman.engine.plan.RequirementsInput;
+/// The wheels that the plan of a synced project has for one input file.
+///
+/// @param input names the indexes
+import org.asaman.engine.records.RecordedBuild;
+import org.asaman.engine.request.BuildRequest;
+import org.asaman.formats.requirements.RequirementLine;
+import org.asaman.formats.wheel.WheelName;
+
+public record SyncedWheels(
+    BuildRequest request,
+    RequirementsInput input,
+    List<RecordedBuild> built,
+    List<Published> published) {
+
+  /// A wheel that `only-binary` takes.
+  ///
+  /// @param stated whether the settings name it, and not asaman's lock alone
+  public record Published(
+      RequirementLine line, Path file, WheelName name, String sha256, boolean stated) {}
+}

@@ -1,0 +1,136 @@
+package org.asaman.proof.verify;
+
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.asaman.engine.index.Hashes;
+import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.Wording;
+/// A published wheel of a synced project. The application's lock says which wheel and which sdist
+// count.
+import org.asaman.formats.requirements.ArchiveName;
+import org.asaman.formats.requirements.Hash;
+import org.asaman.formats.requirements.LockedFile;
+import org.asaman.formats.requirements.RequirementLine;
+import org.asaman.formats.requirements.Target;
+import org.asaman.proof.input.Original;
+import org.asaman.proof.input.SyncedWheels;
+import org.asaman.proof.input.WheelSelector;
+import org.asaman.proof.model.Artifact;
+import org.asaman.proof.model.Dependency;
+import org.asaman.proof.model.Failure;
+import org.asaman.proof.model.VerificationResult;
+import org.asaman.proof.recipe.InputsUsed;
+
+record TakenWheel(SyncedWheels.Published wheel) {
+
+  /// @param withCommit whether a wheel without an sdist is compared with its repository
+  ReleasePlan plan(WheelSelector selector, boolean withCommit) {
+    RequirementLine line = wheel.line();
+    List<Hash> permitted =
+        line.files().isEmpty()
+            ? line.hashes()
+            : line.files().stream()
+                .filter(file -> file.name().equals(wheel.name().fileName()))
+                .map(LockedFile::hash)
+                .toList();
+    boolean pinned = !line.hashes().isEmpty() || !line.files().isEmpty();
+    if (pinned && !Hashes.hasAny(wheel.file(), permitted)) {
+      return refused("has no hash of " + line.origin());
+    }
+    if (!pinned && line.target() instanceof Target.ArchivePath own) {
+      pinned = Hashes.hasAny(own.path(), List.of(new Hash("sha256", wheel.sha256())));
+    }
+    boolean ofIndex = line.target() instanceof Target.Named;
+    if (wheel.stated() && pinned && line.listsOnlyWheels() && !(withCommit && ofIndex)) {
+      return byHash();
+    }
+    if (!ofIndex) {
+      return pinned
+          ? ReleasePlan.of(Original.OnDisk.of(wheel.file()))
+          : refused("is not pinned by a hash in " + line.origin());
+    }
+    List<Hash> hashes =
+        Stream.concat(line.hashes().stream(), line.files().stream().map(LockedFile::hash))
+            .distinct()
+            .toList();
+    Dependency dependency =
+        new Dependency(
+            wheel.name().release(), hashes, line.files(), Optional.of(line.origin()), line.index());
+    try {
+      return plan(dependency, selector.select(dependency), withCommit);
+    } catch (AsamanException e) {
+      return settled(
+          Failure.of(e.problem()).resultOf(dependency.release(), Wording.lines(e.problem())));
+    }
+  }
+
+  private ReleasePlan plan(
+      Dependency dependency, WheelSelector.Selected selected, boolean withCommit) {
+    Optional<Original.Published> listed =
+        selected.wheels().stream()
+            .filter(one ->
+                one.filename().equals(wheel.name().fileName())
+                    && one.sha256().equals(wheel.sha256()))
+            .findFirst();
+    if (listed.isEmpty()) {
+      return refused("is not a wheel of your index");
+    }
+    Optional<String> source = listed.get().source();
+    // A hash without a name may be that of an sdist which the index has dropped.
+    boolean lost =
+        source.filter(sha256 -> dependency.hashes().contains(new Hash("sha256", sha256))).isEmpty()
+            && selected.missing().stream().anyMatch(file -> !ArchiveName.isWheel(file.filename()));
+    if (lost) {
+      return refused(
+          "cannot be compared: your index lacks the source distribution of "
+              + wheel.line().origin());
+    }
+    return source.isEmpty() && wheel.stated() && !withCommit
+        ? byHash()
+        : new ReleasePlan(
+            dependency,
+            List.of(listed.get()),
+            Optional.empty(),
+            List.of(),
+            List.of(),
+            selected.yanked());
+  }
+
+  /// Marks its result, so that the summary counts it apart.
+  static VerificationResult marked(VerificationResult result, InputsUsed.Kind kind) {
+    return result.attempt().inputs().isPresent()
+        ? result
+        : result.with(result.attempt().with(new InputsUsed(kind, "", List.of(), Optional.empty())));
+  }
+
+  private ReleasePlan byHash() {
+    return settled(
+        marked(
+            VerificationResult.unknown(
+                artifact(), "has no source distribution; your settings take it by its hash"),
+            InputsUsed.Kind.HASH_ONLY));
+  }
+
+  private ReleasePlan refused(String why) {
+    return settled(
+        VerificationResult.notInPlan(
+            artifact(),
+            wheel.file() + " " + why + "; check your lock and your index, and run asaman sync"));
+  }
+
+  private ReleasePlan settled(VerificationResult result) {
+    return new ReleasePlan(
+        Dependency.of(wheel.name().release()),
+        List.of(),
+        Optional.empty(),
+        List.of(result),
+        List.of(),
+        Map.of());
+  }
+
+  private Artifact artifact() {
+    return Artifact.of(wheel.name(), wheel.sha256());
+  }
+}
