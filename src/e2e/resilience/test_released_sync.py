@@ -24,7 +24,13 @@ def test_no_command_changes_a_file(project, asaman):
 
 
 def test_its_wheels_are_proved(asaman):
-    asaman("verify wheels")
+    asaman("verify wheels", "3 of 3 wheels match", "as published: 1 of 1", "add this table")
+
+
+def test_the_table_of_the_warning_ends_it_and_changes_no_other_file(project, asaman):
+    table = [line.strip() for line in asaman("sync --no-install").splitlines() if line.startswith("  ")]
+    project.write({"pyproject.toml": project.read("pyproject.toml") + "\n".join(table)}).commit()
+    assert "warning" not in project.run(f"asaman sync --no-install; asaman sync --locked --no-install; {UNCHANGED}")
 
 
 def test_its_lock_gives_the_same_wheels(project, asaman, sample):

@@ -184,7 +184,12 @@ record SummaryLines(Verification run, Counts counts, List<String> lines) {
       Verification part = new Verification(entries, run.coverage());
       SummaryLines summary = new SummaryLines(part, Counts.of(part), lines);
       if (summary.counts.wheels() > 0 || !summary.strays().isEmpty()) {
-        lines.add((taken ? "as published: " : "") + summary.total());
+        lines.add(
+            (taken ? "as published: " : "")
+                + (summary.counts.wheels() == 0
+                        && summary.all().anyMatch(one -> one.has(Cause.NOT_IN_PLAN))
+                    ? "no wheel was rebuilt" + summary.strays()
+                    : summary.total()));
       }
     });
     if (lines.isEmpty()) {

@@ -30,12 +30,14 @@ import org.asaman.formats.problem.Problem;
 import org.asaman.formats.project.RealPath;
 import org.asaman.formats.requirements.LocalFolder;
 import org.asaman.formats.requirements.Release;
-import org.asaman.formats.toml.Table;
 
 /// Changes the project's environment, with asaman's own uv.
 record EnvironmentInstaller(BuildHost host, ProjectEnvironment environment, Interpreter python) {
   private static final Duration LIMIT = Duration.ofHours(1);
   private static final int MOST_LINES = 20;
+  private static final List<String> UV_PLACES =
+      List.of(
+          "UV_FIND_LINKS", "UV_INDEX", "UV_DEFAULT_INDEX", "UV_INDEX_URL", "UV_EXTRA_INDEX_URL");
   private static final Pattern OF_PYTHON =
       Pattern.compile(
           "(?i)[^/]*\\.data/(.*/)?((scripts|bin)/+(python|pypy)[\\d.t]*(\\.exe)?|pyvenv\\.cfg)");
@@ -115,7 +117,7 @@ record EnvironmentInstaller(BuildHost host, ProjectEnvironment environment, Inte
         new HashMap<>(ofUv ? indexes.uv().networkVariables() : indexes.uv().indexVariables());
     variables.putAll(host.environment());
     if (unsafe) {
-      variables.remove("UV_FIND_LINKS");
+      UV_PLACES.forEach(variables::remove);
       variables.putAll(indexes.uv().indexVariables());
       variables.put("UV_NO_CONFIG", "1");
     }
@@ -163,18 +165,21 @@ record EnvironmentInstaller(BuildHost host, ProjectEnvironment environment, Inte
 
   /// uv would take the build tools of the user's project from there too, and run them.
   private boolean searchesWheels(SyncRequest request) {
-    Table uv =
-        new UvFiles(ToolSettings.beside(request.input(), host.environment(), python.markers()))
-            .own();
-    return Stream.of(
-            uv.texts("find-links"),
-            uv.tableOrEmpty("pip").texts("find-links"),
-            uv.tables("index").stream().flatMap(index -> index.textIfAny("url").stream()).toList(),
-            List.of(host.environment().getOrDefault("UV_FIND_LINKS", "").split(",")))
-        .flatMap(List::stream)
-        .filter(place -> place.matches("[^:\\p{Cc}]+"))
-        .anyMatch(place ->
-            new OutputInputs(request.wheels(), List.of()).holds(request.project().resolve(place)));
+    UvFiles files =
+        new UvFiles(ToolSettings.beside(request.input(), host.environment(), python.markers()));
+    List<String> places = new ArrayList<>();
+    files.files(files.own()).stream()
+        .flatMap(uv -> Stream.of(uv, uv.tableOrEmpty("pip")))
+        .forEach(uv -> {
+          Stream.of("find-links", "index-url", "extra-index-url")
+              .map(uv::textOrTexts)
+              .forEach(places::addAll);
+          uv.tables("index").forEach(index -> places.addAll(index.textOrTexts("url")));
+        });
+    UV_PLACES.forEach(
+        name -> places.addAll(List.of(host.environment().getOrDefault(name, "").split("[, =]"))));
+    OutputInputs folder = new OutputInputs(request.wheels(), List.of());
+    return places.stream().anyMatch(place -> folder.holds(place, request.project()));
   }
 
   private List<String> pip(String command, Stream<String> words) {

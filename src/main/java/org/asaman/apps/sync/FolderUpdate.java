@@ -18,10 +18,12 @@ import org.asaman.engine.output.WheelFolder;
 import org.asaman.engine.plan.OutputInputs;
 import org.asaman.engine.plan.ProjectPython;
 import org.asaman.engine.service.BuildService;
+import org.asaman.engine.store.HostFiles;
 import org.asaman.engine.store.Store;
 import org.asaman.formats.buildrecord.BuildRecord;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
+import org.asaman.formats.project.RealPath;
 import org.asaman.formats.requirements.RequirementLine;
 import org.asaman.formats.toml.Table;
 
@@ -65,10 +67,12 @@ record FolderUpdate(
         changed.add(WheelFolder.record(destination(wheel)));
       }
     }
-    List<String> committed = request.locked() ? committed(changed) : List.of();
+    List<Path> committed = request.locked() ? committed(changed) : List.of();
     if (!committed.isEmpty()) {
-      throw SyncRequest.wouldChange(request.wheels(), committed);
+      throw SyncRequest.wouldChange(
+          request.wheels(), committed.stream().map(file -> file + " would change").toList());
     }
+    keepCopies(present.all().stream().filter(old -> changed.contains(old.file())).toList());
     if (fresh.isEmpty()) {
       return;
     }
@@ -84,6 +88,26 @@ record FolderUpdate(
                   : folder.place(name, wheel.digest(), store.put(wheel.record().get().toBytes()));
     }
     log.memory().wrote(request.wheels());
+  }
+
+  /// Only its record says that a wheel can be built again. So one that neither the cache nor git
+  /// has is saved first.
+  private void keepCopies(List<SyncedWheel> going) {
+    Store store = service.store();
+    List<Path> files =
+        new ArrayList<>(
+            going.stream()
+                .filter(old -> old.record().isPresent() && !store.has(old.digest()))
+                .map(SyncedWheel::file)
+                .toList());
+    files.removeAll(committed(files));
+    files.forEach(file ->
+        log.on(
+            new Event.Note(
+                "saved a copy of "
+                    + file
+                    + " as "
+                    + store.path(HostFiles.put(RealPath.of(file), store)))));
   }
 
   /// A file of somebody else that has the name of a new wheel.
@@ -143,7 +167,7 @@ record FolderUpdate(
     }
   }
 
-  private List<String> committed(List<Path> files) {
+  private List<Path> committed(List<Path> files) {
     if (files.isEmpty()
         || ProjectPython.projectFolders(files.getFirst()).stream()
             .noneMatch(folder -> Files.exists(folder.resolve(".git")))) {
@@ -160,7 +184,6 @@ record FolderUpdate(
                 .split("\0"));
     return files.stream()
         .filter(file -> tracked.contains(String.valueOf(file.getFileName())))
-        .map(file -> file + " would change")
         .toList();
   }
 

@@ -113,7 +113,10 @@ final class Ownership {
       return origins(wheel)
           .anyMatch(url ->
               IndexOptions.path(url)
-                  .map(file -> Files.exists(file) && !inputs.holds(file))
+                  .map(file ->
+                      Files.isRegularFile(file)
+                          && !inputs.holds(file)
+                          && Hashes.hasAny(file, List.of(wheel.hash())))
                   .orElse(true));
     }
     // If the verified file has another hash for the same inputs, no build gives this wheel.
@@ -124,7 +127,9 @@ final class Ownership {
                 .anyMatch(lock ->
                     lock.interpreter().installs(wheel.name())
                         && lock.requested().stream()
-                            .anyMatch(entry -> entry.sdist().sha256().equals(sdist))));
+                            .anyMatch(entry ->
+                                entry.sdist().sha256().equals(sdist)
+                                    && wheel.name().release().isBuildOf(entry.release()))));
   }
 
   /// Whether the application's lock takes this very file from the folder.

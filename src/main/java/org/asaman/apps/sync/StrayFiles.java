@@ -28,7 +28,7 @@ final class StrayFiles {
 
   /// @param wanted the names of the planned wheels
   static List<Path> in(OutputInputs folder, Set<String> wanted) {
-    if (Files.notExists(folder.output())) {
+    if (!Files.isDirectory(folder.output())) {
       return List.of();
     }
     try (Stream<Path> entries = Files.list(folder.output())) {

@@ -103,6 +103,14 @@ public record SyncProject(Path input, Config settings, Config ofRoot, Basis basi
     Path nearest =
         folders.stream().filter(ProjectRoot::hasSettings).findFirst().orElse(folders.getLast());
     for (Path folder : folders) {
+      // In a synced project, docs/requirements.txt makes no project of its own.
+      if (start.toString().isEmpty()
+          && folders.indexOf(folder) < folders.indexOf(nearest)
+          && !Owners.settingsIn(nearest).sync().isEmpty()
+          && LockFile.lockedIn(folder).isEmpty()
+          && ProjectFiles.of(folder).stream().noneMatch(InputReader::isLock)) {
+        continue;
+      }
       boolean beyond = folders.indexOf(folder) > folders.indexOf(nearest);
       if (beyond
           && !new LocalProjects(folder, folder.resolve("uv.lock"))

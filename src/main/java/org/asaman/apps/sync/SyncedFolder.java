@@ -3,6 +3,8 @@ package org.asaman.apps.sync;
 import java.io.File;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -30,33 +32,51 @@ import org.asaman.formats.requirements.Hash;
 
 public record SyncedFolder(Path folder, Path root, List<SyncProject> projects, boolean stated) {
 
+  /// The path may be missing, or no folder: what lies there must not decide how it is checked.
   public static Optional<SyncedFolder> find(Path named) {
     Path folder = named.normalize();
     Path absolute = folder.toAbsolutePath().normalize();
     Path parent = folder.resolve("..").normalize();
-    return Stream.of(nearest(Path.of(""), absolute), nearest(parent, absolute))
-        .flatMap(Optional::stream)
-        .distinct()
-        .flatMap(root -> of(folder, root).stream())
-        .findFirst()
+    boolean likely = folder.endsWith("wheels") || UserLocks.hasRecords(folder);
+    try {
+      List<SyncedFolder> found =
+          new ArrayList<>(
+              Stream.of(nearest(Path.of(""), absolute), nearest(parent, absolute))
+                  .flatMap(List::stream)
+                  .distinct()
+                  .flatMap(root -> of(folder, root).stream())
+                  .toList());
+      if (likely && found.stream().noneMatch(SyncedFolder::stated)) {
         // Earlier versions kept the wheels of services/api/uv.lock in the current folder.
-        .or(() ->
-            UserLocks.hasRecords(folder) || folder.endsWith("wheels")
-                ? below(folder, parent)
-                : Optional.empty());
+        below(folder, parent).ifPresent(found::add);
+      }
+      // Generated files could pose as a project without a table.
+      return found.stream().min(Comparator.comparing(one -> !one.stated));
+    } catch (AsamanException e) {
+      if (likely) {
+        throw e;
+      }
+      return Optional
+          .empty(); // the settings of a folder above must not stop the check of another target
+    }
   }
 
-  private static Optional<Path> nearest(Path start, Path outside) {
-    return ProjectRoot.upwards(start).stream()
-        .filter(root -> !root.toAbsolutePath().normalize().startsWith(outside))
-        .filter(root ->
-            ProjectRoot.hasSettings(root)
-                || (Files.isReadable(root) && !ProjectFiles.of(root).isEmpty()))
-        .filter(root ->
-            !tables(root).isEmpty()
-                || !verifiedFiles(root).isEmpty()
-                || !LockFile.lockedIn(root).isEmpty())
-        .findFirst();
+  /// The folders with generated files from here upwards, as far as the first that has a table.
+  private static List<Path> nearest(Path start, Path outside) {
+    List<Path> roots = new ArrayList<>();
+    for (Path root : ProjectRoot.upwards(start)) {
+      if (root.toAbsolutePath().normalize().startsWith(outside) || !Files.isReadable(root)) {
+        continue;
+      }
+      if (!tables(root).isEmpty()) {
+        roots.add(root);
+        break;
+      }
+      if (!verifiedFiles(root).isEmpty() || !LockFile.lockedIn(root).isEmpty()) {
+        roots.add(root);
+      }
+    }
+    return roots;
   }
 
   private static Optional<SyncedFolder> below(Path folder, Path parent) {

@@ -82,11 +82,21 @@ public record OutputInputs(Path output, List<RequirementLine> lines) {
       case Target.Named _ ->
           line.index()
               .flatMap(LockedIndex::address)
-              .filter(address -> address.matches("[^:\\p{Cc}]+"))
-              .filter(path -> holds(Path.of(line.origin().file()).resolveSibling(path)))
+              .filter(address -> holds(address, Path.of(line.origin().file()).resolveSibling("")))
               .isPresent();
       case Target.Git _, Target.NoArchive _ -> false;
     };
+  }
+
+  /// @param place an address, or a path that begins at `base`
+  public boolean holds(String place, Path base) {
+    try {
+      return place.contains("://") || place.startsWith("file:")
+          ? holds(IndexOptions.location(place))
+          : holds(base.resolve(place));
+    } catch (IllegalArgumentException _) {
+      return false; // it leads nowhere
+    }
   }
 
   public boolean holds(URI place) {

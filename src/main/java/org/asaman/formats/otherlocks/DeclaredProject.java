@@ -28,16 +28,23 @@ record DeclaredProject(Table root) {
     return Stream.of(
             dependencies(),
             extras().stream().flatMap(name -> extra(name).stream()).toList(),
-            ofGroups(Set.copyOf(groups())),
-            DependencyEdge.parseAll(tool("uv"), "dev-dependencies"))
+            ofGroups(Set.copyOf(groups())))
         .flatMap(List::stream)
         .toList();
   }
 
-  /// Whether its lock may have other versions than it requires.
+  /// Older versions of Poetry read only their own tables.
+  List<DependencyEdge> ofPoetryGroups() {
+    Table groups = tool("poetry").tableOrEmpty("group");
+    return groups.keys().stream()
+        .flatMap(name ->
+            DependencyEdge.ofPoetry(groups.table(name).tableOrEmpty("dependencies")).stream())
+        .toList();
+  }
+
+  /// Whether PDM's lock may have other versions than it requires.
   boolean hasOverrides() {
-    return Stream.of("overrides", "excludes").anyMatch(tool("pdm").tableOrEmpty("resolution")::has)
-        || Stream.of("override-dependencies", "exclude-dependencies").anyMatch(tool("uv")::has);
+    return Stream.of("overrides", "excludes").anyMatch(tool("pdm").tableOrEmpty("resolution")::has);
   }
 
   /// Whether only a build tells some of its dependencies.

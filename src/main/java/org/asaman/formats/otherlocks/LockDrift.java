@@ -2,7 +2,6 @@ package org.asaman.formats.otherlocks;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Collection;
 import java.util.LinkedHashSet;
 /// Compares the lock of uv, Poetry, PDM or Pipenv with what its project declares. It runs none of
 // these tools.
@@ -10,10 +9,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.RequirementLine;
 import org.asaman.formats.requirements.Target;
@@ -28,17 +27,24 @@ public final class LockDrift {
   public LockDrift(InputReader.Parsed input, Map<String, String> markers) {
     this.locked = input.all();
     this.markers = markers;
+    try {
+      compare(input);
+    } catch (AsamanException | IllegalArgumentException _) {
+      // The tool accepts some requirements that the standard does not, and these cannot be
+      // compared.
+    }
+  }
+
+  private void compare(InputReader.Parsed input) {
     Path file = input.file();
     switch (input.lock().orElse(null)) {
-      case UvLock lock when file.endsWith("uv.lock") ->
-          DeclaredProject.beside(file)
-              .ifPresentOrElse(
-                  root -> compare(lock, file, root.hasOverrides()),
-                  () -> compare(lock, file, true));
+      case UvLock lock when file.endsWith("uv.lock") -> compare(lock, file);
       case PoetryLock lock ->
           DeclaredProject.beside(file)
               .ifPresent(project -> {
-                require(project.all(), project);
+                require(project.dependencies(), project);
+                project.extras().forEach(extra -> require(project.extra(extra), project));
+                require(project.ofPoetryGroups(), project);
                 findUnneeded(
                     project,
                     lock.entries(),
@@ -74,47 +80,31 @@ public final class LockDrift {
   }
 
   /// uv writes down what each member of a workspace required.
-  private void compare(UvLock lock, Path file, boolean overridden) {
+  private void compare(UvLock lock, Path file) {
     for (Table member : lock.projects()) {
       Table source = member.table("source");
-      DeclaredProject project =
-          DeclaredProject.beside(
-                  source.parsed(source.keys().getFirst(), file::resolveSibling).resolve("uv.lock"))
-              .orElse(null);
-      if (project == null || !project.root().has("project")) {
-        continue;
-      }
-      if (!overridden) {
-        require(project.all(), project);
-      }
-      if (project.isDynamic() || (!member.has("metadata") && member.has("dependencies"))) {
-        continue;
-      }
-      Table groups = member.at("metadata.requires-dev");
-      List<Table> stated =
-          Stream.concat(
-                  member.at("metadata").tables("requires-dist").stream(),
-                  groups.keys().stream().flatMap(name -> groups.tables(name).stream()))
-              .toList();
-      Set<String> then = new TreeSet<>();
-      Set<String> now = new LinkedHashSet<>();
-      stated.forEach(one ->
-          then.addAll(
-              withExtras(one.parsed("name", ProjectName::of), one.texts("extras"), project)));
-      project.all().forEach(edge -> now.addAll(withExtras(edge.name(), edge.extras(), project)));
-      now.stream().filter(name -> !then.contains(name)).forEach(unmet::add);
-      then.stream().filter(name -> !now.contains(name)).forEach(unneeded::add);
+      DeclaredProject.beside(
+              source.parsed(source.keys().getFirst(), file::resolveSibling).resolve("uv.lock"))
+          .filter(project ->
+              project.root().has("project")
+                  && !project.isDynamic()
+                  && (member.has("metadata") || !member.has("dependencies")))
+          .ifPresent(project -> {
+            Set<UvNeed> then = UvNeed.locked(member, markers);
+            Set<UvNeed> now = UvNeed.declared(project.root(), markers);
+            // A group with its own requires-python gets markers that only the lock has.
+            if (project.root().at("tool.uv").has("dependency-groups")) {
+              then.removeIf(UvNeed::isOfGroup);
+              now.removeIf(UvNeed::isOfGroup);
+            }
+            now.stream()
+                .filter(need -> then.stream().noneMatch(one -> one.meets(need)))
+                .forEach(need -> unmet.add(need.name()));
+            then.stream()
+                .filter(need -> now.stream().noneMatch(need::meets))
+                .forEach(need -> unneeded.add(need.name()));
+          });
     }
-  }
-
-  private static List<String> withExtras(
-      ProjectName name, Collection<String> extras, DeclaredProject project) {
-    return project.name().equals(Optional.of(name))
-        ? List.of()
-        : Stream.concat(
-                Stream.of(name.value()),
-                extras.stream().map(extra -> name + "[" + ProjectName.normalise(extra) + "]"))
-            .toList();
   }
 
   /// A table of a Pipfile may hold conditions, so only plain versions count.

@@ -9,6 +9,7 @@ import java.nio.charset.UnsupportedCharsetException;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.function.Function;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -35,6 +36,11 @@ final class FileText {
   ///
   /// @throws IllegalArgumentException if the encoding is unknown or the bytes are not in it
   static String decode(byte[] content) {
+    return decode(content, FileText::declared);
+  }
+
+  /// The same, where `unmarked` chooses the encoding of a file without a byte order mark.
+  static String decode(byte[] content, Function<String, Charset> unmarked) {
     String bytes = new String(content, StandardCharsets.ISO_8859_1);
     for (Map.Entry<String, Charset> mark : MARKS) {
       int length = mark.getKey().length();
@@ -42,7 +48,7 @@ final class FileText {
         return decode(ByteBuffer.wrap(content, length, content.length - length), mark.getValue());
       }
     }
-    Charset charset = declared(bytes);
+    Charset charset = unmarked.apply(bytes);
     String lenient = new String(content, charset);
     // Windows saves accents in its own code page. In a comment they change nothing.
     boolean onlyInComments =

@@ -30,14 +30,15 @@ public record HashedPins(List<String> options, Set<List<?>> pins) {
 
   private static final Pattern SPACE = Pattern.compile("[ \t]++");
 
-  /// The text of a file, as pip decodes it.
+  /// The text of a file, by its byte order mark or as UTF-8. Java and Python disagree on other
+  /// encodings.
   public static String text(Path file, String hint) {
     try {
       if (!Files.isRegularFile(file) || Files.size(file) > PipedInput.LARGEST) {
         throw AsamanException.badFile(
             file, "is no file of at most " + (PipedInput.LARGEST >> 20) + " MiB", hint);
       }
-      return FileText.decode(Files.readAllBytes(file));
+      return FileText.decode(Files.readAllBytes(file), _ -> UTF_8);
     } catch (IOException e) {
       throw AsamanException.unreadable(file, e);
     } catch (IllegalArgumentException e) {

@@ -80,6 +80,7 @@ public record Rebuilder(
                 ? Event.Outcome.REPRODUCIBLE
                 : Event.Outcome.DIFFERENT,
             verdicts.stream()
+                .filter(verdict -> !verdict.differsFromEqualRebuilds())
                 .flatMap(verdict -> verdict.causes().stream())
                 .map(f -> f.influence().toString())
                 .distinct()

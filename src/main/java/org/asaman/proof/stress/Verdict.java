@@ -65,4 +65,15 @@ public record Verdict(
   public boolean isSdist() {
     return filename.endsWith(".tar.gz");
   }
+
+  /// Whether a given wheel differs from rebuilds that all agree.
+  public boolean differsFromEqualRebuilds() {
+    return rebuilds.size() > 1
+        && record
+            .map(built -> built.wheel().sha256())
+            .filter(hash ->
+                !hash.equals(sha256)
+                    && rebuilds.stream().allMatch(one -> one.sha256().equals(hash)))
+            .isPresent();
+  }
 }

@@ -10,7 +10,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.asaman.engine.event.Listener;
@@ -243,8 +242,8 @@ record BuildRecordCheck(
     }
     return result(
         build,
-        wasChanged(build, verdict)
-            ? changed(build.wheel(), verdict)
+        ChangedWheel.isShownBy(build, verdict)
+            ? ChangedWheel.outcome(build.wheel(), verdict)
             : WheelOutcome.of(
                 same
                     ? Result.MATCH
@@ -263,38 +262,6 @@ record BuildRecordCheck(
             verdict.rebuilds().size(),
             verdict.time()),
         verdict.record().filter(_ -> same));
-  }
-
-  /// Two rebuilds agree, and no other compiler or Python can explain the difference.
-  private static boolean wasChanged(RecordedBuild build, Verdict verdict) {
-    List<String> hashes = verdict.rebuilds().stream().map(Verdict.Rebuild::sha256).toList();
-    return hashes.size() > 1
-        && Set.copyOf(hashes).size() == 1
-        && !hashes.contains(verdict.sha256())
-        && verdict
-            .record()
-            .filter(first -> first.wheel().sha256().equals(hashes.getFirst()))
-            .isPresent()
-        && (build.plan().toolchain().filter(pinned -> pinned.spec().isHermetic()).isPresent()
-            || verdict.causes().stream().allMatch(cause -> cause.inputs().isEmpty()));
-  }
-
-  private static WheelOutcome changed(RecordedWheel wheel, Verdict verdict) {
-    List<Finding> files = new ArrayList<>();
-    verdict.causes().stream()
-        .flatMap(cause -> cause.differences().stream())
-        .distinct()
-        .filter(
-            one -> one.kind() != Difference.Kind.ARCHIVE && one.kind() != Difference.Kind.RECORD)
-        .collect(Collectors.groupingBy(Difference::member, TreeMap::new, Collectors.toList()))
-        .forEach(
-            (path, lines) -> files.add(new Finding(Rule.CHANGED_FILE, path, true, true, lines)));
-    return WheelOutcome.of(
-        Result.DIFFERS,
-        wheel.wheel() + " was changed: two rebuilds agree with each other, and not with it",
-        List.of(Cause.CHANGED),
-        List.of(),
-        files);
   }
 
   private static Cause cause(Problem problem) {

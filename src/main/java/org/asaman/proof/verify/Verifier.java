@@ -142,7 +142,11 @@ public record Verifier(BuildService service, VerifyOptions options, Listener lis
           wheels.published().stream()
               .map(wheel -> wheel.name().name().value())
               .collect(Collectors.toSet());
-      return checks(builds).run(plans, _ -> Depth.REBUILD, listener).stream()
+      List<VerificationResult> settled =
+          plans.stream().flatMap(plan -> plan.settled().stream()).toList();
+      plans.removeIf(plan -> !plan.settled().isEmpty());
+      return Stream.concat(
+              checks(builds).run(plans, _ -> Depth.REBUILD, listener).stream(), settled.stream())
           .map(result ->
               taken.contains(result.artifact().project())
                   ? TakenWheel.marked(result, InputsUsed.Kind.PUBLISHED)

@@ -41,6 +41,7 @@ class HintsTest {
               ""),
           entry("apps/generate/\\w+|GenerateCommand", "generate"),
           entry("apps/serve/\\w+|Serve(Run|Command)", "serve"),
+          entry("EarlierSync|FolderProof", "verify"),
           entry("apps/sync/\\w+", "sync"),
           entry("LockChoice|UpgradeOption", "sync lock"),
           entry("SdistFinder", "sync build stress lock bundle"),

@@ -56,7 +56,7 @@ class LockTargetsTest {
         Files.writeString(
             folder.resolve("r.build.toml"),
             (START + text).replace("@", "1 sha256:" + "0".repeat(64)));
-    return LockFile.read(file, folder.resolve("r.txt"), LockAuthor.SYNC).orElseThrow();
+    return LockFile.read(file, folder.resolve("r.txt"), true).orElseThrow();
   }
 
   private static String conflict(String ours, String theirs) {

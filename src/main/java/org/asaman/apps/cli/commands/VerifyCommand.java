@@ -208,10 +208,7 @@ public class VerifyCommand extends ProgramCommand {
       new Lazy<>(() -> {
         Map<String, SyncedFolder> found = new LinkedHashMap<>();
         targets.stream()
-            .filter(word ->
-                !word.matches("(?s).*[<>=|*?\"\\p{Cc}].*")
-                    && !Files.isRegularFile(Path.of(word))
-                    && !PipedInput.isPipe(Path.of(word)))
+            .filter(word -> !word.matches("(?s).*[<>=|*?\"\\p{Cc}].*"))
             .forEach(word ->
                 SyncedFolder.find(Path.of(word)).ifPresent(folder -> found.put(word, folder)));
         return found;

@@ -1,0 +1,130 @@
+package org.asaman.formats.otherlocks;
+
+import java.util.HashSet;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+/// One requirement of a project that applies here, as its `pyproject.toml` or `uv.lock` has it.
+///
+/// @param list the extra or group that has it; empty for a main dependency
+/// @param name with its extras
+/// @param versions empty if the lock takes it from no index, and so leaves them out
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.BiConsumer;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.asaman.formats.requirements.Marker;
+import org.asaman.formats.requirements.ProjectName;
+import org.asaman.formats.requirements.Requirement;
+import org.asaman.formats.requirements.Specifier;
+import org.asaman.formats.requirements.SpecifierSet;
+import org.asaman.formats.toml.Table;
+
+record UvNeed(String list, String name, Optional<Set<String>> versions) {
+  private static final Pattern EXTRA = Pattern.compile("extra == \"([^\"]*)\"");
+
+  /// Whether this entry of the lock stands for a declared one.
+  boolean meets(UvNeed declared) {
+    return list.equals(declared.list)
+        && name.equals(declared.name)
+        && (versions.isEmpty() || versions.equals(declared.versions));
+  }
+
+  boolean isOfGroup() {
+    return list.startsWith("group ");
+  }
+
+  static Set<UvNeed> declared(Table pyproject, Map<String, String> markers) {
+    Set<UvNeed> all = new LinkedHashSet<>();
+    BiConsumer<String, List<Requirement>> add =
+        (list, needed) -> needed.forEach(one -> all.addAll(of(list, one, true, markers)));
+    Table extras = pyproject.at("project.optional-dependencies");
+    Table groups = pyproject.tableOrEmpty("dependency-groups");
+    add.accept("", pyproject.at("project").parsedAll("dependencies", Requirement::parse));
+    add.accept(
+        "group dev", pyproject.at("tool.uv").parsedAll("dev-dependencies", Requirement::parse));
+    extras
+        .keys()
+        .forEach(name ->
+            add.accept(
+                "extra " + ProjectName.normalise(name),
+                extras.parsedAll(name, Requirement::parse)));
+    groups
+        .keys()
+        .forEach(name ->
+            add.accept(
+                "group " + ProjectName.normalise(name), ofGroup(groups, name, new HashSet<>())));
+    return all;
+  }
+
+  private static List<Requirement> ofGroup(Table groups, String name, Set<String> seen) {
+    return DeclaredProject.spellings(groups, ProjectName.normalise(name)).stream()
+        .filter(seen::add)
+        .flatMap(key ->
+            groups
+                .textsAndTables(
+                    key,
+                    text -> List.of(groups.parse(key, text, Requirement::parse)),
+                    include -> ofGroup(groups, include.text("include-group"), seen))
+                .stream())
+        .flatMap(List::stream)
+        .toList();
+  }
+
+  static Set<UvNeed> locked(Table member, Map<String, String> markers) {
+    Set<UvNeed> all = new LinkedHashSet<>();
+    BiConsumer<String, List<Table>> add =
+        (list, entries) ->
+            entries.forEach(one ->
+                all.addAll(
+                    of(
+                        list,
+                        new Requirement(
+                            one.parsed("name", ProjectName::of),
+                            new TreeSet<>(one.texts("extras")),
+                            one.parsedIfAny("specifier", SpecifierSet::parse)
+                                .orElse(SpecifierSet.ANY),
+                            one.parsedIfAny("marker", Marker::parse),
+                            Optional.empty()),
+                        Stream.of("git", "url", "path", "directory", "editable", "virtual")
+                            .noneMatch(one::has),
+                        markers)));
+    add.accept("", member.at("metadata").tables("requires-dist"));
+    for (Table groups :
+        List.of(member.at("metadata.requires-dev"), member.at("metadata.dependency-groups"))) {
+      groups.keys().forEach(name -> add.accept("group " + name, groups.tables(name)));
+    }
+    return all;
+  }
+
+  private static List<UvNeed> of(
+      String list, Requirement needed, boolean withVersions, Map<String, String> markers) {
+    String name =
+        needed.name()
+            + (needed.extras().isEmpty()
+                ? ""
+                : needed.extras().stream()
+                    .map(ProjectName::normalise)
+                    .sorted()
+                    .collect(Collectors.joining(",", "[", "]")));
+    Optional<Set<String>> versions =
+        withVersions
+            ? Optional.of(
+                needed.specifier().clauses().stream()
+                    .map(Specifier::canonical)
+                    .collect(Collectors.toSet()))
+            : Optional.empty();
+    return needed.appliesTo(markers, Set.of())
+        ? List.of(new UvNeed(list, name, versions))
+        : EXTRA
+            .matcher(needed.marker().map(Marker::toString).orElse(""))
+            .results()
+            .map(found -> found.group(1))
+            .filter(extra -> needed.appliesTo(markers, Set.of(extra)))
+            .map(extra -> new UvNeed("extra " + extra, name, versions))
+            .toList();
+  }
+}

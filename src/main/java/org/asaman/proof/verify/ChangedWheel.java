@@ -1,0 +1,56 @@
+package org.asaman.proof.verify;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import org.asaman.engine.records.RecordedBuild;
+import org.asaman.engine.records.RecordedWheel;
+import org.asaman.formats.archive.ZipArchive;
+import org.asaman.proof.model.Cause;
+import org.asaman.proof.model.Difference;
+import org.asaman.proof.model.Fact;
+import org.asaman.proof.model.Finding;
+import org.asaman.proof.model.Result;
+import org.asaman.proof.model.Rule;
+import org.asaman.proof.model.WheelOutcome;
+import org.asaman.proof.stress.Verdict;
+
+/// Tells an own wheel that somebody changed from one whose build is not reproducible.
+final class ChangedWheel {
+  private ChangedWheel() {}
+
+  /// Two rebuilds agree, and no other compiler or Python can explain the difference.
+  static boolean isShownBy(RecordedBuild build, Verdict verdict) {
+    return verdict.differsFromEqualRebuilds()
+        && (build.plan().toolchain().filter(pinned -> pinned.spec().isHermetic()).isPresent()
+            || verdict.causes().stream().allMatch(cause -> cause.inputs().isEmpty()));
+  }
+
+  static WheelOutcome outcome(RecordedWheel wheel, Verdict verdict) {
+    List<Finding> files = new ArrayList<>();
+    Set<String> members = Set.copyOf(ZipArchive.names(wheel.wheel()).orElse(List.of()));
+    verdict.causes().stream()
+        .flatMap(cause -> cause.differences().stream())
+        .distinct()
+        .filter(
+            one -> one.kind() != Difference.Kind.ARCHIVE && one.kind() != Difference.Kind.RECORD)
+        .collect(Collectors.groupingBy(Difference::member, TreeMap::new, Collectors.toList()))
+        .forEach((path, lines) -> files.add(finding(path, lines, members.contains(path))));
+    return WheelOutcome.of(
+        Result.DIFFERS,
+        wheel.wheel() + " was changed: two rebuilds agree with each other, and not with it",
+        List.of(Cause.CHANGED),
+        List.of(),
+        files);
+  }
+
+  private static Finding finding(String path, List<Difference> lines, boolean inWheel) {
+    return lines.getFirst().kind() == Difference.Kind.MEMBER
+        ? new Finding(
+            inWheel ? Rule.ADDED_FILE : Rule.MISSING_CONTENT, path, inWheel, !inWheel, List.of())
+        : new Finding(Rule.CHANGED_FILE, path, true, true, lines)
+            .naming(Finding.added(lines).map(Fact.AddedLine::new));
+  }
+}

@@ -1,0 +1,126 @@
+package org.asaman.apps.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+/// A synced and committed project of tiny packages, built with this machine's Python.
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.asaman.engine.process.ChildProcess;
+import org.asaman.testing.Commands;
+import org.asaman.testing.SdistBuilder;
+
+final class SyncWorld implements AutoCloseable {
+  static final String DEMO = "wheels/demo-1.0-py3-none-any.whl";
+  static final String VERIFIED = "verified-requirements.txt";
+  static final String LOCK = "requirements.build.toml";
+
+  final LockWorld files;
+  final Path app;
+
+  /// `demo` also has a published wheel, which differs from its source. `closed` has no source.
+  SyncWorld(Path folder) throws Exception {
+    files = new LockWorld(folder);
+    app = folder.resolve("app");
+    files.wheel("tool", "1.0");
+    write(
+        "requirements.txt",
+        "--find-links wheels\n"
+            + pin("demo", files.sdist("demo", "1.0", "tool"), files.wheel("demo", "1.0"))
+            + pin("other", files.sdist("other", "1.0"))
+            + pin("closed", files.wheel("closed", "1.0")));
+    write("wheels/.gitkeep", "");
+    write("asaman.toml", "[sync.\"requirements.txt\"]\nhermetic = false\n");
+    ends(0, sync("--only-binary", "closed"));
+    shell(
+        "git init -q; git add -A; git -c user.name=t -c user.email=t@example.org commit -qm honest");
+  }
+
+  static String pin(String name, Path... archives) {
+    return name
+        + "==1.0"
+        + Stream.of(archives)
+            .map(file -> " --hash=sha256:" + LockWorld.sha256(file))
+            .collect(Collectors.joining())
+        + "\n";
+  }
+
+  static String ends(int code, Commands.Result result, String... texts) {
+    assertThat(result.exitCode()).as("%s", result).isEqualTo(code);
+    Stream.of(texts).forEach(text -> assertThat(result.out() + result.err()).contains(text));
+    return result.out() + result.err();
+  }
+
+  Commands.Result sync(String... options) {
+    return files.run(
+        Stream.concat(Stream.of("sync", app.toString(), "--no-install"), Stream.of(options))
+            .toArray(String[]::new));
+  }
+
+  Commands.Result verify(String... options) {
+    return files.run(
+        Stream.concat(Stream.of("verify", app.resolve("wheels").toString()), Stream.of(options))
+            .toArray(String[]::new));
+  }
+
+  void write(String name, String text) {
+    files.file("app/" + name, text);
+  }
+
+  String read(String name) throws IOException {
+    return Files.readString(app.resolve(name));
+  }
+
+  /// Runs a script in the project, and says whether it ended well.
+  boolean tries(String script) throws Exception {
+    return new ChildProcess(
+                List.of("bash", "-ec", script), System.getenv(), app, "", Duration.ofMinutes(5))
+            .run()
+            .exitCode()
+        == 0;
+  }
+
+  void shell(String script) throws Exception {
+    assertThat(tries(script)).as(script).isTrue();
+  }
+
+  void reset() throws Exception {
+    shell("rm -rf wheels; git clean -qfdx; git checkout -q .");
+  }
+
+  /// Syncs another source of `demo`, with a marker. It keeps the generated files in `../marked`,
+  /// with that source.
+  void syncMarked() throws Exception {
+    Path sdist =
+        new SdistBuilder("demo", "1.0")
+            .file("module.py", "MARKER = 1\n")
+            .write(Files.createDirectory(app.resolveSibling("marked")));
+    write(
+        "requirements.txt",
+        read("requirements.txt")
+            .replaceFirst("demo==.*", sdist + " --hash=sha256:" + LockWorld.sha256(sdist)));
+    ends(0, sync());
+    shell("cp -r . ../marked");
+    reset();
+  }
+
+  /// Puts the marked wheel in the honest one's place, with its hash in the honest record and the
+  /// verified file.
+  String forgery() {
+    return "cp ../marked/%s wheels; sed -i s/%s/%s/ wheels/*.json %s"
+        .formatted(
+            DEMO,
+            LockWorld.sha256(app.resolve(DEMO)),
+            LockWorld.sha256(app.resolve("../marked/" + DEMO)),
+            VERIFIED);
+  }
+
+  @Override
+  public void close() {
+    files.close();
+  }
+}
