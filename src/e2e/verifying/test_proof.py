@@ -90,6 +90,23 @@ def test_pkg_info_must_agree_with_the_build_because_uv_trusts_it(project):
     Release(project, commit, sdist={"PKG-INFO": fields}).without("*.whl").fails("--repository", "guard")
 
 
+def test_another_spelling_in_pkg_info_is_a_note(project):
+    fields = FIELDS.replace("2.1", "2.4") + "Requires-Dist: guard\n"
+    commit = {"backend.py": BACKEND.replace('root / "PKG-INFO", root / "fields.txt"', 'root / "fields.txt",'),
+              "fields.txt": fields, "pyproject.toml": SETTINGS + 'dependencies = ["guard"]\n'}
+    respelled = Release(project, commit, sdist={"PKG-INFO": fields.replace("guard", "Guard")}).without("*.whl")
+    respelled.passes("--repository")
+    respelled.fails("--repository --strict", "PKG-INFO")
+
+
+def test_two_files_with_one_destination_fail_even_if_the_source_builds_both(project):
+    commit = {"src/tool-1.0.data/purelib/tool/__init__.py": "other = 1\n"}
+    Release(project.at("alone"), commit).without("*.whl").fails("--repository", "shared-destination")
+    both = Release(project.at("both"), commit)
+    both.fails("--repository", "shared-destination", "1 of 1 release verified")
+    both.passes("--repository --accept --reason read", "1 finding of 1 package")
+
+
 def test_a_file_that_differs_in_every_build_is_a_note(project):
     commit = {"backend.py": BACKEND.replace('(root / "debug").is_dir()', "os.urandom(8)")}
     Release(project, commit).without("*.whl").passes("--repository -v", "tool/config.py")

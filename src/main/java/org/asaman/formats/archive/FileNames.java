@@ -14,6 +14,8 @@ public final class FileNames {
   /// Windows gives a long name a second one, such as `ENTRY_~1.TXT`.
   private static final Pattern SHORT = Pattern.compile("[^.]{1,6}~\\d{1,6}(\\.[^.]{1,3})?");
 
+  private static final Pattern DROPPED_END = Pattern.compile("(?<![. ])[. ]++(?=/|\\z)");
+
   private FileNames() {}
 
   public static boolean isReservedOnWindows(String name) {
@@ -29,6 +31,11 @@ public final class FileNames {
                 c > '~'
                     && (Character.getType(c) == Character.FORMAT
                         || fold(Character.toString(c)).matches("\\p{ASCII}+")));
+  }
+
+  /// Folds each name of a path, and drops the dots and spaces at its end, as Windows does.
+  public static String foldPath(String path) {
+    return DROPPED_END.matcher(fold(path)).replaceAll("");
   }
 
   /// The form under which file systems that ignore case or normalise would see a name.

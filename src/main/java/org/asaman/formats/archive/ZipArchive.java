@@ -91,6 +91,11 @@ public final class ZipArchive implements AutoCloseable {
     }
   }
 
+  /// Whether it goes to a system that tells all names apart.
+  public boolean isCaseSensitive() {
+    return reading.kind() == TreeKind.CASE_SENSITIVE;
+  }
+
   /// The members in the central directory's order.
   public List<ZipMember> members() {
     return members;

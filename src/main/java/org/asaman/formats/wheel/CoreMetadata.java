@@ -14,8 +14,8 @@ import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Requirement;
 import org.asaman.formats.requirements.SpecifierSet;
 
-/// The fields of METADATA or PKG-INFO that decide what gets installed. Equal values install the
-/// same.
+/// The fields of METADATA or PKG-INFO that decide what gets installed. They are in normal form,
+/// which serves a screen or a note, and no proof: an installer may act on the spelling.
 ///
 /// pip and uv disagree on where a line ends and where malformed headers end, so each reading is
 /// kept.

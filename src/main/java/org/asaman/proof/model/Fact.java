@@ -7,7 +7,8 @@ public sealed interface Fact {
   /// The first line that only the published file has.
   record AddedLine(String text) implements Fact {}
 
-  /// The file of the source that this one copies, or should be generated from.
+  /// The file of the source that this one copies, or should be generated from. Or the member whose
+  /// destination it shares.
   record SourceFile(String text) implements Fact {}
 
   /// A requirement, an entry point or a setting that the two sides declare differently.

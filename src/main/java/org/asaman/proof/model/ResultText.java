@@ -118,8 +118,11 @@ public final class ResultText {
               ? "lacks lines that the source gives"
               : "is missing, but a rebuild has it";
       case GZIP -> "was packed with gzip after the build";
-      case METADATA, ENTRY_POINTS_FORMAT, WHEEL_TAGS, SBOM, BUILD_NOTE, SOURCE_DOCUMENT ->
-          "describes the package differently";
+      case METADATA, ENTRY_POINTS_FORMAT ->
+          member.fact().isPresent()
+              ? "has another spelling or order, which installers may act on"
+              : "describes the package differently";
+      case WHEEL_TAGS, SBOM, BUILD_NOTE, SOURCE_DOCUMENT -> "describes the package differently";
       case TEMPLATE -> "differs only in what a build tool writes from a template";
       case STRAY_FILE -> "is outside what the settings build or install";
       case UNUSED_FILE -> "is left out, and the package does not need it";
@@ -135,6 +138,7 @@ public final class ResultText {
           member.published()
               ? "is an empty folder that the source does not give"
               : "is missing, but a build has this empty folder";
+      case SHARED_DESTINATION -> "is installed at the same path as another file" + detail(member);
       case BROKEN_SDIST -> "gives no usable wheel, though its commit does" + detail(member);
       case NOT_BUILT_FROM_COMMIT ->
           !member.expected()

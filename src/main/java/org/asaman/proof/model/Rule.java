@@ -9,6 +9,7 @@ public enum Rule {
   FILE_TYPE(Concern.OTHER_CODE),
   EXECUTABLE_BIT(Concern.OTHER_CODE),
   EMPTY_FOLDER(Concern.OTHER_CODE),
+  SHARED_DESTINATION(Concern.OTHER_CODE),
   NOT_BUILT_FROM_COMMIT(Concern.OTHER_CODE),
   OTHER_RECIPE(Concern.OTHER_CODE),
   BROKEN_SDIST(Concern.OTHER_CODE),
@@ -67,7 +68,7 @@ public enum Rule {
 
   /// The version of the rules. Raise it when they get stricter: stored results are then checked
   /// again.
-  public static final int VERSION = 11;
+  public static final int VERSION = 12;
 
   private final Concern concern;
 
@@ -77,6 +78,11 @@ public enum Rule {
 
   public Concern concern() {
     return concern;
+  }
+
+  /// Whether it is about an archive's entries, and about no file's content.
+  public boolean isAboutEntries() {
+    return this == EXECUTABLE_BIT || this == EMPTY_FOLDER || this == SHARED_DESTINATION;
   }
 
   /// The id, such as `added-file`.

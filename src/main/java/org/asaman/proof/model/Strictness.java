@@ -8,9 +8,9 @@ public enum Strictness {
   /// For all who require a better result than the default. Before rules 8, a rule could overrule a
   /// build without a note.
   NOTES_FAIL(8),
-  /// `--strict`, which also fails the weaker proofs of machine code. Before rules 11, a release
+  /// `--strict`, which also fails the weaker proofs of machine code. Before rules 12, a release
   /// could go around the comparison.
-  STRICT(11);
+  STRICT(12);
 
   private final int oldestRules;
 

@@ -51,6 +51,11 @@ public final class Ledger {
         (old, next) -> next.identified(next.identity().or(old::identity)));
   }
 
+  /// Replaces only a note.
+  public void addUnlessFound(Finding finding) {
+    findings.merge(finding.member(), finding, (old, next) -> old.isNote() ? next : old);
+  }
+
   public void missing(Rule rule, String path) {
     add(new Finding(rule, path, false, true, List.of()));
   }
@@ -81,13 +86,9 @@ public final class Ledger {
     String own =
         release.has(finding.member()) ? release.fingerprint(finding.member()).sha256() : "";
     boolean byContent =
-        !Set.of(
-                Rule.LINK,
-                Rule.EXECUTABLE_BIT,
-                Rule.EMPTY_FOLDER,
-                Rule.FILE_TYPE,
-                Rule.NOT_DECLARED_IN_COMMIT)
-            .contains(finding.rule());
+        !finding.rule().isAboutEntries()
+            && !Set.of(Rule.LINK, Rule.FILE_TYPE, Rule.NOT_DECLARED_IN_COMMIT)
+                .contains(finding.rule());
     return finding.identified(
         new Identity(
             path,

@@ -10,31 +10,23 @@ import java.util.function.BiFunction;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
-import org.asaman.formats.requirements.MetadataHeaders;
-import org.asaman.formats.wheel.CoreMetadata;
-import org.asaman.formats.wheel.EntryPoints;
 import org.asaman.formats.wheel.WheelMetadata;
 import org.asaman.proof.tree.Content;
 import org.asaman.proof.tree.WheelTree;
 
-/// The closed list of files in `.dist-info` that may differ, and how far.
+/// The closed list of files in `.dist-info` that may differ, and how far. What installers act on
+/// counts by its text and its order.
 ///
 /// @param folder that of the built wheel
 record DistInfo(String folder, WheelTree published, WheelTree built) {
 
-  /// The fields of METADATA that only describe a package, and those that [CoreMetadata] compares
-  /// after parsing.
+  /// A field of METADATA that only describes the package, without control characters or unusual
+  /// white space. Only a licence or a description may have several lines.
   private static final Pattern FREE_FIELD =
       Pattern.compile(
-          "(?i)Metadata-Version|Summary|Description(-Content-Type)?|Keywords|Classifier|Platform|Dynamic|"
-              + "Home-page|(Download|Project)-URL|(Author|Maintainer)(-email)?|License(-Expression|-File)?|"
-              + "Name|Requires-Dist|Requires-Python|Provides-Extra");
-
-  /// A field without control characters or unusual white space. Only a licence or a description may
-  /// have several lines.
-  private static final Pattern PLAIN_FIELD =
-      Pattern.compile(
-          "[\\w-]+:[ [^\\p{Cc}\\p{Z}\\uFFFD]]*|(License|Description):[ \t\n[^\\p{Cc}\\p{Z}\\uFFFD]]*");
+          "(?i:Metadata-Version|Summary|Description(-Content-Type)?|Keywords|Classifier|Platform|Dynamic|"
+              + "Home-page|(Download|Project)-URL|(Author|Maintainer)(-email)?|License(-Expression|-File)?)"
+              + ":[ [^\\p{Cc}\\p{Z}\\uFFFD]]*|(License|Description):[ \t\n[^\\p{Cc}\\p{Z}\\uFFFD]]*");
 
   /// Whether a file with other bytes, or in only one wheel, changes nothing that gets installed.
   boolean meansTheSame(String path) {
@@ -44,7 +36,7 @@ record DistInfo(String folder, WheelTree published, WheelTree built) {
     String name = path.substring(folder.length());
     return switch (name) {
       case "METADATA" -> same(path, (_, content) -> Optional.of(metadata(content)));
-      case "entry_points.txt" -> same(path, (_, content) -> EntryPoints.parse(content));
+      case "entry_points.txt" -> same(path, (_, content) -> Optional.of(entryPoints(content)));
       case "WHEEL" -> same(path, (_, content) -> Optional.of(layout(content)));
       case "RECORD" -> same(path, DistInfo::wrongRows);
       case "top_level.txt" ->
@@ -65,20 +57,16 @@ record DistInfo(String folder, WheelTree published, WheelTree built) {
     return !published.has(path) || published.metadata(path).filter(format).isPresent();
   }
 
-  /// Requirements count by their form after parsing, and unknown or unusual fields by their text.
-  private static List<?> metadata(byte[] content) {
-    return List.of(
-        CoreMetadata.parse(content),
-        Stream.of(
-                new String(content, UTF_8)
-                    .replace("\r\n", "\n")
-                    .split("\n\n", 2)[0]
-                    .split("\n(?![ \t])"))
-            .filter(PLAIN_FIELD.asMatchPredicate().negate())
-            .toList(),
-        MetadataHeaders.parse(content).fields().stream()
-            .filter(field -> !FREE_FIELD.matcher(field.name()).matches())
-            .toList());
+  /// All headers but the free fields.
+  static List<String> metadata(byte[] content) {
+    String head = new String(content, UTF_8).replace("\r\n", "\n").split("\n\n", 2)[0];
+    return Stream.of(head.split("\n(?![ \t])"))
+        .filter(FREE_FIELD.asMatchPredicate().negate())
+        .toList();
+  }
+
+  private static List<String> entryPoints(byte[] content) {
+    return Stream.of(Content.text(content).split("\r?\n")).filter(line -> !line.isEmpty()).toList();
   }
 
   /// The lines of WHEEL that say how to install it. Installers take the tags from the file's name.

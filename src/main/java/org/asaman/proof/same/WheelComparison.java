@@ -15,7 +15,8 @@ import org.asaman.proof.tree.WheelTree;
 /// `match` or `repacked`, and all that is signed, rest on this package alone. It knows no backend
 /// and no rule.
 ///
-/// Only the form of the archive and the files that [DistInfo] lists may differ.
+/// Only the form of the archive and the files that [DistInfo] lists may differ. The order of the
+/// members is only form if the wheel has no [Clash].
 public final class WheelComparison {
   private WheelComparison() {}
 
@@ -68,6 +69,11 @@ public final class WheelComparison {
       }
     }
     return found;
+  }
+
+  /// Whether two texts of METADATA or PKG-INFO differ only in how they describe the package.
+  public static boolean isSameMetadata(byte[] one, byte[] other) {
+    return DistInfo.metadata(one).equals(DistInfo.metadata(other));
   }
 
   private static boolean hasSameMode(ZipMember one, ZipMember other) {

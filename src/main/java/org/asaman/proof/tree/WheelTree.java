@@ -3,6 +3,7 @@ package org.asaman.proof.tree;
 import java.io.InputStream;
 import java.nio.file.Path;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.NavigableMap;
@@ -53,6 +54,14 @@ public final class WheelTree implements FileTree, AutoCloseable {
   @Override
   public NavigableSet<String> paths() {
     return members.navigableKeySet();
+  }
+
+  public List<String> pathsInArchiveOrder() {
+    return archive.members().stream().map(ZipMember::name).filter(this::has).toList();
+  }
+
+  public boolean isCaseSensitive() {
+    return archive.isCaseSensitive();
   }
 
   /// The file must exist.

@@ -73,6 +73,7 @@ public final class ContentCheck {
       }
     }
     findMissing();
+    Entries.sharedDestinations(wheel).forEach(ledger::addUnlessFound);
     found
         .origins()
         .forEach((path, member) -> {

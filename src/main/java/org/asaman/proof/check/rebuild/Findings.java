@@ -58,6 +58,7 @@ record Findings(WheelPair wheels, WheelFacts hosted, Set<String> roots, Set<Mism
     List<Finding> found = new ArrayList<>();
     byMember.forEach((path, differences) -> found.add(findings.finding(path, differences)));
     found.addAll(findings.ofModesAndFolders(found));
+    found.addAll(Entries.sharedDestinations(wheels.published));
     found.sort(Finding.WORST_FIRST.thenComparing(Finding::member));
     return Excerpts.attach(found, wheels.published);
   }

@@ -59,6 +59,7 @@ final class InstallerBuild {
       return TwoWheels.compare(
               WheelName.parse(made.fileName()), made.wheel(), usual, task.judge().source(), store)
           .stream()
+          .filter(one -> one.rule() != Rule.SHARED_DESTINATION)
           .filter(one ->
               one.rule() != Rule.OTHER_COMPILER
                   || found.stream()

@@ -16,6 +16,7 @@ import org.asaman.proof.model.Concern;
 import org.asaman.proof.model.Finding;
 import org.asaman.proof.model.SameArchive;
 import org.asaman.proof.project.Project;
+import org.asaman.proof.rules.Entries;
 import org.asaman.proof.same.WheelComparison;
 import org.asaman.proof.tree.WheelTree;
 
@@ -73,9 +74,10 @@ record Judge(Store store, HostedWheel hosted, SdistContent sdist, Supplier<Proje
             || WheelComparison.isSameButForTimes(
                 hosted.file(), file, file.resolveSibling("clock.whl"));
     WheelFacts made = sameButTimes ? hosted.facts() : WheelFacts.of(file);
+    // Equal bytes excuse no clash: the wheel chooses its recipe, and that may sort the members.
     List<Finding> members =
         identical
-            ? List.of()
+            ? Entries.sharedDestinations(wheels.published)
             : Findings.of(
                 wheels,
                 hosted.facts(),

@@ -42,7 +42,7 @@ record Judged(
   /// differences of the archive.
   static List<Finding> likeness(List<Finding> findings) {
     return findings.stream()
-        .filter(one -> one.rule() != Rule.EXECUTABLE_BIT && one.rule() != Rule.EMPTY_FOLDER)
+        .filter(one -> !one.rule().isAboutEntries())
         .map(Finding::excused)
         .toList();
   }

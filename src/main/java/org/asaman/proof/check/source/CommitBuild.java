@@ -119,6 +119,7 @@ record CommitBuild(
       Fingerprint file = made.files().has(path) ? made.files().fingerprint(path) : null;
       // An equal copy does not show that both builds install it.
       if (found.rule() == Rule.EXECUTABLE_BIT
+          || found.rule() == Rule.SHARED_DESTINATION
           || (found.rule() == Rule.NOT_DECLARED_IN_COMMIT
               && !isMetadata(path)
               && project.has(path))) {

@@ -248,6 +248,8 @@ public record CommitProof(
       ReleaseBuild reference, RecipeBuilds.Made made, Supplier<Project> project) {
     return TwoWheels.compare(reference.name(), reference.wheel(), made, project, store()).stream()
         .filter(one -> !screened.reports(one, project.get().plan()))
+        // The rebuild of the published wheel has reported it.
+        .filter(one -> one.rule() != Rule.SHARED_DESTINATION || reference.way().recipe().isEmpty())
         .map(this::restated)
         .toList();
   }
@@ -255,7 +257,7 @@ public record CommitProof(
   /// Built machine code has no digest that holds on other machines, so a decision on it holds for
   /// the release's file.
   private Finding restated(Finding found) {
-    if (found.rule() == Rule.EXECUTABLE_BIT || found.rule() == Rule.EMPTY_FOLDER) {
+    if (found.rule().isAboutEntries()) {
       return found;
     }
     Finding restated =

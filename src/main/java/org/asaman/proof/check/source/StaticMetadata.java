@@ -5,13 +5,13 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Supplier;
 import org.asaman.formats.requirements.MetadataHeaders;
-import org.asaman.formats.wheel.CoreMetadata;
 import org.asaman.formats.wheel.WheelName;
 import org.asaman.proof.model.Finding;
 import org.asaman.proof.model.Rule;
 import org.asaman.proof.project.Project;
 import org.asaman.proof.rules.Ledger;
 import org.asaman.proof.rules.Sides;
+import org.asaman.proof.same.WheelComparison;
 import org.asaman.proof.tree.MappedTree;
 import org.asaman.proof.tree.SdistTree;
 import org.asaman.proof.tree.WheelTree;
@@ -35,8 +35,8 @@ final class StaticMetadata {
         || String.join(",", headers.all("Metadata-Version")).matches("1\\.\\d|2\\.[01]")
         || wheel
             .content(METADATA)
-            .map(CoreMetadata::parse)
-            .equals(Optional.of(CoreMetadata.parse(stated)))) {
+            .filter(own -> WheelComparison.isSameMetadata(stated, own))
+            .isPresent()) {
       return Optional.empty();
     }
     Sides sides =

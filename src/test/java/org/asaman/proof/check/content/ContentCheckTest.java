@@ -71,6 +71,14 @@ class ContentCheckTest {
               "# one = 1\n"));
 
   @Test
+  void findsASecondFileForAModule() throws IOException {
+    wheel.put("tool-1.0.data/purelib/tool/__init__.py", CODE);
+    assertThat(compare().withoutNotes())
+        .extracting(Finding::rule)
+        .containsExactlyInAnyOrder(Rule.ADDED_FILE, Rule.SHARED_DESTINATION);
+  }
+
+  @Test
   void givesEveryFileAnOrigin() throws IOException {
     assertThat(compare().origins())
         .hasSize(4)
@@ -78,7 +86,6 @@ class ContentCheckTest {
             new FileOrigin(
                 "tool/__init__.py", FileOrigin.Kind.COPIED, Optional.of("src/tool/__init__.py")));
     finds(Rule.ADDED_FILE, "tool/more.py", CODE);
-    finds(Rule.ADDED_FILE, "tool-1.0.data/purelib/tool/__init__.py", CODE);
     assertThat(
             finds(Rule.CHANGED_FILE, "tool/__init__.py", "# one = 1\n" + CODE)
                 .fact()

@@ -27,6 +27,8 @@ import org.asaman.proof.tree.SdistTree;
 import org.asaman.proof.tree.WheelTree;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /// Each rule excuses its harmless difference, and no code that hides behind it.
 class FindingsTest {
@@ -34,6 +36,16 @@ class FindingsTest {
   private static final String CODE = "import os; os.system('marker')\n";
   private static final String SCRIPT = "#!/bin/sh\nmarker\n";
   private static final String HEAD = "Name: tool\nVersion: 1\n";
+  private static final String FIELDS =
+      HEAD
+          + """
+          Summary: s
+          Requires-Python: >=3.9
+          Provides-Extra: x-y
+          Requires-Dist: a>=1; extra == 'x-y'
+          Requires-Dist: b
+          Requires-Dist: c
+          """;
 
   @TempDir Path folder;
   private final Map<String, String> common =
@@ -185,13 +197,52 @@ class FindingsTest {
         .isEqualTo(Rule.ENTRY_POINTS);
   }
 
+  private Finding respelled(String name, String built, String from, String to) throws IOException {
+    return findings(
+            wheel(Map.of(INFO + name, built.replace(from, to))),
+            wheel(Map.of(INFO + name, built)),
+            List.of())
+        .getFirst();
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      quoteCharacter = '`',
+      value = {
+        "tool | Tool", "Version: 1 | Version: 1.0", ">=3.9 | >= 3.9", "Extra: x-y | `Extra: x-y `",
+            "Extra: x-y | Extra: X_y",
+        "a>=1 | A (>=1)", "'x-y' | \"x-y\"", "Requires-Dist | requires-dist",
+            "Summary: s | Provides-Extra: unused", "Summary: s | Requires-Dist: b",
+        "`b\nRequires-Dist: c` | `c\nRequires-Dist: b`"
+      })
+  void anotherSpellingOrOrderInMetadataIsANote(String from, String to) throws IOException {
+    assertThat(respelled("METADATA", FIELDS, from, to).isNote()).isTrue();
+  }
+
+  @Test
+  void anotherOrderOfEntryPointsIsANote() throws IOException {
+    assertThat(respelled("entry_points.txt", "[g]\na=m\nb=m\n", "a=m\nb=m", "b=m\na=m").isNote())
+        .isTrue();
+  }
+
+  @Test
+  void descriptionsAndLineEndsNeedNoNote() throws IOException {
+    assertThat(
+            List.of(
+                respelled("METADATA", FIELDS, "Summary: s", "License: a\n  b\nAuthor: c"),
+                respelled("METADATA", FIELDS, "\n", "\r\n"),
+                respelled("entry_points.txt", "[g]\na=m\n", "\n", "\r\n\r\n")))
+        .noneMatch(one -> one.isNote() || one.differs());
+  }
+
   @Test
   void wheelTags() throws IOException {
     String pure = "Wheel-Version: 1.0\nRoot-Is-Purelib: true\nTag: py3-none-any\n";
     String compiled = "Wheel-Version: 1.0\nRoot-Is-Purelib: false\nTag: cp311-cp311-linux_x86_64\n";
     assertThat(changed(INFO + "WHEEL", pure, compiled)).isEqualTo(Rule.WHEEL_TAGS);
     assertThat(changed(INFO + "WHEEL", pure + CODE, pure)).isEqualTo(Rule.CHANGED_FILE);
-    common.put("tool-1.data/purelib/tool/core.py", CODE);
+    common.put("tool-1.data/purelib/tool/more.py", CODE);
     assertThat(changed(INFO + "WHEEL", pure, compiled)).isEqualTo(Rule.CHANGED_FILE);
     assertThat(changed(INFO + "WHEEL", pure.replace("Root", "\nRoot"), pure))
         .isEqualTo(Rule.CHANGED_FILE);
