@@ -34,7 +34,6 @@ class SystemPathsTest {
               Map.entry("frontend.BuildActions", "what stands for /proc where there is none"),
               Map.entry("frontend.BuildVariables", "where a build sees its files: in the box"),
               Map.entry("sync.EnvironmentInstaller", "uv's PATH on Linux and macOS"),
-              Map.entry("sync.InertPython", "the shell of Linux and macOS"),
               Map.entry("system.RootFacts", "files of a root"),
               Map.entry("platform.SystemPackages", "tells distributions apart, if it is there"),
               Map.entry("crates.CrateFetch", "where Cargo sees its files: in the box"),

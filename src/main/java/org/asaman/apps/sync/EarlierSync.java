@@ -1,9 +1,6 @@
 package org.asaman.apps.sync;
 
 import static org.asaman.formats.problem.AsamanException.refuseIf;
-/// A synced project as a git revision has it. `--since` relies on that state being proved.
-///
-/// @param lock empty if nothing of that state counts
 
 import java.io.IOException;
 import java.nio.file.Path;
@@ -36,6 +33,9 @@ import org.asaman.formats.toml.Table;
 import org.asaman.formats.wheel.Wheel;
 import org.asaman.proof.input.Baseline;
 
+/// A synced project as a git revision has it. `--since` relies on that state being proved.
+///
+/// @param lock empty if nothing of that state counts
 record EarlierSync(Optional<LockTargets> lock, ListedWheels listed, List<RequirementLine> lines) {
   static final EarlierSync NONE = new EarlierSync(Optional.empty(), ListedWheels.NONE, List.of());
 

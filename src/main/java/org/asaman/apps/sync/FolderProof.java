@@ -25,9 +25,6 @@ import org.asaman.engine.output.WheelFolder;
 import org.asaman.engine.plan.InputFiles;
 import org.asaman.engine.plan.LockStatus;
 import org.asaman.engine.plan.OutputInputs;
-/// Turns the plans of a synced folder into the targets of `asaman verify`: each planned wheel, and
-// a failing result
-/// for each generated file that is missing, outdated or not planned.
 import org.asaman.engine.plan.Planner;
 import org.asaman.engine.python.Interpreter;
 import org.asaman.engine.records.ExpectedInputs;
@@ -55,6 +52,8 @@ import org.asaman.proof.model.Dependency;
 import org.asaman.proof.model.Since;
 import org.asaman.proof.model.VerificationResult;
 
+/// Turns the plans of a synced folder into the targets of `asaman verify`: each planned wheel, and
+/// a failing result for each generated file that is missing, outdated or not planned.
 public final class FolderProof {
   private static final String SYNC = "; find out why, and run asaman sync";
 
@@ -81,6 +80,8 @@ public final class FolderProof {
     this.listener = listener;
   }
 
+  /// Adds the folder's wheels and faults to the targets.
+  ///
   /// @param base the options of the run
   public void addTargets(BuildRequest base, Optional<Baseline> since) throws InterruptedException {
     List<SyncState> states = new ArrayList<>();
@@ -221,27 +222,17 @@ public final class FolderProof {
         fail(
             release,
             "its wheel is missing from " + request.wheels() + "; run asaman sync --locked");
-      } else if (one.step() == PlannedWheel.Step.SHARE
-          || !seen.add(List.of(wheel.file(), one.target().python()))
-          || isKeptByAnother(one, all)) {
-        continue;
-      } else if (earlier.has(one, state.listed())) {
-        unchanged.add(
-            new Coverage.LeftOut(Coverage.Reason.UNCHANGED_WHEEL, wheel.name().fileName()));
-      } else if (one.published().isEmpty()) {
-        rebuild(plan, one, wheel.file(), installed.get()).ifPresent(wheels.built()::add);
-      } else if (one.published().get().hashes().equals(List.of(wheel.hash()))) {
-        boolean named = stated || request.source().settings().onlyBinary().contains(release.name());
-        wheels
-            .published()
-            .add(
-                new SyncedWheels.Published(
-                    one.line(), wheel.file(), wheel.name(), wheel.digest().hash(), named));
-      } else {
-        fail(
-            release,
-            wheel.file()
-                + " is not the published wheel; find out who changed it, delete it, and run asaman sync");
+      } else if (one.step() != PlannedWheel.Step.SHARE
+          && seen.add(List.of(wheel.file(), one.target().python()))
+          && !isKeptByAnother(one, all)) {
+        if (earlier.has(one, state.listed())) {
+          unchanged.add(
+              new Coverage.LeftOut(Coverage.Reason.UNCHANGED_WHEEL, wheel.name().fileName()));
+        } else if (one.published().isEmpty()) {
+          rebuild(plan, one, wheel.file(), installed.get()).ifPresent(wheels.built()::add);
+        } else {
+          published(request.source(), one, wheel).ifPresent(wheels.published()::add);
+        }
       }
     }
     targets.synced.add(wheels);
@@ -251,6 +242,24 @@ public final class FolderProof {
         .filter(wheel -> request.wheels().equals(synced.folder()))
         .forEach(wheel -> planned.add(wheel.name().fileName()));
     outdated(plan, OutputFormat.REQUIREMENTS).ifPresent(why -> fail(request.verifiedFile(), why));
+  }
+
+  private Optional<SyncedWheels.Published> published(
+      SyncProject project, PlannedWheel one, SyncedWheel wheel) {
+    Release release = one.release().orElseThrow();
+    if (!one.published().orElseThrow().hashes().equals(List.of(wheel.hash()))) {
+      fail(
+          release,
+          wheel.file()
+              + " is not the published wheel; find out who changed it, delete it, and run asaman sync");
+      return Optional.empty();
+    }
+    boolean named =
+        project.basis() == SyncProject.Basis.SETTINGS
+            || project.settings().onlyBinary().contains(release.name());
+    return Optional.of(
+        new SyncedWheels.Published(
+            one.line(), wheel.file(), wheel.name(), wheel.digest().hash(), named));
   }
 
   /// Two inputs may get one wheel from the same source and settings, with other build tools. Its

@@ -6,15 +6,15 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-/// uv starts the Python of an environment to ask for its paths, and Python then runs the `.pth`
-// files of every
-/// installed wheel. This script answers in its place, with a Python that reads none of them.
 import org.asaman.engine.process.OperatingSystem;
 import org.asaman.engine.python.Interpreter;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.requirements.ShellWords;
 import org.asaman.formats.toml.TomlText;
 
+/// uv starts the Python of an environment to ask for its paths, and Python then runs the `.pth`
+/// files of every installed wheel. This script answers in its place, with a Python that reads none
+/// of them.
 final class InertPython {
   private InertPython() {}
 

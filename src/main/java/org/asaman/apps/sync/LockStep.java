@@ -3,7 +3,6 @@ package org.asaman.apps.sync;
 import java.util.List;
 import java.util.Optional;
 import org.asaman.engine.event.Event;
-/// Renews asaman's lock.
 import org.asaman.engine.index.SdistFinder;
 import org.asaman.engine.lockfile.LockTargets;
 import org.asaman.engine.lockfile.PackageChoice;
@@ -18,6 +17,7 @@ import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.RequirementLine;
 
+/// Renews asaman's lock.
 record LockStep(
     BuildService service,
     Planner planner,

@@ -1,8 +1,6 @@
 package org.asaman.apps.sync;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
-/// Knows which wheels of the output folder asaman wrote for this input, and can bring back. It
-// deletes or replaces no others.
 
 import java.io.File;
 import java.net.URI;
@@ -25,6 +23,8 @@ import org.asaman.formats.project.RealPath;
 import org.asaman.formats.requirements.RequirementLine;
 import org.asaman.formats.toml.Table;
 
+/// Knows which wheels of the output folder asaman wrote for this input, and can bring back. It
+/// deletes or replaces no others.
 final class Ownership {
   private final SyncRequest request;
   private final ListedWheels listed;

@@ -7,15 +7,15 @@ import org.asaman.engine.lockfile.LockFile;
 import org.asaman.engine.lockfile.LockedPackage;
 import org.asaman.engine.plan.Pins;
 import org.asaman.engine.records.ExpectedInputs;
-/// What a line needs for one Python.
-///
-/// @param wheel the one to keep or, for another step, the nearest that the folder has
 import org.asaman.formats.problem.PinFile;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.RequirementLine;
 import org.asaman.formats.wheel.WheelName;
 import org.asaman.proof.model.Dependency;
 
+/// What a line needs for one Python.
+///
+/// @param wheel the one to keep or, for another step, the nearest that the folder has
 record PlannedWheel(
     SyncTarget target, RequirementLine line, Step step, Optional<SyncedWheel> wheel) {
 

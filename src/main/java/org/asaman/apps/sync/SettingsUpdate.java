@@ -1,7 +1,6 @@
 package org.asaman.apps.sync;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
-/// What the settings lack of a request's choices.
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -27,6 +26,7 @@ import org.asaman.formats.requirements.PortablePath;
 import org.asaman.formats.toml.Table;
 import org.asaman.formats.toml.TomlEdit;
 
+/// What the settings lack of a request's choices.
 record SettingsUpdate(Path file, TomlEdit edit) {
   private static final long LIMIT = 4L << 20;
 

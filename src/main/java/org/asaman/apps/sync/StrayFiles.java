@@ -9,15 +9,14 @@ import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.asaman.engine.event.Event;
-/// Finds what else an output folder has. pip and uv take wheels, sdists and pages of links under
-// many names, so
-/// only a closed list of files counts as harmless.
 import org.asaman.engine.plan.OutputInputs;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Printable;
 import org.asaman.formats.problem.Wording;
 import org.asaman.formats.requirements.ArchiveName;
 
+/// Finds what else an output folder has. pip and uv take wheels, sdists and pages of links under
+/// many names, so only a closed list of files counts as harmless.
 final class StrayFiles {
   /// Build records, signatures and notes.
   private static final Pattern HARMLESS =

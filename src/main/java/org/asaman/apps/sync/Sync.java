@@ -13,8 +13,6 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.asaman.engine.event.Event;
-/// Runs the steps of `asaman sync`. Each does only what is left to do, so the next run finishes one
-/// that was stopped.
 import org.asaman.engine.event.Listener;
 import org.asaman.engine.installer.InstallerReader;
 import org.asaman.engine.lockfile.LockKind;
@@ -34,6 +32,8 @@ import org.asaman.formats.project.ProjectFiles;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Target;
 
+/// Runs the steps of `asaman sync`. Each does only what is left to do, so the next run finishes one
+/// that was stopped.
 public record Sync(BuildService service, Listener shown, Consumer<SyncChange> changes) {
   private static final Pattern VARIABLES =
       Pattern.compile("VIRTUAL_ENV|UV_PROJECT_ENVIRONMENT|WORKON_HOME|(POETRY|PDM|PIPENV)_.*");

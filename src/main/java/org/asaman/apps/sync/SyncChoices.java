@@ -1,7 +1,6 @@
 package org.asaman.apps.sync;
 
 import static org.asaman.formats.problem.AsamanException.refuseIf;
-/// Decides what is synced, from the options and the settings. It downloads nothing.
 
 import java.util.List;
 import java.util.Optional;
@@ -24,6 +23,7 @@ import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.proof.check.installed.VirtualEnvironment;
 
+/// Decides what is synced, from the options and the settings. It downloads nothing.
 record SyncChoices(SyncRequest request, Planner planner, SyncPythons pythons) {
   private static final int OLDEST_MINOR = 10;
   private static final int HIGHEST_NUMBER = 40;
@@ -43,9 +43,8 @@ record SyncChoices(SyncRequest request, Planner planner, SyncPythons pythons) {
       if (!named && had.pythons().isEmpty()) {
         kind = kind.withPythons(List.of(ofProject(environment.get())));
       } else if (request.locked() && had.minors().containsAll(kind.minors())) {
-        kind =
-            kind.withPythons(
-                had.pythons()); // as in a CI matrix, --python only chooses for the environment
+        // As in a CI matrix, --python only chooses for the environment.
+        kind = kind.withPythons(had.pythons());
       }
       check(kind.minors(), environment);
     }

@@ -2,12 +2,11 @@ package org.asaman.apps.sync;
 
 import java.util.function.Consumer;
 import org.asaman.engine.event.Event;
-/// Takes what a sync says and changes. The messages of a run that had work must not come again, so
-// such a run is
-/// remembered only if it had no warning.
 import org.asaman.engine.event.Listener;
 import org.asaman.engine.output.RunMemory;
 
+/// Takes what a sync says and changes. The messages of a run that had work must not come again, so
+/// such a run is remembered only if it had no warning.
 final class SyncLog implements Listener {
   private final RunMemory memory;
   private final Listener shown;

@@ -4,12 +4,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashSet;
-/// What the reviewed files ask for, compared with the generated ones. Making it downloads and
-// writes nothing.
-/// `asaman sync` applies it, `--locked` refuses to, `--dry-run` prints it, and `asaman verify
-// wheels` rebuilds it.
-///
-/// @param lock why asaman's lock must be renewed
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -35,6 +29,11 @@ import org.asaman.formats.problem.Wording;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.RequirementLine;
 
+/// What the reviewed files ask for, compared with the generated ones. Making it downloads and
+/// writes nothing. `asaman sync` applies it, `--locked` refuses to, `--dry-run` prints it, and
+/// `asaman verify wheels` rebuilds it.
+///
+/// @param lock why asaman's lock must be renewed
 record SyncPlan(
     SyncRequest request,
     List<SyncTarget> targets,

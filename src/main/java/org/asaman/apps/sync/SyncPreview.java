@@ -4,15 +4,15 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import org.asaman.engine.event.Listener;
+import org.asaman.engine.plan.LockStatus;
+import org.asaman.engine.service.BuildService;
+
 /// What `asaman sync` would do.
 ///
 /// @param lock why the lock would be renewed
 /// @param verifiedFile present if it would be written, or may be once the wheels are there
 /// @param environment where the wheels would be installed
-import org.asaman.engine.event.Listener;
-import org.asaman.engine.plan.LockStatus;
-import org.asaman.engine.service.BuildService;
-
 public record SyncPreview(
     Optional<SyncChange.Chosen> settings,
     Path lockFile,

@@ -1,10 +1,6 @@
 package org.asaman.apps.sync;
 
 import static org.asaman.formats.problem.AsamanException.refuseIf;
-/// One lock or requirements file, with the project around it.
-///
-/// @param settings those that count for this file
-/// @param ofRoot the settings file that has its table, or would get it
 
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -34,6 +30,10 @@ import org.asaman.formats.project.ProjectFiles;
 import org.asaman.formats.project.ProjectRoot;
 import org.asaman.formats.project.RealPath;
 
+/// One lock or requirements file, with the project around it.
+///
+/// @param settings those that count for this file
+/// @param ofRoot the settings file that has its table, or would get it
 public record SyncProject(Path input, Config settings, Config ofRoot, Basis basis) {
 
   /// Where its choices stand.

@@ -9,9 +9,6 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.asaman.engine.event.Event;
-/// What a sync finds at its start, and its plan.
-///
-/// @param before asaman's lock, as far as it can be read
 import org.asaman.engine.event.Listener;
 import org.asaman.engine.index.Lazy;
 import org.asaman.engine.installer.Installer;
@@ -31,6 +28,9 @@ import org.asaman.formats.problem.Wording;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
 
+/// What a sync finds at its start, and its plan.
+///
+/// @param before asaman's lock, as far as it can be read
 record SyncState(
     Planner planner,
     Supplier<ProjectEnvironment> environment,

@@ -11,10 +11,6 @@ import org.asaman.engine.lockfile.LockedInterpreter;
 import org.asaman.engine.plan.InputFiles;
 import org.asaman.engine.plan.LockStatus;
 import org.asaman.engine.plan.OutputInputs;
-/// Selects the lines for each Python. The version that a lock claims has no say in that.
-///
-/// @param machine the implementation and platform, for a lock that is not hermetic
-/// @param here gives the markers of another system than Linux
 import org.asaman.engine.plan.RequirementsInput;
 import org.asaman.engine.python.Interpreter;
 import org.asaman.formats.config.SyncTable;
@@ -22,6 +18,10 @@ import org.asaman.formats.requirements.RequirementLine;
 import org.asaman.formats.requirements.SpecifierSet;
 import org.asaman.formats.requirements.Version;
 
+/// Selects the lines for each Python. The version that a lock claims has no say in that.
+///
+/// @param machine the implementation and platform, for a lock that is not hermetic
+/// @param here gives the markers of another system than Linux
 record SyncTargets(
     InputFiles files, Supplier<LockedInterpreter> machine, Supplier<Interpreter> here) {
   private static final int NEWEST_PATCH = 99;

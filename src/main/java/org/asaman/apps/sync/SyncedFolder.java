@@ -14,12 +14,6 @@ import java.util.stream.Stream;
 import org.asaman.apps.generate.OutputFormat;
 import org.asaman.engine.lockfile.LockFile;
 import org.asaman.engine.records.RecordedWheel;
-/// The output folder of a synced project. The project is found from the current folder, or else
-// from the one around
-/// the wheels. Files inside the folder have no say.
-///
-/// @param projects all inputs that have their wheels here
-/// @param stated whether the project has a table in its settings
 import org.asaman.engine.records.UserLocks;
 import org.asaman.engine.store.Owners;
 import org.asaman.formats.config.Config;
@@ -30,6 +24,11 @@ import org.asaman.formats.project.ProjectRoot;
 import org.asaman.formats.project.RealPath;
 import org.asaman.formats.requirements.Hash;
 
+/// The output folder of a synced project. The project is found from the current folder, or else
+/// from the one around the wheels. Files inside the folder have no say.
+///
+/// @param projects all inputs that have their wheels here
+/// @param stated whether the project has a table in its settings
 public record SyncedFolder(Path folder, Path root, List<SyncProject> projects, boolean stated) {
 
   /// The path may be missing, or no folder: what lies there must not decide how it is checked.
@@ -56,8 +55,8 @@ public record SyncedFolder(Path folder, Path root, List<SyncProject> projects, b
       if (likely) {
         throw e;
       }
-      return Optional
-          .empty(); // the settings of a folder above must not stop the check of another target
+      // The settings of a folder above must not stop the check of another target.
+      return Optional.empty();
     }
   }
 

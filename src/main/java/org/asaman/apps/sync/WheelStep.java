@@ -18,10 +18,6 @@ import org.asaman.engine.output.WheelFolder;
 import org.asaman.engine.plan.Planner;
 import org.asaman.engine.request.BuildRequest;
 import org.asaman.engine.run.Outcome;
-/// Builds the wheels that are missing, and lists all in the verified file. Nothing in the project
-/// changes until every wheel is there.
-///
-/// @param before the lock as it was when the run began
 import org.asaman.engine.service.BuildService;
 import org.asaman.formats.buildrecord.BuildRecord;
 import org.asaman.formats.digest.Digest;
@@ -31,6 +27,10 @@ import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.Version;
 
+/// Builds the wheels that are missing, and lists all in the verified file. Nothing in the project
+/// changes until every wheel is there.
+///
+/// @param before the lock as it was when the run began
 record WheelStep(
     BuildService service,
     Planner planner,

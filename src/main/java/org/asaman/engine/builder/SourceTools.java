@@ -227,7 +227,6 @@ public final class SourceTools {
     LockedRequirement tool = pins.lock().requirement(pin.release());
     if (installer.elsewhere().containsKey(name)
         && !isCopy(name, installer, line -> isListed(line, pins))) {
-
       BuildPin own = fromElsewhere(user, name, installer, Optional.of(pins)).pin();
       if (!own.version().equals(pin.version())) {
         throw pins.stale();

@@ -86,6 +86,8 @@ public final class LockFile {
         : PackageChoice.DEFAULT;
   }
 
+  /// What a lock says of itself.
+  ///
   /// @param content reads the whole lock, and throws if it is damaged
   public static LockSummary summary(Path file, Supplier<Optional<LockTargets>> content) {
     try {

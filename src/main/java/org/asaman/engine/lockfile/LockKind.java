@@ -6,15 +6,15 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.asaman.engine.toolchain.BuildRules;
-/// The choices that hold for a whole lock.
-///
-/// @param pythons their versions, in the order in which they build; empty while none is chosen
-/// @param fromSource whether build tools are built from source
 import org.asaman.formats.config.Config;
 import org.asaman.formats.config.SyncTable;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.requirements.Version;
 
+/// The choices that hold for a whole lock.
+///
+/// @param pythons their versions, in the order in which they build; empty while none is chosen
+/// @param fromSource whether build tools are built from source
 public record LockKind(
     List<String> pythons, boolean hermetic, BuildRules rules, boolean fromSource) {
   /// That of `asaman lock` without options.

@@ -1,30 +1,48 @@
 package org.asaman.engine.lockfile;
 
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.asaman.engine.toolchain.BuildRules;
 import org.asaman.engine.toolchain.PinnedToolchain;
 import org.asaman.engine.toolchain.ToolchainSpec;
-/// What a lock says of itself. It can be read from a damaged one too, so that renewing it loses no
-// choice.
-///
-/// @param recorded the options that it was made with. In a merge conflict, both sides count
-/// @param kind empty if it names no Python
-/// @param hermetic the toolchain of each Python, if it is hermetic
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.project.MergeConflict;
 import org.asaman.formats.toml.Table;
 
+/// What a lock says of itself. It can be read from a damaged one too, so that renewing it loses no
+/// choice.
+///
+/// @param recorded the options that it was made with. In a merge conflict, both sides count
+/// @param kind empty if it names no Python
+/// @param hermetic the toolchain of each Python, if it is hermetic
 public record LockSummary(
     PackageChoice recorded, Optional<LockKind> kind, List<ToolchainSpec> hermetic) {
   static final LockSummary NONE =
       new LockSummary(PackageChoice.DEFAULT, Optional.empty(), List.of());
 
-  /// Whether the text of a lock names a hermetic toolchain. The rest of it may be wrong.
+  /// Whether the text of a lock names a toolchain with a Python. All else may be wrong or of a
+  /// later format, so that damage cannot turn a hermetic lock into one that is ignored.
   public static boolean isHermetic(String text) {
-    return !ofDamaged(PackageChoice.DEFAULT, text).hermetic.isEmpty();
+    return MergeConflict.sides(text).stream()
+        .map(side -> Table.parseWhatItCan("", side).leaves())
+        .anyMatch(LockSummary::namesPython);
+  }
+
+  private static boolean namesPython(Object value) {
+    return switch (value) {
+      case Map<?, ?> table ->
+          table.entrySet().stream()
+              .anyMatch(entry ->
+                  entry.getValue() instanceof String text
+                      ? (((List<?>) entry.getKey()).getLast().equals("spec")
+                          && text.contains("python"))
+                      : namesPython(entry.getValue()));
+      case List<?> array -> array.stream().anyMatch(LockSummary::namesPython);
+      default -> false;
+    };
   }
 
   static LockSummary ofDamaged(PackageChoice recorded, String text) {
@@ -65,8 +83,8 @@ public record LockSummary(
       return new LockSummary(
           recorded, pythons.isEmpty() ? Optional.empty() : Optional.of(kind), hermetic);
     } catch (AsamanException | IllegalArgumentException _) {
-      return new LockSummary(
-          recorded, Optional.empty(), List.of()); // reading the whole lock says what is wrong
+      // Reading the whole lock says what is wrong.
+      return new LockSummary(recorded, Optional.empty(), List.of());
     }
   }
 

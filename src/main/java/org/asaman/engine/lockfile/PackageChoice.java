@@ -23,6 +23,10 @@ public record PackageChoice(
   public static final PackageChoice DEFAULT =
       new PackageChoice(Selection.TO_BUILD, Set.of(), LockAuthor.LOCK, Optional.empty());
 
+  private static final String ONLY_BINARY = "--only-binary=";
+
+  /// What sync's table demands beyond the packages.
+  ///
   /// @param output the folder of the wheels, which must supply no input of a build
   public record Stated(LockKind kind, Path output) {}
 
@@ -55,8 +59,6 @@ public record PackageChoice(
   public PackageChoice with(Selection chosen, Set<ProjectName> published) {
     return new PackageChoice(chosen, published, author, stated);
   }
-
-  private static final String ONLY_BINARY = "--only-binary=";
 
   /// Reads what [#options] gives.
   static PackageChoice parse(List<String> options, LockAuthor author) {

@@ -9,9 +9,6 @@ import java.util.function.BooleanSupplier;
 import org.asaman.engine.event.Event;
 import org.asaman.engine.load.LoadResult;
 import org.asaman.engine.run.Outcome;
-/// The wheels of a build, as the answer in a [RunMemory].
-///
-/// @param unchanged whether the inputs are still those that the memory was asked for
 import org.asaman.engine.run.WheelChecks;
 import org.asaman.engine.store.Store;
 import org.asaman.formats.digest.Digest;
@@ -19,6 +16,9 @@ import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
+/// The wheels of a build, as the answer in a [RunMemory].
+///
+/// @param unchanged whether the inputs are still those that the memory was asked for
 public record RememberedWheels(
     RunMemory memory, Store store, Path output, BooleanSupplier unchanged) {
 

@@ -41,7 +41,6 @@ public record RunInputs(BuildPlan plan, HostFiles files) {
     }
     List<String> state = new ArrayList<>();
     state.add("on " + LocalDate.now(ZoneOffset.UTC)); // some answers of an index hold for a day
-
     try {
       for (RequirementsInput input : plan.inputs()) {
         for (RequirementLine line : input.lines()) {

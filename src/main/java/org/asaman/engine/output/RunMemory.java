@@ -1,9 +1,6 @@
 package org.asaman.engine.output;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
-/// Remembers the answer of a whole run, for as long as its request and its files stay the same. It
-// hears the
-/// notes and warnings of the run, to repeat them.
 
 import java.net.URLDecoder;
 import java.net.URLEncoder;
@@ -23,6 +20,8 @@ import org.asaman.engine.store.HostFiles;
 import org.asaman.engine.store.Store;
 import org.asaman.formats.digest.Digest;
 
+/// Remembers the answer of a whole run, for as long as its request and its files stay the same. It
+/// hears the notes and warnings of the run, to repeat them.
 public final class RunMemory implements Listener {
   private static final String END = "\0";
 

@@ -89,12 +89,12 @@ public record LockPlan(
     // again.
     SortedMap<Release, LockedPackage> kept = new TreeMap<>();
     usable.stream()
-        .flatMap(one -> one.lock().packages().values().stream().filter(one::holds))
+        .flatMap(one -> one.held().stream())
         .filter(entry -> !entry.needsAnyOf(choice.upgrades()))
         .filter(entry ->
             entry.buildRequirements().stream()
                 .map(Release::name)
-                .noneMatch(input.installer().elsewhere()::containsKey))
+                .noneMatch(input.installer().elsewhere().keySet()::contains))
         .forEach(entry -> kept.put(entry.release(), entry.withRequested(false)));
 
     List<PackagePlan> lines = new ArrayList<>();

@@ -31,15 +31,15 @@ import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.PinFile;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.requirements.ProjectName;
-/// The one answer to "what is outdated in this lock?", for one Python. It downloads nothing and
-// starts no program.
-///
-/// @param entries the entry of each line that is built, if the lock has its sdist
-/// @param published the wheel of each line that is taken as published, if the lock has one that the
-// line permits
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.RequirementLine;
 
+/// The one answer to "what is outdated in this lock?", for one Python. It downloads nothing and
+/// starts no program.
+///
+/// @param entries the entry of each line that is built, if the lock has its sdist
+/// @param published the wheel of each line that is taken as published, if the lock has one that the
+///   line permits
 public record LockStatus(
     BuildLock lock,
     Map<RequirementLine, LockedPackage> entries,
@@ -67,6 +67,8 @@ public record LockStatus(
     TOOL_SOURCE
   }
 
+  /// One way in which a lock is outdated.
+  ///
   /// @param entry the package that must be locked again, if it is one alone
   public record Difference(Reason reason, Optional<Release> entry, String text) {
     public Difference(Reason reason, String text) {
@@ -113,6 +115,11 @@ public record LockStatus(
     return !has(Reason.PYTHON)
         && (!entry.requested() || entries.containsValue(entry))
         && differences.stream().noneMatch(one -> one.entry().equals(Optional.of(entry.release())));
+  }
+
+  /// The entries that need no new pins.
+  List<LockedPackage> held() {
+    return lock.packages().values().stream().filter(this::holds).toList();
   }
 
   /// Throws unless wheels may come from this lock as it is. That allows a part of its packages, and

@@ -1,9 +1,6 @@
 package org.asaman.engine.plan;
 
 import static org.asaman.formats.problem.AsamanException.refuseIf;
-/// Keeps the output folder of a synced project from supplying inputs. Nobody reviews that folder,
-// so a file
-/// there counts only if a line pins it by its hash.
 
 import java.net.URI;
 import java.nio.file.Path;
@@ -21,6 +18,8 @@ import org.asaman.formats.requirements.LockedIndex;
 import org.asaman.formats.requirements.RequirementLine;
 import org.asaman.formats.requirements.Target;
 
+/// Keeps the output folder of a synced project from supplying inputs. Nobody reviews that folder,
+/// so a file there counts only if a line pins it by its hash.
 public record OutputInputs(Path output, List<RequirementLine> lines) {
 
   /// Replaces each place inside the folder with its pinned files.
@@ -88,10 +87,10 @@ public record OutputInputs(Path output, List<RequirementLine> lines) {
     };
   }
 
-  /// @param place an address, or a path that begins at `base`
+  /// Whether an address, or a path that begins at `base`, lies in the folder.
   public boolean holds(String place, Path base) {
     try {
-      return place.contains("://") || place.startsWith("file:")
+      return (place.contains("://") || place.startsWith("file:"))
           ? holds(IndexOptions.location(place))
           : holds(base.resolve(place));
     } catch (IllegalArgumentException _) {

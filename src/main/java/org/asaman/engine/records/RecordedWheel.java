@@ -75,7 +75,6 @@ public record RecordedWheel(Path wheel, Digest digest, BuildRecord record, boole
     }
     BuildRecord record = BuildRecord.read(file);
     Digest digest = digest(wheel);
-
     if (!record.wheel().filename().equals(String.valueOf(wheel.getFileName()))) {
       throw refused(
           wheel,

@@ -98,8 +98,8 @@ public record ConfigReader(Path folder) {
       return Optional.of(in(ProjectRoot.settingsFolder(input), trust))
           .filter(root -> root.tableOf(input).isPresent());
     } catch (AsamanException _) {
-      return Optional
-          .empty(); // only asaman sync and its verification need that file, and they report this
+      // Only asaman sync and its verification need that file, and they report this.
+      return Optional.empty();
     }
   }
 

@@ -3,8 +3,6 @@ package org.asaman.formats.otherlocks;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.LinkedHashSet;
-/// Compares the lock of uv, Poetry, PDM or Pipenv with what its project declares. It runs none of
-// these tools.
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -18,6 +16,8 @@ import org.asaman.formats.requirements.RequirementLine;
 import org.asaman.formats.requirements.Target;
 import org.asaman.formats.toml.Table;
 
+/// Compares the lock of uv, Poetry, PDM or Pipenv with what its project declares. It runs none of
+/// these tools.
 public final class LockDrift {
   private final List<RequirementLine> locked;
   private final Map<String, String> markers;

@@ -5,11 +5,6 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-/// One requirement of a project that applies here, as its `pyproject.toml` or `uv.lock` has it.
-///
-/// @param list the extra or group that has it; empty for a main dependency
-/// @param name with its extras
-/// @param versions empty if the lock takes it from no index, and so leaves them out
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.BiConsumer;
@@ -23,6 +18,11 @@ import org.asaman.formats.requirements.Specifier;
 import org.asaman.formats.requirements.SpecifierSet;
 import org.asaman.formats.toml.Table;
 
+/// One requirement of a project that applies here, as its `pyproject.toml` or `uv.lock` has it.
+///
+/// @param list the extra or group that has it; empty for a main dependency
+/// @param name with its extras
+/// @param versions empty if the lock takes it from no index, and so leaves them out
 record UvNeed(String list, String name, Optional<Set<String>> versions) {
   private static final Pattern EXTRA = Pattern.compile("extra == \"([^\"]*)\"");
 

@@ -3,9 +3,9 @@ package org.asaman.formats.project;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-/// Finds the folder that holds a project's settings, wheels and environment.
 import java.util.List;
 
+/// Finds the folder that holds a project's settings, wheels and environment.
 public final class ProjectRoot {
   private ProjectRoot() {}
 

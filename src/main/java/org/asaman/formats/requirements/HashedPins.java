@@ -1,11 +1,6 @@
 package org.asaman.formats.requirements;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
-/// What a verified file tells an installer. Comments, white space and the order of requirements are
-// no part of it.
-///
-/// @param options its lines that are no requirement
-/// @param pins each requirement with its hashes
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.io.IOException;
@@ -20,6 +15,11 @@ import java.util.Set;
 import java.util.regex.Pattern;
 import org.asaman.formats.problem.AsamanException;
 
+/// What a verified file tells an installer. Comments, white space and the order of requirements are
+/// no part of it.
+///
+/// @param options its lines that are no requirement
+/// @param pins each requirement with its hashes
 public record HashedPins(List<String> options, Set<List<?>> pins) {
 
   /// What pip takes for the end of a line or a change of the encoding, and uv does not. With an

@@ -3,14 +3,14 @@ package org.asaman.proof.input;
 import java.nio.file.Path;
 import java.util.List;
 import org.asaman.engine.plan.RequirementsInput;
-/// The wheels that the plan of a synced project has for one input file.
-///
-/// @param input names the indexes
 import org.asaman.engine.records.RecordedBuild;
 import org.asaman.engine.request.BuildRequest;
 import org.asaman.formats.requirements.RequirementLine;
 import org.asaman.formats.wheel.WheelName;
 
+/// The wheels that the plan of a synced project has for one input file.
+///
+/// @param input names the indexes
 public record SyncedWheels(
     BuildRequest request,
     RequirementsInput input,

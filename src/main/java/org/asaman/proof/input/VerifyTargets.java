@@ -314,6 +314,8 @@ public final class VerifyTargets {
     }
   }
 
+  /// Adds a wheel on this machine.
+  ///
   /// @param named whether the user named the wheel, and not its folder
   public void wheel(Path path, boolean named) {
     if (Files.notExists(Path.of(path + BuildRecord.SUFFIX))) {

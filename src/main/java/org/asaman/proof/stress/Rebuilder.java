@@ -164,8 +164,7 @@ public record Rebuilder(
       made.add(
           comparer.told(
               "nothing",
-              new VariedRebuilds(rebuilds, ready, false)
-                  .of(Set.of(), Round.values()[0], false, 1)));
+              new VariedRebuilds(rebuilds, ready, false).of(Set.of(), Round.FIRST, false, 1)));
       List<StressFinding> causes =
           explained(
               RecordInputs.between(wheel.record(), rebuilds.record(ready)),

@@ -60,10 +60,10 @@ record BuildRecordCheck(
 
   private static final int MOST_SHOWN = 20;
 
-  Map<RecordedBuild, VerificationResult> rebuild(List<RecordedBuild> builds)
+  IdentityHashMap<RecordedBuild, VerificationResult> rebuild(List<RecordedBuild> builds)
       throws InterruptedException {
-    Map<RecordedBuild, VerificationResult> results = new IdentityHashMap<>();
-    Map<RecordedBuild, Votes> votes = new IdentityHashMap<>();
+    IdentityHashMap<RecordedBuild, VerificationResult> results = new IdentityHashMap<>();
+    IdentityHashMap<RecordedBuild, Votes> votes = new IdentityHashMap<>();
     Map<RecordedBuild.Batch, List<RecordedBuild>> batches = new LinkedHashMap<>();
     for (RecordedBuild build : builds) {
       RecordedWheel wheel = build.wheel();

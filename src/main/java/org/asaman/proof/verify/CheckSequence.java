@@ -83,7 +83,7 @@ record CheckSequence(
 
     // Then check both links. A quick run does so at once, and any other shows all screens before it
     // builds.
-    Map<RecordedBuild, VerificationResult> rebuilt = new IdentityHashMap<>();
+    IdentityHashMap<RecordedBuild, VerificationResult> rebuilt = new IdentityHashMap<>();
     Parallel.Work<ReleasePlan, List<VerificationResult>> check =
         plan -> progress.finished(plan, check(plan, screened, rebuilt, depth));
     if (options.quick()) {

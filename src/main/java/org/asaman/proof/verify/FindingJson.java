@@ -74,7 +74,8 @@ public record FindingJson(
     Rule kind = rule.orElse(Rule.UNNAMED);
     Optional<Fact> typed =
         switch (kind) {
-          case MISPLACED_FILE, GENERATED_FILE, INSTALLED_BYTECODE -> fact.map(Fact.SourceFile::new);
+          case MISPLACED_FILE, GENERATED_FILE, INSTALLED_BYTECODE, SHARED_DESTINATION ->
+              fact.map(Fact.SourceFile::new);
           case REQUIREMENTS, ENTRY_POINTS, NOT_DECLARED_IN_COMMIT, CRATE_VERSION ->
               fact.map(Fact.Declaration::new);
           case MACHINE_CODE, NEW_IN_UPDATE -> fact.map(Fact.Ability::new);

@@ -7,8 +7,6 @@ import java.util.stream.Stream;
 import org.asaman.engine.index.Hashes;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Wording;
-/// A published wheel of a synced project. The application's lock says which wheel and which sdist
-// count.
 import org.asaman.formats.requirements.ArchiveName;
 import org.asaman.formats.requirements.Hash;
 import org.asaman.formats.requirements.LockedFile;
@@ -23,6 +21,8 @@ import org.asaman.proof.model.Failure;
 import org.asaman.proof.model.VerificationResult;
 import org.asaman.proof.recipe.InputsUsed;
 
+/// A published wheel of a synced project. The application's lock says which wheel and which sdist
+/// count.
 record TakenWheel(SyncedWheels.Published wheel) {
 
   /// @param withCommit whether a wheel without an sdist is compared with its repository

@@ -125,7 +125,7 @@ class ProjectIndexesTest {
         "/simple/back/", Collections.nCopies(20, forbidden).toArray(FakeIndex.Fault[]::new));
     try (FakeIndex closed = new FakeIndex().requiring("Basic bWU6c2VjcmV0")) {
       Commands.Result refused = build("--with-index", closed.index().toString());
-      assertThat(refused.exitCode()).isOne();
+      assertThat(refused.exitCode()).as(refused.err()).isEqualTo(2);
       assertThat(refused.err()).contains("needs a login (status 401)");
     }
     Commands.Result built = build();

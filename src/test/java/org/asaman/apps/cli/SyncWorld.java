@@ -1,7 +1,6 @@
 package org.asaman.apps.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
-/// A synced and committed project of tiny packages, built with this machine's Python.
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -14,6 +13,7 @@ import org.asaman.engine.process.ChildProcess;
 import org.asaman.testing.Commands;
 import org.asaman.testing.SdistBuilder;
 
+/// A synced and committed project of tiny packages, built with this machine's Python.
 final class SyncWorld implements AutoCloseable {
   static final String DEMO = "wheels/demo-1.0-py3-none-any.whl";
   static final String VERIFIED = "verified-requirements.txt";

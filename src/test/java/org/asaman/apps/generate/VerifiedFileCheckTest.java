@@ -79,8 +79,7 @@ class VerifiedFileCheckTest {
     assertThat(problem())
         .containsExactly(
             HEAD,
-            "  | it lists the same wheels with other options, extras or comments, or in another"
-                + " order");
+            "  | it lists the same wheels with other options or extras, or has text that pip and uv read differently");
   }
 
   @Test

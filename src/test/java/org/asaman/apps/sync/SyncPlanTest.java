@@ -2,8 +2,6 @@ package org.asaman.apps.sync;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-/// Plans for the project that a release synced: two Pythons, an extra and a published wheel.
-// Nothing is downloaded or built.
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -29,6 +27,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
+/// Plans for the project that a release synced: two Pythons, an extra and a published wheel.
+/// Nothing is downloaded or built.
 final class SyncPlanTest {
   private static final String LOCK = "uv.lock.build.toml";
   private static final String VERIFIED = "verified-uv.txt";
@@ -152,6 +152,7 @@ final class SyncPlanTest {
   @Test
   void theVersionOfPythonThatALockClaimsSelectsNothing() throws Exception {
     edit("uv.lock", "python_full_version < '3.12'", "python_full_version < '3.11.3'");
+    edit(SETTINGS, "python_version < '3.12'", "python_full_version < '3.11.3'");
     edit(LOCK, "version = \"3.11.17\"", "version = \"3.11.2\"");
     lockedFails("old 1.0 is locked");
     edit(SETTINGS, "[\"3.11\"", "[\"3.11.2\"");

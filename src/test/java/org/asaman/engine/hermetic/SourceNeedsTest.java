@@ -50,8 +50,16 @@ class SourceNeedsTest {
   void refusesAWrongLockOnlyIfItIsHermetic() {
     try (Store store = Store.open(folder.resolve("store"))) {
       assertThat(needs(store, Map.of("pyproject.build.toml", "wrong")).lock()).isEmpty();
-      SourceNeeds hermetic = needs(store, Map.of("pyproject.build.toml", "spec = 'python=3.11'"));
-      assertThatThrownBy(hermetic::lock).isInstanceOf(AsamanException.class);
+      for (String hermetic :
+          List.of(
+              "spec = 'python=3.11'",
+              "toolchain = {spec = 'python=3.11,later=1'}",
+              "targets = 1\n[toolchain]\nspec = 'python=3.11'",
+              "wrong\n[[targets]]\ntoolchain.spec = 'python=3.11'")) {
+        assertThatThrownBy(needs(store, Map.of("pyproject.build.toml", hermetic))::lock)
+            .as(hermetic)
+            .isInstanceOf(AsamanException.class);
+      }
       SourceNeeds padded = needs(store, Map.of("pyproject.build.toml", "#".repeat(5 << 20)));
       assertThatThrownBy(padded::lock).hasMessageContaining("larger than 4 MiB");
     }

@@ -50,7 +50,6 @@ final class OneRequirement {
 
   /// The project that is named instead of a file, or this one if it has no such file.
   public Optional<Path> project() {
-
     if (isEmpty()) {
       return usual().isPresent() ? Optional.empty() : SourceOptions.project(Path.of("."));
     }
