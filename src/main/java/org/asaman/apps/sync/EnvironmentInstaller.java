@@ -21,7 +21,6 @@ import org.asaman.engine.installer.Installer;
 import org.asaman.engine.plan.Indexes;
 import org.asaman.engine.plan.OutputInputs;
 import org.asaman.engine.process.ChildProcess;
-import org.asaman.engine.process.SearchPath;
 import org.asaman.engine.python.Interpreter;
 import org.asaman.engine.system.BuildHost;
 import org.asaman.formats.archive.ZipArchive;
@@ -104,9 +103,23 @@ record EnvironmentInstaller(BuildHost host, ProjectEnvironment environment, Inte
         "");
   }
 
+  /// uv would start the environment's Python for this, and so run its `.pth` files. Like uv, it
+  /// passes over a file that does not compile.
+  void compile(Path sitePackages) {
+    ChildProcess.Ended _ =
+        run(
+            python.binary(),
+            List.of(
+                "-I", "-S", "-Wignore", "-m", "compileall", "-qq", "-j0", sitePackages.toString()),
+            python.libraryPath().addTo(host.environment()),
+            sitePackages,
+            "");
+  }
+
   /// Builds the user's own projects as their installer does: with their settings, and without a
   /// sandbox.
-  void installOwn(List<LocalFolder> folders, SyncRequest request, Indexes indexes) {
+  void installOwn(List<LocalFolder> folders, Indexes indexes) {
+    SyncRequest request = environment.request();
     boolean unsafe = searchesWheels(request);
     boolean ofUv =
         !unsafe
@@ -122,9 +135,12 @@ record EnvironmentInstaller(BuildHost host, ProjectEnvironment environment, Inte
       variables.put("UV_NO_CONFIG", "1");
     }
     variables.put("VIRTUAL_ENV", environment.folder().toAbsolutePath().toString());
-    String hint = "correct that, and run asaman sync again";
+    String hint =
+        (request.installer() == Installer.POETRY && environment.tool().isEmpty())
+            ? "install Poetry, which may know your project better, or add --no-install-project"
+            : "correct that, and run asaman sync again";
     List<LocalFolder> left = new ArrayList<>(folders);
-    Optional<Path> poetry = poetry(folders, request);
+    Optional<Path> poetry = poetry(folders);
     if (poetry.isPresent()
         && left.removeIf(folder -> folder.path().equals(RealPath.of(request.project())))) {
       require(
@@ -134,6 +150,7 @@ record EnvironmentInstaller(BuildHost host, ProjectEnvironment environment, Inte
               variables,
               request.project(),
               ""),
+          environment.folder(),
           "installing your project failed",
           hint);
     }
@@ -148,6 +165,7 @@ record EnvironmentInstaller(BuildHost host, ProjectEnvironment environment, Inte
           folder -> words.add((folder.editable() ? "--editable=" : "") + folder.path().toUri()));
       require(
           run(host.uv(), pip("install", words.stream()), variables, request.project(), ""),
+          environment.folder(),
           "installing your project failed",
           hint);
     }
@@ -155,11 +173,12 @@ record EnvironmentInstaller(BuildHost host, ProjectEnvironment environment, Inte
 
   /// Poetry installs its project itself, as that may have no build backend. It starts the
   /// environment's Python for that.
-  Optional<Path> poetry(List<LocalFolder> folders, SyncRequest request) {
+  Optional<Path> poetry(List<LocalFolder> folders) {
+    SyncRequest request = environment.request();
     return request.installer() == Installer.POETRY
             && folders.stream()
                 .anyMatch(folder -> folder.path().equals(RealPath.of(request.project())))
-        ? SearchPath.of(host.environment()).find("poetry")
+        ? environment.tool().map(ProjectTool::program)
         : Optional.empty();
   }
 
@@ -215,6 +234,7 @@ record EnvironmentInstaller(BuildHost host, ProjectEnvironment environment, Inte
     try {
       require(
           run(host.uv(), arguments, python.libraryPath().addTo(variables), home, input),
+          environment.folder(),
           failure,
           "correct that or delete it, and run asaman sync again");
     } finally {
@@ -222,12 +242,12 @@ record EnvironmentInstaller(BuildHost host, ProjectEnvironment environment, Inte
     }
   }
 
-  private void require(ChildProcess.Ended ended, String failure, String hint) {
+  static void require(ChildProcess.Ended ended, Path subject, String failure, String hint) {
     if (ended.exitCode() != 0) {
       List<String> lines = ended.errors().lines().filter(line -> !line.isBlank()).toList();
       throw new AsamanException(
           new Problem.BuildFailed(
-              environment.folder().toString(),
+              subject.toString(),
               failure,
               lines.subList(Math.max(0, lines.size() - MOST_LINES), lines.size()),
               "",

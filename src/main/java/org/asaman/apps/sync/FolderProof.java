@@ -123,7 +123,8 @@ public final class FolderProof {
                 List.of(project.input()),
                 base.settings().with(project.settings()).withOutput(folder))
             .with(choice, !stated || project.settings().option("--no-hash").isPresent());
-    SyncRequest asked = new SyncRequest(project, build, LockChoice.USUAL, true, false, "");
+    SyncRequest asked =
+        new SyncRequest(project, build, LockChoice.USUAL, true, Optional.empty(), "");
     Planner planner = asked.planner(service, listener);
     InputFiles.Lock lock = planner.files().lockOf(project.input());
     Optional<LockTargets> locked = lock.content().get();
@@ -161,7 +162,7 @@ public final class FolderProof {
     return Optional.of(
         new SyncState(
             planner,
-            () -> ProjectEnvironment.find(asked, service.environment()),
+            () -> ProjectEnvironment.find(asked, planner.host()),
             locked,
             listed,
             present,

@@ -1,100 +1,122 @@
 package org.asaman.apps.sync;
 
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.asaman.engine.installer.Installer;
 import org.asaman.engine.process.OperatingSystem;
-import org.asaman.engine.process.SearchPath;
 import org.asaman.engine.python.PythonRequest;
+import org.asaman.engine.system.BuildHost;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.project.ProjectFiles;
 import org.asaman.formats.project.RealPath;
 import org.asaman.proof.check.installed.VirtualEnvironment;
 
-/// The virtual environment that the project's installer would use. It may not exist yet.
+/// The virtual environment that the project's tool would use. It may not exist yet.
 ///
-/// @param isOwn false for an activated one outside the project, which may serve others too
-record ProjectEnvironment(Path folder, boolean isOwn) {
-  static ProjectEnvironment find(SyncRequest request, Map<String, String> variables) {
+/// @param place empty until the tool has made it
+/// @param tool present if it was asked
+record ProjectEnvironment(SyncRequest request, Optional<Path> place, Optional<ProjectTool> tool) {
+  static ProjectEnvironment find(SyncRequest request, BuildHost host) {
+    Optional<ProjectTool> tool = request.install().flatMap(_ -> ProjectTool.of(request, host));
+    Path project = request.project();
+    Path usual = project.resolve(".venv");
+    // PDM would replace a .venv with another Python, and asaman reports that instead.
+    Optional<Path> place =
+        tool.isEmpty()
+            ? Optional.of(withoutTool(request, host.environment()))
+            : tool.get()
+                .environment()
+                .or(() ->
+                    Optional.of(usual)
+                        .filter(folder ->
+                            request.installer() == Installer.PDM && Files.exists(folder)));
+    return new ProjectEnvironment(
+        request,
+        place.map(folder -> RealPath.of(folder).equals(RealPath.of(usual)) ? usual : folder),
+        tool);
+  }
+
+  private static Path withoutTool(SyncRequest request, Map<String, String> variables) {
     Path project = request.project();
     Path usual = project.resolve(".venv");
     if (request.installer() == Installer.UV) {
-      return new ProjectEnvironment(
-          variable(variables, "UV_PROJECT_ENVIRONMENT").map(project::resolve).orElse(usual),
-          request.input().endsWith("uv.lock"));
-    }
-    Optional<Path> active = variable(variables, "VIRTUAL_ENV");
-    if (active.isPresent()) {
-      Path real = RealPath.of(active.get());
-      boolean inside = RealPath.of(project).equals(real.getParent());
-      return new ProjectEnvironment(
-          inside ? project.resolve(String.valueOf(real.getFileName())) : active.get(), inside);
+      return ProjectTool.path(variables.getOrDefault("UV_PROJECT_ENVIRONMENT", ""))
+          .map(project::resolve)
+          .orElse(usual);
     }
     Optional<Path> other =
-        Files.exists(usual) || !request.install()
-            ? Optional.empty()
-            : switch (request.installer()) {
-              case POETRY -> ask(project, variables, "poetry", "env", "info", "--path");
-              case PIPENV -> ask(project, variables, "pipenv", "--venv");
-              case PDM ->
-                  path(ProjectFiles.start(project.resolve(".pdm-python"), 4096))
-                      .map(Path::getParent)
-                      .map(Path::getParent);
-              case PIP, UV -> Optional.of(project.resolve("venv"));
-            };
-    // `pdm use` can name the environment of any project.
-    return other
-        .filter(VirtualEnvironment::isEnvironment)
-        .map(found -> new ProjectEnvironment(found, request.installer() != Installer.PDM))
-        .orElse(new ProjectEnvironment(usual, true));
+        switch (request.installer()) {
+          case PDM ->
+              ProjectTool.aroundPython(ProjectFiles.start(project.resolve(".pdm-python"), 4096));
+          case PIP -> Optional.of(project.resolve("venv"));
+          case UV, POETRY, PIPENV -> Optional.empty();
+        };
+    return ProjectTool.path(variables.getOrDefault("VIRTUAL_ENV", ""))
+        .or(() ->
+            other.filter(
+                folder -> Files.notExists(usual) && VirtualEnvironment.isEnvironment(folder)))
+        .orElse(usual);
   }
 
-  private static Optional<Path> variable(Map<String, String> variables, String name) {
-    return path(variables.getOrDefault(name, ""));
+  /// Its folder or, until the tool has chosen one, the usual folder.
+  Path folder() {
+    return place.orElse(request.project().resolve(".venv"));
   }
 
-  private static Optional<Path> path(String text) {
-    return Optional.of(text.strip()).filter(name -> name.matches("\\P{Cc}+")).map(Path::of);
-  }
-
-  private static Optional<Path> ask(
-      Path project, Map<String, String> variables, String tool, String... arguments) {
-    return SearchPath.of(variables)
-        .find(tool)
-        .map(program ->
-            EnvironmentInstaller.run(program, List.of(arguments), variables, project, ""))
-        .filter(ended -> ended.exitCode() == 0)
-        .flatMap(ended -> path(ended.output()));
+  /// False if it may serve others too: outside the project, also behind a link, or for a script.
+  boolean isOwn() {
+    return RealPath.of(folder()).startsWith(RealPath.of(request.project()))
+        && (request.installer() != Installer.UV || request.input().endsWith("uv.lock"));
   }
 
   /// One that was left half made does not count.
   boolean exists() {
-    return PythonRequest.ofEnvironment(folder)
+    return place
+        .flatMap(PythonRequest::ofEnvironment)
         .filter(python ->
             OperatingSystem.isWindows()
                 || python.freeThreaded()
                 || Files.isDirectory(
-                    folder.resolve("lib/python" + python.minor() + "/site-packages")))
+                    folder().resolve("lib/python" + python.minor() + "/site-packages")))
         .isPresent();
   }
 
-  /// A new environment may go where nothing is, or where uv began to make one.
+  /// A new environment may go where no file is, or where a tool began to make one.
   void requireFree() {
-    String[] entries = folder.toFile().list();
-    boolean begun =
-        Files.exists(folder.resolve("CACHEDIR.TAG")) && Files.notExists(folder.resolve("lib"));
-    if (Files.exists(folder) && (entries == null || (entries.length > 0 && !begun))) {
+    if (place.filter(Files::exists).filter(folder -> !isBegun(folder)).isPresent()) {
       throw AsamanException.badFile(
-          folder,
+          folder(),
           "is no virtual environment of CPython, and asaman installs nowhere else",
-          "move it away, or name another in VIRTUAL_ENV (for uv: UV_PROJECT_ENVIRONMENT)");
+          tool.isPresent()
+              ? "move it away, or let " + request.installer().program() + " use another"
+              : "move it away, or name another in VIRTUAL_ENV (for uv: UV_PROJECT_ENVIRONMENT)");
+    }
+  }
+
+  /// uv starts with a tag, and virtualenv with empty folders and links to Python.
+  private static boolean isBegun(Path folder) {
+    try (Stream<Path> files = Files.walk(RealPath.of(folder))) {
+      return Files.isDirectory(folder)
+          && ((Files.exists(folder.resolve("CACHEDIR.TAG"))
+                  && Files.notExists(folder.resolve("lib")))
+              || files
+                  .filter(file -> Files.isRegularFile(file, LinkOption.NOFOLLOW_LINKS))
+                  .allMatch(file -> file.endsWith("CACHEDIR.TAG") || file.endsWith(".gitignore")));
+    } catch (IOException | UncheckedIOException _) {
+      return false;
     }
   }
 
   Path python() {
-    return folder.resolve(OperatingSystem.current().script("python")).toAbsolutePath().normalize();
+    return folder()
+        .resolve(OperatingSystem.current().script("python"))
+        .toAbsolutePath()
+        .normalize();
   }
 }

@@ -1,15 +1,14 @@
 package org.asaman.apps.sync;
 
+import static org.asaman.formats.problem.AsamanException.refuseIf;
+
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.asaman.engine.event.Event;
@@ -21,7 +20,7 @@ import org.asaman.engine.lockfile.LockedInterpreter;
 import org.asaman.engine.output.RunMemory;
 import org.asaman.engine.plan.Planner;
 import org.asaman.engine.plan.ProjectPython;
-import org.asaman.engine.python.Interpreter;
+import org.asaman.engine.platform.Platform;
 import org.asaman.engine.request.BuildRequest;
 import org.asaman.engine.request.LockChoice;
 import org.asaman.engine.request.Settings;
@@ -29,15 +28,11 @@ import org.asaman.engine.service.BuildService;
 import org.asaman.engine.store.FolderLock;
 import org.asaman.formats.problem.Wording;
 import org.asaman.formats.project.ProjectFiles;
-import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Target;
 
 /// Runs the steps of `asaman sync`. Each does only what is left to do, so the next run finishes one
 /// that was stopped.
 public record Sync(BuildService service, Listener shown, Consumer<SyncChange> changes) {
-  private static final Pattern VARIABLES =
-      Pattern.compile("VIRTUAL_ENV|UV_PROJECT_ENVIRONMENT|WORKON_HOME|(POETRY|PDM|PIPENV)_.*");
-
   /// Gives the line that sums up the run.
   ///
   /// @param words the whole command line
@@ -67,8 +62,11 @@ public record Sync(BuildService service, Listener shown, Consumer<SyncChange> ch
     SyncPlan plan = state.plan();
     SyncRequest request = plan.request();
     watch(plan, planner, log.memory());
-    Optional<Interpreter> installFor = state.pythonToInstall();
-    Set<ProjectName> deselected = state.deselected();
+    refuseIf(
+        request.kind().hermetic() && !Platform.PINNED.isThisMachine() && !plan.isComplete(),
+        Platform.NOT_HERE,
+        WantedWheels.elsewhere(request.installer()));
+    Optional<InstallTarget> target = state.installTarget();
 
     if (plan.lock().isEmpty() && !request.choice().isUpgrade()) {
       planner.warnOfUnusedSettings(request.build(), state.before().orElseThrow());
@@ -87,21 +85,12 @@ public record Sync(BuildService service, Listener shown, Consumer<SyncChange> ch
                 service, planner, request, state.before(), state.listed(), state.present(), log)
             .run(plan, state.owner(plan));
 
-    String installed = "";
-    if (installFor.isPresent()) {
-      InstallStep.Unchecked others =
-          new InstallStep(planner, request, state.environment().get(), installFor.get(), log)
-              .run(plan.targets(), wheels, deselected);
-      installed =
-          "; checked in "
-              + state.environment().get().folder()
-              + (others.packages().isEmpty()
-                  ? ""
-                  : "; unchecked: " + Wording.some(others.packages(), 4))
-              + (others.atStart().isEmpty()
-                  ? ""
-                  : " (Python starts with " + Wording.some(others.atStart(), 10) + ")");
-    }
+    String installed =
+        target.isEmpty()
+            ? ""
+            : new InstallStep(planner, plan, wheels, target.get(), log)
+                .run(state.formerPackages())
+                .summary();
     if (!request.choice().isUpgrade()) {
       log.finish(
           summary(plan.targets(), wheels.stream().map(SyncedWheel::asKept).toList()) + installed);
@@ -126,7 +115,7 @@ public record Sync(BuildService service, Listener shown, Consumer<SyncChange> ch
                 build.with(build.requirements(), settings),
                 LockChoice.USUAL,
                 false,
-                false,
+                Optional.empty(),
                 "")
             .with(
                 made.withPythons(
@@ -149,8 +138,7 @@ public record Sync(BuildService service, Listener shown, Consumer<SyncChange> ch
   }
 
   private RunMemory memory(SyncProject project, List<String> words) {
-    Map<String, String> variables = new TreeMap<>(service.environment());
-    variables.keySet().removeIf(VARIABLES.asMatchPredicate().negate());
+
     // These settings may lie in many files, so they are read each time. Any Python will do for
     // that.
     String installer =
@@ -161,7 +149,13 @@ public record Sync(BuildService service, Listener shown, Consumer<SyncChange> ch
             .state();
     return new RunMemory(
         service.store(),
-        List.of(service.program(), words, project.input(), project.output(), variables, installer),
+        List.of(
+            service.program(),
+            words,
+            project.input(),
+            project.output(),
+            ProjectTool.state(project.root(), service.environment()),
+            installer),
         shown);
   }
 
@@ -177,7 +171,7 @@ public record Sync(BuildService service, Listener shown, Consumer<SyncChange> ch
       Stream.of(
               "pyproject.toml",
               "asaman.toml",
-              "poetry.toml",
+              "uv.toml",
               "Pipfile",
               ".python-version",
               ".pdm-python",

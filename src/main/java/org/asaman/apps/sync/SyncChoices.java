@@ -146,7 +146,9 @@ record SyncChoices(SyncRequest request, Planner planner, SyncPythons pythons) {
   private String ofProject(ProjectEnvironment environment) {
     Optional<PythonRequest> named =
         Stream.concat(
-                PythonRequest.ofEnvironment(environment.folder())
+                environment
+                    .place()
+                    .flatMap(PythonRequest::ofEnvironment)
                     .filter(_ -> request.installer() != Installer.UV)
                     .stream(),
                 pythons.asked())

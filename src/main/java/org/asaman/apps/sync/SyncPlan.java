@@ -14,10 +14,12 @@ import org.asaman.apps.generate.Generator;
 import org.asaman.apps.generate.OutputFormat;
 import org.asaman.apps.generate.VerifiedFile;
 import org.asaman.apps.generate.VerifiedFileCheck;
+import org.asaman.engine.lockfile.BuildLock;
 import org.asaman.engine.lockfile.PackageChoice;
 import org.asaman.engine.output.WheelFolder;
 import org.asaman.engine.plan.InputFiles;
 import org.asaman.engine.plan.LockStatus;
+import org.asaman.engine.python.Interpreter;
 import org.asaman.engine.records.ExpectedInputs;
 import org.asaman.engine.records.RecordedWheel;
 import org.asaman.engine.request.BuildDeps;
@@ -181,6 +183,21 @@ record SyncPlan(
             .map(done -> new Repair(done.asked(), done.strip()).equals(asked))
             .orElse(record.wheel().pure() || settings.repair().isNone())
         && (!settings.fromSource() || wheel.buildDeps(expected) == BuildDeps.SOURCE);
+  }
+
+  BuildLock lockFor(Interpreter python) {
+    return targets.stream()
+        .map(SyncTarget::lock)
+        .filter(one -> one.python().equals(python.minorVersion()))
+        .findFirst()
+        .orElseThrow();
+  }
+
+  /// Whether it needs neither a new lock nor a new wheel.
+  boolean isComplete() {
+    return lock.isEmpty()
+        && !request.choice().isUpgrade()
+        && wheels.stream().noneMatch(PlannedWheel::isMissing);
   }
 
   List<PlannedWheel> with(PlannedWheel.Step step) {

@@ -52,7 +52,7 @@ public record SyncPreview(
         names(plan, PlannedWheel.Step.BUILD),
         state.owner(plan).outdated(plan, state.present()).stream().map(SyncedWheel::file).toList(),
         listed || request.locked() ? Optional.empty() : Optional.of(file),
-        state.pythonToInstall().map(_ -> state.environment().get().folder()));
+        state.installTarget().map(target -> target.environment().folder()));
   }
 
   private static List<String> names(SyncPlan plan, PlannedWheel.Step step) {

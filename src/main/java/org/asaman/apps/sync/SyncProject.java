@@ -247,7 +247,7 @@ public record SyncProject(Path input, Config settings, Config ofRoot, Basis basi
               BuildRequest.of(input, project.output()).with(choice, true),
               LockChoice.USUAL,
               true,
-              false,
+              Optional.empty(),
               "");
       new SyncTargets(
               files,

@@ -16,6 +16,7 @@ import org.asaman.engine.request.BuildRequest;
 import org.asaman.engine.request.LockChoice;
 import org.asaman.engine.request.Settings;
 import org.asaman.engine.service.BuildService;
+import org.asaman.formats.otherlocks.InstallPart;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.requirements.ProjectName;
@@ -24,6 +25,7 @@ import org.asaman.formats.requirements.ProjectName;
 ///
 /// @param build names one lock or requirements file
 /// @param locked whether no committed file may change
+/// @param install empty if it uses no environment
 /// @param command what the user typed, for advice that adds an option to it
 /// @param kind is chosen by [#with]
 public record SyncRequest(
@@ -32,7 +34,7 @@ public record SyncRequest(
     LockChoice choice,
     LockKind kind,
     boolean locked,
-    boolean install,
+    Optional<InstallPart> install,
     String command) {
 
   public SyncRequest(
@@ -40,7 +42,7 @@ public record SyncRequest(
       BuildRequest build,
       LockChoice choice,
       boolean locked,
-      boolean install,
+      Optional<InstallPart> install,
       String command) {
     this(source, build, choice, LockKind.PLAIN, locked, install, command);
   }

@@ -1,7 +1,6 @@
 package org.asaman.apps.sync;
 
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -17,7 +16,6 @@ import org.asaman.engine.lockfile.LockTargets;
 import org.asaman.engine.plan.InputFiles;
 import org.asaman.engine.plan.LockStatus;
 import org.asaman.engine.plan.Planner;
-import org.asaman.engine.python.Interpreter;
 import org.asaman.engine.service.BuildService;
 import org.asaman.formats.otherlocks.InputReader;
 import org.asaman.formats.otherlocks.LockDrift;
@@ -45,7 +43,7 @@ record SyncState(
     asked.source().requireOwnFiles();
     Planner planner = asked.planner(service, listener);
     Lazy<ProjectEnvironment> environment =
-        new Lazy<>(() -> ProjectEnvironment.find(asked, service.environment()));
+        new Lazy<>(() -> ProjectEnvironment.find(asked, planner.host()));
     SyncPythons pythons = new SyncPythons(asked, planner);
     SyncRequest request;
     List<SyncTarget> targets;
@@ -117,27 +115,18 @@ record SyncState(
         planner.host().store());
   }
 
-  Optional<Interpreter> pythonToInstall() {
-    return plan.request().install()
-        ? Optional.of(
-            new SyncPythons(plan.request(), planner)
-                .toInstall(
-                    environment.get(), plan.targets().stream().map(SyncTarget::python).toList()))
-        : Optional.empty();
+  Optional<InstallTarget> installTarget() {
+    return plan.request().install().map(_ -> InstallTarget.of(plan, planner, environment.get()));
   }
 
-  /// What the lock has, if this run changes its groups or extras. Call it before the lock is
-  /// renewed.
-  Set<ProjectName> deselected() {
-    Selection recorded =
-        planner.files().lockOf(plan.request().input()).summary().get().recorded().selection();
-    return recorded.equals(plan.request().build().packages().selection())
-        ? Set.of()
-        : before.stream()
-            .flatMap(lock -> lock.all().stream())
-            .flatMap(lock -> lock.releases().stream())
-            .map(Release::name)
-            .collect(Collectors.toSet());
+  /// The packages of the lock before this run. Earlier versions of asaman left no list of what they
+  /// installed.
+  Set<ProjectName> formerPackages() {
+    return before.stream()
+        .flatMap(lock -> lock.all().stream())
+        .flatMap(lock -> lock.releases().stream())
+        .map(Release::name)
+        .collect(Collectors.toSet());
   }
 
   private void checkInput() {
@@ -156,7 +145,7 @@ record SyncState(
                 + declared
                 + " no longer requires"
             : "lacks what " + declared + " requires of " + Wording.some(drift.unmet(), 3);
-    String hint = "run " + request.installer().name().toLowerCase(Locale.ROOT) + " lock";
+    String hint = "run " + request.installer().program() + " lock";
     if (request.locked()) {
       throw new AsamanException(
           new Problem.Outdated(

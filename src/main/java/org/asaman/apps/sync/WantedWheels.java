@@ -15,10 +15,10 @@ import java.util.TreeMap;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.asaman.engine.environment.WheelChoice;
+import org.asaman.engine.installer.Installer;
 import org.asaman.engine.lockfile.BuildLock;
 import org.asaman.engine.lockfile.LockedInterpreter;
 import org.asaman.engine.lockfile.LockedPackage;
-import org.asaman.engine.plan.RequirementsInput;
 import org.asaman.engine.platform.Platform;
 import org.asaman.engine.python.Interpreter;
 import org.asaman.formats.problem.AsamanException;
@@ -37,7 +37,11 @@ record WantedWheels(Map<ProjectName, Wanted> all) {
   record Wanted(RequirementLine line, SyncedWheel wheel, Release release) {}
 
   static WantedWheels of(
-      RequirementsInput input, BuildLock lock, List<SyncedWheel> wheels, Interpreter python) {
+      List<RequirementLine> lines,
+      BuildLock lock,
+      List<SyncedWheel> wheels,
+      Interpreter python,
+      Installer tool) {
     Map<Release, List<SyncedWheel>> byRelease =
         wheels.stream()
             .collect(Collectors.groupingBy(wheel -> wheel.name().release().withoutLocal()));
@@ -45,7 +49,7 @@ record WantedWheels(Map<ProjectName, Wanted> all) {
     List<LockedPackage> entries = lock.requested();
     Map<ProjectName, Wanted> all = new TreeMap<>();
     List<String> missing = new ArrayList<>();
-    for (RequirementLine line : input.lines()) {
+    for (RequirementLine line : lines) {
       Optional<SyncedWheel> found =
           lock.published(line)
               .map(file -> WheelName.parse(file.filename()).release())
@@ -76,7 +80,7 @@ record WantedWheels(Map<ProjectName, Wanted> all) {
       refuseIf(
           other != null && !other.release().equals(release),
           "these groups and extras need two versions of " + release.name(),
-          "choose fewer, or add --no-install");
+          "choose fewer, or add --no-dev, --package NAME or --no-install");
     }
     refuseIf(
         !missing.isEmpty(),
@@ -88,8 +92,13 @@ record WantedWheels(Map<ProjectName, Wanted> all) {
                 python.libc().isEmpty() ? "" : " with " + python.libc()),
         python.platform().equals(lock.interpreter().platform())
             ? "make it with a newer Python, on a system with glibc 2.28 or later"
-            : "develop with published wheels here, and " + Platform.ELSEWHERE);
+            : elsewhere(tool));
     return new WantedWheels(all);
+  }
+
+  /// The advice for a system that the team has no wheels for.
+  static String elsewhere(Installer tool) {
+    return "use " + tool.installCommand() + " here, and " + Platform.ELSEWHERE;
   }
 
   boolean has(ProjectName name) {

@@ -2,6 +2,7 @@ package org.asaman.engine.installer;
 
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Predicate;
@@ -32,6 +33,41 @@ public enum Installer {
       case "Pipfile.lock" -> PIPENV;
       default -> InlineScript.ofLock(input).isPresent() ? UV : PIP;
     };
+  }
+
+  /// The name of its command.
+  public String program() {
+    return name().toLowerCase(Locale.ROOT);
+  }
+
+  /// The command that installs its lock, with the usual groups.
+  public String installCommand() {
+    return switch (this) {
+      case UV -> "uv sync";
+      case POETRY -> "poetry install";
+      case PDM -> "pdm sync";
+      case PIPENV -> "pipenv sync --dev";
+      case PIP -> "pip install -r";
+    };
+  }
+
+  /// The same, where it removes nothing.
+  public String updateCommand() {
+    return installCommand() + (this == UV ? " --inexact" : "");
+  }
+
+  /// Whether no other installer can build this project: it has only Poetry's own tables, or a
+  /// constraint with alternatives.
+  public static boolean needsPoetry(Path project) {
+    Table file =
+        ToolSettings.file(project.resolve("pyproject.toml"))
+            .orElseGet(() -> Table.parse("", "", ""));
+    return (!file.has("build-system") && !file.has("project"))
+        || file.at("tool.poetry.dependencies").leaves().entrySet().stream()
+            .anyMatch(entry ->
+                !entry.getKey().getLast().equals("python")
+                    && entry.getValue() instanceof String constraint
+                    && constraint.contains("|"));
   }
 
   /// The packages that it builds from source, even if they have a wheel. Only the project's own

@@ -26,7 +26,6 @@ import org.asaman.engine.index.Lazy;
 import org.asaman.engine.index.Once;
 import org.asaman.engine.installer.InstallerReader;
 import org.asaman.engine.platform.Platform;
-import org.asaman.engine.process.OperatingSystem;
 import org.asaman.engine.python.Interpreter;
 import org.asaman.engine.request.BuildRequest;
 import org.asaman.engine.root.Roots;
@@ -70,13 +69,7 @@ public final class Systems {
   /// Like [#anyOnHost], and fails if this machine cannot run a hermetic build.
   TargetSystem forCondaClient(BuildRequest request) {
     refuseInHermeticBuild(request.root().isPresent(), "--root");
-    refuseIf(
-        !Platform.PINNED.isThisMachine(),
-        "hermetic builds need x86-64 Linux, and this is "
-            + OperatingSystem.current()
-            + " on "
-            + System.getProperty("os.arch"),
-        Platform.ELSEWHERE);
+    refuseIf(!Platform.PINNED.isThisMachine(), Platform.NOT_HERE, Platform.ELSEWHERE);
     try {
       requireSandbox(request);
     } catch (AsamanException e) {

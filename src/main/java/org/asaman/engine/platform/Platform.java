@@ -19,6 +19,13 @@ public record Platform(String machine, String javaArch, String condaFolder, Stri
   public static final String ELSEWHERE =
       "let CI build the wheels: see docs/ci-details.md#complete-a-pull-request";
 
+  /// Why such a machine cannot.
+  public static final String NOT_HERE =
+      "hermetic builds need x86-64 Linux, and this is "
+          + OperatingSystem.current()
+          + " on "
+          + System.getProperty("os.arch");
+
   public boolean isThisMachine() {
     return OperatingSystem.current() == OperatingSystem.LINUX
         && javaArch.equals(System.getProperty("os.arch"));

@@ -18,7 +18,6 @@ import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.project.LocalProjects;
 import org.asaman.formats.project.ProjectFiles;
-import org.asaman.formats.requirements.LocalFolder;
 import org.asaman.formats.requirements.Marker;
 import org.asaman.formats.requirements.PipedInput;
 import org.asaman.formats.requirements.ProjectName;
@@ -62,20 +61,6 @@ public record InputReader(
       } catch (AsamanException _) {
         return all(); // a group that nobody chose must not stop a run
       }
-    }
-
-    /// The user's own projects that it lists for an installation.
-    public List<LocalFolder> folders(Selection selection, Map<String, String> markers) {
-      return lock
-          .map(contents -> contents.select(selection, () -> markers))
-          .orElseGet(this::all)
-          .stream()
-          .flatMap(line ->
-              line.target() instanceof Target.OwnProject own && line.appliesTo(markers)
-                  ? own.folder().stream()
-                  : Stream.empty())
-          .distinct()
-          .toList();
     }
 
     public Optional<SpecifierSet> requiresPython() {

@@ -38,7 +38,7 @@ public final class LockDrift {
   private void compare(InputReader.Parsed input) {
     Path file = input.file();
     switch (input.lock().orElse(null)) {
-      case UvLock lock when file.endsWith("uv.lock") -> compare(lock, file);
+      case UvLock lock when file.endsWith("uv.lock") -> compare(lock);
       case PoetryLock lock ->
           DeclaredProject.beside(file)
               .ifPresent(project -> {
@@ -80,11 +80,9 @@ public final class LockDrift {
   }
 
   /// uv writes down what each member of a workspace required.
-  private void compare(UvLock lock, Path file) {
+  private void compare(UvLock lock) {
     for (Table member : lock.projects()) {
-      Table source = member.table("source");
-      DeclaredProject.beside(
-              source.parsed(source.keys().getFirst(), file::resolveSibling).resolve("uv.lock"))
+      DeclaredProject.beside(lock.folder(member).resolve("uv.lock"))
           .filter(project ->
               project.root().has("project")
                   && !project.isDynamic()

@@ -7,8 +7,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
+import org.asaman.formats.project.RealPath;
 import org.asaman.formats.requirements.Hash;
 import org.asaman.formats.requirements.LockedIndex;
 import org.asaman.formats.requirements.ProjectName;
@@ -42,7 +44,7 @@ record UvLock(Table root, List<Table> entries, Set<ProjectName> members) impleme
         && scriptRequirements().isEmpty()) {
       throw root.refuse("package", "no package is the project that was locked", "");
     }
-    selection.require(root.file(), optionalGroups(), LockedLines.names(projects(), UvLock::extras));
+    selection.require(root.file(), optionalGroups(), optionalExtras());
     return new UvWalk(this, markers.get(), selection)
         .run()
         .lines(entries, entry -> line(entry, selection.installed()));
@@ -68,6 +70,30 @@ record UvLock(Table root, List<Table> entries, Set<ProjectName> members) impleme
 
   List<Table> projects() {
     return entries.stream().filter(this::isProject).toList();
+  }
+
+  List<String> optionalExtras() {
+    return LockedLines.names(projects(), UvLock::extras);
+  }
+
+  /// The real path of each member.
+  Map<ProjectName, Path> memberFolders() {
+    Map<ProjectName, Path> folders = new TreeMap<>();
+    projects()
+        .forEach(member ->
+            folders.put(member.parsed("name", ProjectName::of), RealPath.of(folder(member))));
+    return folders;
+  }
+
+  Path folder(Table member) {
+    Table source = member.table("source");
+    return source.parsed(source.keys().getFirst(), Path.of(root.file())::resolveSibling);
+  }
+
+  boolean hasConflictingMembers() {
+    return root.tableLists("conflicts").stream()
+        .anyMatch(items ->
+            items.stream().filter(item -> item.keys().equals(List.of("package"))).count() > 1);
   }
 
   /// The groups of a workspace whose root is no project.

@@ -73,7 +73,9 @@ final class SyncPlanTest {
         options.apply(BuildRequest.of(project.input(), project.output()).with(project.stored()));
     try (BuildService service = new BuildService(cache, "asaman", Needed.uv(), System.getenv())) {
       return SyncPreview.of(
-          new SyncRequest(project, build, LockChoice.USUAL, locked, false, ""), service, said::add);
+          new SyncRequest(project, build, LockChoice.USUAL, locked, Optional.empty(), ""),
+          service,
+          said::add);
     }
   }
 

@@ -7,6 +7,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.asaman.apps.cli.terminal.ChangeText;
@@ -22,6 +23,7 @@ import org.asaman.engine.event.Event;
 import org.asaman.engine.index.Lazy;
 import org.asaman.engine.request.BuildDeps;
 import org.asaman.engine.request.OutputLayout;
+import org.asaman.formats.otherlocks.InstallPart;
 import org.asaman.formats.requirements.ShellWords;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -58,6 +60,20 @@ public final class SyncCommand extends ProgramCommand {
       names = "--no-install",
       description = "Write the lock, the wheels and their hashes, and use no environment.")
   boolean noInstall;
+
+  @Option(names = "--no-dev", description = "Install without the group dev.")
+  boolean noDev;
+
+  @Option(
+      names = "--no-install-project",
+      description = "Install the dependencies, and not the project itself.")
+  boolean noProject;
+
+  @Option(
+      names = "--package",
+      paramLabel = "NAME",
+      description = "Install only this member of a uv workspace. May be repeated.")
+  List<String> members = List.of();
 
   @Option(
       names = "--dry-run",
@@ -102,6 +118,10 @@ public final class SyncCommand extends ProgramCommand {
     repair.checkUsage(false);
     refuseIf(
         locked && !upgrade.names.isEmpty(), "--locked and --upgrade cannot be combined", "use one");
+    refuseIf(
+        noInstall && !part().equals(InstallPart.ALL),
+        "--no-dev, --no-install-project and --package choose what is installed, not what is built",
+        "leave them out, or --no-install");
     if (dryRun) {
       ChangeText.of(
               this.<SyncPreview>engine(
@@ -129,6 +149,10 @@ public final class SyncCommand extends ProgramCommand {
       console.line(summary);
     }
     return ExitCode.OK;
+  }
+
+  private InstallPart part() {
+    return new InstallPart(noDev, noProject, Set.copyOf(CommonOptions.projects(members)));
   }
 
   private SyncProject find() {
@@ -161,7 +185,7 @@ public final class SyncCommand extends ProgramCommand {
             remote.choice(console.environment())),
         upgrade.choice(buildDeps, List.of(), List.of()),
         locked,
-        !noInstall,
+        noInstall ? Optional.empty() : Optional.of(part()),
         spec.commandLine().getParseResult().originalArgs().stream()
             .filter(word -> !defaults().contains(word))
             .map(word -> ShellWords.quote(word.replaceFirst("://[^/]*@", "://LOGIN@")))

@@ -143,6 +143,16 @@ public final class EnvironmentComparison {
         && path.matches("(?is).*(\\._pth|/pyvenv\\.cfg)");
   }
 
+  /// Whether a file of no package lies in `site-packages`, and Python would neither import nor
+  /// start it. Caches are often pickles.
+  boolean isData(Finding stray) {
+    String member = stray.member();
+    return stray.rule() == Rule.INSTALLED_STRAY
+        && !member.startsWith("../")
+        && FileRole.of(member.replaceFirst("\\.(pkl|pickle)$", ".data")) == FileRole.DATA
+        && !importPath.isOnPath(environment.sitePackages().resolve(member));
+  }
+
   /// The files that Python runs at its start, of packages that were not compared.
   List<String> uncomparedAtStart() {
     return uncompared.stream()

@@ -21,12 +21,14 @@ import org.asaman.proof.model.Rule;
 ///
 /// @param changed the findings of each installed wheel and own project that has any
 /// @param stray the files of no package
+/// @param data those of them that Python would not run, such as a cache that a package wrote
 /// @param bytecode the cached bytecode that has no source, or differs from it. uv leaves that of a
 ///   top-level module behind
 /// @param obstacle why Python may import code from elsewhere
 public record EnvironmentDrift(
     Map<Release, List<Finding>> changed,
     List<Finding> stray,
+    Set<Finding> data,
     List<Path> bytecode,
     Optional<String> obstacle,
     boolean knownPython,
@@ -68,10 +70,7 @@ public record EnvironmentDrift(
       List<Finding> findings = new ArrayList<>(comparison.findings(Optional.of(release)));
       if (!stray.isEmpty() && installed.containsKey(release)) {
         // Another wheel of this release may have more files.
-        Set<String> recorded =
-            environment.installed(release).recorded().stream()
-                .map(environment::member)
-                .collect(Collectors.toSet());
+        Set<String> recorded = Set.copyOf(environment.recorded(release));
         stray.stream().filter(one -> recorded.contains(one.member())).forEach(findings::add);
       }
       if (!findings.isEmpty()) {
@@ -87,6 +86,7 @@ public record EnvironmentDrift(
     return new EnvironmentDrift(
         changed,
         stray,
+        stray.stream().filter(comparison::isData).collect(Collectors.toSet()),
         bytecode,
         base.obstacle(),
         base.interpreter().isPresent(),

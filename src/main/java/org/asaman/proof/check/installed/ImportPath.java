@@ -55,6 +55,11 @@ final class ImportPath {
                         || entry.startsWith(environment.files().file(path))));
   }
 
+  /// Whether a `.pth` file adds this very file, which Python then reads as an archive.
+  boolean isOnPath(Path file) {
+    return added.stream().anyMatch(entry -> entry.startsWith(file));
+  }
+
   /// What the `.pth` files of wheels add from outside the environment.
   List<Path> outside() {
     return added.stream()

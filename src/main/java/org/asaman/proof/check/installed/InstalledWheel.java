@@ -10,6 +10,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.wheel.EntryPoints;
 import org.asaman.proof.model.Finding;
@@ -38,10 +39,25 @@ public final class InstalledWheel {
             .filter(path -> !installed.isInstallerNote(path))
             .ifPresent(path -> compare(wheel, member, path));
       }
-      launchers =
-          Launcher.of(
-              EntryPoints.lines(wheel.text(wheel.infoFolder(release) + "entry_points.txt")),
-              environment.python());
+      launchers = launchers(environment, release, wheel);
+    }
+  }
+
+  private static List<Launcher> launchers(
+      VirtualEnvironment environment, Release release, WheelTree wheel) {
+    return Launcher.of(
+        EntryPoints.lines(wheel.text(wheel.infoFolder(release) + "entry_points.txt")),
+        environment.python());
+  }
+
+  /// The files that installing a wheel would write, named from `site-packages`.
+  public static List<String> members(VirtualEnvironment environment, Release release, Path file) {
+    try (WheelTree wheel = new WheelTree(String.valueOf(file.getFileName()), file)) {
+      return Stream.concat(
+              wheel.paths().stream().flatMap(member -> place(member, environment.site()).stream()),
+              launchers(environment, release, wheel).stream().map(Launcher::path))
+          .map(environment::member)
+          .toList();
     }
   }
 

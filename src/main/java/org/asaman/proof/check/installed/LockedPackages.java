@@ -1,12 +1,18 @@
 package org.asaman.proof.check.installed;
 
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
+import org.asaman.engine.store.Owners;
+import org.asaman.formats.config.SyncTable;
 import org.asaman.formats.otherlocks.InputReader;
+import org.asaman.formats.otherlocks.Selection;
 import org.asaman.formats.project.LocalProjects;
 import org.asaman.formats.project.ProjectFiles;
+import org.asaman.formats.project.RealPath;
 import org.asaman.formats.requirements.DirectReference;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
@@ -31,7 +37,12 @@ public record LockedPackages(
   /// Requirements files that pin nothing are no lock.
   public static Optional<LockedPackages> in(Path project) {
     List<Path> files =
-        ProjectFiles.ofAllGroups(project).stream()
+        Stream.concat(
+                ProjectFiles.ofAllGroups(project).stream(),
+                Owners.settingsIn(project).sync().stream()
+                    .map(SyncTable::input)
+                    .filter(Files::isRegularFile))
+            .distinct()
             .filter(file -> !InputReader.isGenerated(file))
             .toList();
     List<RequirementLine> lines =
@@ -95,6 +106,21 @@ public record LockedPackages(
         .map(RequirementLine::target)
         .filter(Target.OwnProject.class::isInstance)
         .anyMatch(own -> own.name().map(name::equals).orElseGet(() -> !names(name)));
+  }
+
+  /// Whether a lock takes this package from this real path, wherever that lies.
+  boolean hasFolder(ProjectName name, Path folder) {
+    InputReader reader = new InputReader(Map.of(), Map::of, Selection.TO_BUILD);
+    return names(name)
+        && files.stream()
+            .filter(InputReader::isLock)
+            .flatMap(file -> reader.parse(file).buildable().stream())
+            .anyMatch(line ->
+                line.target() instanceof Target.OwnProject own
+                    && own.name().equals(Optional.of(name))
+                    && own.folder()
+                        .filter(one -> RealPath.of(one.path()).equals(folder))
+                        .isPresent());
   }
 
   private Stream<RequirementLine> linesOf(ProjectName name) {

@@ -21,7 +21,7 @@ import org.asaman.proof.tree.FilePaths;
 import org.asaman.proof.tree.FolderTree;
 
 /// A project of the user's that is installed from its folder.
-record OwnProject(InstalledPackage installed, Path folder, Project settings) {
+public record OwnProject(InstalledPackage installed, Path folder, Project settings) {
   /// The installer's note only says where to look. The user's files must confirm both the folder
   /// and the name.
   static List<OwnProject> in(VirtualEnvironment environment) {
@@ -44,6 +44,7 @@ record OwnProject(InstalledPackage installed, Path folder, Project settings) {
         .filter(folder ->
             local.isInWorkspace(folder)
                 || local.isUvSource(folder)
+                || lock.get().filter(one -> one.hasFolder(name, folder)).isPresent()
                 || (local.isInside(folder)
                     && lock.get().map(one -> one.hasOwn(name)).orElse(editable)))
         .filter(folder -> Project.SETTINGS.stream().map(folder::resolve).anyMatch(Files::exists))
@@ -57,6 +58,16 @@ record OwnProject(InstalledPackage installed, Path folder, Project settings) {
   private static OwnProject read(InstalledPackage installed, Path folder) {
     FolderTree files = FolderTree.trusted(folder, OwnProject::isMadeByTools);
     return new OwnProject(installed, folder, Project.read(files, installed.release()));
+  }
+
+  /// The files of a project and the folders that hold them, without caches and environments.
+  public static Stream<Path> entries(Path folder) {
+    FolderTree files = FolderTree.trusted(folder, OwnProject::isMadeByTools);
+    return files.paths().stream()
+        .map(files::file)
+        .flatMap(file ->
+            Stream.iterate(file, each -> each != null && each.startsWith(folder), Path::getParent))
+        .distinct();
   }
 
   private static boolean isMadeByTools(Path folder) {

@@ -30,7 +30,12 @@ record ToolFiles(VirtualEnvironment environment) {
           "(de)?activate(\\.(bat|csh|fish|nu|ps1|xsh))?|Activate\\.ps1|activate_this\\.py|pydoc\\.bat|(pre|post)(de)?activate|get_env_details");
 
   private static final Set<String> AT_TOP =
-      Set.of(VirtualEnvironment.CONFIG, ".gitignore", ".lock", "CACHEDIR.TAG");
+      Set.of(
+          VirtualEnvironment.CONFIG,
+          VirtualEnvironment.MANIFEST,
+          ".gitignore",
+          ".lock",
+          "CACHEDIR.TAG");
 
   /// Whether a file is part of the environment's layout, and adds no unknown code.
   boolean isLayout(String path) {

@@ -32,6 +32,9 @@ import org.asaman.proof.tree.FolderTree;
 public final class VirtualEnvironment {
   public static final String CONFIG = "pyvenv.cfg";
 
+  /// Where `asaman sync` lists what it installed.
+  public static final String MANIFEST = "asaman-installed.json";
+
   private final Path root;
   private final Path realRoot;
   private final String python;
@@ -144,6 +147,15 @@ public final class VirtualEnvironment {
     return installed(release)
         .unchanged()
         .map(paths -> paths.stream().map(this::member).collect(Collectors.toSet()));
+  }
+
+  /// The files that a release's `RECORD` lists and that are there, named from `site-packages`.
+  public List<String> recorded(Release release) {
+    return installed(release).recorded().stream().map(this::member).toList();
+  }
+
+  String site() {
+    return sites.getFirst();
   }
 
   /// The `.dist-info` folder of an installed release.

@@ -1,0 +1,125 @@
+package org.asaman.formats.otherlocks;
+
+import static org.asaman.formats.problem.AsamanException.refuseIf;
+
+import java.nio.file.Path;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.Problem;
+import org.asaman.formats.project.RealPath;
+import org.asaman.formats.requirements.ProjectName;
+import org.asaman.formats.requirements.RequirementLine;
+import org.asaman.formats.requirements.Target;
+
+/// The part of a [Selection] that one run installs: `--no-dev`, `--no-install-project` and
+/// `--package`, with uv's meaning.
+///
+/// @param members of a workspace; none means all
+public record InstallPart(boolean noDev, boolean noProject, Set<ProjectName> members) {
+  public static final InstallPart ALL = new InstallPart(false, false, Set.of());
+
+  /// Whether it may leave out a dependency.
+  public boolean isNarrow() {
+    return noDev || !members.isEmpty();
+  }
+
+  /// The same with checked members. If the members of a workspace conflict and none is named, it
+  /// takes the one around `here`, as uv does.
+  public InstallPart in(InputReader.Parsed input, Path here) {
+    Optional<UvLock> lock = uv(input);
+    Map<ProjectName, Path> known = lock.map(UvLock::memberFolders).orElse(Map.of());
+    String names =
+        known.keySet().stream().map(ProjectName::value).collect(Collectors.joining(", "));
+    for (ProjectName member : members) {
+      refuseIf(
+          !known.containsKey(member),
+          input.file() + " has no workspace member " + member,
+          known.isEmpty() ? "--package is for uv.lock; leave it out" : "name one of " + names);
+    }
+    if (!members.isEmpty() || lock.filter(UvLock::hasConflictingMembers).isEmpty()) {
+      return this;
+    }
+    ProjectName member =
+        around(known, RealPath.of(here))
+            .orElseThrow(() ->
+                new AsamanException(
+                    new Problem.Usage(
+                        "the members of " + input.file() + " cannot be installed together",
+                        "add --package with one of " + names)));
+    return new InstallPart(noDev, noProject, Set.of(member));
+  }
+
+  /// Its lines, with the user's own projects.
+  public List<RequirementLine> lines(
+      InputReader.Parsed input, Selection all, Map<String, String> markers) {
+    List<RequirementLine> lines =
+        input.lock().map(lock -> select(lock, all, markers)).orElseGet(input::all);
+    return lines.stream().filter(line -> line.appliesTo(markers)).toList();
+  }
+
+  /// Whether `--no-install-project` leaves out a line. With one member, that member is the project.
+  public boolean skips(RequirementLine line, Path root) {
+    if (!noProject || !(line.target() instanceof Target.OwnProject own)) {
+      return false;
+    }
+    return members.isEmpty()
+        ? own.folder()
+            .filter(folder -> RealPath.of(folder.path()).equals(RealPath.of(root)))
+            .isPresent()
+        : own.name().map(Set::of).equals(Optional.of(members));
+  }
+
+  /// What `uv sync` installs at the root of a `uv.lock`, without options.
+  public static List<RequirementLine> ofUvSync(
+      InputReader.Parsed input, Map<String, String> markers) {
+    UvLock lock = uv(input).orElseThrow();
+    Optional<ProjectName> root =
+        around(lock.memberFolders(), RealPath.of(input.file().resolveSibling("")));
+    Set<String> groups = Set.copyOf(UvLock.defaultGroups(input.file(), lock.optionalGroups()));
+    return new InstallPart(false, false, root.map(Set::of).orElse(Set.of()))
+        .lines(input, new Selection(false, groups, Set.of()), markers);
+  }
+
+  private List<RequirementLine> select(
+      LockContents whole, Selection all, Map<String, String> markers) {
+    LockContents lock = whole;
+    Selection chosen = all;
+    if (whole instanceof UvLock workspace && !members.isEmpty()) {
+      UvLock part = new UvLock(workspace.root(), workspace.entries(), members);
+      lock = part;
+      chosen =
+          new Selection(
+              false, all.groupsOf(part.optionalGroups()), all.extrasOf(part.optionalExtras()));
+    }
+    if (noDev) {
+      Collection<String> groups = chosen.allGroups() ? lock.optionalGroups() : chosen.groups();
+      chosen =
+          new Selection(
+              false,
+              groups.stream()
+                  .filter(group -> !ProjectName.normalise(group).equals("dev"))
+                  .collect(Collectors.toSet()),
+              chosen.extras(),
+              false,
+              chosen.allExtras());
+    }
+    return lock.select(chosen, () -> markers);
+  }
+
+  private static Optional<ProjectName> around(Map<ProjectName, Path> members, Path folder) {
+    return members.entrySet().stream()
+        .filter(member -> folder.startsWith(member.getValue()))
+        .max(Comparator.comparing(member -> member.getValue().getNameCount()))
+        .map(Map.Entry::getKey);
+  }
+
+  private static Optional<UvLock> uv(InputReader.Parsed input) {
+    return input.lock().filter(UvLock.class::isInstance).map(UvLock.class::cast);
+  }
+}
