@@ -99,11 +99,11 @@ def as_user(number=65534):
     return f"setpriv --reuid {number} --regid {number} --clear-groups" if os.geteuid() == 0 else "env"
 
 
-def wait_for(condition, seconds=300):
+def wait_for(condition, seconds=300, pause=0.1):
     end = time.monotonic() + seconds
     while not (found := condition()):
         assert time.monotonic() < end, f"waited for {seconds} seconds"
-        time.sleep(0.1)
+        time.sleep(pause)
     return found
 
 

@@ -235,8 +235,8 @@ public final class InputFiles {
                   + ", or pass --no-hash to trust the index"));
     }
     lines.forEach(line -> line.unbuildable(hashesRequired && !all).ifPresent(problems::add));
-    // Groups and extras that exclude each other may need different versions.
-    if (!selection.isOpen() || !lock) {
+    // Groups, extras and members that exclude each other may need different versions.
+    if (!lock || !(selection.isOpen() || parsed(path).hasConflictingMembers())) {
       problems.addAll(twice(lines));
     }
     return problems;

@@ -63,6 +63,11 @@ public record InputReader(
       }
     }
 
+    /// Whether it is the lock of a workspace whose members cannot all be installed together.
+    public boolean hasConflictingMembers() {
+      return lock.orElse(null) instanceof UvLock uv && uv.hasConflictingMembers();
+    }
+
     public Optional<SpecifierSet> requiresPython() {
       return lock.flatMap(LockContents::requiresPython);
     }

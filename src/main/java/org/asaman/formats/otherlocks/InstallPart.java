@@ -32,8 +32,7 @@ public record InstallPart(boolean noDev, boolean noProject, Set<ProjectName> mem
   /// The same with checked members. If the members of a workspace conflict and none is named, it
   /// takes the one around `here`, as uv does.
   public InstallPart in(InputReader.Parsed input, Path here) {
-    Optional<UvLock> lock = uv(input);
-    Map<ProjectName, Path> known = lock.map(UvLock::memberFolders).orElse(Map.of());
+    Map<ProjectName, Path> known = uv(input).map(UvLock::memberFolders).orElse(Map.of());
     String names =
         known.keySet().stream().map(ProjectName::value).collect(Collectors.joining(", "));
     for (ProjectName member : members) {
@@ -42,7 +41,7 @@ public record InstallPart(boolean noDev, boolean noProject, Set<ProjectName> mem
           input.file() + " has no workspace member " + member,
           known.isEmpty() ? "--package is for uv.lock; leave it out" : "name one of " + names);
     }
-    if (!members.isEmpty() || lock.filter(UvLock::hasConflictingMembers).isEmpty()) {
+    if (!members.isEmpty() || !input.hasConflictingMembers()) {
       return this;
     }
     ProjectName member =

@@ -1,0 +1,107 @@
+"""asaman sync in the environments that teams have."""
+
+import pytest
+from applications import POETRY, SITE, source
+from environments import declare, installed, ours, release, team
+
+UV_ADVICE = "set UV_NO_SYNC=1"
+
+
+@pytest.fixture
+def app(shared, project, index):
+    return team(shared, project, index, "uv")
+
+
+def test_one_set_of_files_serves_a_laptop_production_and_a_layer(app, asaman):
+    declare(app, "uv", ["web==2"], ["lint==1"])
+    assert UV_ADVICE not in asaman("sync --group dev")
+    app.commit()
+    asaman("sync --locked --no-dev", " - base==1", " - lint==1", UV_ADVICE)
+    assert installed(app) == ours("app-1", "web-2")
+    app.run("mv backend.py ..; rm -r .venv")
+    app.run("UV_NO_SYNC=1 UV_COMPILE_BYTECODE=1 asaman sync --no-dev --no-install-project; mv ../backend.py .; git diff --exit-code")
+    app.one(f"{SITE}/web/v2/__pycache__/part0.*.pyc")
+    assert installed(app) == ours("web-2")
+
+
+def test_conflicting_members_share_the_files(app, asaman):
+    members = '[tool.uv.workspace]\nmembers = ["old", "new"]\n[tool.uv]\nconflicts = [[{ package = "old" }, { package = "new" }]]\n'
+    app.write({"pyproject.toml": members})
+    for name, version in {"old": 1, "new": 2}.items():
+        app.write({f"{name}/pyproject.toml": f'[project]\nname = "{name}"\nversion = "1"\ndependencies = ["web=={version}"]\n'})
+    app.run("uv lock")
+    assert "built" not in asaman("sync", "add --package with one of new, old", code=2)
+    asaman("sync --package old")
+    assert installed(app) == ours("web-1", "base-1")
+    app.at("new").run("asaman sync --locked")
+    assert installed(app, "uv run --package new python") == ours("web-2")
+    asaman("verify wheels", "3 of 3")
+
+
+def test_behind_a_link_only_what_asaman_installed_goes(app, asaman):
+    declare(app, "uv", [], ["lint==2"], 'optional-dependencies = { more = ["web==1"] }')
+    app.run("uv venv ../shared; ln -s ../shared .venv; uv pip install --python .venv large==1 lint==1")
+    asaman("sync --extra more", UV_ADVICE, "outdated in .venv: lint 1;")
+    assert UV_ADVICE not in app.run("asaman sync --no-install --extra :none:; asaman sync --locked --cache-dir ../empty")
+    assert installed(app) == ours("app-1", "base-1") | {"large-1": "published", "lint-1": "published"}
+    app.run("uv sync --inexact")
+    assert "outdated" not in asaman("sync", " - base==1")
+
+
+def test_a_tool_stays_with_what_it_needs(shared, project, index, asaman):
+    app = team(shared, project, index, "pip")
+    index.publish(release("poetry", "1", "large==2"))
+    declare(app, "pip", ["web==2"])
+    app.write({"requirements-dev.txt": "-r requirements.txt\nlint\n"})
+    app.run("uv venv; uv pip install --python .venv poetry lint==2")
+    assert " - " not in asaman("sync")
+    app.run("rm requirements-dev.txt")
+    asaman("sync", " - extra==1", " - lint==2")
+    assert set(installed(app)) == {"web-2", "poetry-1", "large-2", "base-1"}
+
+
+def test_sync_repairs_and_names_data_but_fails_on_stray_code(app, asaman):
+    declare(app, "uv", ["web==1"])
+    app.run("uv venv")
+    site = app.at(app.one(SITE))
+    site.write({"app.egg-link": f"{app}\n.", "easy-install.pth": f"{app}\n"})
+    app.run("asaman sync; asaman verify .venv --wheels wheels", " + app==1")
+
+    # As after a removal that was stopped.
+    site.run("rm base-1.dist-info/* web-1.dist-info/RECORD")
+    site.write({"web/plugins.cache": "", "web/table.pickle": "", ".tmpAb12Cd/part.py": ""})
+    declare(app, "uv", ["web==2"])
+    asaman("sync", "data of no package: web/plugins.cache, web/table.pickle")
+    assert installed(app) == ours("app-1", "web-2")
+    assert not (site / "base").exists() and not (site / "web/v1").exists()
+    site.write({"web/marker.py": "", "marker.pth": "", "../../../bin/marker": ""})
+    asaman("sync", "web/marker.py", "marker.pth", "bin/marker", code=1)
+
+
+def test_a_copy_of_a_folder_follows_its_files(app, asaman):
+    common = app.at("../common").write(source("common"))
+    common.write({"backend.py": common.read("backend.py").replace('os.environ.get("MODE")', "sorted(set(os.listdir()) - {'__pycache__'})")})
+    declare(app, "uv", ["common", "web==2"], more='[tool.uv.sources]\ncommon = { path = "../common" }')
+    asaman("sync")
+    common.write({"added.py": ""})
+    asaman("sync", " ~ common==1")
+    assert "added.py" in app.read(f"{SITE}/common.py")
+
+
+def test_uv_keeps_its_central_environment(app, asaman):
+    declare(app, "uv", ["web==2"], more='[tool.uv]\npreview-features = ["centralized-project-envs"]')
+    app.run("uv venv --no-project --no-config .venv; asaman sync")
+    assert installed(app, "uv run python") == ours("app-1", "web-2")
+
+
+def test_poetry_decides_where_and_is_asked_for_only_if_it_is_needed(shared, project, index, asaman):
+    app = team(shared, project, index, "poetry")
+    app.at("../common").write(source("common") | {"common.py": ""})
+    tables = '[tool.poetry]\nname = "app"\nversion = "1"\n[tool.poetry.dependencies]\npython = "^3.10"\nweb = "2 || 3"\n'
+    tables += 'common = { path = "../common", develop = true }\n' + POETRY.replace("INDEX", index.url)
+    app.write({"pyproject.toml": tables, "poetry.toml": "[virtualenvs]\nin-project = false\n"}).run("uv venv --no-project; poetry lock")
+    without = app.at(PATH=app.env["PATH"].partition(":")[2])
+    assert "built" not in without.run("asaman sync", "only Poetry can install your project", code=2)
+    without.run("asaman sync --no-install-project; asaman verify .venv --wheels wheels", "checked in .venv")
+    asaman("sync", " + app==1", " + web==2")
+    assert installed(app, "poetry run python") == ours("app-1", "common-1", "web-2")

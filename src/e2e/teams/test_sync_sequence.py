@@ -1,0 +1,100 @@
+"""uv, Poetry, PDM and Pipenv judge asaman sync after random steps of a team."""
+
+import contextlib
+import random
+import subprocess
+
+import pytest
+from environments import INPUTS, declare, installed, look, team
+from harness import seed
+from harness.project import wait_for
+
+# What installs the lock with the group dev, and without it.
+INSTALL = {
+    "uv": ("uv sync", "uv sync --no-dev"),
+    "poetry": ("poetry install", "poetry install --without dev"),
+    "pdm": ("pdm sync", "pdm sync --prod"),
+    "pipenv": ("pipenv sync --dev", "pipenv sync"),
+}
+
+
+class Team:
+    """`lint` stays in the group dev, as some tools refuse an empty group."""
+
+    def __init__(self, app, tool, chance):
+        self.app, self.tool, self.chance = app, tool, chance
+        self.main, self.lint, self.branches = {"web": 1}, 1, []
+        self.environment = None
+        self.lock()
+
+    def lock(self):
+        declare(self.app, self.tool, [f"{name}=={version}" for name, version in self.main.items()], [f"lint=={self.lint}"])
+
+    def add(self):
+        self.main[self.chance.choice(sorted({"web", "large", "extra"} - set(self.main)) or ["extra"])] = 1
+        self.lock()
+
+    def drop(self):
+        self.main.pop(self.chance.choice(sorted(self.main) or ["web"]), None)
+        self.lock()
+
+    def update(self):
+        name = self.chance.choice(sorted(set(self.main) - {"extra"}) + ["lint"])
+        if name == "lint":
+            self.lint = 3 - self.lint
+        else:
+            self.main[name] = 3 - self.main[name]
+        self.lock()
+
+    def switch(self):
+        commit, main, self.lint = self.chance.choice(self.branches)
+        self.main = dict(main)
+        self.app.commit()
+        self.app.run(f"git checkout -q --detach {commit}")
+
+    def install(self):
+        self.app.run(INSTALL[self.tool][0])
+
+    def kill(self):
+        """Stops an update of `large`, most often while the environment changes. Then the lock may change again."""
+        self.main["large"] = 3 - self.main.get("large", 2)
+        self.lock()
+        manifest = self.app / self.environment / "asaman-installed.json"
+        before, delay = manifest.stat().st_mtime_ns, self.chance.uniform(0, 2)
+        with self.app.start("asaman sync") as process:
+            if self.chance.random() < 0.75:
+                wait_for(lambda: process.poll() is not None or manifest.stat().st_mtime_ns != before, pause=0.002)
+                delay /= 8
+            with contextlib.suppress(subprocess.TimeoutExpired):
+                process.wait(delay)
+        self.chance.choice([self.lock, self.drop, self.switch])()
+
+    def sync_and_judge(self):
+        no_dev = self.chance.random() < 0.3
+        option = " --no-dev" * no_dev
+        self.app.run("asaman sync" + option)
+        self.environment, found = look(self.app, f"{self.tool} run{option * (self.tool == 'uv')} python")
+        self.app.run(["uv", "pip", "check", "--python", self.environment])
+        self.branches.append((self.app.commit(), dict(self.main), self.lint))
+
+        judge = self.app.at("../judge")
+        judge.run("git -C ../project archive HEAD | tar x; uv venv -q --clear --no-project; " + INSTALL[self.tool][no_dev])
+        selected = installed(judge)
+        assert {name: found.get(name) for name in selected} == dict.fromkeys(selected, "ours")
+        # Outside the project, what the tool installed stays, with what it needs.
+        assert set(found) == set(selected) or ("published" in found.values() and not self.environment.startswith(str(self.app)))
+
+
+@pytest.mark.parametrize("tool", sorted(set(INPUTS) - {"pip"}))
+def test_the_tool_finds_our_wheels_after_each_step(shared, project, index, pytestconfig, tool):
+    print(f"E2E_SEED={seed()}")
+    chance = random.Random(f"{seed()} {tool}")
+    members = Team(team(shared, project, index, tool, 'groups = ["dev"]\n'), tool, chance)
+    members.sync_and_judge()
+    steps = [members.add, members.drop, members.update, members.switch, members.install, members.kill]
+    for step in chance.choices([*steps, members.kill], k=25) if pytestconfig.option.long else chance.sample(steps, 2):
+        print("step:", step.__name__)
+        step()
+        members.sync_and_judge()
+    project.run(["asaman", "sync"])
+    project.run(["asaman", "verify", members.environment, "--wheels", "wheels"])
