@@ -136,6 +136,7 @@ def test_git_gives_its_locked_commit(app, asaman, repository):
     assert "cloned" not in app.run("uv sync; poetry install --no-root")
 
     app.run("uv venv --clear")
+    declare(app, [line, "user"], POETRY + PDM)  # without the table of sync, a build prints the commands of the installer
     shutil.rmtree(library)
     app.run(install_commands(asaman("build --bundle bundle.tar --cache-dir third", "--no-sync")), "+ cloned==3")
 

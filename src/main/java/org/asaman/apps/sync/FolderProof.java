@@ -14,7 +14,6 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.asaman.apps.generate.OutputFormat;
 import org.asaman.apps.generate.VerifiedFileCheck;
-import org.asaman.engine.event.Event;
 import org.asaman.engine.event.Listener;
 import org.asaman.engine.index.Lazy;
 import org.asaman.engine.lockfile.LockKind;
@@ -139,7 +138,9 @@ public final class FolderProof {
         || !kind.pythons().stream().allMatch(SyncTable::isPython)) {
       fail(
           project.lockFile(),
-          "was made from choices that " + project.ofRoot().file() + " does not have" + SYNC);
+          locked.isEmpty()
+              ? "is missing; run asaman sync"
+              : "was made from choices that " + project.ofRoot().file() + " does not have" + SYNC);
       return Optional.empty();
     }
     Lazy<Interpreter> here = new Lazy<>(() -> planner.pythonsToVerify(base).getFirst());
@@ -364,10 +365,7 @@ public final class FolderProof {
       return;
     }
     Path place = synced.folderOf(file);
-    if (!place.equals(synced.folder())) {
-      listener.on(new Event.Warning(file + " is not verified, as it lists the wheels in " + place));
-      return;
-    }
+    boolean here = place.equals(synced.folder());
     ListedWheels listed = listed(file);
     PresentWheels present = new PresentWheels(place);
     if (!present.hashes().containsAll(listed.all())
@@ -376,10 +374,11 @@ public final class FolderProof {
           file,
           "permits files that " + place + " does not have; find out why, and run asaman-generate");
     }
-    if (synced.hasPlan()) {
+    if (synced.hasPlan() || !here) {
       present.all().stream()
-          .filter(
-              wheel -> listed.all().contains(wheel.hash()) && planned.add(wheel.name().fileName()))
+          .filter(wheel ->
+              listed.all().contains(wheel.hash())
+                  && (!here || planned.add(wheel.name().fileName())))
           .forEach(wheel -> targets.wheel(wheel.file(), false));
     }
   }

@@ -129,7 +129,17 @@ record FolderUpdate(
                 "",
                 "is not the wheel that asaman makes for "
                     + request.input()
-                    + ", and may be the only copy; find out who wrote it, then move or delete it"));
+                    + present
+                        .of(wheel.name().release())
+                        .filter(old -> old.file().equals(place))
+                        .flatMap(old -> owner.otherUser(old).stream())
+                        .findFirst()
+                        .map(file ->
+                            ", and "
+                                + file
+                                + " lists it; make the same choices for both, or give each its own --output")
+                        .orElse(
+                            ", and may be the only copy; find out who wrote it, then move or delete it")));
   }
 
   private void warnOfReplacing(SyncedWheel old, SyncedWheel wheel) {

@@ -76,6 +76,13 @@ public record SyncProject(Path input, Config settings, Config ofRoot, Basis basi
 
   /// The files of a folder that have a table or, if none has, a lock of asaman.
   static List<SyncProject> in(Path folder, Config settings) {
+    List<SyncProject> all = withTables(folder, settings);
+    return all.isEmpty()
+        ? LockFile.lockedIn(folder).stream().distinct().map(SyncProject::of).toList()
+        : all;
+  }
+
+  static List<SyncProject> withTables(Path folder, Config settings) {
     List<SyncProject> all = new ArrayList<>();
     for (Config config : withNested(folder, settings)) {
       config.sync().stream()
@@ -83,9 +90,7 @@ public record SyncProject(Path input, Config settings, Config ofRoot, Basis basi
           .filter(Files::isRegularFile)
           .forEach(input -> all.add(of(input, config)));
     }
-    return all.isEmpty()
-        ? LockFile.lockedIn(folder).stream().distinct().map(SyncProject::of).toList()
-        : all;
+    return all;
   }
 
   /// The folder `requirements` may have settings of its own.

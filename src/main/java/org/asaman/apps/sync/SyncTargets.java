@@ -4,6 +4,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
+import org.asaman.engine.installer.Installer;
 import org.asaman.engine.lockfile.BuildLock;
 import org.asaman.engine.lockfile.LockKind;
 import org.asaman.engine.lockfile.LockTargets;
@@ -102,7 +103,9 @@ record SyncTargets(
                 line.target()
                     + " has no hash, and lies among the generated files of "
                     + request.wheels(),
-                "pin its hash, or move it to another folder");
+                request.installer() == Installer.UV
+                    ? "name its path in [tool.uv.sources], so that uv locks its hash, or move it to another folder"
+                    : "pin its hash, or move it to another folder");
       }
     }
     return input;

@@ -2,16 +2,16 @@ package org.asaman.apps.sync;
 
 import java.io.File;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.asaman.apps.generate.OutputFormat;
+import org.asaman.engine.checkout.MadeFolders;
 import org.asaman.engine.lockfile.LockFile;
 import org.asaman.engine.records.RecordedWheel;
 import org.asaman.engine.records.UserLocks;
@@ -31,63 +31,100 @@ import org.asaman.formats.requirements.Hash;
 /// @param stated whether the project has a table in its settings
 public record SyncedFolder(Path folder, Path root, List<SyncProject> projects, boolean stated) {
 
-  /// The path may be missing, or no folder: what lies there must not decide how it is checked.
-  public static Optional<SyncedFolder> find(Path named) {
+  private static final int DEEPEST_PROJECT = 4;
+
+  /// The folder that a path names, and then the project's other output folders. The path may be
+  /// missing, or no folder: what lies there must not decide how it is checked.
+  public static List<SyncedFolder> find(Path named) {
     Path folder = named.normalize();
-    Path absolute = folder.toAbsolutePath().normalize();
-    Path parent = folder.resolve("..").normalize();
     boolean likely = folder.endsWith("wheels") || UserLocks.hasRecords(folder);
     try {
-      List<SyncedFolder> found =
-          new ArrayList<>(
-              Stream.of(nearest(Path.of(""), absolute), nearest(parent, absolute))
-                  .flatMap(List::stream)
-                  .distinct()
-                  .flatMap(root -> of(folder, root).stream())
-                  .toList());
-      if (likely && found.stream().noneMatch(SyncedFolder::stated)) {
-        // Earlier versions kept the wheels of services/api/uv.lock in the current folder.
-        below(folder, parent).ifPresent(found::add);
-      }
-      // Generated files could pose as a project without a table.
-      return found.stream().min(Comparator.comparing(one -> !one.stated));
+      // Generated files could pose as a project without a table, so the settings come first.
+      Optional<SyncedFolder> stated = byTable(folder, likely);
+      return stated.isPresent()
+          ? Stream.concat(
+                  Stream.of(stated.get().folder),
+                  outputs(stated.get().root).stream()
+                      .filter(other -> !isSame(other, stated.get().folder)))
+              .flatMap(one -> withTables(one, stated.get().root).stream())
+              .toList()
+          : byGeneratedFiles(folder, likely).stream().toList();
     } catch (AsamanException e) {
       if (likely) {
         throw e;
       }
       // The settings of a folder above must not stop the check of another target.
+      return List.of();
+    }
+  }
+
+  private static Optional<SyncedFolder> byTable(Path folder, boolean likely) {
+    Path parent = folder.resolve("..").normalize();
+    Optional<Path> here =
+        above(Path.of(""), folder).stream().filter(SyncedFolder::hasTables).findFirst();
+    boolean mayBeShared =
+        likely
+            || (Files.isDirectory(folder)
+                && Files.exists(ProjectRoot.upwards(parent).getLast().resolve(".git")));
+    return here.flatMap(root -> withTables(folder, root))
+        .or(() ->
+            above(parent, folder).stream()
+                .filter(SyncedFolder::hasTables)
+                .findFirst()
+                .flatMap(root -> withTables(folder, root)))
+        // In a subfolder, `wheels` means those of the project.
+        .or(() ->
+            here.filter(_ -> Files.notExists(folder, LinkOption.NOFOLLOW_LINKS))
+                .flatMap(root -> withTables(root.resolve(folder).normalize(), root)))
+        .or(() ->
+            mayBeShared
+                ? below(parent, folder, DEEPEST_PROJECT).stream()
+                    .filter(ProjectRoot::hasSettings)
+                    .flatMap(root -> ofStranger(folder, root).stream())
+                    .findFirst()
+                : Optional.empty());
+  }
+
+  /// Another project of the repository may have settings that asaman cannot read.
+  private static Optional<SyncedFolder> ofStranger(Path folder, Path root) {
+    try {
+      return withTables(folder, root);
+    } catch (AsamanException _) {
       return Optional.empty();
     }
   }
 
-  /// The folders with generated files from here upwards, as far as the first that has a table.
-  private static List<Path> nearest(Path start, Path outside) {
-    List<Path> roots = new ArrayList<>();
-    for (Path root : ProjectRoot.upwards(start)) {
-      if (root.toAbsolutePath().normalize().startsWith(outside) || !Files.isReadable(root)) {
-        continue;
-      }
-      if (!tables(root).isEmpty()) {
-        roots.add(root);
-        break;
-      }
-      if (!verifiedFiles(root).isEmpty() || !LockFile.lockedIn(root).isEmpty()) {
-        roots.add(root);
-      }
-    }
-    return roots;
+  private static Optional<SyncedFolder> withTables(Path folder, Path root) {
+    return outputs(root).stream().noneMatch(output -> isSame(output, folder))
+        ? Optional.empty()
+        : Optional.of(
+            new SyncedFolder(
+                folder,
+                root,
+                SyncProject.withTables(root, Owners.settingsIn(root)).stream()
+                    .filter(one -> isSame(one.output(), folder))
+                    .toList(),
+                true));
   }
 
-  private static Optional<SyncedFolder> below(Path folder, Path parent) {
+  private static Optional<SyncedFolder> byGeneratedFiles(Path folder, boolean likely) {
+    Path parent = folder.resolve("..").normalize();
+    return Stream.of(above(Path.of(""), folder), above(parent, folder))
+        .flatMap(roots -> roots.stream().takeWhile(root -> !hasTables(root)))
+        .filter(root -> !verifiedFiles(root).isEmpty() || !LockFile.lockedIn(root).isEmpty())
+        .flatMap(root -> withoutTables(folder, root).stream())
+        .findFirst()
+        .or(() -> likely ? ofServices(folder, parent) : Optional.empty());
+  }
+
+  /// Earlier versions kept the wheels of `services/api/uv.lock` in the current folder.
+  private static Optional<SyncedFolder> ofServices(Path folder, Path parent) {
     List<SyncedFolder> found =
-        subfolders(parent)
-            .filter(one -> !RealPath.of(one).equals(RealPath.of(folder)))
-            .flatMap(one -> Stream.concat(Stream.of(one), subfolders(one)))
-            .filter(root -> !verifiedFiles(root).isEmpty())
-            .flatMap(root -> of(folder, root).stream())
-            .filter(one ->
-                one.projects.stream()
-                    .anyMatch(project -> RealPath.of(project.output()).equals(RealPath.of(folder))))
+        below(parent, folder, 2).stream()
+            .filter(root -> !verifiedFiles(root).isEmpty() && !hasTables(root))
+            .flatMap(root -> withoutTables(folder, root).stream())
+            .filter(
+                one -> one.projects.stream().anyMatch(project -> isSame(project.output(), folder)))
             .toList();
     return found.stream()
         .findFirst()
@@ -96,43 +133,64 @@ public record SyncedFolder(Path folder, Path root, List<SyncProject> projects, b
                 folder,
                 first.root,
                 found.stream().flatMap(one -> one.projects.stream()).toList(),
-                found.stream().anyMatch(SyncedFolder::stated)));
+                false));
   }
 
-  private static Optional<SyncedFolder> of(Path folder, Path root) {
-    Predicate<Path> isFolder = output -> RealPath.of(output).equals(RealPath.of(folder));
+  private static Optional<SyncedFolder> withoutTables(Path folder, Path root) {
     Config settings = Owners.settingsIn(root);
-    List<SyncProject> all = SyncProject.in(root, settings);
-    if (!tables(root).isEmpty()) {
-      boolean named =
-          SyncProject.withNested(root, settings).stream()
-              .anyMatch(config ->
-                  config.sync().stream()
-                      .anyMatch(table -> isFolder.test(config.forInput(table.input()).output())));
-      return named
-          ? Optional.of(
-              new SyncedFolder(
-                  folder,
-                  root,
-                  all.stream()
-                      .filter(one ->
-                          one.basis() == SyncProject.Basis.SETTINGS && isFolder.test(one.output()))
-                      .toList(),
-                  true))
-          : Optional.empty();
-    }
     List<SyncProject> synced =
-        all.stream().filter(one -> one.basis() != SyncProject.Basis.NEW).toList();
+        SyncProject.in(root, settings).stream()
+            .filter(one -> one.basis() != SyncProject.Basis.NEW)
+            .toList();
     boolean usual =
-        isFolder.test(settings.option("--output").map(Path::of).orElse(root.resolve("wheels")));
+        isSame(settings.option("--output").map(Path::of).orElse(root.resolve("wheels")), folder);
     // Without a table, nothing but its wheels shows which folder an option named.
     return (usual && !verifiedFiles(root).isEmpty())
             || synced.stream()
                 .anyMatch(one ->
-                    isFolder.test(one.output())
+                    isSame(one.output(), folder)
                         || (UserLocks.hasRecords(folder) && holdsAll(folder, one.verifiedFile())))
         ? Optional.of(new SyncedFolder(folder, root, synced, false))
         : Optional.empty();
+  }
+
+  /// A folder and those above it, but for those inside the wheels' own.
+  private static List<Path> above(Path start, Path wheels) {
+    return ProjectRoot.upwards(start).stream()
+        .filter(root ->
+            !root.toAbsolutePath().normalize().startsWith(wheels.toAbsolutePath().normalize())
+                && Files.isReadable(root))
+        .toList();
+  }
+
+  private static List<Path> below(Path top, Path wheels, int levels) {
+    List<Path> found = new ArrayList<>();
+    if (levels > 0) {
+      subfolders(top)
+          .filter(one -> !isSame(one, wheels) && !MadeFolders.includes(one))
+          .forEach(one -> {
+            found.add(one);
+            found.addAll(below(one, wheels, levels - 1));
+          });
+    }
+    return found;
+  }
+
+  private static List<Path> outputs(Path root) {
+    return SyncProject.withNested(root, Owners.settingsIn(root)).stream()
+        .flatMap(config ->
+            config.sync().stream()
+                .map(table -> config.forInput(table.input()).output().normalize()))
+        .distinct()
+        .toList();
+  }
+
+  private static boolean hasTables(Path root) {
+    return !tables(root).isEmpty();
+  }
+
+  private static boolean isSame(Path one, Path other) {
+    return RealPath.of(one).equals(RealPath.of(other));
   }
 
   /// False if `asaman build` and `asaman-generate` made its files. Then each wheel is verified by

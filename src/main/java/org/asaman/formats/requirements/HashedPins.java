@@ -22,12 +22,12 @@ import org.asaman.formats.problem.AsamanException;
 /// @param pins each requirement with its hashes
 public record HashedPins(List<String> options, Set<List<?>> pins) {
 
-  /// What pip takes for the end of a line or a change of the encoding, and uv does not. With an
-  /// encoding such as Latin-1, pip also ends a line inside a character that holds the byte 0x85.
+  /// What pip takes for the end of a line or a change of the encoding, and uv does not.
   private static final Pattern AMBIGUOUS =
       Pattern.compile(
           "[\\p{Cc}\\u2028\\u2029&&[^\t\r\n]]|\r(?!\n)|coding[:=]\\s*+(?!(?i)utf-?8\\s)");
 
+  private static final Pattern MORE_THAN_WORDS = Pattern.compile("[=:$\\\\]|(?<![A-Za-z0-9])-");
   private static final Pattern SPACE = Pattern.compile("[ \t]++");
 
   /// The text of a file, by its byte order mark or as UTF-8. Java and Python disagree on other
@@ -50,7 +50,7 @@ public record HashedPins(List<String> options, Set<List<?>> pins) {
   /// requirement with hashes.
   public static Optional<HashedPins> of(String text) {
     if (AMBIGUOUS.matcher(text).find()
-        || new String(text.getBytes(UTF_8), ISO_8859_1).indexOf(0x85) >= 0
+        || new String(text.getBytes(UTF_8), ISO_8859_1).lines().anyMatch(HashedPins::hidesLine)
         || text.indexOf('\ufffd') >= 0
         || text.lines().anyMatch(HashedPins::continuesAfterComment)) {
       return Optional.empty();
@@ -68,6 +68,13 @@ public record HashedPins(List<String> options, Set<List<?>> pins) {
     } catch (IllegalArgumentException _) {
       return Optional.empty();
     }
+  }
+
+  /// With an encoding such as Latin-1, pip ends a line inside a letter that holds the byte 0x85.
+  /// Plain words after it have no hash, so pip installs nothing then.
+  private static boolean hidesLine(String bytes) {
+    int end = bytes.indexOf(0x85);
+    return end >= 0 && MORE_THAN_WORDS.matcher(bytes.substring(end + 1)).find();
   }
 
   /// pip joins the next line to such a comment, and uv reads that line.

@@ -250,6 +250,7 @@ record BuildRecordCheck(
                     : verdict.problem().isPresent() ? Result.UNKNOWN : Result.DIFFERS,
                 !detail.isEmpty()
                     ? detail.getFirst()
+                        + ChangedWheel.addition(build.wheel(), verdict).map("; "::concat).orElse("")
                     : same ? "" : "your files give " + verdict.filename(),
                 verdict.problem().map(BuildRecordCheck::cause).stream().toList(),
                 Stream.concat(detail.stream(), verdict.notes().stream()).toList(),

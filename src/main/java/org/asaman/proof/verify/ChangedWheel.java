@@ -2,6 +2,7 @@ package org.asaman.proof.verify;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
@@ -13,12 +14,14 @@ import org.asaman.proof.model.Difference;
 import org.asaman.proof.model.Fact;
 import org.asaman.proof.model.Finding;
 import org.asaman.proof.model.Result;
+import org.asaman.proof.model.ResultText;
 import org.asaman.proof.model.Rule;
 import org.asaman.proof.model.WheelOutcome;
 import org.asaman.proof.stress.Verdict;
 
 /// Tells an own wheel that somebody changed from one whose build is not reproducible.
 final class ChangedWheel {
+
   private ChangedWheel() {}
 
   /// Two rebuilds agree, and no other compiler or Python can explain the difference.
@@ -29,6 +32,27 @@ final class ChangedWheel {
   }
 
   static WheelOutcome outcome(RecordedWheel wheel, Verdict verdict) {
+    return WheelOutcome.of(
+        Result.DIFFERS,
+        wheel.wheel() + " was changed: two rebuilds agree with each other, and not with it",
+        List.of(Cause.CHANGED),
+        List.of(),
+        findings(wheel, verdict));
+  }
+
+  /// A record can falsely claim another Python or compiler, so what the wheel adds is shown all the
+  /// same.
+  static Optional<String> addition(RecordedWheel wheel, Verdict verdict) {
+    List<Finding> added =
+        findings(wheel, verdict).stream()
+            .filter(one -> one.fact().isPresent() || one.rule() == Rule.ADDED_FILE)
+            .toList();
+    return (added.isEmpty() || !verdict.differsFromEqualRebuilds())
+        ? Optional.empty()
+        : Optional.of(ResultText.worst(added));
+  }
+
+  private static List<Finding> findings(RecordedWheel wheel, Verdict verdict) {
     List<Finding> files = new ArrayList<>();
     Set<String> members = Set.copyOf(ZipArchive.names(wheel.wheel()).orElse(List.of()));
     verdict.causes().stream()
@@ -38,12 +62,7 @@ final class ChangedWheel {
             one -> one.kind() != Difference.Kind.ARCHIVE && one.kind() != Difference.Kind.RECORD)
         .collect(Collectors.groupingBy(Difference::member, TreeMap::new, Collectors.toList()))
         .forEach((path, lines) -> files.add(finding(path, lines, members.contains(path))));
-    return WheelOutcome.of(
-        Result.DIFFERS,
-        wheel.wheel() + " was changed: two rebuilds agree with each other, and not with it",
-        List.of(Cause.CHANGED),
-        List.of(),
-        files);
+    return files;
   }
 
   private static Finding finding(String path, List<Difference> lines, boolean inWheel) {

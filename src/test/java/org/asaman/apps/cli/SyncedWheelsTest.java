@@ -72,6 +72,29 @@ final class SyncedWheelsTest {
     ends(1, world.verify("--since", "HEAD"), "was changed", "2 wheels unchanged");
   }
 
+  @Test
+  void aRecordThatBlamesAnotherPythonDoesNotHideTheLine() throws Exception {
+    world.shell(
+        world.forgery()
+            + "; sed -i -E 's/(\"version\" *: *\"3\\.[0-9]+\\.)/\\19/' "
+            + DEMO
+            + ".build.json");
+    assertThat(ends(1, world.verify(), "MARKER = 1")).doesNotContain("was changed:");
+  }
+
+  @Test
+  void withoutATableAHashOfAnotherFolderIsProvedThere() throws Exception {
+    world.write("asaman.toml", "only-binary = ['closed']\n");
+    world.shell(
+        "rm "
+            + LOCK
+            + " wheels/closed*; mkdir wheels/more; cp ../marked/"
+            + DEMO
+            + " wheels/more; echo demo==1.0 --hash=sha256:$(sha256sum wheels/more/* | cut -c-64) > "
+            + VERIFIED);
+    ends(1, world.verify(), "2 of 3");
+  }
+
   @ParameterizedTest
   @ValueSource(
       strings = {

@@ -261,13 +261,38 @@ final class SyncPlanTest {
   void generatedFilesThatPoseAsANearerProjectDoNotTakeTheFolder() throws Exception {
     append(SETTINGS, "output = 'vendor/wheels'\n");
     append("vendor/verified-requirements.txt", "");
-    assertThat(SyncedFolder.find(folder.resolve("vendor/wheels")).orElseThrow().root())
+    assertThat(SyncedFolder.find(folder.resolve("vendor/wheels")).getFirst().root())
         .isEqualTo(folder);
   }
 
   @Test
+  void aDamagedLockBesideTheFolderDoesNotHideItsTable() throws Exception {
+    append(SETTINGS, "output = 'vendor/python'\n");
+    append("vendor/verified-x.txt", "");
+    append("vendor/verified-x.build.toml", "# options = ['--nonsense']\n");
+    assertThat(SyncedFolder.find(folder.resolve("vendor/python")).getFirst().projects()).hasSize(1);
+  }
+
+  @Test
+  void aProjectIsFoundFromAFolderAboveIt() throws Exception {
+    append("all/services/api/deploy/prod.txt", "");
+    append("all/services/api/asaman.toml", "[sync.'deploy/prod.txt']\noutput = '../../wheels'\n");
+    assertThat(SyncedFolder.find(folder.resolve("all/wheels")).getFirst().root())
+        .isEqualTo(folder.resolve("all/services/api"));
+  }
+
+  @Test
+  void theFoldersOfOtherTablesAreProvedToo() throws Exception {
+    append("dev.txt", "");
+    append(SETTINGS, "[tool.asaman.sync.'dev.txt']\noutput = 'wheels-dev'\n");
+    assertThat(SyncedFolder.find(folder.resolve("wheels")))
+        .map(SyncedFolder::folder)
+        .containsExactly(folder.resolve("wheels"), folder.resolve("wheels-dev"));
+  }
+
+  @Test
   void aVerifiedFileCountsByItsContent() throws Exception {
-    edit(VERIFIED, "# Written", "\uFEFF\n# ours\n# Written");
+    edit(VERIFIED, "# Written", "\uFEFF\n# checked by Åsa\n# Written");
     edit(VERIFIED, "web==1.0 \\\n", "  web == 1.0");
     edit(VERIFIED, "\n", "\r\n");
     assertNothingToDo();
@@ -281,6 +306,8 @@ final class SyncPlanTest {
         "# a\f--find-links more",
         "# a\u2028more==1",
         "# coding: utf-7",
+        "# Å --find-links more",
+        "# Å-f more",
         "-r verified-uv.txt"
       })
   void aVerifiedFileThatCouldSayMoreIsOutdated(String line) throws Exception {

@@ -5,10 +5,12 @@ import static org.asaman.formats.problem.AsamanException.refuseIf;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -36,6 +38,7 @@ import org.asaman.formats.config.VerifySwitch;
 import org.asaman.formats.evidence.SigningKey;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.project.ProjectFiles;
+import org.asaman.formats.project.RealPath;
 import org.asaman.formats.requirements.PipedInput;
 import org.asaman.proof.evidence.EvidenceFolder;
 import org.asaman.proof.input.Baseline;
@@ -204,25 +207,32 @@ public class VerifyCommand extends ProgramCommand {
   }
 
   /// The targets that are the output folder of a project with generated files.
-  private final Supplier<Map<String, SyncedFolder>> folders =
+  private final Supplier<Map<String, List<SyncedFolder>>> folders =
       new Lazy<>(() -> {
-        Map<String, SyncedFolder> found = new LinkedHashMap<>();
+        Map<String, List<SyncedFolder>> found = new LinkedHashMap<>();
         targets.stream()
             .filter(word -> !word.matches("(?s).*[<>=|*?\"\\p{Cc}].*"))
-            .forEach(word ->
-                SyncedFolder.find(Path.of(word)).ifPresent(folder -> found.put(word, folder)));
+            .forEach(word -> found.put(word, SyncedFolder.find(Path.of(word))));
         return found;
       });
 
+  private List<SyncedFolder> generated() {
+    Set<Path> seen = new HashSet<>();
+    return folders.get().values().stream()
+        .flatMap(List::stream)
+        .filter(one -> seen.add(RealPath.of(one.folder())))
+        .toList();
+  }
+
   private Stream<SyncedFolder> synced() {
-    return folders.get().values().stream().filter(SyncedFolder::hasPlan);
+    return generated().stream().filter(SyncedFolder::hasPlan);
   }
 
   /// The targets that no plan covers.
   private List<String> unplanned() {
     return targets.stream()
         .filter(word ->
-            Optional.ofNullable(folders.get().get(word)).filter(SyncedFolder::hasPlan).isEmpty())
+            folders.get().getOrDefault(word, List.of()).stream().noneMatch(SyncedFolder::hasPlan))
         .toList();
   }
 
@@ -368,7 +378,7 @@ public class VerifyCommand extends ProgramCommand {
               if (ours.isPresent()) {
                 return verifier.compare(named.environments.getFirst(), ours.get());
               }
-              for (SyncedFolder folder : folders.get().values()) {
+              for (SyncedFolder folder : generated()) {
                 new FolderProof(folder, service, named, progress)
                     .addTargets(options.request(), baseline);
               }
