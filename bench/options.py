@@ -22,7 +22,8 @@ from asaman import launcher  # noqa: E402
 
 
 def arguments(work: str) -> list[str]:
-    return {"start": ["--help"], "quick": ["verify", "--quick", str(HOME / "bench/web-app.txt")]}.get(work, ["build", "-d", str(Path(work).resolve())])
+    named = {"start": ["--help"], "quick": ["verify", "--quick", str(HOME / "bench/web-app.txt")]}
+    return named.get(work, ["build", "-d", str(Path(work).resolve())])
 
 
 def measure(line: list[str], work: str, _run: int) -> Figures:
