@@ -41,3 +41,9 @@ def test_it_starts(arm):
 def test_the_web_app_has_the_findings_of_x86_64_in_its_wheels_for_arm(arm, project):
     arm.run([*ASAMAN, "verify", "--quick", shutil.copy(WEB_APP, project), "--json", project / "report.json"], code=1)
     check_report_of_web_app(project / "report.json", "aarch64")
+
+
+def test_sync_sends_a_team_to_its_own_tool_and_to_ci(arm, project):
+    project.run('cp -r "$CHECKOUT"/src/test/released/dfaa0efc/synced/. .; rm wheels/web*')
+    said = arm.run([*ASAMAN, "sync", project], "use uv sync here, and let CI build the wheels", code=2)
+    assert said.count("error: ") == 1 and not (project / ".venv").exists()

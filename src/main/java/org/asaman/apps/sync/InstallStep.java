@@ -85,7 +85,8 @@ final class InstallStep {
     try {
       EnvironmentReport report =
           converge(
-              repair(), OtherPackages.of(request, target.part(), parsed, former, python.markers()));
+              repair(),
+              new OtherPackages(request, target.part(), parsed, former, python.markers()));
       UvSettings uv = UvSettings.of(request, planner.host().environment());
       if (uv.compilesBytecode()) {
         installer.compile(environment.sitePackages());
@@ -165,21 +166,15 @@ final class InstallStep {
         environment.releases().stream()
             .filter(one -> going.contains(one) || (withPoetry && wanted.has(one.name())))
             .toList();
-    manifest.expect(
-        coming,
-        Stream.concat(
-                Stream.of(
-                        removed.stream(),
-                        environment.releases().stream()
-                            .filter(one -> replaced.contains(one.name())),
-                        OwnFolders.installed(environment, folders).stream())
-                    .flatMap(all -> all)
-                    .map(environment::recorded),
-                wheels.stream()
-                    .map(wheel ->
-                        InstalledWheel.members(environment, wheel.name().release(), wheel.file())))
-            .flatMap(List::stream)
-            .toList());
+    List<Release> ownBefore = OwnFolders.installed(environment, folders);
+    List<String> files = new ArrayList<>();
+    environment.releases().stream()
+        .filter(one ->
+            removed.contains(one) || replaced.contains(one.name()) || ownBefore.contains(one))
+        .forEach(one -> files.addAll(environment.recorded(one)));
+    wheels.forEach(wheel ->
+        files.addAll(InstalledWheel.members(environment, wheel.name().release(), wheel.file())));
+    manifest.expect(coming, files);
     installer.uninstall(removed);
     if (!withPoetry && !wheels.isEmpty()) {
       installer.install(wheels);

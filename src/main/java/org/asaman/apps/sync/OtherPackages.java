@@ -11,9 +11,11 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.asaman.engine.index.Lazy;
 import org.asaman.engine.installer.Installer;
 import org.asaman.formats.otherlocks.InputReader;
 import org.asaman.formats.otherlocks.InstallPart;
@@ -28,10 +30,7 @@ import org.asaman.proof.check.installed.LockedPackages;
 import org.asaman.proof.check.installed.VirtualEnvironment;
 
 /// Decides about the installed packages that a run does not install.
-///
-/// @param locked all groups and extras of the project
-/// @param mayStay what its tool may have installed beside this run's packages
-record OtherPackages(LockedPackages locked, Set<ProjectName> mayStay, Map<String, String> markers) {
+final class OtherPackages {
   /// Installers and lock tools with their plugins, what comes with a new environment, and what
   /// asaman itself needs.
   private static final Pattern TOOLS =
@@ -42,35 +41,48 @@ record OtherPackages(LockedPackages locked, Set<ProjectName> mayStay, Map<String
       Pattern.compile("(?m)^\\[(poetry(\\.application)?\\.plugin|pdm)]");
   private static final int MOST_BYTES = 4 << 20;
 
+  private final Map<String, String> markers;
+
+  /// All groups and extras of the project. Other requirements files are read only if there is a
+  /// package to decide about.
+  private final Supplier<LockedPackages> locked;
+
+  /// What the project's tool may have installed beside this run's packages.
+  private final Supplier<Set<ProjectName>> mayStay;
+
   /// @param built what asaman's lock had when the run began
-  static OtherPackages of(
+  OtherPackages(
       SyncRequest request,
       InstallPart part,
       InputReader.Parsed input,
       Set<ProjectName> built,
       Map<String, String> markers) {
-    List<RequirementLine> lines = new ArrayList<>(input.all());
-    List<RequirementLine> staying =
-        new ArrayList<>(
-            part.isNarrow()
-                ? part.lines(
-                    input, request.build().packages().selection().withAll(true, false), markers)
-                : lines);
-    staying.removeIf(line ->
-        part.skips(line, request.project()) || line.project().filter(built::contains).isPresent());
-    if (request.installer() == Installer.PIP) {
-      LockedPackages.in(request.project()).stream()
-          .flatMap(all -> all.lines().stream())
-          .filter(line -> !part.skips(line, request.project()))
-          .forEach(line -> {
-            lines.add(line);
-            staying.add(line);
-          });
-    }
-    return new OtherPackages(
-        new LockedPackages(List.of(request.input()), lines, Optional.empty()),
-        staying.stream().flatMap(line -> line.project().stream()).collect(Collectors.toSet()),
-        markers);
+    this.markers = markers;
+    Supplier<List<RequirementLine>> beside =
+        new Lazy<>(() ->
+            request.installer() == Installer.PIP
+                ? LockedPackages.in(request.project()).map(LockedPackages::lines).orElse(List.of())
+                : List.<RequirementLine>of());
+    this.locked =
+        new Lazy<>(() ->
+            new LockedPackages(
+                List.of(request.input()),
+                Stream.concat(input.all().stream(), beside.get().stream()).toList(),
+                Optional.empty()));
+    this.mayStay =
+        new Lazy<>(() -> {
+          List<RequirementLine> own =
+              part.isNarrow()
+                  ? part.lines(
+                      input, request.build().packages().selection().withAll(true, false), markers)
+                  : input.all();
+          return Stream.concat(
+                  own.stream().filter(line -> line.project().filter(built::contains).isEmpty()),
+                  beside.get().stream())
+              .filter(line -> !part.skips(line, request.project()))
+              .flatMap(line -> line.project().stream())
+              .collect(Collectors.toSet());
+        });
   }
 
   /// Those that asaman installed and, in the project's own environment, those that the lock lacks.
@@ -82,9 +94,10 @@ record OtherPackages(LockedPackages locked, Set<ProjectName> mayStay, Map<String
       boolean isOwn) {
     List<Release> going = new ArrayList<>(others);
     going.removeIf(one ->
-        !(manifest.isOurs(environment, one) || (isOwn && !mayStay.contains(one.name())))
+        isTool(one)
+            || !(manifest.isOurs(environment, one)
+                || (isOwn && !mayStay.get().contains(one.name())))
             || manifest.isOfOtherInput(environment, one)
-            || TOOLS.matcher(one.name().value()).matches()
             || PLUGIN.matcher(text(environment, one, "entry_points.txt")).find());
     if (!going.isEmpty()) {
       Set<ProjectName> needed = needed(environment, Predicate.not(going::contains));
@@ -96,8 +109,13 @@ record OtherPackages(LockedPackages locked, Set<ProjectName> mayStay, Map<String
   /// Those that the project locks in another version.
   List<Release> outdated(List<Release> others) {
     return others.stream()
-        .filter(one -> !locked.pins(one.name()).isEmpty() && !locked.has(one))
+        .filter(one ->
+            !isTool(one) && !locked.get().pins(one.name()).isEmpty() && !locked.get().has(one))
         .toList();
+  }
+
+  private static boolean isTool(Release release) {
+    return TOOLS.matcher(release.name().value()).matches();
   }
 
   private record Need(ProjectName name, Set<String> extras) {}
@@ -127,7 +145,7 @@ record OtherPackages(LockedPackages locked, Set<ProjectName> mayStay, Map<String
   }
 
   private Set<String> extras(ProjectName name) {
-    return locked.lines().stream()
+    return locked.get().lines().stream()
         .flatMap(line ->
             line.target() instanceof Target.Named(Requirement named) && named.name().equals(name)
                 ? named.extras().stream()
@@ -137,11 +155,10 @@ record OtherPackages(LockedPackages locked, Set<ProjectName> mayStay, Map<String
 
   private Stream<Need> need(String text, Set<String> extras) {
     try {
-      return Stream.ofNullable(Requirement.parse(text.strip()))
-          .filter(one -> one.appliesTo(markers, extras))
-          .map(one -> new Need(one.name(), one.extras()))
-          .toList()
-          .stream();
+      Requirement needed = Requirement.parse(text.strip());
+      return needed.appliesTo(markers, extras)
+          ? Stream.of(new Need(needed.name(), needed.extras()))
+          : Stream.empty();
     } catch (IllegalArgumentException _) {
       return Stream.empty(); // no installer can follow it either
     }

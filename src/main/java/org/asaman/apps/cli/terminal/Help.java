@@ -43,6 +43,7 @@ public record Help(CommandSpec command, boolean all) {
           Set.of(
               "--locked",
               "--no-install",
+              "--no-dev",
               "--upgrade",
               "--group",
               "--extra",
