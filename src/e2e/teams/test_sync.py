@@ -1,8 +1,11 @@
 """asaman sync in the environments that teams have."""
 
+import json
+
 import pytest
 from applications import POETRY, SITE, source
 from environments import declare, installed, ours, release, team
+from harness.packages import metadata
 
 UV_ADVICE = "set UV_NO_SYNC=1"
 
@@ -14,13 +17,13 @@ def app(shared, project, index):
 
 def test_one_set_of_files_serves_a_laptop_production_and_a_layer(app, asaman):
     declare(app, "uv", ["web==2"], ["lint==1"])
-    assert UV_ADVICE not in asaman("sync --group dev")
+    assert UV_ADVICE not in app.run("UV_COMPILE_BYTECODE=1 asaman sync --group dev")
+    app.one(f"{SITE}/web/v2/__pycache__/part0.*.pyc")
     app.commit()
     asaman("sync --locked --no-dev", " - base==1", " - lint==1", UV_ADVICE)
     assert installed(app) == ours("app-1", "web-2")
     app.run("mv backend.py ..; rm -r .venv")
-    app.run("UV_NO_SYNC=1 UV_COMPILE_BYTECODE=1 asaman sync --no-dev --no-install-project; mv ../backend.py .; git diff --exit-code")
-    app.one(f"{SITE}/web/v2/__pycache__/part0.*.pyc")
+    app.run("UV_NO_SYNC=1 asaman sync --no-dev --no-install-project; mv ../backend.py .; git diff --exit-code")
     assert installed(app) == ours("web-2")
 
 
@@ -45,16 +48,17 @@ def test_behind_a_link_only_what_asaman_installed_goes(app, asaman):
     assert UV_ADVICE not in app.run("asaman sync --no-install --extra :none:; asaman sync --locked --cache-dir ../empty")
     assert installed(app) == ours("app-1", "base-1") | {"large-1": "published", "lint-1": "published"}
     app.run("uv sync --inexact")
-    assert "outdated" not in asaman("sync", " - base==1")
+    assert "outdated" not in asaman("sync")
+    assert "base-1" in installed(app)  # uv had put it there first
 
 
 def test_a_tool_stays_with_what_it_needs(shared, project, index, asaman):
     app = team(shared, project, index, "pip")
-    index.publish(release("poetry", "1", "large==2"))
+    index.publish(release("poetry", "1", "large==2\nRequires-Dist: web<2"))
     declare(app, "pip", ["web==2"])
     app.write({"requirements-dev.txt": "-r requirements.txt\nlint\n"})
     app.run("uv venv; uv pip install --python .venv poetry lint==2")
-    assert " - " not in asaman("sync")
+    assert " - lint" not in asaman("sync", "poetry 1 needs web<2, and .venv has 2")
     app.run("rm requirements-dev.txt")
     asaman("sync", " - extra==1", " - lint==2")
     assert set(installed(app)) == {"web-2", "poetry-1", "large-2", "base-1"}
@@ -65,6 +69,7 @@ def test_sync_repairs_and_names_data_but_fails_on_stray_code(app, asaman):
     app.run("uv venv")
     site = app.at(app.one(SITE))
     site.write({"app.egg-link": f"{app}\n.", "easy-install.pth": f"{app}\n"})
+    asaman("sync --no-install-project", "unchecked: app")
     app.run("asaman sync; asaman verify .venv --wheels wheels", " + app==1")
 
     # As after a removal that was stopped.
@@ -76,6 +81,30 @@ def test_sync_repairs_and_names_data_but_fails_on_stray_code(app, asaman):
     assert not (site / "base").exists() and not (site / "web/v1").exists()
     site.write({"web/marker.py": "", "marker.pth": "", "../../../bin/marker": ""})
     asaman("sync", "web/marker.py", "marker.pth", "bin/marker", code=1)
+
+
+def test_nothing_is_deleted_behind_a_link_and_a_false_project_is_named(shared, project, index, asaman):
+    app = team(shared, project, index, "pip")
+    declare(app, "pip", ["web==2"])
+    app.run("rm pyproject.toml; asaman sync")
+    site = app.at(app.one(SITE))
+    note = json.dumps({"url": app.path.as_uri(), "dir_info": {}})
+    record = "other.py,,\nother-1.dist-info/METADATA,,\n"
+    site.at("other-1.dist-info").write({"METADATA": metadata("other", "1"), "direct_url.json": note, "RECORD": record})
+    site.write({"other.py": "MARKER = 1\n"})
+    asaman("sync", "unchecked: other")
+    site.run(f"mv web {app}/debugged; ln -s {app}/debugged web")
+    asaman("sync", "web", code=1)
+    assert (app / "debugged/__init__.py").exists()
+
+
+def test_a_member_gets_the_groups_that_uv_gives_it(app, asaman):
+    workspace = '[tool.uv.workspace]\nmembers = ["one"]\n[dependency-groups]\ndev = ["lint==1"]\ndocs = ["extra"]\n'
+    member = '[project]\nname = "one"\nversion = "1"\n[dependency-groups]\ndev = ["web==2"]\n'
+    app.write({"pyproject.toml": '[project]\nname = "root"\nversion = "1"\n' + workspace, "one/pyproject.toml": member})
+    options = "--package one --group dev --group docs"
+    app.run(f"uv lock; asaman sync {options}; UV_PROJECT_ENVIRONMENT=../judge uv sync {options}")
+    assert installed(app) == ours(*installed(app, "../judge/bin/python")) == ours("web-2", "extra-1")
 
 
 def test_a_copy_of_a_folder_follows_its_files(app, asaman):

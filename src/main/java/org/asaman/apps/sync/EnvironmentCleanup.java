@@ -1,20 +1,15 @@
 package org.asaman.apps.sync;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.List;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import org.asaman.engine.store.Deletion;
-import org.asaman.engine.store.WholeFile;
 import org.asaman.formats.problem.AsamanException;
-import org.asaman.formats.project.ProjectFiles;
 import org.asaman.formats.project.RealPath;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
@@ -22,15 +17,10 @@ import org.asaman.proof.check.installed.EnvironmentDrift;
 import org.asaman.proof.check.installed.VirtualEnvironment;
 import org.asaman.proof.model.Finding;
 
-/// Removes what a stopped installation, or an old form of one, left in an environment.
+/// Removes what a stopped installation left in an environment.
 record EnvironmentCleanup(VirtualEnvironment environment, InstallManifest manifest) {
   private static final Pattern TEMPORARY_OF_UV =
       Pattern.compile("(.*/)?\\.tmp[A-Za-z0-9]{6}(/.*)?");
-  private static final int MOST_BYTES = 1 << 20;
-
-  /// It lists the folders of `setup.py develop`. Installers leave it behind when they remove its
-  /// last line.
-  private static final String PATH_FILE = "easy-install.pth";
 
   /// Removes the `.dist-info` folders that no installer can read. Their files then belong to no
   /// package.
@@ -59,48 +49,6 @@ record EnvironmentCleanup(VirtualEnvironment environment, InstallManifest manife
     return !broken.isEmpty();
   }
 
-  /// Removes the links that `setup.py develop` made into these folders, and returns the folders
-  /// that had one.
-  List<Path> removeEggLinks(Collection<Path> projects) {
-    List<Path> linked = new ArrayList<>();
-    for (Path link : ProjectFiles.matching(environment.sitePackages(), "*.egg-link")) {
-      // The second line leads from the modules to the project.
-      List<String> lines = ProjectFiles.start(link, MOST_BYTES).lines().toList();
-      ProjectTool.path(String.join("/", lines))
-          .map(environment.sitePackages()::resolve)
-          .map(RealPath::of)
-          .filter(projects::contains)
-          .ifPresent(project -> {
-            removeFromPath(lines.getFirst());
-            delete(
-                link.resolveSibling(
-                    String.valueOf(link.getFileName()).replace(".egg-link", "-nspkg.pth")));
-            delete(link);
-            linked.add(project);
-          });
-    }
-    return linked;
-  }
-
-  private void removeFromPath(String folder) {
-    Path file = environment.sitePackages().resolve(PATH_FILE);
-    if (!Files.isRegularFile(file, LinkOption.NOFOLLOW_LINKS)) {
-      return;
-    }
-    try {
-      List<String> lines = new ArrayList<>(Files.readAllLines(file));
-      boolean changed = lines.removeIf(line -> line.strip().equals(folder));
-      if (lines.stream().allMatch(String::isBlank)) {
-        delete(file);
-      } else if (changed) {
-        WholeFile.replace(
-            file, out -> out.write((String.join("\n", lines) + "\n").getBytes(UTF_8)));
-      }
-    } catch (IOException e) {
-      throw AsamanException.badFile(file, "cannot be changed", e, "delete it");
-    }
-  }
-
   /// Removes outdated bytecode, and the files of no package that asaman or uv wrote.
   ///
   /// @return the files of no package that stay
@@ -110,8 +58,7 @@ record EnvironmentCleanup(VirtualEnvironment environment, InstallManifest manife
     for (Finding stray : drift.stray()) {
       Path file = environment.sitePackages().resolve(stray.member()).normalize();
       if (manifest.files().contains(stray.member())
-          || TEMPORARY_OF_UV.matcher(stray.member()).matches()
-          || (file.endsWith(PATH_FILE) && ProjectFiles.start(file, MOST_BYTES).isEmpty())) {
+          || TEMPORARY_OF_UV.matcher(stray.member()).matches()) {
         going.add(file);
       } else {
         others.add(stray);

@@ -14,6 +14,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.TimeoutException;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.asaman.engine.index.ToolSettings;
 import org.asaman.engine.index.UvFiles;
@@ -134,6 +135,8 @@ record EnvironmentInstaller(BuildHost host, ProjectEnvironment environment, Inte
       variables.putAll(indexes.uv().indexVariables());
       variables.put("UV_NO_CONFIG", "1");
     }
+    variables.remove("UV_COMPILE_BYTECODE");
+
     variables.put("VIRTUAL_ENV", environment.folder().toAbsolutePath().toString());
     String hint =
         (request.installer() == Installer.POETRY && environment.tool().isEmpty())
@@ -154,20 +157,45 @@ record EnvironmentInstaller(BuildHost host, ProjectEnvironment environment, Inte
           "installing your project failed",
           hint);
     }
-    if (!left.isEmpty()) {
+    // Each copy needs a build folder of its own. The editable ones are installed together.
+    for (List<LocalFolder> together :
+        left.stream()
+            .collect(
+                Collectors.groupingBy(
+                    folder -> folder.editable() ? "" : folder.path().toString(),
+                    TreeMap::new,
+                    Collectors.toList()))
+            .values()) {
       List<String> words =
           new ArrayList<>(
               List.of("--no-deps", "--reinstall", "--no-compile-bytecode", "--color=never"));
       if (indexes.configuration().get().noIndex()) {
         words.add("--no-index");
       }
-      left.forEach(
+      together.forEach(
           folder -> words.add((folder.editable() ? "--editable=" : "") + folder.path().toUri()));
+      Map<String, String> own = new HashMap<>(variables);
+      if (!together.getFirst().editable()) {
+        own.putIfAbsent("DIST_EXTRA_CONFIG", withoutBuildFolder().toString());
+      }
       require(
-          run(host.uv(), pip("install", words.stream()), variables, request.project(), ""),
+          run(host.uv(), pip("install", words.stream()), own, request.project(), ""),
           environment.folder(),
           "installing your project failed",
           hint);
+    }
+  }
+
+  /// Settings for setuptools, which would install a deleted module again from the project's `build`
+  /// folder.
+  private Path withoutBuildFolder() {
+    Path folder = host.store().temporaryFolder("setuptools").toAbsolutePath();
+    Path file = folder.resolve("extra.cfg");
+    try {
+      return Files.writeString(
+          file, "[build]\nbuild_base = " + folder.toString().replace("%", "%%") + "\n");
+    } catch (IOException e) {
+      throw AsamanException.badFile(file, "cannot be written", e, "choose another --cache-dir");
     }
   }
 

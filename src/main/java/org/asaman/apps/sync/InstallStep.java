@@ -1,6 +1,7 @@
 package org.asaman.apps.sync;
 
-import java.nio.file.Path;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -16,7 +17,6 @@ import org.asaman.formats.otherlocks.InputReader;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Printable;
 import org.asaman.formats.problem.Problem;
-import org.asaman.formats.problem.Wording;
 import org.asaman.formats.requirements.LocalFolder;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
@@ -25,6 +25,7 @@ import org.asaman.proof.check.installed.InstalledWheel;
 import org.asaman.proof.check.installed.VirtualEnvironment;
 import org.asaman.proof.model.Finding;
 import org.asaman.proof.model.ResultText;
+import org.asaman.proof.model.Rule;
 
 /// Compares an environment with the plan, and changes it until both agree.
 final class InstallStep {
@@ -44,6 +45,9 @@ final class InstallStep {
   private final EnvironmentInstaller installer;
   private final InstallManifest manifest;
   private VirtualEnvironment environment;
+
+  /// What others put into a shared environment. It stays theirs, even if this run replaces it.
+  private final Set<ProjectName> foreign;
 
   /// The releases that this run installed, also where they were there before.
   private final Set<Release> added = new TreeSet<>();
@@ -74,6 +78,14 @@ final class InstallStep {
     this.installer = new EnvironmentInstaller(planner.host(), place, python);
     this.manifest = new InstallManifest(place.folder(), request.input());
     this.environment = read();
+    this.foreign =
+        environment.releases().stream()
+            .filter(one ->
+                place.isShared()
+                    && !manifest.isOurs(environment, one)
+                    && !manifest.isOfOtherInput(environment, one))
+            .map(Release::name)
+            .collect(Collectors.toSet());
   }
 
   /// @param former what asaman's lock had when the run began
@@ -84,14 +96,16 @@ final class InstallStep {
     List<Release> before = environment.releases();
     try {
       EnvironmentReport report =
-          converge(
-              repair(),
-              new OtherPackages(request, target.part(), parsed, former, python.markers()));
+          converge(new OtherPackages(request, target.part(), parsed, former, python.markers()));
       UvSettings uv = UvSettings.of(request, planner.host().environment());
       if (uv.compilesBytecode()) {
         installer.compile(environment.sitePackages());
       }
-      new UvAdvice(uv, planned, wanted).once(parsed, python.markers(), manifest).ifPresent(log::on);
+      if (!log.isQuiet()) {
+        new UvAdvice(uv, planned, wanted)
+            .once(parsed, python.markers(), manifest)
+            .ifPresent(log::on);
+      }
       log.memory().wrote(place.folder());
       log.memory().wrote(place.folder().resolve(VirtualEnvironment.CONFIG));
       place.tool().stream()
@@ -102,24 +116,17 @@ final class InstallStep {
       environment = read();
       throw e;
     } finally {
-      report(before, Set.copyOf(environment.releases()));
+      reportChanges(before, Set.copyOf(environment.releases()));
     }
   }
 
-  /// Clears the way for uv, and gives the own projects to install.
-  private OwnFolders repair() {
-    EnvironmentCleanup cleanup = new EnvironmentCleanup(environment, manifest);
-    OwnFolders own = target.own();
-    boolean broken = cleanup.removeBroken(name -> wanted.has(name) || own.names(name));
-    List<Path> linked = cleanup.removeEggLinks(own.paths());
-    if (broken || !linked.isEmpty()) {
+  private EnvironmentReport converge(OtherPackages rest) throws InterruptedException {
+    OwnFolders own =
+        target.own().keeping(DevelopInstalls.in(environment.sitePackages()).projects());
+    if (new EnvironmentCleanup(environment, manifest)
+        .removeBroken(name -> wanted.has(name) || own.names(name))) {
       environment = read();
     }
-    return own.keeping(linked);
-  }
-
-  private EnvironmentReport converge(OwnFolders own, OtherPackages rest)
-      throws InterruptedException {
     for (int round = 0; ; round++) {
       EnvironmentDrift drift =
           EnvironmentDrift.of(environment, wanted.files(), request.wheels(), python);
@@ -133,28 +140,51 @@ final class InstallStep {
       List<LocalFolder> folders = round == 0 ? own.toInstall(environment, drift) : List.of();
       List<Release> going = rest.toRemove(environment, others, manifest, place.isOwn());
       if (round < ROUNDS && !(going.isEmpty() && wheels.isEmpty() && folders.isEmpty())) {
+        // uv would follow a link, and delete the files behind it.
+        failIfAny(
+            strays.stream()
+                .filter(one -> one.rule() == Rule.INSTALLED_LINK)
+                .map(InstallStep::text)
+                .toList());
         apply(going, wheels, folders);
         continue;
       }
       cleanup.removeEmptyFolders();
+      DevelopInstalls linked = DevelopInstalls.in(environment.sitePackages());
+      linked.remove(own.all().stream().map(LocalFolder::path).toList());
+      strays.removeIf(one ->
+          linked.have(one)
+              || Files.notExists(
+                  environment.sitePackages().resolve(one.member()), LinkOption.NOFOLLOW_LINKS));
       requireClean(
           drift, wheels, strays.stream().filter(one -> !drift.data().contains(one)).toList());
-      manifest.finish(
-          environment,
-          one ->
-              added.contains(one)
-                  || (wanted.has(one.name())
-                      && (place.isOwn() || manifest.isOfOtherInput(environment, one))));
-      warnOfOutdated(rest.outdated(others));
-      return new EnvironmentReport(
-          place.folder(),
-          Stream.concat(others.stream(), drift.changed().keySet().stream())
-              .map(one -> one.name().value())
-              .distinct()
-              .toList(),
-          drift.uncheckedAtStart(),
-          strays.stream().map(one -> Printable.of(one.member())).toList());
+      manifest.finish(environment, this::isOurs);
+      rest.warnings(environment, others).forEach(planner.listener()::on);
+      return report(drift, strays);
     }
+  }
+
+  private boolean isOurs(Release release) {
+    return !foreign.contains(release.name())
+        && (added.contains(release)
+            || (wanted.has(release.name())
+                && (place.isOwn() || manifest.isOfOtherInput(environment, release))));
+  }
+
+  /// Names all that was not compared with a wheel or with the user's own project.
+  private EnvironmentReport report(EnvironmentDrift drift, List<Finding> data) {
+    List<DevelopInstalls.Link> links = DevelopInstalls.in(environment.sitePackages()).links();
+    Stream<String> packages =
+        environment.releases().stream()
+            .filter(one ->
+                drift.changed().containsKey(one)
+                    || !(wanted.has(one.name()) || environment.ownReleases().contains(one)))
+            .map(one -> one.name().value());
+    return new EnvironmentReport(
+        place.folder(),
+        Stream.concat(packages, links.stream().map(DevelopInstalls.Link::name)).distinct().toList(),
+        drift.uncheckedAtStart(),
+        data.stream().map(one -> Printable.of(one.member())).toList());
   }
 
   private void apply(List<Release> going, List<SyncedWheel> wheels, List<LocalFolder> folders) {
@@ -174,7 +204,7 @@ final class InstallStep {
         .forEach(one -> files.addAll(environment.recorded(one)));
     wheels.forEach(wheel ->
         files.addAll(InstalledWheel.members(environment, wheel.name().release(), wheel.file())));
-    manifest.expect(coming, files);
+    manifest.expect(coming.stream().filter(one -> !foreign.contains(one.name())).toList(), files);
     installer.uninstall(removed);
     if (!withPoetry && !wheels.isEmpty()) {
       installer.install(wheels);
@@ -190,20 +220,6 @@ final class InstallStep {
 
   private VirtualEnvironment read() {
     return VirtualEnvironment.of(place.folder());
-  }
-
-  private void warnOfOutdated(List<Release> outdated) {
-    if (!outdated.isEmpty()) {
-      planner
-          .listener()
-          .on(
-              new Event.Warning(
-                  "outdated in %s: %s; asaman does not build that part of your lock, so update it with %s"
-                      .formatted(
-                          place.folder(),
-                          Wording.some(outdated.stream().map(Release::subject).toList(), 5),
-                          request.installer().updateCommand())));
-    }
   }
 
   /// A backend may install a project in a way that asaman does not know, so that only warns.
@@ -231,7 +247,15 @@ final class InstallStep {
         .map(wheel -> wheel.name().release())
         .filter(one -> !drift.changed().containsKey(one))
         .forEach(one -> faults.add(one.subject() + ": is not installed as its wheel has it"));
-    strays.stream().limit(10).forEach(finding -> faults.add(ResultText.worst(List.of(finding))));
+    strays.stream().limit(10).map(InstallStep::text).forEach(faults::add);
+    failIfAny(faults);
+  }
+
+  private static String text(Finding stray) {
+    return ResultText.worst(List.of(stray));
+  }
+
+  private void failIfAny(List<String> faults) {
     if (!faults.isEmpty()) {
       throw new AsamanException(
           new Problem.Outdated(
@@ -242,7 +266,7 @@ final class InstallStep {
     }
   }
 
-  private void report(List<Release> before, Set<Release> now) {
+  private void reportChanges(List<Release> before, Set<Release> now) {
     Set<Release> removed =
         before.stream()
             .filter(one -> !now.contains(one) || added.contains(one))

@@ -82,7 +82,7 @@ record InstallTarget(
               + " uses no virtual environment here, and asaman installs nowhere else",
           "activate one");
     }
-    planner.listener().on(new Event.Note("made " + made.folder() + " with " + python.binary()));
+    planner.listener().on(new Event.Note("set up " + made.folder() + " with " + python.binary()));
     return made;
   }
 }

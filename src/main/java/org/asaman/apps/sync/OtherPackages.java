@@ -15,10 +15,12 @@ import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.asaman.engine.event.Event;
 import org.asaman.engine.index.Lazy;
 import org.asaman.engine.installer.Installer;
 import org.asaman.formats.otherlocks.InputReader;
 import org.asaman.formats.otherlocks.InstallPart;
+import org.asaman.formats.problem.Wording;
 import org.asaman.formats.project.ProjectFiles;
 import org.asaman.formats.requirements.MetadataHeaders;
 import org.asaman.formats.requirements.ProjectName;
@@ -41,6 +43,7 @@ final class OtherPackages {
       Pattern.compile("(?m)^\\[(poetry(\\.application)?\\.plugin|pdm)]");
   private static final int MOST_BYTES = 4 << 20;
 
+  private final Installer tool;
   private final Map<String, String> markers;
 
   /// All groups and extras of the project. Other requirements files are read only if there is a
@@ -57,6 +60,7 @@ final class OtherPackages {
       InputReader.Parsed input,
       Set<ProjectName> built,
       Map<String, String> markers) {
+    this.tool = request.installer();
     this.markers = markers;
     Supplier<List<RequirementLine>> beside =
         new Lazy<>(() ->
@@ -106,12 +110,40 @@ final class OtherPackages {
     return going;
   }
 
-  /// Those that the project locks in another version.
-  List<Release> outdated(List<Release> others) {
-    return others.stream()
-        .filter(one ->
-            !isTool(one) && !locked.get().pins(one.name()).isEmpty() && !locked.get().has(one))
-        .toList();
+  /// Names those that the project locks in another version, and those that need another version of
+  /// a package.
+  List<Event> warnings(VirtualEnvironment environment, List<Release> others) {
+    List<String> outdated = new ArrayList<>();
+    List<Event> warnings = new ArrayList<>();
+    for (Release one : others) {
+      if (!isTool(one) && !locked.get().pins(one.name()).isEmpty() && !locked.get().has(one)) {
+        outdated.add(one.subject());
+      } else {
+        requirements(environment, one, Set.of())
+            .forEach(needed ->
+                environment.releases().stream()
+                    .filter(there ->
+                        there.name().equals(needed.name())
+                            && !needed.specifier().contains(there.version()))
+                    .forEach(there ->
+                        warnings.add(
+                            new Event.Warning(
+                                "%s needs %s%s, and %s has %s; update or uninstall it"
+                                    .formatted(
+                                        one.subject(),
+                                        needed.name(),
+                                        needed.specifier(),
+                                        environment.root(),
+                                        there.version())))));
+      }
+    }
+    if (!outdated.isEmpty()) {
+      warnings.add(
+          new Event.Warning(
+              "outdated in %s: %s; asaman does not build that part of your lock, so update it with %s"
+                  .formatted(environment.root(), Wording.some(outdated, 5), tool.updateCommand())));
+    }
+    return warnings;
   }
 
   private static boolean isTool(Release release) {
@@ -133,12 +165,8 @@ final class OtherPackages {
       Need next = open.remove();
       if (seen.add(next)) {
         installed.getOrDefault(next.name(), List.of()).stream()
-            .flatMap(one ->
-                MetadataHeaders.parse(text(environment, one, "METADATA").getBytes(UTF_8))
-                    .all("Requires-Dist")
-                    .stream())
-            .flatMap(text -> need(text, next.extras()))
-            .forEach(open::add);
+            .flatMap(one -> requirements(environment, one, next.extras()).stream())
+            .forEach(one -> open.add(new Need(one.name(), one.extras())));
       }
     }
     return seen.stream().map(Need::name).collect(Collectors.toSet());
@@ -153,15 +181,21 @@ final class OtherPackages {
         .collect(Collectors.toSet());
   }
 
-  private Stream<Need> need(String text, Set<String> extras) {
-    try {
-      Requirement needed = Requirement.parse(text.strip());
-      return needed.appliesTo(markers, extras)
-          ? Stream.of(new Need(needed.name(), needed.extras()))
-          : Stream.empty();
-    } catch (IllegalArgumentException _) {
-      return Stream.empty(); // no installer can follow it either
+  private List<Requirement> requirements(
+      VirtualEnvironment environment, Release release, Set<String> extras) {
+    List<Requirement> all = new ArrayList<>();
+    for (String line :
+        MetadataHeaders.parse(text(environment, release, "METADATA").getBytes(UTF_8))
+            .all("Requires-Dist")) {
+      try {
+        Optional.of(Requirement.parse(line.strip()))
+            .filter(one -> one.appliesTo(markers, extras))
+            .ifPresent(all::add);
+      } catch (IllegalArgumentException _) {
+        // No installer can follow it either.
+      }
     }
+    return all;
   }
 
   private static String text(VirtualEnvironment environment, Release release, String file) {

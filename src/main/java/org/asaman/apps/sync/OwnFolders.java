@@ -60,14 +60,15 @@ record OwnFolders(Optional<Path> unlisted, List<LocalFolder> all) {
         "install Poetry, or add --no-install-project");
   }
 
-  List<Path> paths() {
+  private List<Path> paths() {
     return Stream.concat(unlisted.stream(), all.stream().map(LocalFolder::path)).toList();
   }
 
-  /// The same with the project itself, if that was among these editable installs.
+  /// The same with the project itself, if it is among these older editable installs.
   OwnFolders keeping(List<Path> editable) {
     Stream<LocalFolder> more =
         editable.stream()
+            .filter(path -> unlisted.equals(Optional.of(path)))
             .filter(path -> all.stream().noneMatch(one -> one.path().equals(path)))
             .map(path -> new LocalFolder(path, true));
     return new OwnFolders(unlisted, Stream.concat(all.stream(), more).toList());

@@ -75,6 +75,18 @@ record ProjectEnvironment(SyncRequest request, Optional<Path> place, Optional<Pr
         && (request.installer() != Installer.UV || request.input().endsWith("uv.lock"));
   }
 
+  /// Whether other projects may use it. One that Poetry or Pipenv made for this project serves no
+  /// other.
+  boolean isShared() {
+    boolean dedicated =
+        tool.filter(one ->
+                (one.kind() == Installer.POETRY || one.kind() == Installer.PIPENV)
+                    && !one.host().environment().containsKey("VIRTUAL_ENV"))
+                .isPresent()
+            && !folder().endsWith(".venv");
+    return !isOwn() && !dedicated;
+  }
+
   /// One that was left half made does not count.
   boolean exists() {
     return place

@@ -27,7 +27,7 @@ import tools.jackson.databind.json.JsonMapper;
 record ProjectTool(Installer kind, Path program, Path project, BuildHost host) {
   private static final Pattern VARIABLES =
       Pattern.compile(
-          "PATH|HOME|VIRTUAL_ENV|WORKON_HOME|CONDA_(PREFIX|DEFAULT_ENV)|XDG_\\w+_HOME|(UV|POETRY|PDM|PIPENV)_.*");
+          "PATH|HOME|VIRTUAL_ENV|WORKON_HOME|CONDA_(PREFIX|DEFAULT_ENV)|XDG_\\w+_HOME|(UV|POETRY|PDM|PIPENV|PYENV|ASDF|MISE)_.*");
 
   /// Empty if it is not installed, or has no choice. uv has one only with a preview feature.
   static Optional<ProjectTool> of(SyncRequest request, BuildHost host) {
@@ -49,7 +49,11 @@ record ProjectTool(Installer kind, Path program, Path project, BuildHost host) {
     Map<String, String> variables = new TreeMap<>(environment);
     variables.keySet().removeIf(VARIABLES.asMatchPredicate().negate());
     Path usual = project.resolve(".venv");
-    return List.of(variables, RealPath.of(usual), ProjectFiles.start(usual, 4096));
+    return List.of(
+        variables,
+        SearchPath.of(environment).find("python").map(RealPath::of),
+        RealPath.of(usual),
+        ProjectFiles.start(usual, 4096));
   }
 
   /// The files that decide its answer. Poetry keeps its choice beside the environment.
@@ -69,6 +73,8 @@ record ProjectTool(Installer kind, Path program, Path project, BuildHost host) {
             ".env",
             ".pdm-python",
             ".python-version",
+            ".tool-versions",
+            "mise.toml",
             ".venv/pyvenv.cfg")
         .forEach(name -> files.add(project.resolve(name)));
     Stream.of(
@@ -77,6 +83,10 @@ record ProjectTool(Installer kind, Path program, Path project, BuildHost host) {
             settings.userFolder("pdm"))
         .flatMap(Optional::stream)
         .forEach(folder -> files.add(folder.resolve("config.toml")));
+    settings
+        .variable("PYENV_ROOT")
+        .or(() -> settings.variable("HOME").map(home -> home + "/.pyenv"))
+        .ifPresent(root -> files.add(Path.of(root, "version")));
     settings.variable("PDM_CONFIG_FILE").map(Path::of).ifPresent(files::add);
     return files.stream();
   }

@@ -32,7 +32,8 @@ import org.asaman.formats.requirements.Target;
 
 /// Runs the steps of `asaman sync`. Each does only what is left to do, so the next run finishes one
 /// that was stopped.
-public record Sync(BuildService service, Listener shown, Consumer<SyncChange> changes) {
+public record Sync(
+    BuildService service, Listener shown, Consumer<SyncChange> changes, boolean quiet) {
   /// Gives the line that sums up the run.
   ///
   /// @param words the whole command line
@@ -52,7 +53,7 @@ public record Sync(BuildService service, Listener shown, Consumer<SyncChange> ch
       watch(project, memory);
       SyncRequest request = asked.apply(SyncProject.of(project.input()));
       memory.watch(request.wheels());
-      SyncLog log = new SyncLog(memory, shown, changes);
+      SyncLog log = new SyncLog(memory, shown, changes, quiet);
       return apply(SyncState.read(request, service, log), log);
     }
   }

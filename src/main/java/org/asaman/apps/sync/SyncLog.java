@@ -11,13 +11,20 @@ final class SyncLog implements Listener {
   private final RunMemory memory;
   private final Listener shown;
   private final Consumer<SyncChange> changes;
+  private final boolean quiet;
   private volatile boolean worked;
   private volatile boolean warned;
 
-  SyncLog(RunMemory memory, Listener shown, Consumer<SyncChange> changes) {
+  SyncLog(RunMemory memory, Listener shown, Consumer<SyncChange> changes, boolean quiet) {
+    this.quiet = quiet;
     this.memory = memory;
     this.shown = shown;
     this.changes = changes;
+  }
+
+  /// Whether the user sees only errors.
+  boolean isQuiet() {
+    return quiet;
   }
 
   RunMemory memory() {

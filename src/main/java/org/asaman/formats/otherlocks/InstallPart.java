@@ -10,8 +10,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
-import org.asaman.formats.problem.AsamanException;
-import org.asaman.formats.problem.Problem;
 import org.asaman.formats.project.RealPath;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.RequirementLine;
@@ -29,8 +27,8 @@ public record InstallPart(boolean noDev, boolean noProject, Set<ProjectName> mem
     return noDev || !members.isEmpty();
   }
 
-  /// The same with checked members. If the members of a workspace conflict and none is named, it
-  /// takes the one around `here`, as uv does.
+  /// The same with checked members. If none is named, it takes the one around `here`, as uv does.
+  /// The root stands for all, unless they conflict.
   public InstallPart in(InputReader.Parsed input, Path here) {
     Map<ProjectName, Path> known = uv(input).map(UvLock::memberFolders).orElse(Map.of());
     String names =
@@ -41,17 +39,16 @@ public record InstallPart(boolean noDev, boolean noProject, Set<ProjectName> mem
           input.file() + " has no workspace member " + member,
           known.isEmpty() ? "--package is for uv.lock; leave it out" : "name one of " + names);
     }
-    if (!members.isEmpty() || !input.hasConflictingMembers()) {
+    Optional<ProjectName> member = around(known, RealPath.of(here));
+    boolean atRoot = member.equals(around(known, RealPath.of(input.file().resolveSibling(""))));
+    if (!members.isEmpty() || (atRoot && !input.hasConflictingMembers())) {
       return this;
     }
-    ProjectName member =
-        around(known, RealPath.of(here))
-            .orElseThrow(() ->
-                new AsamanException(
-                    new Problem.Usage(
-                        "the members of " + input.file() + " cannot be installed together",
-                        "add --package with one of " + names)));
-    return new InstallPart(noDev, noProject, Set.of(member));
+    refuseIf(
+        member.isEmpty(),
+        "the members of " + input.file() + " cannot be installed together",
+        "add --package with one of " + names);
+    return new InstallPart(noDev, noProject, Set.of(member.orElseThrow()));
   }
 
   /// Its lines, with the user's own projects.
@@ -90,7 +87,7 @@ public record InstallPart(boolean noDev, boolean noProject, Set<ProjectName> mem
     LockContents lock = whole;
     Selection chosen = all;
     if (whole instanceof UvLock workspace && !members.isEmpty()) {
-      UvLock part = new UvLock(workspace.root(), workspace.entries(), members);
+      UvLock part = workspace.only(members);
       lock = part;
       chosen =
           new Selection(

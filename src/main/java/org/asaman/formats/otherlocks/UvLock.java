@@ -21,7 +21,11 @@ import org.asaman.formats.toml.Table;
 /// Reads `uv.lock`. [UvWalk] finds the packages that an environment needs.
 ///
 /// @param members the names of the projects; none where the lock does not list them
-record UvLock(Table root, List<Table> entries, Set<ProjectName> members) implements LockContents {
+/// @param rootGroups the groups of a root that is no project or, for a part, of any root
+/// @param isPart whether the members were chosen with `--package`
+record UvLock(
+    Table root, List<Table> entries, Set<ProjectName> members, Table rootGroups, boolean isPart)
+    implements LockContents {
   private static final Set<String> FOLDERS = Set.of("editable", "virtual", "directory");
 
   static UvLock of(Table root) {
@@ -32,7 +36,19 @@ record UvLock(Table root, List<Table> entries, Set<ProjectName> members) impleme
     return new UvLock(
         root,
         root.tables("package"),
-        Set.copyOf(root.tableOrEmpty("manifest").parsedAll("members", ProjectName::of)));
+        Set.copyOf(root.tableOrEmpty("manifest").parsedAll("members", ProjectName::of)),
+        root.at("manifest.dependency-groups"),
+        false);
+  }
+
+  UvLock only(Set<ProjectName> chosen) {
+    Table groups =
+        projects().stream()
+            .filter(one -> LockedLines.isOwnFolder(place(one), false))
+            .findFirst()
+            .map(UvLock::groupDependencies)
+            .orElse(rootGroups);
+    return new UvLock(root, entries, chosen, groups, true);
   }
 
   @Override
@@ -40,7 +56,7 @@ record UvLock(Table root, List<Table> entries, Set<ProjectName> members) impleme
     boolean emptyWorkspace = entries.isEmpty() && root.has("requires-python");
     if (!emptyWorkspace
         && projects().isEmpty()
-        && workspaceGroups().keys().isEmpty()
+        && rootGroups.keys().isEmpty()
         && scriptRequirements().isEmpty()) {
       throw root.refuse("package", "no package is the project that was locked", "");
     }
@@ -58,8 +74,7 @@ record UvLock(Table root, List<Table> entries, Set<ProjectName> members) impleme
   @Override
   public List<String> optionalGroups() {
     return Stream.concat(
-            workspaceGroups().keys().stream(),
-            LockedLines.names(projects(), UvLock::groups).stream())
+            rootGroups.keys().stream(), LockedLines.names(projects(), UvLock::groups).stream())
         .toList();
   }
 
@@ -85,6 +100,11 @@ record UvLock(Table root, List<Table> entries, Set<ProjectName> members) impleme
     return folders;
   }
 
+  private static String place(Table member) {
+    Table source = member.table("source");
+    return source.text(source.keys().getFirst());
+  }
+
   Path folder(Table member) {
     Table source = member.table("source");
     return source.parsed(source.keys().getFirst(), Path.of(root.file())::resolveSibling);
@@ -94,11 +114,6 @@ record UvLock(Table root, List<Table> entries, Set<ProjectName> members) impleme
     return root.tableLists("conflicts").stream()
         .anyMatch(items ->
             items.stream().filter(item -> item.keys().equals(List.of("package"))).count() > 1);
-  }
-
-  /// The groups of a workspace whose root is no project.
-  Table workspaceGroups() {
-    return root.tableOrEmpty("manifest").tableOrEmpty("dependency-groups");
   }
 
   List<Table> scriptRequirements() {

@@ -87,7 +87,7 @@ final class UvWalk {
   }
 
   private void start(Reached reached) {
-    List<Table> groupTables = new ArrayList<>(List.of(lock.workspaceGroups()));
+    List<Table> groupTables = new ArrayList<>();
     for (Table project : lock.projects()) {
       chosen.add(choice("project", name(project)));
       visit(project, selection.extrasOf(UvLock.extras(project)));
@@ -96,6 +96,12 @@ final class UvWalk {
           .forEach(group -> chosen.add(choice("group", name(project), group)));
       groupTables.add(UvLock.groupDependencies(project));
     }
+    // With --package, the root's group counts only if the member has none of that name.
+    List<String> hidden =
+        lock.isPart() ? LockedLines.names(lock.projects(), UvLock::groups) : List.of();
+    lock.rootGroups().keys().stream()
+        .filter(group -> selection.hasGroup(group) && !hidden.contains(group))
+        .forEach(group -> follow(lock.rootGroups().tables(group), reached));
     for (Table groups : groupTables) {
       groups.keys().stream()
           .filter(selection::hasGroup)

@@ -28,7 +28,7 @@ class HintsTest {
           "'(?:\\\\.|[^'\\\\])'|//.*|\"\"\"(?s:.*?)\"\"\"|\"((?:\\\\.|[^\"\\\\\\n])*+)\"");
   private static final Pattern WORD =
       Pattern.compile(
-          "\\basaman[ -]([a-z]+)|(?<![\\w-])(--[a-z][a-z-]*)|\\b(git|pip|Consider|install(?= --)|uv|container|cython|zstd) |pip-compile|[;,]");
+          "\\basaman[ -]([a-z]+)|(?<![\\w-])(--[a-z][a-z-]*)|\\b(git|pip|pipenv|Consider|install(?= --)|uv|container|cython|zstd) |pip-compile|[;,]");
   private static final Pattern ADVICE = Pattern.compile("(?:run|see|use|with) asaman ([a-z]+)");
   private static final String ENGINE = "sync build stress lock bundle verify evidence serve";
 
@@ -42,7 +42,7 @@ class HintsTest {
           entry("apps/generate/\\w+|GenerateCommand", "generate"),
           entry("apps/serve/\\w+|Serve(Run|Command)", "serve"),
           entry("EarlierSync|FolderProof", "verify"),
-          entry("apps/sync/\\w+", "sync"),
+          entry("apps/sync/\\w+|InstallPart", "sync"),
           entry("LockChoice|UpgradeOption", "sync lock"),
           entry("SdistFinder", "sync build stress lock bundle"),
           entry("CanonicaliseCommand", "canonicalize"),

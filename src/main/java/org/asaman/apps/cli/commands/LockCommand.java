@@ -121,7 +121,8 @@ public final class LockCommand extends ProgramCommand {
             (service, progress) -> {
               BuildService.Locked made = service.lock(withStatedPython(request), choice, progress);
               if (request.packages().stated().isPresent()) {
-                new Sync(service, progress, changes::add).record(request, made.lock());
+                new Sync(service, progress, changes::add, common.quiet)
+                    .record(request, made.lock());
               }
               return made;
             });

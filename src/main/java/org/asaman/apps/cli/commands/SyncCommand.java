@@ -137,7 +137,7 @@ public final class SyncCommand extends ProgramCommand {
           engine(
               common,
               (service, progress) ->
-                  new Sync(service, event -> show(event, progress), changes::add)
+                  new Sync(service, event -> show(event, progress), changes::add, common.quiet)
                       .run(
                           project.get(),
                           spec.commandLine().getParseResult().originalArgs(),
