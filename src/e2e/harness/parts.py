@@ -8,7 +8,7 @@ import pytest
 from harness import needs
 
 # The names that choose the tests of each set.
-SETS = {"main": {"main", "all"}, "ci": {"ci", "rest", "all"}, "all": {"rest", "all"}}
+SETS = {"main": {"main", "all"}, "ci": {"ci", "rest", "all"}, "all": {"heavy", "rest", "all"}}
 
 
 def part_of(file):
@@ -26,7 +26,7 @@ def names_of(test):
 
 
 def pytest_addoption(parser):
-    parser.addoption("--part", action="append", default=[], help="a part, or one of fast, main, ci, rest and all")
+    parser.addoption("--part", action="append", default=[], help="a part, or one of fast, main, ci, heavy, rest and all")
     parser.addoption("--list", action="store_true", help="name the parts, and run nothing")
     parser.addoption("--long", action="store_true", help="run the long forms, without a time limit")
     parser.addoption("--needs", action="store_true", help="install what the tests need, name what is still missing, and run nothing")

@@ -87,6 +87,7 @@ def test_pip_says_in_one_line_that_the_jdk_cannot_be_downloaded(project):
     assert "Traceback" not in said
 
 
+@pytest.mark.heavy
 def test_the_launcher_gets_uv_and_a_jdk_where_no_python_has_pip_or_can_get_it(project):
     """As on a Debian with only uv installed."""
     project.run(f"uv venv -q --python {PYTHON} bare")

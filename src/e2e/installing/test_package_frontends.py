@@ -8,6 +8,8 @@ import pytest
 from harness.packages import hashes
 from installations import PYTHON, address, with_front_ends
 
+pytestmark = pytest.mark.heavy
+
 PROJECT = '[project]\nname = "demo"\nversion = "1.0"\ndescription = "A demonstration"\n'
 FILES = {"pyproject.toml": PROJECT, "demo/__init__.py": "answer = 42\n", "demo/data.txt": "data\n", "README.md": "Demo\n"}
 EXTENSION = {

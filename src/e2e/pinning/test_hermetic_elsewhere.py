@@ -5,7 +5,7 @@ from harness.buildbox import build_server
 from harness.packages import example, hashes, sha256
 from hermetic_projects import demo_release, pure_app
 
-pytestmark = [pytest.mark.x86_64, pytest.mark.root, pytest.mark.faketime, pytest.mark.slow]
+pytestmark = [pytest.mark.x86_64, pytest.mark.root, pytest.mark.faketime, pytest.mark.slow, pytest.mark.heavy]
 
 
 @pytest.fixture(scope="module")

@@ -66,7 +66,7 @@ def test_the_record_alone_is_enough_to_rebuild_the_wheel(pinned, project, option
     project.run(f"cp -r {pinned}/wheels here; asaman verify here/*.whl --require match {option} {PYTHON}")
 
 
-@pytest.fixture(params=["host", "image", "compilers"])
+@pytest.fixture(params=["host", pytest.param("image", marks=pytest.mark.heavy), "compilers"])
 def system(shared, request):
     """A kind of system, and the options that choose it."""
     kind = request.param
@@ -85,6 +85,7 @@ def test_actions_and_wheels_have_the_digests_that_a_release_gives_on_this_machin
     assert len(expected) == 2 and digests(project.at("current"), *system) == expected
 
 
+@pytest.mark.heavy
 def test_roots_with_different_compilers_give_the_same_bytes(project, asaman, shared):
     project.run(f"mkdir other; tar -xf '{shared.root('c')}' -C other; {REPLACE_GCC}")
     asaman("build plain.txt --root other -o system")
@@ -94,6 +95,7 @@ def test_roots_with_different_compilers_give_the_same_bytes(project, asaman, sha
     assert hashes(project / "first") == hashes(project / "second")
 
 
+@pytest.mark.heavy
 def test_the_worker_of_a_build_server_gives_the_same_bytes(pinned, project, asaman, shared):
     with build_server(shared, project.at("server"), *HOST) as address:
         asaman(f"build pinned.txt --remote {address}")
@@ -101,12 +103,14 @@ def test_the_worker_of_a_build_server_gives_the_same_bytes(pinned, project, asam
     assert '"sandbox" : "remote"' in project.read("wheels/*.json")
 
 
+@pytest.mark.heavy
 def test_a_bundle_gives_the_same_bytes_with_an_empty_cache_and_no_network(pinned, bundle, project):
     project.run(f"cp {pinned}/pinned.* .")
     project.run(f"unshare --net asaman build pinned.txt --bundle {bundle} --cache-dir empty {PYTHON}", "unpacking the toolchain")
     assert hashes(project / "wheels") == hashes(pinned / "wheels")
 
 
+@pytest.mark.heavy
 def test_a_mirror_gives_the_same_bundle_unless_a_package_is_changed(bundle, project, asaman):
     project.run(f"mkdir -p mirror/linux-64; ln -s linux-64 mirror/noarch; tar -xf {bundle} -C mirror/linux-64 --strip-components 2 toolchain")
     package = project.one("mirror/linux-64/tzdata-*")

@@ -111,6 +111,7 @@ def test_verify_finds_a_file_that_the_sdist_lacks(changed_dist, verify, line):
     verify(line, "extra.py", code=1)
 
 
+@pytest.mark.heavy
 def test_after_the_upload_each_release_matches_at_the_first_try_and_the_index_decides(shared, project, releases, changed_dist, verify):
     files = " ".join(f"{folder}/dist/*" for folder in releases)
     tools = project.at(PYTHONPATH=shared.pinned(TOOLS), TWINE_USERNAME="test", TWINE_PASSWORD="test")

@@ -119,6 +119,7 @@ def test_the_commands_print_what_the_pages_show(workspace, project, subtests, pa
 
 
 @pytest.mark.skipif(sys.version_info[:2] != (3, 11), reason="the page shows what Python 3.11 locks")
+@pytest.mark.heavy
 def test_the_offline_build_prints_what_its_page_shows(project, subtests):
     """What the page locks is older than its Python, and so as of that Python's release."""
     walk(["docs/offline.md"], project, project.at("home"), subtests)

@@ -12,6 +12,8 @@ import shutil
 import pytest
 from harness import CHECKOUT, seed
 
+pytestmark = pytest.mark.heavy
+
 JAZZER = "0.30.0"
 READERS = re.findall(r"(?m)^  ([A-Z_]+)\(", (CHECKOUT / "src/test/java/org/asaman/fuzz/Reader.java").read_text())
 SANITIZERS = "com.code_intelligence.jazzer.sanitizers"

@@ -100,6 +100,7 @@ def slow_build_runs(workspace):
     return False
 
 
+@pytest.mark.heavy
 def test_a_server_may_be_killed_three_times_in_a_run_and_lose_everything_before_the_next(project, workspace, shared, here):
     port = free_port()
     with contextlib.ExitStack() as stack:
@@ -118,6 +119,7 @@ def test_a_server_may_be_killed_three_times_in_a_run_and_lose_everything_before_
     assert hashes(later / "wheels") == hashes(here / "wheels", "slow-*.whl")
 
 
+@pytest.mark.heavy
 def test_a_server_that_is_full_or_away_is_told_in_one_line(project, asaman, shared):
     with build_server(shared, project.at("server"), *HOST, "--quota-high=3M", "--reserved=0") as server:
         output = asaman(f"{FIVE} -o full --store first --remote {server}", re.compile(f"(?m)^error: {server}: "), code=1)

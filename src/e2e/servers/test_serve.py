@@ -185,6 +185,7 @@ def test_avoid_gives_a_wheel_without_proof_only_if_it_is_pinned_and_says_why(pro
 
 
 @pytest.mark.openssl
+@pytest.mark.heavy
 def test_pip_downloads_over_https(project, pip, data):
     project.run(CERTIFICATES)
     with serve(project, "--tls-cert tls.crt --tls-key tls.key") as url:

@@ -77,6 +77,7 @@ def contained(project, workspace, tmp):
     return command
 
 
+@pytest.mark.heavy
 def test_two_users_at_once_get_the_bytes_of_bubblewrap(project, asaman, contained):
     """Only one of them can have the usual folder at a time."""
     project.write(REQUIREMENTS)
@@ -92,6 +93,7 @@ def test_two_users_at_once_get_the_bytes_of_bubblewrap(project, asaman, containe
 
 
 @pytest.mark.cargo
+@pytest.mark.heavy
 def test_cargo_fetches_crates_and_compiles_the_same_program(project, asaman, contained):
     files = {"Cargo.toml": CARGO, "src/main.rs": 'fn main() { println!("{}", itoa::Buffer::new().format(1)); }\n'}
     project.write(scripted("rusty", COMPILE, files, requires=["setuptools-rust==1.10.2"]))

@@ -7,7 +7,7 @@ from harness.packages import example, hashes, members, sdist
 from harness.project import as_user
 from harness.small_root import small_root
 
-pytestmark = [pytest.mark.root, pytest.mark.mmdebstrap, pytest.mark.cargo, pytest.mark.faketime, pytest.mark.slow]
+pytestmark = [pytest.mark.root, pytest.mark.mmdebstrap, pytest.mark.cargo, pytest.mark.faketime, pytest.mark.slow, pytest.mark.heavy]
 # Like cffi it needs libffi, but it compiles at once.
 LINKED = {
     "pyproject.toml": '[build-system]\nrequires = ["setuptools==75.6.0"]\nbuild-backend = "setuptools.build_meta"\n',

@@ -11,7 +11,7 @@ from harness.checkouts import copy_checkout
 from harness.packages import example, hashes
 from harness.project import as_user
 
-pytestmark = pytest.mark.root
+pytestmark = [pytest.mark.root, pytest.mark.heavy]
 # "alone" is root of a user namespace in which nobody else is mapped, as in rootless containers.
 USERS = {"root": "", "nobody": as_user(), "alone": f"{as_user()} unshare --user --map-root-user"}
 

@@ -71,12 +71,14 @@ def test_poetry_keeps_our_wheels(app):
     replace_published(app, "poetry.lock", "poetry install; poetry run")
 
 
+@pytest.mark.heavy
 def test_pdm_keeps_our_wheels(app):
     declare(app, ["web", "closed"], PDM)
     app.run("uv venv --no-project; pdm install")
     replace_published(app, "pdm.lock", "pdm sync; pdm run")
 
 
+@pytest.mark.heavy
 def test_pip_keeps_our_wheels_and_the_dockerfile_installs_them(app, asaman):
     app.run("uv pip compile - --generate-hashes -o requirements.txt; python3 -m venv .venv", input="web\nclosed\n")
     app.env |= {"VIRTUAL_ENV": app / ".venv", "PATH": f"{app}/.venv/bin:{app.env['PATH']}"}
@@ -141,6 +143,7 @@ def test_git_gives_its_locked_commit(app, asaman, repository):
     app.run(install_commands(asaman("build --bundle bundle.tar --cache-dir third", "--no-sync")), "+ cloned==3")
 
 
+@pytest.mark.heavy
 def test_a_member_of_a_workspace_never_comes_from_the_index(app, asaman):
     app.write({"pyproject.toml": '[tool.uv.workspace]\nmembers = ["libs/**"]\n[tool.uv]\nbuild-constraint-dependencies = ["tool<2"]\n'})
     app.at("outer").write(source("outer", ["cloned<9"], more='[tool.uv.sources]\ncloned = { path = "../inner" }\n'))

@@ -24,6 +24,7 @@ def test_the_pure_wheels_of_the_example_have_their_known_bytes(built):
     assert hashes(built / "wheels", "*-any.whl") == KNOWN
 
 
+@pytest.mark.heavy
 def test_a_lock_is_stable_and_its_bundle_gives_the_same_wheels_without_a_network(project, asaman, built):
     project.write({"requirements.txt": built.read("requirements.txt")})
     asaman("lock requirements.txt")
@@ -54,6 +55,7 @@ def test_build_tools_that_need_each_other_start_from_a_seed(project, asaman):
     assert hashes(project / "wheels") == {six: KNOWN[six]}
 
 
+@pytest.mark.heavy
 def test_build_tools_from_source_give_the_same_wheels(project, asaman):
     """These have different backends. The chains of the whole example take minutes, as Cython is in one of them."""
     project.write({"chain.txt": example("six", "pluggy", "packaging", "attrs", "poetry-core", "fastapi")})

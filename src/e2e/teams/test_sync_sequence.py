@@ -5,7 +5,7 @@ import random
 import subprocess
 
 import pytest
-from environments import INPUTS, declare, installed, look, team
+from environments import declare, installed, look, team
 from harness import seed
 from harness.project import wait_for
 
@@ -85,7 +85,7 @@ class Team:
         assert set(found) == set(selected) or ("published" in found.values() and not self.environment.startswith(str(self.app)))
 
 
-@pytest.mark.parametrize("tool", sorted(set(INPUTS) - {"pip"}))
+@pytest.mark.parametrize("tool", ["uv", "poetry", *(pytest.param(tool, marks=pytest.mark.heavy) for tool in ("pdm", "pipenv"))])
 def test_the_tool_finds_our_wheels_after_each_step(shared, project, index, pytestconfig, tool):
     print(f"E2E_SEED={seed()}")
     chance = random.Random(f"{seed()} {tool}")

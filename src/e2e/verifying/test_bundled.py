@@ -8,7 +8,7 @@ import pytest
 from harness.index import Index
 from harness.packages import members, pack_wheel, sdist
 
-pytestmark = [pytest.mark.patchelf, pytest.mark.bzip2, pytest.mark.slow]
+pytestmark = [pytest.mark.patchelf, pytest.mark.bzip2, pytest.mark.slow, pytest.mark.heavy]
 SETUP = """from setuptools import Extension, setup
 module = Extension("packer._pack", ["pack.c"], libraries=["bz2"], library_dirs=["/usr/lib/x86_64-linux-gnu"])
 setup(name="asaman-packer", version="1.0", packages=["packer"], ext_modules=[module])

@@ -8,7 +8,7 @@ from harness import CHECKOUT
 from harness.index import Index
 from harness.packages import OWN_BACKEND, members, metadata, sdist, tarball
 
-pytestmark = pytest.mark.cargo
+pytestmark = [pytest.mark.cargo, pytest.mark.heavy]
 WHEEL = "tool-1.0-py3-none-linux_x86_64.whl"
 BACKEND = (CHECKOUT / "src/test/python/steered_backend.py").read_text() + f"""
 def build_wheel(folder, *_, **__):

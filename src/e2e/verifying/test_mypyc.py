@@ -6,7 +6,7 @@ import pytest
 from harness.index import Index
 from harness.packages import sdist
 
-pytestmark = [pytest.mark.slow, pytest.mark.conda]
+pytestmark = [pytest.mark.slow, pytest.mark.conda, pytest.mark.heavy]
 PROJECT = '[project]\nname = "asaman-typed"\nversion = "1.0"\n[build-system]\n'
 HATCHLING = PROJECT + 'requires = ["hatchling"]\nbuild-backend = "hatchling.build"\n'
 SETUPTOOLS = PROJECT + 'requires = ["setuptools", "mypy"]\nbuild-backend = "setuptools.build_meta"\n'
