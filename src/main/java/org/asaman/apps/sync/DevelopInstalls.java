@@ -14,6 +14,7 @@ import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Printable;
 import org.asaman.formats.project.ProjectFiles;
 import org.asaman.formats.project.RealPath;
+import org.asaman.formats.requirements.PortablePath;
 import org.asaman.proof.model.Finding;
 import org.asaman.proof.model.Rule;
 
@@ -40,7 +41,7 @@ record DevelopInstalls(Path site, List<Link> links) {
             new Link(
                 file,
                 lines.getFirst(),
-                ProjectTool.path(String.join("/", lines)).map(site::resolve).map(RealPath::of)));
+                PortablePath.parse(String.join("/", lines)).map(site::resolve).map(RealPath::of)));
       }
     }
     return new DevelopInstalls(site, links);

@@ -11,6 +11,7 @@ import java.util.regex.Pattern;
 import org.asaman.engine.store.Deletion;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.project.RealPath;
+import org.asaman.formats.requirements.PortablePath;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
 import org.asaman.proof.check.installed.EnvironmentDrift;
@@ -74,7 +75,7 @@ record EnvironmentCleanup(VirtualEnvironment environment, InstallManifest manife
     manifest.files().stream()
         .map(member -> member.substring(0, member.lastIndexOf('/') + 1))
         .distinct()
-        .flatMap(folder -> ProjectTool.path(folder).stream())
+        .flatMap(folder -> PortablePath.parse(folder).stream())
         .forEach(folder ->
             removeEmpty(environment.sitePackages().resolve(folder).resolve("__pycache__/x")));
   }

@@ -86,7 +86,7 @@ final class InstallManifest {
     others
         .keySet()
         .removeIf(name ->
-            ProjectTool.path(name)
+            PortablePath.parse(name)
                 .map(RealPath.of(file)::resolveSibling)
                 .filter(Files::exists)
                 .isEmpty());

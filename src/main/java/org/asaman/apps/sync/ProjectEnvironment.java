@@ -15,6 +15,7 @@ import org.asaman.engine.system.BuildHost;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.project.ProjectFiles;
 import org.asaman.formats.project.RealPath;
+import org.asaman.formats.requirements.PortablePath;
 import org.asaman.proof.check.installed.VirtualEnvironment;
 
 /// The virtual environment that the project's tool would use. It may not exist yet.
@@ -46,7 +47,7 @@ record ProjectEnvironment(SyncRequest request, Optional<Path> place, Optional<Pr
     Path project = request.project();
     Path usual = project.resolve(".venv");
     if (request.installer() == Installer.UV) {
-      return ProjectTool.path(variables.getOrDefault("UV_PROJECT_ENVIRONMENT", ""))
+      return PortablePath.parse(variables.getOrDefault("UV_PROJECT_ENVIRONMENT", ""))
           .map(project::resolve)
           .orElse(usual);
     }
@@ -57,7 +58,7 @@ record ProjectEnvironment(SyncRequest request, Optional<Path> place, Optional<Pr
           case PIP -> Optional.of(project.resolve("venv"));
           case UV, POETRY, PIPENV -> Optional.empty();
         };
-    return ProjectTool.path(variables.getOrDefault("VIRTUAL_ENV", ""))
+    return PortablePath.parse(variables.getOrDefault("VIRTUAL_ENV", ""))
         .or(() ->
             other.filter(
                 folder -> Files.notExists(usual) && VirtualEnvironment.isEnvironment(folder)))

@@ -18,6 +18,7 @@ import org.asaman.engine.system.BuildHost;
 import org.asaman.formats.project.LocalProjects;
 import org.asaman.formats.project.ProjectFiles;
 import org.asaman.formats.project.RealPath;
+import org.asaman.formats.requirements.PortablePath;
 import org.asaman.proof.check.installed.VirtualEnvironment;
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.json.JsonMapper;
@@ -180,11 +181,7 @@ record ProjectTool(Installer kind, Path program, Path project, BuildHost host) {
   }
 
   /// The last line of a text, as a path.
-  static Optional<Path> path(String text) {
-    return text.strip()
-        .lines()
-        .reduce((_, last) -> last)
-        .filter(name -> name.matches("\\P{Cc}+"))
-        .map(Path::of);
+  private static Optional<Path> path(String text) {
+    return text.strip().lines().reduce((_, last) -> last).flatMap(PortablePath::parse);
   }
 }

@@ -111,7 +111,7 @@ public record InstallPart(boolean noDev, boolean noProject, Set<ProjectName> mem
   private static Optional<ProjectName> around(Map<ProjectName, Path> members, Path folder) {
     return members.entrySet().stream()
         .filter(member -> folder.startsWith(member.getValue()))
-        .max(Comparator.comparing(member -> member.getValue().getNameCount()))
+        .max(Comparator.comparingInt(member -> member.getValue().getNameCount()))
         .map(Map.Entry::getKey);
   }
 

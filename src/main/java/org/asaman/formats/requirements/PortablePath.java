@@ -1,8 +1,10 @@
 package org.asaman.formats.requirements;
 
 import java.nio.file.FileSystem;
+import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.util.Objects;
+import java.util.Optional;
 
 /// Paths as files and addresses write them: the same on every system.
 public final class PortablePath {
@@ -20,5 +22,14 @@ public final class PortablePath {
   public static String ofUrl(String path, FileSystem files) {
     boolean drive = files.getSeparator().equals("\\") && path.matches("/[A-Za-z]:.*");
     return drive ? path.substring(1) : path;
+  }
+
+  /// A path from a file or a program. Empty for no text, or one with control characters.
+  public static Optional<Path> parse(String text) {
+    try {
+      return Optional.of(text).filter(name -> name.matches("\\P{Cc}+")).map(Path::of);
+    } catch (InvalidPathException _) {
+      return Optional.empty();
+    }
   }
 }
