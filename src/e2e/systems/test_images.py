@@ -4,7 +4,8 @@ import pytest
 from harness.project import free_port
 from harness.small_root import small_root
 
-pytestmark = [pytest.mark.root, pytest.mark.mmdebstrap, pytest.mark.micromamba(optional=True), pytest.mark.patchelf, pytest.mark.zstd, pytest.mark.heavy]
+pytestmark = [pytest.mark.root, pytest.mark.mmdebstrap, pytest.mark.micromamba(optional=True), pytest.mark.patchelf, pytest.mark.zstd]
+pytestmark += [pytest.mark.heavy]
 PUBLISH = """
 export PIP_NO_INDEX=1 PIP_FIND_LINKS=/downloads PIP_BREAK_SYSTEM_PACKAGES=1
 python3.11 -m pip install -q auditwheel patchelf
