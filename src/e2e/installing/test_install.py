@@ -27,7 +27,8 @@ INSTALLED = NO_JAVA + ' PATH="${PATH#*:}" "$UV_TOOL_BIN_DIR"/asaman'  # the firs
 UVX = f'{NO_JAVA} uv tool run -q --isolated --python {PYTHON} --from "$URL" asaman'
 MVN = f'{NO_JAVA} "$CHECKOUT/tools/mvn" -B -U -Dmaven.repo.local="$PWD/repository" org.apache.maven.plugins:maven-dependency-plugin:3.9.0:help'
 # Java finds this folder without HOME.
-MAVEN_REPOSITORY = Path(pwd.getpwuid(os.getuid()).pw_dir, ".m2/repository")
+# Java takes the home from the list of users, which may lack this one.
+MAVEN_REPOSITORY = Path(next((one.pw_dir for one in pwd.getpwall() if one.pw_uid == os.getuid()), Path.home()), ".m2/repository")
 
 
 @pytest.fixture(scope="module")
