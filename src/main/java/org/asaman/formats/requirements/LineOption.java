@@ -87,6 +87,9 @@ public enum LineOption {
   }
 
   private static LineOption of(String word) {
+    if (word.equals("--hash")) {
+      return HASH; // most words of a large file
+    }
     List<String> fitting =
         Arrays.stream(values())
             .flatMap(option -> option.spellings().stream())

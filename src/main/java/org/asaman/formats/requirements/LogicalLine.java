@@ -42,9 +42,13 @@ record LogicalLine(int number, String written, String text) {
 
   private static void add(
       List<LogicalLine> lines, int number, String joined, Map<String, String> environment) {
-    String written = PythonText.strip(COMMENT.matcher(joined).replaceFirst(""));
+    String written =
+        PythonText.strip(joined.contains("#") ? COMMENT.matcher(joined).replaceFirst("") : joined);
     if (!written.isEmpty()) {
-      String text = VARIABLE.matcher(written).replaceAll(v -> value(v, environment));
+      String text =
+          written.contains("${")
+              ? VARIABLE.matcher(written).replaceAll(v -> value(v, environment))
+              : written;
       lines.add(new LogicalLine(number, written, text));
     }
   }
