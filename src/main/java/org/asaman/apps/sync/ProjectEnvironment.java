@@ -112,14 +112,16 @@ record ProjectEnvironment(SyncRequest request, Optional<Path> place, Optional<Pr
     }
   }
 
-  /// uv starts with a tag, and virtualenv with empty folders and links to Python.
-  private static boolean isBegun(Path folder) {
+  /// uv starts with a tag. Other tools start with empty folders and links to Python.
+  private boolean isBegun(Path folder) {
     try (Stream<Path> files = Files.walk(RealPath.of(folder))) {
       return Files.isDirectory(folder)
           && ((Files.exists(folder.resolve("CACHEDIR.TAG"))
                   && Files.notExists(folder.resolve("lib")))
               || files
-                  .filter(file -> Files.isRegularFile(file, LinkOption.NOFOLLOW_LINKS))
+                  .skip(1)
+                  .filter(file ->
+                      tool.isEmpty() || Files.isRegularFile(file, LinkOption.NOFOLLOW_LINKS))
                   .allMatch(file -> file.endsWith("CACHEDIR.TAG") || file.endsWith(".gitignore")));
     } catch (IOException | UncheckedIOException _) {
       return false;
