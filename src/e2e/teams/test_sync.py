@@ -5,7 +5,7 @@ import json
 import pytest
 from applications import POETRY, SITE, source
 from environments import declare, installed, ours, release, team
-from harness.packages import metadata
+from harness.packages import metadata, wheel
 
 UV_ADVICE = "set UV_NO_SYNC=1"
 
@@ -80,7 +80,8 @@ def test_sync_repairs_and_names_data_but_fails_on_stray_code(app, asaman):
     assert installed(app) == ours("app-1", "web-2")
     assert not (site / "base").exists() and not (site / "web/v1").exists()
     site.write({"web/marker.py": "", "marker.pth": "", "../../../bin/marker": ""})
-    asaman("sync", "web/marker.py", "marker.pth", "bin/marker", code=1)
+    site.write(dict.fromkeys(["marker.egg-link", "easy-install.pth"], "import marker\n"))
+    asaman("sync", "web/marker.py", "marker.pth", "bin/marker", "easy-install.pth", code=1)
 
 
 def test_nothing_is_deleted_behind_a_link_and_a_false_project_is_named(shared, project, index, asaman):
@@ -134,3 +135,13 @@ def test_poetry_decides_where_and_is_asked_for_only_if_it_is_needed(shared, proj
     without.run("asaman sync --no-install-project; asaman verify .venv --wheels wheels", "checked in .venv")
     asaman("sync", " + app==1", " + web==2")
     assert installed(app, "poetry run python") == ours("app-1", "common-1", "web-2")
+
+
+def test_a_poetry_in_the_environment_keeps_the_wheels_that_it_needs(shared, project, index):
+    app = team(shared, project, index, "poetry")
+    declare(app, "poetry", ["web==2"])
+    launcher = f'#!/bin/sh\n{app}/.venv/bin/python -c "import web" && exec "$TOOLS/poetry" "$@"\n'
+    script = {"poetry-1.data/scripts/poetry": launcher, "poetry.py": ""}
+    index.publish(wheel("poetry", "1", script, "Requires-Dist: web\n"))
+    app.run("uv venv --no-project; uv pip install --python .venv poetry; chmod +x .venv/bin/poetry; . .venv/bin/activate; asaman sync")
+    assert installed(app) == ours("app-1", "poetry-1", "web-2")

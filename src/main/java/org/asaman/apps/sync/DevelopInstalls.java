@@ -36,7 +36,12 @@ record DevelopInstalls(Path site, List<Link> links) {
     List<Link> links = new ArrayList<>();
     for (Path file : ProjectFiles.matching(site, "*.egg-link")) {
       List<String> lines = lines(file);
-      if (!lines.isEmpty()) {
+      // Python runs a line of the list that starts with `import`, so only a whole path counts.
+      if (lines.stream()
+          .findFirst()
+          .flatMap(PortablePath::parse)
+          .filter(Path::isAbsolute)
+          .isPresent()) {
         links.add(
             new Link(
                 file,

@@ -17,6 +17,7 @@ import org.asaman.formats.otherlocks.InputReader;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Printable;
 import org.asaman.formats.problem.Problem;
+import org.asaman.formats.project.RealPath;
 import org.asaman.formats.requirements.LocalFolder;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
@@ -150,8 +151,9 @@ final class InstallStep {
         continue;
       }
       cleanup.removeEmptyFolders();
+      DevelopInstalls.in(environment.sitePackages())
+          .remove(own.all().stream().map(LocalFolder::path).toList());
       DevelopInstalls linked = DevelopInstalls.in(environment.sitePackages());
-      linked.remove(own.all().stream().map(LocalFolder::path).toList());
       strays.removeIf(one ->
           linked.have(one)
               || Files.notExists(
@@ -160,7 +162,7 @@ final class InstallStep {
           drift, wheels, strays.stream().filter(one -> !drift.data().contains(one)).toList());
       manifest.finish(environment, this::isOurs);
       rest.warnings(environment, others).forEach(planner.listener()::on);
-      return report(drift, strays);
+      return report(drift, linked.links(), strays);
     }
   }
 
@@ -172,8 +174,8 @@ final class InstallStep {
   }
 
   /// Names all that was not compared with a wheel or with the user's own project.
-  private EnvironmentReport report(EnvironmentDrift drift, List<Finding> data) {
-    List<DevelopInstalls.Link> links = DevelopInstalls.in(environment.sitePackages()).links();
+  private EnvironmentReport report(
+      EnvironmentDrift drift, List<DevelopInstalls.Link> links, List<Finding> data) {
     Stream<String> packages =
         environment.releases().stream()
             .filter(one ->
@@ -188,10 +190,16 @@ final class InstallStep {
   }
 
   private void apply(List<Release> going, List<SyncedWheel> wheels, List<LocalFolder> folders) {
-    boolean withPoetry = installer.poetry(folders).isPresent();
+    // Poetry starts the environment's Python, so no wheel may be there until the next round. But a
+    // Poetry that lives there may need them.
+    boolean withPoetry =
+        installer
+            .poetry(folders)
+            .filter(program -> !RealPath.of(program).startsWith(RealPath.of(place.folder())))
+            .isPresent();
     List<Release> coming = wheels.stream().map(wheel -> wheel.name().release()).toList();
     Set<ProjectName> replaced = coming.stream().map(Release::name).collect(Collectors.toSet());
-    // No wheel may be there while Poetry runs. The next round brings them back.
+
     List<Release> removed =
         environment.releases().stream()
             .filter(one -> going.contains(one) || (withPoetry && wanted.has(one.name())))
