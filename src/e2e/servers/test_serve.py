@@ -7,6 +7,7 @@ import resource
 import shutil
 import socket
 import sqlite3
+from urllib.error import HTTPError
 from urllib.parse import urlsplit
 from urllib.request import Request, urlopen
 
@@ -131,6 +132,9 @@ def test_the_api_is_as_its_description_says(project, workspace, asaman, data, in
     workspace.run(f"uv venv -q --python python3 {project}/tools; uv pip install -q --python {project}/tools schemathesis==4.32.5")
     with serve(project, f"--index-url {index.url}") as url:
         token = asaman("serve --data data --new-token", stderr=None).strip()
+        with pytest.raises(HTTPError) as unknown:
+            urlopen(f"{url}/api/wheels/again", b"")
+        assert json.load(unknown.value)["error"] == "the API has no such route"
         checks = "--max-examples 20 --seed 1 --checks all --exclude-checks unsupported_method"
         project.run(f"tools/bin/schemathesis run {url}/openapi.json --url {url} --header 'Authorization: Bearer {token}' {checks}")
     assert [json.loads(line)["event"] for line in project.read("log.json").splitlines()]

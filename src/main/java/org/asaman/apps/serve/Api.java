@@ -58,7 +58,10 @@ record Api(Wheels wheels, Catalogue catalogue) {
         .delete(
             "/api/queue/{sha256}",
             allowed((request, answer) ->
-                changed(answer, wheels.cancel(request.path().pathParameters().get("sha256")))));
+                changed(answer, wheels.cancel(request.path().pathParameters().get("sha256")))))
+        .any(
+            "/api/*",
+            (_, answer) -> refuse(answer, Status.NOT_FOUND_404, "the API has no such route"));
   }
 
   private void state(ServerResponse answer) {
