@@ -6,7 +6,7 @@ import pytest
 from harness.packages import members, pack_wheel
 from hermetic_projects import demo_release
 
-pytestmark = [pytest.mark.x86_64, pytest.mark.slow]
+pytestmark = [pytest.mark.x86_64, pytest.mark.slow, pytest.mark.heavy]
 
 
 @pytest.fixture

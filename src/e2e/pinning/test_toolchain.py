@@ -7,7 +7,7 @@ from frozen_samples import assert_frozen, digests
 from harness.buildbox import HOST, build_server
 from harness.packages import example, hashes, members, sha256
 
-pytestmark = [pytest.mark.x86_64, pytest.mark.root, pytest.mark.mmdebstrap, pytest.mark.slow, pytest.mark.conda]
+pytestmark = [pytest.mark.x86_64, pytest.mark.root, pytest.mark.mmdebstrap, pytest.mark.slow, pytest.mark.conda, pytest.mark.heavy]
 PYTHON = "--python /usr/bin/python3"
 TOOLCHAIN = "gcc=14.2,sysroot=2.17"
 MARKUPSAFE = example("markupsafe", file="native/requirements.txt")
@@ -66,7 +66,7 @@ def test_the_record_alone_is_enough_to_rebuild_the_wheel(pinned, project, option
     project.run(f"cp -r {pinned}/wheels here; asaman verify here/*.whl --require match {option} {PYTHON}")
 
 
-@pytest.fixture(params=["host", pytest.param("image", marks=pytest.mark.heavy), "compilers"])
+@pytest.fixture(params=["host", "image", "compilers"])
 def system(shared, request):
     """A kind of system, and the options that choose it."""
     kind = request.param
@@ -78,14 +78,12 @@ def test_locks_and_records_are_frozen(project, system):
     assert_frozen(project, *system)
 
 
-@pytest.mark.heavy
 def test_actions_and_wheels_have_the_digests_that_a_release_gives_on_this_machine(project, shared, system):
     release = shared.once("release", 'git -C "$CHECKOUT" archive dfaa0efc | tar -x; ./asaman --version')
     expected = digests(project.at("released", PATH=f"{release}:{project.env['PATH']}"), *system)
     assert len(expected) == 2 and digests(project.at("current"), *system) == expected
 
 
-@pytest.mark.heavy
 def test_roots_with_different_compilers_give_the_same_bytes(project, asaman, shared):
     project.run(f"mkdir other; tar -xf '{shared.root('c')}' -C other; {REPLACE_GCC}")
     asaman("build plain.txt --root other -o system")
@@ -95,7 +93,6 @@ def test_roots_with_different_compilers_give_the_same_bytes(project, asaman, sha
     assert hashes(project / "first") == hashes(project / "second")
 
 
-@pytest.mark.heavy
 def test_the_worker_of_a_build_server_gives_the_same_bytes(pinned, project, asaman, shared):
     with build_server(shared, project.at("server"), *HOST) as address:
         asaman(f"build pinned.txt --remote {address}")
@@ -103,14 +100,12 @@ def test_the_worker_of_a_build_server_gives_the_same_bytes(pinned, project, asam
     assert '"sandbox" : "remote"' in project.read("wheels/*.json")
 
 
-@pytest.mark.heavy
 def test_a_bundle_gives_the_same_bytes_with_an_empty_cache_and_no_network(pinned, bundle, project):
     project.run(f"cp {pinned}/pinned.* .")
     project.run(f"unshare --net asaman build pinned.txt --bundle {bundle} --cache-dir empty {PYTHON}", "unpacking the toolchain")
     assert hashes(project / "wheels") == hashes(pinned / "wheels")
 
 
-@pytest.mark.heavy
 def test_a_mirror_gives_the_same_bundle_unless_a_package_is_changed(bundle, project, asaman):
     project.run(f"mkdir -p mirror/linux-64; ln -s linux-64 mirror/noarch; tar -xf {bundle} -C mirror/linux-64 --strip-components 2 toolchain")
     package = project.one("mirror/linux-64/tzdata-*")

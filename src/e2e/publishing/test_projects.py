@@ -6,7 +6,7 @@ import pytest
 from harness.packages import members, sha256
 from publishing.maintainer import commit, contents, sample
 
-pytestmark = pytest.mark.faketime
+pytestmark = [pytest.mark.faketime, pytest.mark.heavy]
 WHEEL, SDIST = "demo-1.3-py3-none-any.whl", "demo-1.3.tar.gz"
 LICENCE = "demo-1.3.dist-info/licenses/LICENSE"
 CHECKOUTS = {

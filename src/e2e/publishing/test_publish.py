@@ -9,7 +9,7 @@ import pytest
 from harness.packages import members
 from publishing.maintainer import BACKENDS, COMMIT_TIME, TOOLS, commit, contents, pypiserver, sample
 
-pytestmark = pytest.mark.slow
+pytestmark = [pytest.mark.slow, pytest.mark.heavy]
 # The setuptools-scm of this date writes another version file than later ones, and no wheel names its version.
 OLD_TOOLS = "2025-04-01T00:00:00Z"
 TOOL_DATES = dict.fromkeys(BACKENDS, COMMIT_TIME) | {"scm": OLD_TOOLS, "hatch": OLD_TOOLS}
@@ -111,7 +111,6 @@ def test_verify_finds_a_file_that_the_sdist_lacks(changed_dist, verify, line):
     verify(line, "extra.py", code=1)
 
 
-@pytest.mark.heavy
 def test_after_the_upload_each_release_matches_at_the_first_try_and_the_index_decides(shared, project, releases, changed_dist, verify):
     files = " ".join(f"{folder}/dist/*" for folder in releases)
     tools = project.at(PYTHONPATH=shared.pinned(TOOLS), TWINE_USERNAME="test", TWINE_PASSWORD="test")

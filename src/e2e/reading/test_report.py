@@ -7,7 +7,7 @@ import pytest
 from harness import CHECKOUT, packages
 from harness.browser import SIZES, Complaints, Tab
 
-pytestmark = [pytest.mark.chromium, pytest.mark.faketime]
+pytestmark = [pytest.mark.chromium, pytest.mark.faketime, pytest.mark.heavy]
 REQUIREMENTS = """\
 six==1.16.0 --hash=sha256:1e61c37477a1626458e36f7b1d82aa5c9b094fa4802892072e49de9c60c4c926
 docopt==0.6.2 --hash=sha256:49b3a825280bd66b3aa83585ef59c4a8c82f2c8a522dbe754a8bc8d08c85c491

@@ -6,7 +6,7 @@ import pytest
 from harness import CHECKOUT
 from harness.browser import SIZES, Tab
 
-pytestmark = pytest.mark.chromium
+pytestmark = [pytest.mark.chromium, pytest.mark.heavy]
 FOREIGN = re.compile(r"""<(?:script|img|iframe|source)[^>]+src=["'](?:https?:)?//|<link[^>]+href=["'](?:https?:)?//""")
 # On narrow windows the theme lets all of a page scroll sideways within itself; only tables and code may.
 FITS = "[document.documentElement, $('.content')].every(part => part.scrollWidth <= part.clientWidth)"

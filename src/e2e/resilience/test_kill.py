@@ -15,6 +15,8 @@ import pytest
 from harness import packages, seed
 from harness.project import wait_for
 
+pytestmark = pytest.mark.heavy
+
 PROJECTS = ("six", "idna", "zipp", "markupsafe")
 PINS = packages.example(*PROJECTS)
 BUILD = "-r requirements.txt -o wheels"
@@ -88,7 +90,6 @@ def test_two_runs_at_once_share_a_cache_and_an_output_folder(project, undisturbe
 
 
 @pytest.mark.faketime
-@pytest.mark.heavy
 def test_commands_of_every_kind_run_at_once_on_one_cache(project):
     project.write({"1.in": PINS, "2.in": PINS})
     lines = ["verify six==1.16.0 zipp==3.21.0 --recipes recipes", "lock 1.in", "stress -r 1.in", BUILD, "lock 2.in", "verify idna==3.10",

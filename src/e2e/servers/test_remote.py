@@ -12,7 +12,7 @@ from harness.packages import example, hashes
 from harness.project import free_port, wait_for
 from harness.scripted import scripted
 
-pytestmark = pytest.mark.faketime
+pytestmark = [pytest.mark.faketime, pytest.mark.heavy]
 FIVE = "-r $INPUTS/four.txt -s $INPUTS/slow-1.0.tar.gz --python /usr/bin/python3"
 TWO = "-r $INPUTS/two.txt --python /usr/bin/python3"
 
@@ -100,7 +100,6 @@ def slow_build_runs(workspace):
     return False
 
 
-@pytest.mark.heavy
 def test_a_server_may_be_killed_three_times_in_a_run_and_lose_everything_before_the_next(project, workspace, shared, here):
     port = free_port()
     with contextlib.ExitStack() as stack:
@@ -119,7 +118,6 @@ def test_a_server_may_be_killed_three_times_in_a_run_and_lose_everything_before_
     assert hashes(later / "wheels") == hashes(here / "wheels", "slow-*.whl")
 
 
-@pytest.mark.heavy
 def test_a_server_that_is_full_or_away_is_told_in_one_line(project, asaman, shared):
     with build_server(shared, project.at("server"), *HOST, "--quota-high=3M", "--reserved=0") as server:
         output = asaman(f"{FIVE} -o full --store first --remote {server}", re.compile(f"(?m)^error: {server}: "), code=1)

@@ -15,7 +15,7 @@ from harness.packages import example, hashes
 from harness.project import as_user, free_port, wait_for
 from harness.scripted import scripted
 
-pytestmark = [pytest.mark.root, pytest.mark.x86_64]
+pytestmark = [pytest.mark.root, pytest.mark.x86_64, pytest.mark.heavy]
 ROOT, USER = 0, 54301
 DOCKER = "-all,+chown,+dac_override,+fowner,+fsetid,+kill,+setgid,+setuid,+setpcap,+net_bind_service,+net_raw,+sys_chroot,+mknod,+setfcap"
 REQUIREMENTS = {"requirements.txt": example("six", "packaging", "pluggy", "markupsafe")}
@@ -77,7 +77,6 @@ def contained(project, workspace, tmp):
     return command
 
 
-@pytest.mark.heavy
 def test_two_users_at_once_get_the_bytes_of_bubblewrap(project, asaman, contained):
     """Only one of them can have the usual folder at a time."""
     project.write(REQUIREMENTS)
@@ -93,7 +92,6 @@ def test_two_users_at_once_get_the_bytes_of_bubblewrap(project, asaman, containe
 
 
 @pytest.mark.cargo
-@pytest.mark.heavy
 def test_cargo_fetches_crates_and_compiles_the_same_program(project, asaman, contained):
     files = {"Cargo.toml": CARGO, "src/main.rs": 'fn main() { println!("{}", itoa::Buffer::new().format(1)); }\n'}
     project.write(scripted("rusty", COMPILE, files, requires=["setuptools-rust==1.10.2"]))

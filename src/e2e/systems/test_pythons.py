@@ -6,6 +6,8 @@ from pathlib import Path
 import pytest
 from harness.packages import example, members
 
+pytestmark = pytest.mark.heavy
+
 POOLED = """import setuptools, subprocess, sys
 subprocess.run([sys.executable, "-c", "import multiprocessing; multiprocessing.Pool(2).map(abs, [-1])"], check=True)
 setuptools.setup(name="pooled", version="1.0", py_modules=[])

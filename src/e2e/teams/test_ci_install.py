@@ -7,6 +7,8 @@ from harness import CHECKOUT, packages
 from harness.checkouts import copy_checkout
 from teams.services import FORK, Action, address
 
+pytestmark = pytest.mark.heavy
+
 WRONG_HASH = "0" * 64
 
 
@@ -101,7 +103,6 @@ def test_the_key_of_the_cache_follows_the_source(fresh, project):
 
 
 @pytest.mark.parametrize("hit", ["true", "false"])
-@pytest.mark.heavy
 def test_a_restored_asaman_starts_without_maven_and_is_saved_unless_the_key_hit(fresh, project, hit):
     def restore(path):
         project.at(CHECKOUT / ".tools").run(f"cp -Rp current $(head -n 2 current) {project.at(path)}")

@@ -7,7 +7,7 @@ import pytest
 from harness import CHECKOUT
 from harness.packages import example, hashes, members, sdist
 
-pytestmark = pytest.mark.slow
+pytestmark = [pytest.mark.slow, pytest.mark.heavy]
 KNOWN = {name: digest for digest, name in map(str.split, (CHECKOUT / "examples/wheels.sha256").read_text().splitlines())}
 OFFLINE = "unshare -n" if os.geteuid() == 0 else "unshare -rn"  # not even the loopback is up
 
@@ -24,7 +24,6 @@ def test_the_pure_wheels_of_the_example_have_their_known_bytes(built):
     assert hashes(built / "wheels", "*-any.whl") == KNOWN
 
 
-@pytest.mark.heavy
 def test_a_lock_is_stable_and_its_bundle_gives_the_same_wheels_without_a_network(project, asaman, built):
     project.write({"requirements.txt": built.read("requirements.txt")})
     asaman("lock requirements.txt")
@@ -55,7 +54,6 @@ def test_build_tools_that_need_each_other_start_from_a_seed(project, asaman):
     assert hashes(project / "wheels") == {six: KNOWN[six]}
 
 
-@pytest.mark.heavy
 def test_build_tools_from_source_give_the_same_wheels(project, asaman):
     """These have different backends. The chains of the whole example take minutes, as Cython is in one of them."""
     project.write({"chain.txt": example("six", "pluggy", "packaging", "attrs", "poetry-core", "fastapi")})

@@ -6,7 +6,7 @@ import re
 import pytest
 from harness.packages import members, pack_wheel
 
-pytestmark = pytest.mark.conda
+pytestmark = [pytest.mark.conda, pytest.mark.heavy]
 RELEASE = "simplejson==3.20.1"
 
 
