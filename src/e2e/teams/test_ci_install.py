@@ -7,8 +7,6 @@ from harness import CHECKOUT, packages
 from harness.checkouts import copy_checkout
 from teams.services import FORK, Action, address
 
-pytestmark = pytest.mark.heavy
-
 WRONG_HASH = "0" * 64
 
 

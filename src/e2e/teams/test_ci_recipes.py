@@ -2,12 +2,9 @@
 
 import re
 
-import pytest
 from harness import CHECKOUT
 from publishing.maintainer import pypiserver
 from teams.services import Action, yaml
-
-pytestmark = pytest.mark.heavy
 
 
 def run_job(action, steps):
