@@ -123,7 +123,8 @@ public final class FolderProof {
                 base.settings().with(project.settings()).withOutput(folder))
             .with(choice, !stated || project.settings().option("--no-hash").isPresent());
     SyncRequest asked =
-        new SyncRequest(project, build, LockChoice.USUAL, true, Optional.empty(), "");
+        new SyncRequest(
+            project, build, LockChoice.USUAL, SyncRequest.Mode.LOCKED, Optional.empty(), List.of());
     Planner planner = asked.planner(service, listener);
     InputFiles.Lock lock = planner.files().lockOf(project.input());
     Optional<LockTargets> locked = lock.content().get();

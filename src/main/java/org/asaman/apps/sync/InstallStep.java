@@ -60,6 +60,7 @@ final class InstallStep {
       List<SyncedWheel> planned,
       InstallTarget target,
       SyncLog log) {
+    log.on(new Event.Stage("installing"));
     this.planner = planner;
     this.request = plan.request();
     this.target = target;
@@ -92,7 +93,7 @@ final class InstallStep {
   /// @param former what asaman's lock had when the run began
   EnvironmentReport run(Set<ProjectName> former) throws InterruptedException {
     target.own().allSettings().forEach(log.memory()::watch);
-    planner.listener().on(new Event.Phase(place.folder().toString(), "install"));
+
     InputReader.Parsed parsed = planner.files().parsed(request.input());
     List<Release> before = environment.releases();
     try {

@@ -5,7 +5,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Optional;
@@ -17,6 +16,7 @@ import org.asaman.engine.request.Settings;
 import org.asaman.engine.store.WholeFile;
 import org.asaman.engine.system.Repair;
 import org.asaman.formats.config.Config;
+import org.asaman.formats.config.SettingsFile;
 import org.asaman.formats.config.SyncTable;
 import org.asaman.formats.otherlocks.Selection;
 import org.asaman.formats.problem.AsamanException;
@@ -32,16 +32,14 @@ record SettingsUpdate(Path file, TomlEdit edit) {
 
   static SettingsUpdate of(SyncRequest request) {
     Config root = request.source().ofRoot();
-    Path file =
-        Files.exists(Path.of(root.file()))
-            ? Path.of(root.file())
-            : Path.of(root.file()).resolveSibling("asaman.toml");
+    Path file = Path.of(root.orNewFile().file());
     Optional<SyncTable> table = root.tableOf(request.input());
     List<String> header =
-        new ArrayList<>(file.endsWith("asaman.toml") ? List.of() : List.of("tool", "asaman"));
-    header.addAll(
-        List.of(
-            "sync", table.map(SyncTable::name).orElseGet(() -> relative(file, request.input()))));
+        new SettingsFile(file.toString(), false)
+            .keys(
+                "sync",
+                table.map(SyncTable::name).orElseGet(() -> relative(file, request.input())));
+
     SettingsUpdate update = new SettingsUpdate(file, new TomlEdit(header, new LinkedHashMap<>()));
     update.comparePackages(request, table);
     update.compareOptions(request);
@@ -116,6 +114,15 @@ record SettingsUpdate(Path file, TomlEdit edit) {
     return PortablePath.between(RealPath.ofEntry(file).resolveSibling(""), RealPath.ofEntry(path));
   }
 
+  /// Writes the choices that are new, so that they outlast a run that fails or is stopped.
+  static void keep(SyncRequest request, SyncLog log) {
+    SettingsUpdate update = of(request);
+    if (request.isStated() && !request.locked() && !update.edit().isEmpty()) {
+      log.report(update.write());
+      log.memory().wrote(update.file());
+    }
+  }
+
   /// The one warning for a project whose choices stand only in its lock.
   void warn(Path lock, Listener listener) {
     listener.on(
@@ -127,16 +134,23 @@ record SettingsUpdate(Path file, TomlEdit edit) {
 
   /// Throws before anything is written if the file cannot take the change.
   String text() {
-    return edit.applyTo(file, Files.exists(file) ? Table.text(file, LIMIT, "") : "");
+    return edit.applyTo(file, read(file));
   }
 
   SyncChange write() {
-    byte[] text = text().getBytes(UTF_8);
+    save(file, text());
+    return new SyncChange.Chosen(file, List.of(edit));
+  }
+
+  static String read(Path file) {
+    return Files.exists(file) ? Table.text(file, LIMIT, "") : "";
+  }
+
+  static void save(Path file, String text) {
     try {
-      WholeFile.save(file, out -> out.write(text));
+      WholeFile.save(file, out -> out.write(text.getBytes(UTF_8)));
     } catch (IOException e) {
       throw AsamanException.badFile(file, "cannot be written", e, "check its folder's permissions");
     }
-    return new SyncChange.Chosen(file, edit);
   }
 }

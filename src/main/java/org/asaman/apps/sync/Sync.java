@@ -6,6 +6,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -14,6 +15,8 @@ import java.util.stream.Stream;
 import org.asaman.engine.event.Event;
 import org.asaman.engine.event.Listener;
 import org.asaman.engine.installer.InstallerReader;
+import org.asaman.engine.lockfile.LockChanges;
+import org.asaman.engine.lockfile.LockFile;
 import org.asaman.engine.lockfile.LockKind;
 import org.asaman.engine.lockfile.LockTargets;
 import org.asaman.engine.lockfile.LockedInterpreter;
@@ -54,38 +57,33 @@ public record Sync(
       SyncRequest request = asked.apply(SyncProject.of(project.input()));
       memory.watch(request.wheels());
       SyncLog log = new SyncLog(memory, shown, changes, quiet);
-      return apply(SyncState.read(request, service, log), log);
+      log.on(new Event.Stage("reading " + request.input()));
+      return apply(SyncState.read(request, service, log), asked, log);
     }
   }
 
-  private String apply(SyncState state, SyncLog log) throws InterruptedException {
+  private String apply(SyncState first, Function<SyncProject, SyncRequest> asked, SyncLog log)
+      throws InterruptedException {
+    watch(first.plan(), first.planner(), log.memory());
+    refuseIf(
+        first.plan().request().kind().hermetic()
+            && !Platform.PINNED.isThisMachine()
+            && !first.plan().isComplete(),
+        Platform.NOT_HERE,
+        WantedWheels.elsewhere(first.plan().request().installer()));
+    Optional<InstallTarget> target = first.installTarget();
+    BuildStep.Result built = build(first, asked, log);
+    SyncState state = built.state();
     Planner planner = state.planner();
-    SyncPlan plan = state.plan();
+    SyncPlan plan = built.plan();
     SyncRequest request = plan.request();
     watch(plan, planner, log.memory());
-    refuseIf(
-        request.kind().hermetic() && !Platform.PINNED.isThisMachine() && !plan.isComplete(),
-        Platform.NOT_HERE,
-        WantedWheels.elsewhere(request.installer()));
-    Optional<InstallTarget> target = state.installTarget();
-
-    if (plan.lock().isEmpty() && !request.choice().isUpgrade()) {
-      planner.warnOfUnusedSettings(request.build(), state.before().orElseThrow());
-    } else {
-      plan = state.planFor(new LockStep(service, planner, request, state.before(), log).run(plan));
-      request = plan.request();
-      watch(plan, planner, log.memory());
+    new PublishedScreen(service, state, log).run(plan);
+    log.on(new Event.Stage("writing " + request.wheels()));
+    List<SyncedWheel> wheels = new WheelStep(service, state, log).run(plan);
+    if (state.listed().text().isEmpty()) {
+      changes.accept(NewFiles.of(request, wheels, service.environment()));
     }
-    SettingsUpdate update = SettingsUpdate.of(request);
-    if (request.isStated() && !request.locked() && !update.edit().isEmpty()) {
-      log.report(update.write());
-      log.memory().wrote(update.file());
-    }
-    List<SyncedWheel> wheels =
-        new WheelStep(
-                service, planner, request, state.before(), state.listed(), state.present(), log)
-            .run(plan, state.owner(plan));
-
     String installed =
         target.isEmpty()
             ? ""
@@ -97,6 +95,47 @@ public record Sync(
           summary(plan.targets(), wheels.stream().map(SyncedWheel::asKept).toList()) + installed);
     }
     return summary(plan.targets(), wheels) + installed;
+  }
+
+  /// Writes the lock as soon as it is whole, and throws if a package failed.
+  private BuildStep.Result build(
+      SyncState state, Function<SyncProject, SyncRequest> asked, SyncLog log)
+      throws InterruptedException {
+    SyncRequest request = state.plan().request();
+    Offers offers = new Offers(state);
+    WorkAhead ahead = new WorkAhead(state.plan(), offers, service.store(), log.unremembered());
+    log.alsoTell(ahead);
+    ahead.announce();
+    BuildStep.Result built = new BuildStep(service, state, Set.of(), log).run();
+    if (request.mode() == SyncRequest.Mode.FIX) {
+      FixSearch.Attempts attempts =
+          (settings, skipped) ->
+              new BuildStep(
+                      service,
+                      SyncState.read(
+                          asked.apply(SyncProject.of(request.input(), settings)), service, log),
+                      skipped,
+                      log)
+                  .run();
+      built =
+          new FixSearch(Path.of(request.source().ofRoot().orNewFile().file()), attempts, log)
+              .run(built);
+    }
+    if (built.lock().isPresent()) {
+      LockTargets lock = built.lock().get();
+      boolean written =
+          LockFile.write(lock, built.plan().request().build().packages(), request.lockFile());
+      log.memory().wrote(request.lockFile());
+      if (written) {
+        log.report(
+            new SyncChange.Locked(request.lockFile(), LockChanges.between(state.before(), lock)));
+      }
+    }
+    if (!built.failures().isEmpty()) {
+      ahead.remember(built.outcomes());
+      throw new WayOn(request, offers).of(built.failures());
+    }
+    return built;
   }
 
   /// Writes the options of `asaman lock` into the table of a synced project. Otherwise the next
@@ -115,9 +154,9 @@ public record Sync(
                 project,
                 build.with(build.requirements(), settings),
                 LockChoice.USUAL,
-                false,
+                SyncRequest.Mode.USUAL,
                 Optional.empty(),
-                "")
+                List.of())
             .with(
                 made.withPythons(
                     build

@@ -1,6 +1,8 @@
 package org.asaman.apps.sync;
 
 import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import org.asaman.engine.lockfile.LockChanges;
 import org.asaman.formats.requirements.Release;
@@ -8,11 +10,19 @@ import org.asaman.formats.toml.TomlEdit;
 
 /// Something that `asaman sync` changed.
 public sealed interface SyncChange {
-  record Chosen(Path settings, TomlEdit edit) implements SyncChange {}
+  record Chosen(Path settings, List<TomlEdit> edits) implements SyncChange {}
 
   record Locked(Path file, LockChanges changes) implements SyncChange {}
 
   record Listed(Path verifiedFile, Set<Release> otherHashes) implements SyncChange {}
+
+  /// A first run has made these files and folders.
+  record ToCommit(List<Path> paths, Optional<Ignored> ignored) implements SyncChange {}
+
+  /// Those of them that git ignores.
+  ///
+  /// @param rules where each rule stands, such as `.gitignore:17`
+  record Ignored(List<Path> paths, List<String> rules) {}
 
   record Removed(Path wheel) implements SyncChange {}
 

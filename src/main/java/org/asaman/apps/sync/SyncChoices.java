@@ -51,6 +51,7 @@ record SyncChoices(SyncRequest request, Planner planner, SyncPythons pythons) {
     SyncProject source = request.source();
     boolean staysInLock =
         source.basis() == SyncProject.Basis.LOCK
+            && request.mode() != SyncRequest.Mode.FIX
             && source.ofRoot().sync().isEmpty()
             && kind.equals(had)
             && source.stored().options().equals(request.build().packages().options());

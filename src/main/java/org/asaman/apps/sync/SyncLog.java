@@ -1,5 +1,7 @@
 package org.asaman.apps.sync;
 
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import org.asaman.engine.event.Event;
 import org.asaman.engine.event.Listener;
@@ -12,6 +14,9 @@ final class SyncLog implements Listener {
   private final Listener shown;
   private final Consumer<SyncChange> changes;
   private final boolean quiet;
+  private final Set<Event> said = ConcurrentHashMap.newKeySet();
+  private final Set<String> built = ConcurrentHashMap.newKeySet();
+  private volatile Listener other = _ -> {};
   private volatile boolean worked;
   private volatile boolean warned;
 
@@ -36,15 +41,37 @@ final class SyncLog implements Listener {
     changes.accept(change);
   }
 
+  /// For lines that hold only for this run.
+  Listener unremembered() {
+    return shown;
+  }
+
+  /// Passes the engine's events on to one more listener.
+  void alsoTell(Listener listener) {
+    other = listener;
+  }
+
+  /// Whether this run has built a package. A later attempt of `--fix` finds it in the cache.
+  boolean wasBuilt(String subject) {
+    return built.contains(subject);
+  }
+
   @Override
   public void on(Event event) {
+    if ((event instanceof Event.Note || event instanceof Event.Warning) && !said.add(event)) {
+      return;
+    }
+    other.on(event);
     if (event instanceof Event.Warning || event instanceof Event.Detail) {
       warned = true;
       memory.on(event);
       return;
     }
-    if (event instanceof Event.Finished) {
+    if (event instanceof Event.Finished(String subject, Event.Outcome outcome, _)) {
       worked = true;
+      if (outcome == Event.Outcome.BUILT) {
+        built.add(subject);
+      }
     }
     shown.on(event);
   }

@@ -200,6 +200,12 @@ record SyncPlan(
         && wheels.stream().noneMatch(PlannedWheel::isMissing);
   }
 
+  List<PlannedWheel> of(SyncTarget target) {
+    return wheels.stream()
+        .filter(wheel -> wheel.target().python().equals(target.python()))
+        .toList();
+  }
+
   List<PlannedWheel> with(PlannedWheel.Step step) {
     return wheels.stream().filter(wheel -> wheel.step() == step).toList();
   }

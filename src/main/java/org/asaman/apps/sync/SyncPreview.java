@@ -41,7 +41,7 @@ public record SyncPreview(
             : plan.lock().isEmpty() && Files.exists(file);
     return new SyncPreview(
         request.isStated() && !request.locked() && !update.edit().isEmpty()
-            ? Optional.of(new SyncChange.Chosen(update.file(), update.edit()))
+            ? Optional.of(new SyncChange.Chosen(update.file(), List.of(update.edit())))
             : Optional.empty(),
         request.lockFile(),
         request.choice().isUpgrade()

@@ -51,7 +51,7 @@ public record SyncProject(Path input, Config settings, Config ofRoot, Basis basi
     return of(input, Owners.settingsIn(ProjectRoot.settingsFolder(input)));
   }
 
-  private static SyncProject of(Path input, Config ofRoot) {
+  static SyncProject of(Path input, Config ofRoot) {
     Basis basis =
         ofRoot.tableOf(input).isPresent()
             ? Basis.SETTINGS
@@ -71,7 +71,10 @@ public record SyncProject(Path input, Config settings, Config ofRoot, Basis basi
     boolean beside =
         (basis == Basis.LOCK && ofRoot.sync().isEmpty()) || InlineScript.ofLock(input).isPresent();
     return new SyncProject(
-        input, (beside ? Owners.settings(input) : ofRoot).forInput(input), ofRoot, basis);
+        input,
+        (beside ? Owners.settings(input) : ofRoot.orNewFile()).forInput(input),
+        ofRoot,
+        basis);
   }
 
   /// The files of a folder that have a table or, if none has, a lock of asaman.
@@ -251,9 +254,9 @@ public record SyncProject(Path input, Config settings, Config ofRoot, Basis basi
               project,
               BuildRequest.of(input, project.output()).with(choice, true),
               LockChoice.USUAL,
-              true,
+              SyncRequest.Mode.LOCKED,
               Optional.empty(),
-              "");
+              List.of());
       new SyncTargets(
               files,
               lock.content().get().orElseThrow().first()::interpreter,

@@ -24,27 +24,40 @@ import org.asaman.formats.requirements.ProjectName;
 /// What the user asks of `asaman sync`.
 ///
 /// @param build names one lock or requirements file
-/// @param locked whether no committed file may change
+/// @param mode what may change
 /// @param install empty if it uses no environment
-/// @param command what the user typed, for advice that adds an option to it
+/// @param command the words that the user typed, for advice that adds an option to them
 /// @param kind is chosen by [#with]
 public record SyncRequest(
     SyncProject source,
     BuildRequest build,
     LockChoice choice,
     LockKind kind,
-    boolean locked,
+    Mode mode,
     Optional<InstallPart> install,
-    String command) {
+    List<String> command) {
 
   public SyncRequest(
       SyncProject source,
       BuildRequest build,
       LockChoice choice,
-      boolean locked,
+      Mode mode,
       Optional<InstallPart> install,
-      String command) {
-    this(source, build, choice, LockKind.PLAIN, locked, install, command);
+      List<String> command) {
+    this(source, build, choice, LockKind.PLAIN, mode, install, command);
+  }
+
+  /// What a run may change.
+  public enum Mode {
+    /// No committed file.
+    LOCKED,
+    USUAL,
+    /// Also the settings of packages that fail.
+    FIX
+  }
+
+  boolean locked() {
+    return mode == Mode.LOCKED;
   }
 
   /// The same for this kind of lock.
@@ -68,7 +81,7 @@ public record SyncRequest(
                 settings.toRebuild(wheels(), settings.epoch(), tools, settings.repair())),
         choice,
         chosen,
-        locked,
+        mode,
         install,
         command);
   }

@@ -78,10 +78,10 @@ record SyncState(
     return state;
   }
 
-  /// The plan for a lock that was just written.
-  SyncPlan planFor(LockTargets renewed) {
-    SyncTargets targets = new SyncPythons(plan.request(), planner).targets();
-    SyncRequest request = plan.request().with(targets.exact(plan.request(), renewed));
+  /// The plan for a new lock, which is not written yet.
+  SyncPlan planFor(SyncRequest request, LockTargets renewed) {
+    planner.files().stage(renewed, request.build().packages(), request.input());
+    SyncTargets targets = new SyncPythons(request, planner).targets();
     SyncPlan next =
         SyncPlan.of(
             request,
@@ -97,6 +97,17 @@ record SyncState(
                 .orElseThrow()
                 .requireUsable(planner.files().lockOf(request.input()).file()));
     return next;
+  }
+
+  /// The same plan with the wheels that this run has made, by the minor version of their Python.
+  SyncPlan with(SyncPlan now, Map<String, List<SyncedWheel>> made) {
+    return SyncPlan.of(
+        now.request(),
+        now.targets(),
+        planner.files().lockOf(now.request().input()),
+        listed,
+        present,
+        made);
   }
 
   Ownership owner(SyncPlan now) {

@@ -4,11 +4,13 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.asaman.engine.environment.AsOf;
 import org.asaman.engine.environment.BuildPin;
 import org.asaman.engine.environment.BuildRequirements;
 import org.asaman.engine.environment.IndexWheels;
+import org.asaman.engine.environment.Moments;
 import org.asaman.engine.environment.ToolWheels;
 import org.asaman.engine.fetch.SourcePackage;
 import org.asaman.engine.fetch.Sources;
@@ -51,7 +53,7 @@ public final class BuildTools {
   }
 
   public RequirementSource of(PackagePlan plan, SourcePackage source) {
-    return of(plan, source, Optional.empty(), wheels(plan), true);
+    return of(plan, source, Optional::empty, wheels(plan), true);
   }
 
   /// The same within a run of many packages.
@@ -61,7 +63,7 @@ public final class BuildTools {
   public RequirementSource of(
       PackagePlan plan,
       SourcePackage source,
-      Optional<Instant> newest,
+      Supplier<Optional<Instant>> newest,
       ToolWheels given,
       boolean mayBuild) {
     ToolWheels wheels = sourceTools.or(given);
@@ -110,13 +112,7 @@ public final class BuildTools {
               wheels);
       case Pins.Recorded _, Pins.None _ ->
           resolved(
-              source,
-              new SourceTools.Choice(
-                  new Lazy<>(
-                      () -> settings.asOf().map(List::of).orElseGet(() -> dates(source, newest))),
-                  installer,
-                  mayBuild),
-              wheels);
+              source, new SourceTools.Choice(moments(source, newest), installer, mayBuild), wheels);
     };
   }
 
@@ -159,6 +155,20 @@ public final class BuildTools {
 
   private ToolWheels wheels(PinFile file, BuildLock lock) {
     return locked.get(file.path(), () -> offered.knowing(lock::files)).checkedBy(listed, file);
+  }
+
+  private Moments moments(SourcePackage source, Supplier<Optional<Instant>> newest) {
+    return new Moments() {
+      @Override
+      public AsOf first() {
+        return settings.asOf().orElseGet(() -> dates(source, Optional.empty()).getFirst());
+      }
+
+      @Override
+      public List<AsOf> all() {
+        return settings.asOf().map(List::of).orElseGet(() -> dates(source, newest.get()));
+      }
+    };
   }
 
   /// The lock's date stands in for the index's. A mirror may lack the tools of that day, so today

@@ -104,10 +104,7 @@ public final class LockedTools {
             PackagePins.tools(source.pins().switches(), source.name()).stream(),
             installer.config().entries().stream()
                 .map(Config.Entry::settings)
-                .flatMap(one ->
-                    Stream.concat(
-                        one.buildRequires().orElse(List.of()).stream(),
-                        one.extraBuildRequires().stream())))
+                .flatMap(one -> one.namedTools().stream()))
         .flatMap(Function.identity())
         .toList();
   }

@@ -35,15 +35,21 @@ public record PackageSources(
     boolean refresh,
     Listener listener) {
   public SourcePackage fetch(PackagePlan plan) throws InterruptedException {
+    return withPins(plan, readFitting(plan));
+  }
+
+  /// The first half of [#fetch], which does not wait for conda-forge.
+  public SourcePackage readFitting(PackagePlan plan) throws InterruptedException {
     // A verifier may have another Python than the builder.
     boolean verifies =
         plan.pins() instanceof Pins.Recorded
             || plan.locked().filter(pins -> pins.pinFile().strict()).isPresent();
-    return withPins(plan, verifies ? read(plan) : fitting(read(plan)));
+    return verifies ? read(plan) : fitting(read(plan));
   }
 
   /// The source without its compilers and libraries.
   public SourcePackage read(PackagePlan plan) throws InterruptedException {
+
     SourcePackage source =
         plan.wanted() instanceof SdistRequest.Line line
                 && line.line().target() instanceof Target.Git git

@@ -36,10 +36,16 @@ public record PublishedWheels(
 
   /// Brings them into the store, and describes them as a lock does.
   public List<DistributionFile> fetchAll(List<PublishedPlan> wanted) throws InterruptedException {
-    List<ValueOrProblem<DistributionFile>> results =
-        Parallel.fetch(wanted, one -> ValueOrProblem.of(one.subject(), listener, () -> fetch(one)));
+    List<ValueOrProblem<DistributionFile>> results = fetchEach(wanted);
     ValueOrProblem.requireAll(results.stream());
     return results.stream().flatMap(result -> result.value().stream()).toList();
+  }
+
+  /// The same, where a failure stops only its own wheel.
+  public List<ValueOrProblem<DistributionFile>> fetchEach(List<PublishedPlan> wanted)
+      throws InterruptedException {
+    return Parallel.fetch(
+        wanted, one -> ValueOrProblem.of(one.subject(), listener, () -> fetch(one)));
   }
 
   public DistributionFile fetch(PublishedPlan wanted) {

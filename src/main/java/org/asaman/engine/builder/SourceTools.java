@@ -14,10 +14,9 @@ import java.util.TreeMap;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
-import java.util.function.Supplier;
-import org.asaman.engine.environment.AsOf;
 import org.asaman.engine.environment.BuildPin;
 import org.asaman.engine.environment.BuildRequirements;
+import org.asaman.engine.environment.Moments;
 import org.asaman.engine.environment.Resolver;
 import org.asaman.engine.environment.ToolLimits;
 import org.asaman.engine.environment.ToolWheel;
@@ -117,8 +116,7 @@ public final class SourceTools {
   ///
   /// @param choices the first of these dates counts at which they fit together
   /// @param buildsTools whether a tool without a wheel is built from its source
-  public record Choice(
-      Supplier<List<AsOf>> choices, InstallerConfig installer, boolean buildsTools) {}
+  public record Choice(Moments choices, InstallerConfig installer, boolean buildsTools) {}
 
   /// A tool that is not a wheel of an index.
   ///
@@ -152,7 +150,10 @@ public final class SourceTools {
     while (true) {
       ToolLimits limits =
           new ToolLimits(
-              user.installer(), user.installer().constraints(markers), List.copyOf(built.values()));
+              user.installer(),
+              user.installer().constraints(markers),
+              List.copyOf(built.values()),
+              user.config().namedTools());
       Lack lack;
       try {
         BuildRequirements resolved =
@@ -378,7 +379,7 @@ public final class SourceTools {
     Cooldown cooldown =
         limits.settings().cooldowns().getOrDefault(tool.name(), limits.settings().cooldown());
     return pinned.or(() ->
-        from.choices().get().stream()
+        from.choices().all().stream()
             .flatMap(moment ->
                 new SdistFinder(buildIndex)
                         .newest(

@@ -3,6 +3,7 @@ package org.asaman.engine.builder;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.asaman.engine.event.Event;
@@ -19,6 +20,7 @@ import org.asaman.engine.plan.PackagePlan;
 import org.asaman.engine.process.OperatingSystem;
 import org.asaman.engine.repair.Repaired;
 import org.asaman.engine.repair.Repairs;
+import org.asaman.engine.system.BuildHost;
 import org.asaman.engine.system.Repair;
 import org.asaman.engine.system.TargetSystem;
 import org.asaman.formats.buildrecord.BuildRecord;
@@ -26,6 +28,7 @@ import org.asaman.formats.wheel.WheelName;
 
 /// The steps that make one wheel, from top to bottom.
 public record WheelBuilder(
+    BuildHost host,
     PackageSources sources,
     BuildTools tools,
     Frontend frontend,
@@ -36,8 +39,7 @@ public record WheelBuilder(
     TargetSystem system,
     boolean raw,
     Listener listener) {
-  /// Builds a tool for another build. A run of many packages takes the first two steps itself, so
-  /// that it fetches all sources before it builds.
+  /// Builds a tool for another build. A run of many packages takes the first two steps itself.
   public BuiltWheel build(PackagePlan plan) throws InterruptedException {
     // 1. Fetch the source, check its hash, and apply its settings and pins.
     SourcePackage source = sources.fetch(plan);
@@ -46,12 +48,34 @@ public record WheelBuilder(
     return build(source, tools.of(plan, source), Repair.NONE);
   }
 
-  public BuiltWheel build(SourcePackage fetched, RequirementSource requirements, Repair repair)
+  public BuiltWheel build(SourcePackage source, RequirementSource requirements, Repair repair)
+      throws InterruptedException {
+    return build(source, requirements, repair, _ -> {});
+  }
+
+  /// The same while no other run builds this source.
+  ///
+  /// @param called gets the backend's last attempt, also if that failed
+  public BuiltWheel buildAlone(
+      SourcePackage source,
+      RequirementSource requirements,
+      Repair repair,
+      Consumer<Frontend.Attempt> called)
+      throws InterruptedException {
+    return host.alone(source.tree(), () -> build(source, requirements, repair, called));
+  }
+
+  private BuiltWheel build(
+      SourcePackage fetched,
+      RequirementSource requirements,
+      Repair repair,
+      Consumer<Frontend.Attempt> called)
       throws InterruptedException {
     long began = System.nanoTime();
 
     // 3. Install the tools and run the backend in the sandbox, unless the cache has the result.
     Frontend.Attempt attempt = frontend.build(fetched, requirements, BuildVariant.NONE);
+    called.accept(attempt);
     Backend.Built built = logs.built(fetched, attempt.result());
     SourcePackage source = fetched.isFolder() ? fetched.with(built.release()) : fetched;
     Path _ = logs.keep(source, attempt.result());

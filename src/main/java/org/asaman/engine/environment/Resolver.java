@@ -20,7 +20,6 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.asaman.engine.index.Index;
@@ -111,18 +110,14 @@ public final class Resolver {
   /// Resolves the requirements that apply to the interpreter, as of the first of `choices` at which
   /// that can be done.
   ///
-  /// @param choices at least one moment, as [AsOf#choices] gives them; asked for only if there is
-  ///   something to resolve
+  /// @param choices asked for only if there is something to resolve
   public BuildRequirements resolve(
-      String subject, List<Requirement> requirements, Supplier<List<AsOf>> choices) {
+      String subject, List<Requirement> requirements, Moments choices) {
     return resolve(subject, requirements, choices, ToolLimits.NONE);
   }
 
   public BuildRequirements resolve(
-      String subject,
-      List<Requirement> requirements,
-      Supplier<List<AsOf>> choices,
-      ToolLimits limits) {
+      String subject, List<Requirement> requirements, Moments choices, ToolLimits limits) {
     List<Requirement> asked =
         requirements.stream()
             .filter(requirement -> applies(subject, requirement))
@@ -132,7 +127,7 @@ public final class Resolver {
       return BuildRequirements.NONE;
     }
     refuseUrls(subject, asked);
-    List<AsOf> moments = new ArrayList<>(choices.get());
+    List<AsOf> moments = new ArrayList<>(List.of(choices.first()));
     for (int i = 0; i < moments.size(); i++) {
       AsOf asOf = moments.get(i).within(limits.settings().cooldown(), clock.instant());
       switch (resolve(
@@ -151,8 +146,10 @@ public final class Resolver {
         }
         case Resolution.Refused(UvRefusal refusal, boolean atAnyTime) -> {
           if (i == 0 && !atAnyTime) {
+            choices.all().stream().skip(1).forEach(moments::add);
             moments.addAll(limits.laterThan(moments.getFirst(), index, clock.instant()));
             moments.subList(1, moments.size()).sort(Comparator.comparing(AsOf::instant));
+            moments.addAll(limits.lastResort(moments.getFirst(), index, clock.instant()));
           }
           if (atAnyTime || i == moments.size() - 1) {
             throw refusal.about(subject);

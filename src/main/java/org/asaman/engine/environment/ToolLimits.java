@@ -21,9 +21,14 @@ import org.asaman.formats.requirements.Requirement;
 /// What limits the choice of build tools, beside their requirements and the date.
 ///
 /// @param built wheels that stand for their projects, in place of an index's
+/// @param configured the tools that the package's settings for asaman name
 public record ToolLimits(
-    InstallerSettings settings, List<Constraint> constraints, List<ToolWheel> built) {
-  static final ToolLimits NONE = new ToolLimits(InstallerSettings.NONE, List.of(), List.of());
+    InstallerSettings settings,
+    List<Constraint> constraints,
+    List<ToolWheel> built,
+    List<String> configured) {
+  static final ToolLimits NONE =
+      new ToolLimits(InstallerSettings.NONE, List.of(), List.of(), List.of());
 
   /// The constraints as lines of a file for uv.
   List<String> lines() {
@@ -80,7 +85,20 @@ public record ToolLimits(
                 constraints.stream().map(Constraint::requirement),
                 settings.extraRequires().stream().map(Requirement::parse))
             .toList();
-    if (first.reason() == AsOf.Reason.ASKED || (wanted.isEmpty() && built.isEmpty())) {
+    return wanted.isEmpty() && built.isEmpty() ? List.of() : days(wanted, first, index, now);
+  }
+
+  /// The same for the settings for asaman. These days come after all others, so they change no
+  /// build that works without them.
+  List<AsOf> lastResort(AsOf first, PackageIndex index, Instant now) {
+    return configured.isEmpty()
+        ? List.of()
+        : days(configured.stream().map(Requirement::parse).toList(), first, index, now);
+  }
+
+  private static List<AsOf> days(
+      List<Requirement> wanted, AsOf first, PackageIndex index, Instant now) {
+    if (first.reason() == AsOf.Reason.ASKED) {
       return List.of();
     }
     Stream<AsOf> days =

@@ -1,5 +1,7 @@
 package org.asaman.engine.event;
 
+import org.asaman.formats.requirements.Release;
+
 /// Something that happened while a command ran; data for whoever shows progress.
 ///
 /// `subject` is what a row of the display stands for, such as `six 1.16.0`.
@@ -8,8 +10,17 @@ public sealed interface Event {
   /// A part of the work begins, which has so many subjects.
   record Planned(int subjects) implements Event {}
 
-  /// A subject enters a phase, its first one or the next: `fetch`, `resolve`, `environment`, `ask`,
-  /// `build`, `check`, `repair`, `load`.
+  /// What the run as a whole does from now on, such as `installing`.
+  record Stage(String what) implements Event {}
+
+  /// A line that says what the run will do.
+  record Overview(String text) implements Event {}
+
+  /// A build starts whose source looks like minutes of compiling.
+  record LongBuild(Release release) implements Event {}
+
+  /// A subject enters a phase, its first one or the next: `fetch`, `pin`, `resolve`, `environment`,
+  /// `ask`, `build`, `check`, `repair`, `load`.
   record Phase(String subject, String phase) implements Event {}
 
   /// So many bytes of a large file have arrived. [Waiting] follows when it ends.
@@ -23,6 +34,9 @@ public sealed interface Event {
 
   /// Something that the user should know and need not act on.
   record Note(String text) implements Event {}
+
+  /// A note on how one package is built. `asaman sync` shows it only with `--verbose`.
+  record Remark(String text) implements Event {}
 
   /// A wheel takes the place of a different file in the output folder.
   record Replaced(String fileName) implements Event {}

@@ -7,6 +7,7 @@ import org.asaman.engine.index.DistributionFile;
 import org.asaman.formats.config.Config;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.requirements.Hash;
+import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.Requirement;
 import org.asaman.formats.requirements.RequirementLine;
@@ -20,6 +21,11 @@ public sealed interface SdistRequest {
 
   /// The problem that fetching this led to, with the place that names it.
   Problem located(Problem problem);
+
+  /// Its project, if a line names one.
+  default Optional<ProjectName> project() {
+    return this instanceof Line one ? one.line().project() : Optional.empty();
+  }
 
   /// A line of a requirements file.
   ///

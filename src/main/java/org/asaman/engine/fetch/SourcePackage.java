@@ -61,6 +61,8 @@ public record SourcePackage(
     PROJECT_SDIST
   }
 
+  private static final long LARGE = 10_000_000;
+
   /// Stands for the name and version of a project's folder.
   public static final Release FOLDER = Release.parse("project==0");
 
@@ -165,6 +167,13 @@ public record SourcePackage(
                 : List.<String>of())
         .flatMap(List::stream)
         .toList();
+  }
+
+  /// Whether its pins and its size suggest minutes of compiling: Rust, or machine code from a large
+  /// sdist.
+  public boolean looksLong() {
+    return pins.packages().stream()
+        .anyMatch(one -> one.name().equals("rust") || sdist.digest().size() > LARGE);
   }
 
   /// Whether what the backend asks for counts.

@@ -71,18 +71,24 @@ public final class ActionRunner {
       SourcePackage source, String phase, Action action, Optional<PreparedEnvironment> environment)
       throws InterruptedException {
     listener.on(new Event.Phase(source.subject(), phase));
-    return evaluate(
-        source,
-        action,
-        environment,
-        word -> {
-          String shown = phase.equals(Executor.RUNS) ? word : phase + ": " + word;
-          listener.on(
-              new Event.Phase(source.subject(), word.equals(Executor.RUNS) ? phase : shown));
-        });
+    return evaluate(source, action, environment, phases(source.subject(), phase));
   }
 
-  /// The same, where `phases` gets the progress.
+  /// Runs an action that needs neither a source nor its compilers.
+  public ActionResult execute(String subject, String phase, Action action)
+      throws InterruptedException {
+    listener.on(new Event.Phase(subject, phase));
+    return executor(PackagePins.NONE).execute(action, phases(subject, phase));
+  }
+
+  private Consumer<String> phases(String subject, String phase) {
+    return word -> {
+      String shown = phase.equals(Executor.RUNS) ? word : phase + ": " + word;
+      listener.on(new Event.Phase(subject, word.equals(Executor.RUNS) ? phase : shown));
+    };
+  }
+
+  /// Runs an action on a source, where `phases` gets the progress.
   public ActionResult evaluate(
       SourcePackage source,
       Action action,
@@ -105,10 +111,14 @@ public final class ActionRunner {
   /// Workers have no network. So an action that needs it runs here, if a root makes that the same
   /// system.
   public Executor executor(SourcePackage source) {
+    return executor(source.pins());
+  }
+
+  private Executor executor(PackagePins pins) {
     if (!executesElsewhere()) {
-      return here(source);
+      return here(pins);
     }
-    Executor there = workers.orElseThrow().executor(system.expected(source.pins()));
+    Executor there = workers.orElseThrow().executor(system.expected(pins));
     return (action, phases) -> {
       if (!action.conditions().network()) {
         return there.execute(action, phases);
@@ -119,16 +129,16 @@ public final class ActionRunner {
                 "its settings allow the network (allow-network), and builds on a server have none",
                 "add --root to build it here, or leave out --remote"));
       }
-      return here(source).execute(action, phases);
+      return here(pins).execute(action, phases);
     };
   }
 
-  public LocalExecutor here(SourcePackage source) {
+  public LocalExecutor here(PackagePins pins) {
     return executors.get(
-        source.pins(),
+        pins,
         () -> {
           try {
-            return system.start(store, source.pins());
+            return system.start(store, pins);
           } catch (AsamanException e) {
             throw new SetupException(e);
           }

@@ -27,6 +27,7 @@ import org.asaman.engine.store.Resource;
 import org.asaman.engine.store.Store;
 import org.asaman.engine.system.BuildHost;
 import org.asaman.engine.system.TargetSystem;
+import org.asaman.engine.toolchain.PackagePins;
 import org.asaman.formats.digest.Digest;
 import tools.jackson.databind.json.JsonMapper;
 
@@ -127,8 +128,8 @@ public final class BuildActions {
         root.store(store),
         salt,
         source.config().network()
-            ? conditions(source, variant).with(Conditions.NETWORK, "host")
-            : conditions(source, variant),
+            ? conditions(source.pins(), variant).with(Conditions.NETWORK, "host")
+            : conditions(source.pins(), variant),
         source.config().timeout().orElse(timeout));
   }
 
@@ -161,9 +162,9 @@ public final class BuildActions {
   }
 
   /// The conditions that a variant names, in the root that builds see.
-  public Conditions conditions(SourcePackage source, BuildVariant variant) {
+  public Conditions conditions(PackagePins pins, BuildVariant variant) {
     return system
-        .rootDigest(source.pins())
+        .rootDigest(pins)
         .map(digest -> variant.conditions().with(Conditions.ROOT, digest.toString()))
         .orElse(variant.conditions());
   }

@@ -6,6 +6,7 @@ import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Set;
 import java.util.function.Supplier;
 import org.asaman.engine.exec.ActionResult;
 import org.asaman.engine.fetch.SourcePackage;
@@ -14,11 +15,18 @@ import org.asaman.engine.process.OperatingSystem;
 import org.asaman.engine.store.Store;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
+import org.asaman.formats.requirements.ProjectName;
+import org.asaman.formats.requirements.Release;
 
 /// What builds said: kept where it can be read, and what of it explains a failure.
 ///
 /// @param isolation whether build tools are installed for each build
-public record BuildLogs(Store store, Supplier<SystemPackages> system, boolean isolation) {
+/// @param locked the projects of the application
+public record BuildLogs(
+    Store store,
+    Supplier<SystemPackages> system,
+    boolean isolation,
+    Supplier<Set<ProjectName>> locked) {
 
   /// What a build says, as text.
   public String text(ActionResult result) {
@@ -27,13 +35,23 @@ public record BuildLogs(Store store, Supplier<SystemPackages> system, boolean is
 
   /// Why a build failed, as far as its log tells.
   public LogExplanation explain(SourcePackage source, ActionResult result) {
+    return explain(source, text(result));
+  }
+
+  /// The same for any text about its build.
+  public LogExplanation explain(SourcePackage source, String log) {
     return LogExplanation.of(
-        text(result),
-        system.get(),
-        !isolation
-            ? LogCause.Tools.INTERPRETER
-            : source.isFolder() ? LogCause.Tools.PROJECT : LogCause.Tools.PACKAGE,
-        source::advice);
+        log,
+        new Advisor(
+            source.release(),
+            source.config(),
+            source.environment(),
+            source.buildSystem().requires(),
+            !isolation
+                ? Advisor.Tools.INTERPRETER
+                : source.isFolder() ? Advisor.Tools.PROJECT : Advisor.Tools.PACKAGE,
+            system.get(),
+            locked.get()));
   }
 
   /// The wheel that a build gave, or its failure.
@@ -57,7 +75,8 @@ public record BuildLogs(Store store, Supplier<SystemPackages> system, boolean is
             what,
             explanation.lines(),
             keep(source, result).toString(),
-            explanation.hint().replace("X.Y", "" + source.version())));
+            explanation.hint().text(),
+            explanation.hint().advice()));
   }
 
   public static AsamanException nativeCode(SourcePackage source) {
@@ -72,7 +91,14 @@ public record BuildLogs(Store store, Supplier<SystemPackages> system, boolean is
 
   /// Where the whole log of a build can be read; builds with other logs have other files.
   public Path keep(SourcePackage source, ActionResult result) {
-    String name = source.isFolder() ? "sdist-" : source.name() + "-" + source.version() + "-";
+    return source.isFolder() ? keep("sdist-", result) : keep(source.release(), result);
+  }
+
+  public Path keep(Release release, ActionResult result) {
+    return keep(release.name() + "-" + release.version() + "-", result);
+  }
+
+  private Path keep(String name, ActionResult result) {
     Path log =
         store.root().resolve("logs").resolve(name + result.log().hash().substring(0, 8) + ".log");
     try {

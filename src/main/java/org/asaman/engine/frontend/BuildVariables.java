@@ -41,7 +41,7 @@ public record BuildVariables(
     return workingDirectory(source.release(), variant);
   }
 
-  private static String workingDirectory(Release release, BuildVariant variant) {
+  public static String workingDirectory(Release release, BuildVariant variant) {
     return variant.folder() + "/" + release.name() + "-" + release.version();
   }
 

@@ -98,6 +98,11 @@ public record Frontend(
     };
   }
 
+  /// Whether the backend said what it requires, and had all that. Its build may still have failed.
+  public boolean isAnswered(Attempt attempt) {
+    return Backend.requires(attempt.result(), store).isPresent();
+  }
+
   private Attempt run(Order order) throws InterruptedException {
     if (order.from() instanceof RequirementSource.Resolved) {
       listener.on(new Event.Phase(order.source().subject(), "resolve"));
@@ -302,6 +307,9 @@ public record Frontend(
     if (remembered.isEmpty()) {
       action = actions.with(runner.toolchains(), pure);
       remembered = runner.cache().get(action);
+    }
+    if (remembered.isEmpty() && !order.onlyAsk() && source.looksLong()) {
+      listener.on(new Event.LongBuild(source.release()));
     }
     ActionResult result =
         remembered.isPresent()

@@ -4,7 +4,6 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
-import java.util.function.UnaryOperator;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
@@ -12,6 +11,7 @@ import java.util.stream.Stream;
 import org.asaman.engine.platform.SystemPackages;
 import org.asaman.engine.platform.SystemPackages.Kind;
 import org.asaman.engine.store.Resource;
+import org.asaman.formats.requirements.Requirement;
 import org.asaman.formats.requirements.Version;
 
 /// A way to recognise why a build failed: a line of its log, or two that were one before a tool
@@ -45,82 +45,49 @@ record LogCause(String kind, Pattern line, String names) {
   /// The first Rust that reads the edition 2024 and version 4 of Cargo.lock.
   private static final String MODERN_RUST = "1.85";
 
-  /// With setuptools, CFLAGS replaces these options of Python.
-  private static final String USUAL_FLAGS = "-O2 -fwrapv -DNDEBUG ";
-
-  /// Who says which build tools there are: a package, the user's project, or the interpreter's own.
-  enum Tools {
-    PACKAGE,
-    PROJECT,
-    INTERPRETER
-  }
-
   /// What to do where line `at` of a log matches.
-  String hint(
-      Matcher match,
-      List<String> log,
-      int at,
-      SystemPackages system,
-      Tools tools,
-      UnaryOperator<String> advice) {
-    String named = match.groupCount() > 0 ? names.replace("$1", match.group(1)) : names;
+  Hint hint(Matcher match, List<String> log, int at, Advisor advisor) {
+    String found = match.groupCount() > 0 ? match.group(1) : "";
+    String named = match.groupCount() > 0 ? names.replace("$1", found) : names;
     return switch (kind) {
-      case "do" -> named;
-      case "requires" ->
-          "the build needs " + named + undeclared(tools, advice, "[\"" + named + "\"]");
-      case "module" ->
-          "the build imports the module "
-              + named
-              + undeclared(tools, advice, "[\"...\"]  # the project that has " + named);
-      case "fetch" -> download(advice, match.groupCount() > 0 ? named : wanted(log, at));
-      case "network" -> download(advice, named);
-      case "version" ->
-          tools == Tools.PROJECT
-              ? "the build asks git for its version; commit and tag the project, or set SETUPTOOLS_SCM_PRETEND_VERSION"
-              : "the build asks git for its version; build the source distribution of the index, or"
-                  + " name the version"
-                  + advice.apply("environment = { SETUPTOOLS_SCM_PRETEND_VERSION = \"X.Y\" }");
-      case "strict" ->
-          "since version 14, GCC refuses this old C code ("
-              + named
-              + ")"
-              + advice.apply("environment = { CFLAGS = \"" + USUAL_FLAGS + "-fpermissive\" }");
+      case "do" -> Hint.of(named);
+      case "requires" -> advisor.undeclared(named);
+      case "bound" -> advisor.bound(Requirement.parse(names));
+      case "link" -> advisor.link(names);
+      case "folder" -> advisor.headers(found, names);
+      case "fetch" -> download(advisor, match.groupCount() > 0 ? named : wanted(log, at), "");
+      case "network" -> download(advisor, named, "");
       case "wrap" ->
-          download(advice, named)
-              + "\n  # Or else run asaman lock --hermetic --upgrade, which pins what Meson's .wrap files name.";
+          download(
+              advisor,
+              named,
+              "run asaman lock --hermetic --upgrade, which pins what Meson's .wrap files name, or ");
+      case "version" -> advisor.version();
+      case "strict" ->
+          advisor.flags("since version 14, GCC refuses this old C code", "-fpermissive", "CFLAGS");
+      case "cflag" ->
+          advisor.flags("the build needs the compiler option " + names, names, "CFLAGS");
       case "flag" ->
-          "the build needs the compiler option "
-              + named
-              + advice.apply(
-                  "environment = { CFLAGS = \"%1$s\", CXXFLAGS = \"%1$s\" }"
-                      .formatted(USUAL_FLAGS + named));
-      case "rust" -> newerRust(log, system);
-      default -> system.hint(Kind.valueOf(kind.toUpperCase(Locale.ROOT)), named, advice);
+          advisor.flags(
+              "the build needs the compiler option " + names, names, "CFLAGS", "CXXFLAGS");
+      case "cmake" ->
+          advisor.variable(
+              "since version 4, CMake refuses this old project",
+              "CMAKE_POLICY_VERSION_MINIMUM",
+              "3.5");
+      case "rust" -> Hint.of(newerRust(log, advisor.system()));
+      default -> advisor.missing(Kind.valueOf(kind.toUpperCase(Locale.ROOT)), named);
     };
   }
 
-  private static String undeclared(Tools tools, UnaryOperator<String> advice, String wanted) {
-    return switch (tools) {
-      case PACKAGE ->
-          ", which the package does not declare" + advice.apply("extra-build-requires = " + wanted);
-      case PROJECT ->
-          ", which the project does not declare: add it to 'requires' in [build-system]";
-      case INTERPRETER ->
-          ", and --no-isolation installs no build tools; install it, or leave that option out";
-    };
-  }
-
-  private static String download(UnaryOperator<String> advice, String what) {
-    String cause = "the build downloads " + what + ", and builds have no network";
-    boolean named = what.contains("://") && !what.matches(".*\\.git/?");
-    return cause
-        + advice.apply(
-            "sources = [{ to = \"where the build looks for it\", url = \""
-                + (named ? what : "the address of its archive")
-                + "\", hashes = { sha256 = \"its hash\" } }]"
-                + (named
-                    ? ""
-                    : "\n# Or else allow-network = true, and nobody checks what it downloads."));
+  private static Hint download(Advisor advisor, String what, String otherwise) {
+    return Hint.of(
+        "the build downloads "
+            + what
+            + ", and builds have no network; "
+            + otherwise
+            + "supply that with the setting 'sources' in "
+            + advisor.table());
   }
 
   private static String wanted(List<String> log, int at) {

@@ -1,13 +1,12 @@
 package org.asaman.engine.frontend;
 
 import java.util.List;
-import java.util.function.UnaryOperator;
 import java.util.regex.Matcher;
-import org.asaman.engine.platform.SystemPackages;
 
 /// The lines of a build's log that explain its failure, and what to do where the cause is a known
 /// one.
-public record LogExplanation(List<String> lines, String hint) {
+public record LogExplanation(List<String> lines, Hint hint) {
+
   private static final int LINES = 12;
 
   /// As much as is looked at: what a build prints must not make the patterns run for hours.
@@ -16,10 +15,8 @@ public record LogExplanation(List<String> lines, String hint) {
   private static final int WIDTH = 1000;
 
   /// Reads the explanation off the end of a log; terminal control sequences are dropped.
-  ///
-  /// @param system names what is to be installed where the build ran
-  static LogExplanation of(
-      String log, SystemPackages system, LogCause.Tools tools, UnaryOperator<String> advice) {
+  static LogExplanation of(String log, Advisor advisor) {
+
     List<String> all =
         log.substring(Math.max(0, log.length() - TAIL))
             .lines()
@@ -33,12 +30,11 @@ public record LogExplanation(List<String> lines, String hint) {
         String next = at + 1 < all.size() ? " " + all.get(at + 1).strip() : "";
         Matcher match = cause.line().matcher(all.get(at) + next);
         if (match.find()) {
-          return new LogExplanation(
-              shown(all, at), cause.hint(match, all, at, system, tools, advice));
+          return new LogExplanation(shown(all, at), cause.hint(match, all, at, advisor));
         }
       }
     }
-    return new LogExplanation(shown(all, all.size()), "");
+    return new LogExplanation(shown(all, all.size()), Hint.of(""));
   }
 
   /// The end of the log; from further above where the cause is there.

@@ -54,6 +54,7 @@ public record Git(
       Set.of(
           "cat-file",
           "check-attr",
+          "check-ignore",
           "config",
           "diff-index",
           "fetch",

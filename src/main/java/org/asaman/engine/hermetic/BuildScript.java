@@ -82,9 +82,11 @@ record BuildScript(String text) {
                 .filter(_ -> !NEVER_GUESSED.matcher(plain).matches()));
   }
 
+  /// Builds get git and pkg-config in other ways. Scripts name libiconv for other systems, and its
+  /// header would hide that of glibc.
   private static Optional<CondaRequest> listed(Kind kind, String name) {
     return SystemPackages.inCondaForge(kind, name)
-        .filter(found -> !List.of("git", "pkg-config").contains(found))
+        .filter(found -> !List.of("git", "pkg-config", "libiconv").contains(found))
         .map(CondaRequest.Kind.FOUND::of);
   }
 

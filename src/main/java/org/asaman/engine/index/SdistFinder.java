@@ -10,7 +10,9 @@ import org.asaman.engine.store.Store;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
+import org.asaman.formats.requirements.ArchiveName;
 import org.asaman.formats.requirements.Hash;
+import org.asaman.formats.requirements.LockedFile;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Requirement;
 import org.asaman.formats.requirements.RequirementLine;
@@ -149,25 +151,29 @@ public record SdistFinder(PackageIndex index) {
     }
   }
 
-  /// Whether a line allows a wheel, and no sdist. The index is asked only if the line names no
+  /// The names of the wheels that a line allows. The index is asked only if the line names no
   /// files.
-  public boolean hasOnlyWheels(RequirementLine line) {
+  public List<String> wheels(RequirementLine line) {
     if (!line.files().isEmpty() || !(line.target() instanceof Target.Named(Requirement named))) {
-      return line.listsOnlyWheels();
+      return Stream.concat(
+              line.target().fileName().stream(), line.files().stream().map(LockedFile::name))
+          .filter(ArchiveName::isWheel)
+          .toList();
     }
     Predicate<DistributionFile> allowed =
         file ->
             file.version(named.name()).filter(line.target()::allows).isPresent()
                 && file.mayHave(line.hashes());
-    if (index.linked(named.name()).stream().filter(allowed).anyMatch(file -> !file.isWheel())) {
-      return false;
-    }
+    List<DistributionFile> linked = index.linked(named.name());
     List<DistributionFile> files =
-        index.project(named.name()).stream()
-            .flatMap(project -> project.files().stream())
-            .filter(allowed)
-            .toList();
-    return !files.isEmpty() && files.stream().allMatch(DistributionFile::isWheel);
+        linked.stream().anyMatch(allowed)
+            ? linked
+            : index.project(named.name()).map(Project::files).orElse(List.of());
+    return files.stream()
+        .filter(DistributionFile::isWheel)
+        .filter(allowed)
+        .map(DistributionFile::filename)
+        .toList();
   }
 
   /// The advice for a package that cannot be built.

@@ -13,7 +13,6 @@ import org.asaman.engine.exec.Action;
 import org.asaman.engine.exec.Command;
 import org.asaman.engine.exec.Toolchains;
 import org.asaman.engine.exec.Tree;
-import org.asaman.engine.fetch.SourcePackage;
 import org.asaman.engine.frontend.BuildActions;
 import org.asaman.engine.frontend.BuildVariables;
 import org.asaman.engine.frontend.BuildVariant;
@@ -21,6 +20,8 @@ import org.asaman.engine.store.Resource;
 import org.asaman.engine.store.Store;
 import org.asaman.engine.system.TargetSystem;
 import org.asaman.engine.toolchain.PackagePins;
+import org.asaman.formats.digest.Digest;
+import org.asaman.formats.requirements.Release;
 import tools.jackson.databind.json.JsonMapper;
 
 /// The action that runs `load.py`. In a hermetic build it has the shared root, without the
@@ -37,22 +38,84 @@ public record LoadAction(Store store, TargetSystem system, BuildActions actions)
   private static final List<String> OF_SYSTEM =
       List.of("libGL.so*", "libEGL.so*", "libOpenCL.so*", "libvulkan.so*", "libnsl.so.1");
 
+  /// What the manylinux tags promise beside those, and a root may lack.
+  private static final List<String> OF_MANYLINUX =
+      Stream.of(
+              "X11",
+              "Xext",
+              "Xrender",
+              "ICE",
+              "SM",
+              "glib-2.0",
+              "gobject-2.0",
+              "gthread-2.0",
+              "expat",
+              "atomic")
+          .map("lib%s.so*"::formatted)
+          .toList();
+
+  /// The wheel to try.
+  ///
+  /// @param copied its machine code that may be for other systems
+  /// @param selfContained whether it must bring each library that it does not leave to the system
+  private record Wheel(
+      Release release,
+      Digest digest,
+      List<String> copied,
+      boolean selfContained,
+      List<String> leftToSystem) {}
+
   Action of(
       BuiltWheel wheel,
       RunWheels.Dependencies dependencies,
       Optional<List<String>> imports,
       Toolchains tools) {
-    SourcePackage source = wheel.source();
+    return of(
+        new Wheel(
+            wheel.release(),
+            wheel.digest(),
+            wheel.copied(),
+            system.bundlesLibraries(),
+            system.leftToSystem(wheel.source())),
+        dependencies,
+        imports,
+        tools);
+  }
+
+  Action ofPublished(
+      Release release,
+      Digest wheel,
+      RunWheels.Dependencies dependencies,
+      Optional<List<String>> imports,
+      Toolchains tools) {
+    return of(
+        new Wheel(
+            release,
+            wheel,
+            List.of(),
+            false,
+            Stream.concat(OF_MANYLINUX.stream(), Stream.of("libcuda.so*", "libnvidia-*")).toList()),
+        dependencies,
+        imports,
+        tools);
+  }
+
+  private Action of(
+      Wheel wheel,
+      RunWheels.Dependencies dependencies,
+      Optional<List<String>> imports,
+      Toolchains tools) {
     Map<String, Object> request = new TreeMap<>();
     request.put("imports", imports);
     request.put("copied", wheel.copied());
     request.put("lacks-dependencies", !dependencies.absent().isEmpty());
-    request.put("every-linux", system.bundlesLibraries() ? EVERY_LINUX : "");
+    request.put("every-linux", wheel.selfContained() ? EVERY_LINUX : "");
     request.put(
         "system-libraries",
-        Stream.concat(system.leftToSystem(source).stream(), OF_SYSTEM.stream()).toList());
+        Stream.concat(wheel.leftToSystem().stream(), OF_SYSTEM.stream()).toList());
+
     request.put("seconds", IMPORT_LIMIT.toSeconds());
-    String work = BuildVariables.workingDirectory(source);
+    String work = BuildVariables.workingDirectory(wheel.release(), BuildVariant.NONE);
     Tree root = new Tree();
     root.file(
         work + "/request.json", store.put(JsonMapper.shared().writeValueAsBytes(request)), false);
@@ -72,14 +135,14 @@ public record LoadAction(Store store, TargetSystem system, BuildActions actions)
             system
                 .python()
                 .libraryPath()
-                .addTo(actions.fixed().usual(source.release(), BuildVariant.NONE)),
+                .addTo(actions.fixed().usual(wheel.release(), BuildVariant.NONE)),
             work,
             List.of(BuildActions.OUTPUT));
     return new Action(
         store.put(command.toBytes()),
         root.store(store),
         actions.salt(tools),
-        actions.conditions(source.with(PackagePins.NONE), BuildVariant.NONE),
+        actions.conditions(PackagePins.NONE, BuildVariant.NONE),
         IMPORT_LIMIT.multipliedBy(5));
   }
 }

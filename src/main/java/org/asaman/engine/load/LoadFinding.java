@@ -12,7 +12,7 @@ record LoadFinding(Kind kind, String where, String what) {
   /// Each has its sentence, with `where` and `what`.
   enum Kind {
     CRASH("import %s crashes with %s"),
-    EMBEDS_PYTHON("%s embeds Python, but has no link to libpython (undefined symbol %s)"),
+    EMBEDS_PYTHON("%s embeds Python (%s)"),
     LIBRARY("%s needs the missing library %s"),
     SYMBOL("%s has the undefined symbol %s"),
     /// A dependency could define it.

@@ -12,30 +12,42 @@ import org.asaman.engine.fetch.SourcePackage;
 import org.asaman.engine.frontend.ActionRunner;
 import org.asaman.engine.frontend.Backend;
 import org.asaman.engine.frontend.BuildLogs;
+import org.asaman.engine.frontend.Hint;
 import org.asaman.engine.index.SdistFinder;
 import org.asaman.engine.platform.SystemPackages;
 import org.asaman.engine.process.OperatingSystem;
 import org.asaman.engine.store.Store;
 import org.asaman.engine.system.TargetSystem;
 import org.asaman.engine.toolchain.BuildRules;
-import org.asaman.engine.toolchain.PackagePins;
+import org.asaman.formats.archive.ZipArchive;
+import org.asaman.formats.config.Config;
+import org.asaman.formats.config.InstallerSettings;
+import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.problem.SetupException;
 import org.asaman.formats.problem.Wording;
 import org.asaman.formats.requirements.ProjectName;
+import org.asaman.formats.requirements.Release;
 import org.asaman.formats.toml.TomlText;
 import org.asaman.formats.wheel.BundledLibrary;
 import org.asaman.formats.wheel.PublishedFiles;
+import org.asaman.formats.wheel.WheelName;
 import tools.jackson.databind.JsonNode;
 
 /// Tries a wheel before it is handed out, and decides whether a failure is the wheel's own fault.
+///
+/// @param configs the user's settings
 public record LoadTest(
     Store store,
     TargetSystem system,
     LoadAction actions,
     ActionRunner runner,
     BuildLogs logs,
+    List<Config> configs,
     Listener listener) {
+  /// The most bytes of a published wheel and its dependencies. The test unpacks them into memory.
+  private static final long LARGEST = 300_000_000;
+
   /// The result, with the error of a wheel that must not be handed out.
   public record Tried(LoadResult result, Optional<Problem> refusal) {}
 
@@ -56,47 +68,14 @@ public record LoadTest(
             .under(source.config(), source.installer(), source.release())
             .wheel()
             .imports();
-    Action action = actions.of(wheel, dependencies, imports, runner.toolchains());
-    Optional<ActionResult> cached = runner.cache().get(action);
-    ActionResult result;
-    try {
-      result =
-          cached.isPresent()
-              ? cached.get()
-              : runner.execute(source.with(PackagePins.NONE), "load", action, Optional.empty());
-    } catch (SetupException e) {
-      if (!(e.fault().problem() instanceof Problem.NoSandbox)) {
-        throw e;
-      }
-      // A run that takes all wheels from a server's cache needs no sandbox.
-      return notTried(source, "this machine has no sandbox", List.of(), true);
+    Answer answer =
+        ask(wheel.release(), actions.of(wheel, dependencies, imports, runner.toolchains()));
+    if (answer.obstacle().isPresent()) {
+      return notTried(source.release(), answer.obstacle().get(), List.of(), answer.log().isEmpty());
     }
-    JsonNode answer = Backend.json(result, LoadAction.ANSWER, store).orElse(null);
-    if (answer == null) {
-      listener.on(new Event.Provisional());
-      return notTried(
-          source,
-          "the test itself ended with the exit code "
-              + result.exitCode()
-              + "; see "
-              + logs.keep(source, result),
-          List.of(),
-          false);
-    }
-    List<String> imported =
-        answer.path("imported").valueStream().map(name -> name.asString("")).toList();
-    List<LoadFinding> findings =
-        answer.path("findings").valueStream().map(LoadFinding::read).toList();
-    // A busy machine may be faster next time, and the user may install a library that this one
-    // lacks.
-    if (findings.stream()
-        .anyMatch(one ->
-            one.kind() == LoadFinding.Kind.TIMEOUT
-                || (system.root().isEmpty() && one.kind().isOfLibrary()))) {
-      listener.on(new Event.Provisional());
-    } else if (cached.isEmpty()) {
-      runner.cache().put(action, result);
-    }
+    List<String> imported = answer.imported();
+    List<LoadFinding> findings = answer.findings();
+
     boolean complete =
         dependencies.absent().isEmpty()
             && findings.stream().noneMatch(one -> one.kind() == LoadFinding.Kind.SYSTEM_LIBRARY);
@@ -107,16 +86,14 @@ public record LoadTest(
       LoadResult fails = new LoadResult(LoadResult.Status.FAILS, fault.get().toString(), imported);
       String what = "does not load: " + fault.get();
       if (system.rules().requiresLoading() && !switchedOff) {
+        Hint hint = wayForward(fault.get(), source);
         return new Tried(
             fails,
             Optional.of(
                 new Problem.BuildFailed(
-                    source.subject(),
-                    what,
-                    List.of(),
-                    result.log().size() == 0 ? "" : logs.keep(source, result).toString(),
-                    wayForward(fault.get(), source))));
+                    source.subject(), what, List.of(), answer.log(), hint.text(), hint.advice())));
       }
+
       listener.on(
           new Event.Warning(
               source.subject()
@@ -130,35 +107,147 @@ public record LoadTest(
     }
     if (findings.isEmpty()) {
       return switchedOff
-          ? notTried(source, "the setting 'imports' names no module", imported, true)
+          ? notTried(source.release(), "the setting 'imports' names no module", imported, true)
           : new Tried(new LoadResult(LoadResult.Status.LOADS, "", imported), Optional.empty());
     }
-    LoadFinding first = findings.getFirst();
-    String absent =
-        dependencies.absent().isEmpty()
-            ? ""
-            : " (this run has no "
-                + Wording.some(dependencies.absent().stream().map(ProjectName::value).toList(), 5)
-                + ")";
     return notTried(
-        source,
-        first + absent,
+        source.release(),
+        findings.getFirst() + absent(dependencies),
         imported,
-        first.kind() == LoadFinding.Kind.SYSTEM_LIBRARY
-            || (first.kind() == LoadFinding.Kind.DEPENDENCY && !complete));
+        isExpected(findings.getFirst(), complete));
   }
 
-  /// @param expected whether the user's own input explains it
-  private Tried notTried(
-      SourcePackage source, String reason, List<String> imported, boolean expected) {
-    String text = source.subject() + ": not tried, as " + reason;
+  /// Tries a published wheel with machine code. Nobody here can mend it, so a finding is only a
+  /// warning.
+  public void runPublished(WheelName name, Digest wheel, RunWheels wheels)
+      throws InterruptedException {
+    Release release = name.release();
+    Optional<List<String>> imports =
+        configs.stream()
+            .map(config ->
+                BuildRules.NEWEST
+                    .defaults()
+                    .under(
+                        config.of(release.name(), release.version()),
+                        InstallerSettings.NONE,
+                        release))
+            .flatMap(config -> config.wheel().imports().stream())
+            .findFirst();
+    if (OperatingSystem.current() != OperatingSystem.LINUX
+        || imports
+            .map(List::isEmpty)
+            .orElseGet(() ->
+                !new PublishedFiles(ZipArchive.names(store.path(wheel)).orElse(List.of()))
+                    .hasMachineCode())) {
+      return;
+    }
+    RunWheels.Dependencies dependencies = wheels.of(release, wheel);
+    if (wheel.size() + dependencies.present().values().stream().mapToLong(Digest::size).sum()
+        > LARGEST) {
+      Tried _ =
+          notTried(
+              release,
+              "it has more than " + Wording.megabytes(LARGEST) + " with its dependencies",
+              List.of(),
+              true);
+      return;
+    }
+    Answer answer =
+        ask(
+            release,
+            actions.ofPublished(release, wheel, dependencies, imports, runner.toolchains()));
+    listener.on(new Event.Waiting(release.subject()));
+    answer.obstacle().ifPresent(why -> notTried(release, why, List.of(), true));
+    answer.findings().stream()
+        .findFirst()
+        .ifPresent(first -> {
+          String what = first + absent(dependencies);
+          if (isExpected(first, dependencies.absent().isEmpty())) {
+            Tried _ = notTried(release, what, List.of(), true);
+          } else {
+            listener.on(
+                new Event.Warning(
+                    "%s: the published %s does not load: %s; check that it works for you"
+                        .formatted(release.subject(), name.fileName(), what)));
+          }
+        });
+  }
+
+  /// What the sandbox found.
+  ///
+  /// @param obstacle why it found nothing out
+  /// @param log the file with what the test printed, if anything
+  private record Answer(
+      List<String> imported, List<LoadFinding> findings, Optional<String> obstacle, String log) {
+    static Answer none(String obstacle, String log) {
+      return new Answer(List.of(), List.of(), Optional.of(obstacle), log);
+    }
+  }
+
+  private Answer ask(Release release, Action action) throws InterruptedException {
+    Optional<ActionResult> cached = runner.cache().get(action);
+    ActionResult result;
+    try {
+      result =
+          cached.isPresent() ? cached.get() : runner.execute(release.subject(), "load", action);
+    } catch (SetupException e) {
+      if (!(e.fault().problem() instanceof Problem.NoSandbox)) {
+        throw e;
+      }
+      // A run that takes all wheels from a server's cache needs no sandbox.
+      return Answer.none("this machine has no sandbox", "");
+    }
+    JsonNode answer = Backend.json(result, LoadAction.ANSWER, store).orElse(null);
+    if (answer == null) {
+      listener.on(new Event.Provisional());
+      String log = logs.keep(release, result).toString();
+      return Answer.none(
+          "the test itself ended with the exit code " + result.exitCode() + "; see " + log, log);
+    }
+    List<LoadFinding> findings =
+        answer.path("findings").valueStream().map(LoadFinding::read).toList();
+    // A busy machine may be faster next time, and the user may install a library that this one
+    // lacks.
+    if (findings.stream()
+        .anyMatch(one ->
+            one.kind() == LoadFinding.Kind.TIMEOUT
+                || (system.root().isEmpty() && one.kind().isOfLibrary()))) {
+      listener.on(new Event.Provisional());
+    } else if (cached.isEmpty()) {
+      runner.cache().put(action, result);
+    }
+    return new Answer(
+        answer.path("imported").valueStream().map(name -> name.asString("")).toList(),
+        findings,
+        Optional.empty(),
+        findings.isEmpty() || result.log().size() == 0
+            ? ""
+            : logs.keep(release, result).toString());
+  }
+
+  private static String absent(RunWheels.Dependencies dependencies) {
+    return dependencies.absent().isEmpty()
+        ? ""
+        : " (this run has no "
+            + Wording.some(dependencies.absent().stream().map(ProjectName::value).toList(), 5)
+            + ")";
+  }
+
+  /// Whether the user's own input explains it.
+  private static boolean isExpected(LoadFinding finding, boolean complete) {
+    return finding.kind() == LoadFinding.Kind.SYSTEM_LIBRARY
+        || (finding.kind() == LoadFinding.Kind.DEPENDENCY && !complete);
+  }
+
+  private Tried notTried(Release release, String reason, List<String> imported, boolean expected) {
+    String text = release.subject() + ": not tried, as " + reason;
     listener.on(
         expected
             ? new Event.Note(text)
             : new Event.Warning(
                 text
                     + "; check that it works for you"
-                    + system.rules().defaults().reasons(source.release()).stream()
+                    + system.rules().defaults().reasons(release).stream()
                         .findFirst()
                         .map(". "::concat)
                         .orElse("")));
@@ -192,14 +281,25 @@ public record LoadTest(
         .findFirst();
   }
 
-  private String wayForward(LoadFinding fault, SourcePackage source) {
+  private Hint wayForward(LoadFinding fault, SourcePackage source) {
+    return Optional.of(fault)
+        .filter(one ->
+            one.kind() == LoadFinding.Kind.SYMBOL
+                || one.kind() == LoadFinding.Kind.SHARED_SYMBOL
+                || one.kind() == LoadFinding.Kind.LOADER)
+        .map(one -> logs.explain(source, one.toString()).hint())
+        .filter(hint -> hint.advice().isPresent())
+        .orElseGet(() -> Hint.of(byHand(fault, source)));
+  }
+
+  private String byHand(LoadFinding fault, SourcePackage source) {
     String published =
         source.isOwnProject() ? "correct its build" : SdistFinder.takeWheel(source.name().value());
+
     String leave = "system-libraries = " + TomlText.array(List.of(fault.what()));
     return switch (fault.kind()) {
       case EMBEDS_PYTHON ->
-          "no wheel can bring Python, so take the shared libpython of the system that runs it"
-              + source.advice("system-libraries = [\"libpython3*\"]");
+          "such a program fits only the Python that built it; take another server or tool, or build with this machine's Python by the setting hermetic = false";
       case LIBRARY ->
           "copy it to where the package looks for it"
               + source.advice(

@@ -39,9 +39,13 @@ public final class RunWheels {
   }
 
   public Dependencies of(BuiltWheel wheel) {
+    return of(wheel.release(), wheel.digest());
+  }
+
+  public Dependencies of(Release release, Digest wheel) {
     Dependencies found = new Dependencies(new TreeMap<>(), new TreeSet<>());
     Set<Requirement> seen = new HashSet<>();
-    Deque<Requirement> open = new ArrayDeque<>(requirements(wheel.digest(), Set.of()));
+    Deque<Requirement> open = new ArrayDeque<>(requirements(wheel, Set.of()));
     while (!open.isEmpty()) {
       Requirement one = open.remove();
       if (seen.add(one)) {
@@ -58,7 +62,7 @@ public final class RunWheels {
                 () -> found.absent().add(one.name()));
       }
     }
-    found.present().remove(wheel.release().name());
+    found.present().remove(release.name());
     return found;
   }
 

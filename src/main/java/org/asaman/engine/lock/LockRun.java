@@ -2,8 +2,8 @@ package org.asaman.engine.lock;
 
 import static org.asaman.formats.problem.AsamanException.refuseIf;
 
-import java.time.Instant;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.Deque;
 import java.util.LinkedHashMap;
@@ -13,88 +13,140 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.stream.Stream;
-import org.asaman.engine.builder.BuildTools;
-import org.asaman.engine.builder.PackageSources;
 import org.asaman.engine.builder.PublishedWheels;
-import org.asaman.engine.environment.BuildPin;
-import org.asaman.engine.environment.BuildRequirements;
-import org.asaman.engine.event.Event;
-import org.asaman.engine.event.Listener;
 import org.asaman.engine.fetch.SdistRequest;
-import org.asaman.engine.fetch.SourcePackage;
-import org.asaman.engine.fetch.Sources;
-import org.asaman.engine.frontend.Frontend;
-import org.asaman.engine.frontend.PackageCrates;
 import org.asaman.engine.index.DistributionFile;
 import org.asaman.engine.lockfile.BuildLock;
 import org.asaman.engine.lockfile.LockMaker;
 import org.asaman.engine.lockfile.LockedPackage;
 import org.asaman.engine.lockfile.LockedRequirement;
+import org.asaman.engine.output.WheelOutput;
 import org.asaman.engine.plan.LockPlan;
 import org.asaman.engine.plan.PackagePlan;
 import org.asaman.engine.plan.Pins;
+import org.asaman.engine.plan.PublishedPlan;
 import org.asaman.engine.process.Parallel;
 import org.asaman.engine.process.ValueOrProblem;
+import org.asaman.engine.run.Outcome;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.requirements.Hash;
 import org.asaman.formats.requirements.Release;
+import org.asaman.formats.wheel.WheelName;
 
 /// Makes the lock of a requirements file: asks every backend, and if the chain is wanted that of
-/// every build requirement, of theirs, and so on. Only build tools without a wheel are built.
+/// every build requirement, of theirs, and so on.
 public final class LockRun {
   private final SortedMap<Release, LockedPackage> packages = new TreeMap<>();
-
-  /// The files of all build requirements that were found so far.
-  private final Map<Release, LockedRequirement> requirements = new ConcurrentHashMap<>();
-
   private final LockPlan plan;
-  private final Sources archives;
-  private final PackageSources sources;
-  private final BuildTools tools;
-  private final Frontend frontend;
+  private final PackagePinner pinner;
   private final PublishedWheels publishedWheels;
-  private final LockEntries entries;
-  private final Listener listener;
 
-  public LockRun(
-      LockPlan plan,
-      Sources archives,
-      PackageSources sources,
-      BuildTools tools,
-      Frontend frontend,
-      PublishedWheels publishedWheels,
-      LockEntries entries,
-      Listener listener) {
+  public LockRun(LockPlan plan, PackagePinner pinner, PublishedWheels publishedWheels) {
     this.plan = plan;
-    this.archives = archives;
-    this.sources = sources;
-    this.tools = tools;
-    this.frontend = frontend;
+    this.pinner = pinner;
     this.publishedWheels = publishedWheels;
-    this.entries = entries;
-    this.listener = listener;
   }
 
-  private record Fetched(SdistRequest wanted, SourcePackage source) {}
-
-  /// Makes the lock, or throws with every problem of every package.
-  public BuildLock run() throws InterruptedException {
-
-    listener.on(new Event.Planned(plan.unlocked().packages().size()));
-    for (LockedPackage kept : plan.requested()) {
-      packages.put(kept.release(), kept.withRequested(true));
+  /// What a run gave.
+  ///
+  /// @param lock empty if a package could not be pinned
+  /// @param outcomes each wheel, and each failure
+  public record Result(Optional<BuildLock> lock, List<Outcome> outcomes) {
+    /// Throws with every problem of every package.
+    public BuildLock orThrow() {
+      AsamanException.throwIfAny(
+          Outcome.failures(outcomes).stream().map(Outcome.Failed::problem).toList());
+      return lock.orElseThrow();
     }
-    List<DistributionFile> published = publishedWheels.fetchAll(plan.unlocked().published());
-    lock(plan.unlocked().packages().stream().map(PackagePlan::wanted).toList());
-    for (List<SdistRequest> chain = missing(); !chain.isEmpty(); chain = missing()) {
-      listener.on(new Event.Planned(chain.size()));
-      lock(chain);
+  }
+
+  /// Pins the packages. Without `builds`, it builds only tools that have no wheel.
+  public Result run(Optional<PackagePinner.Builds> builds, int atOnce) throws InterruptedException {
+    for (PackagePlan kept : plan.requested()) {
+      LockedPackage entry = kept.locked().orElseThrow().entry();
+      packages.put(entry.release(), entry.withRequested(true));
     }
+    List<PackagePlan> wanted = new ArrayList<>(plan.unlocked().packages());
+    builds.ifPresent(some ->
+        plan.requested().stream().filter(one -> isBuiltNow(one, some)).forEach(wanted::add));
+    List<PublishedPlan> taken = plan.unlocked().published();
+    List<ValueOrProblem<DistributionFile>> published = new ArrayList<>();
+    List<PackagePinner.Pinned> pinned = new ArrayList<>();
+    Parallel.together(
+        () -> published.addAll(publishedWheels.fetchEach(taken)),
+        () -> pinned.addAll(pin(wanted, builds, atOnce)));
+
+    for (List<PackagePlan> chain = missing();
+        isComplete(pinned) && !chain.isEmpty();
+        chain = missing()) {
+      pinned.addAll(pin(chain, Optional.empty(), atOnce));
+    }
+
+    List<WheelOutput.Pending> pending = new ArrayList<>();
+    pinned.forEach(one -> one.outcome().ifPresent(pending::add));
+    List<PublishedPlan> fetched = new ArrayList<>();
+    for (int i = 0; i < taken.size(); i++) {
+      PublishedPlan one = taken.get(i);
+      published
+          .get(i)
+          .problem()
+          .ifPresent(problem -> pending.add(() -> WheelOutput.failure(one, problem)));
+      published
+          .get(i)
+          .value()
+          .filter(file ->
+              builds
+                  .filter(some -> some.wants(WheelName.parse(file.filename()).release()))
+                  .isPresent())
+          .ifPresent(
+              file -> fetched.add(new PublishedPlan(one.line(), Optional.of(file), one.lock())));
+    }
+    List<DistributionFile> files = published.stream().flatMap(one -> one.value().stream()).toList();
+    return new Result(
+        isComplete(pinned) && files.size() == taken.size()
+            ? Optional.of(make(files))
+            : Optional.empty(),
+        builds.isPresent()
+            ? builds.get().output().finish(pending, fetched, atOnce)
+            : Parallel.fetch(pending, WheelOutput.Pending::finish));
+  }
+
+  private static boolean isComplete(List<PackagePinner.Pinned> pinned) {
+    return pinned.stream().allMatch(one -> one.entry().isPresent());
+  }
+
+  /// A tool that is built from source may get new pins in this run. So its users wait for the new
+  /// lock.
+  private static boolean isBuiltNow(PackagePlan kept, PackagePinner.Builds builds) {
+    Pins.Locked pins = kept.locked().orElseThrow();
+    return builds.wants(pins.entry().release())
+        && pins.entry().buildRequirements().stream()
+            .noneMatch(tool -> pins.lock().requirement(tool).isSource());
+  }
+
+  private List<PackagePinner.Pinned> pin(
+      List<PackagePlan> wanted, Optional<PackagePinner.Builds> builds, int atOnce)
+      throws InterruptedException {
+    List<PackagePinner.Pinned> pinned =
+        pinner.pin(
+            wanted,
+            builds,
+            packages.values().stream()
+                .flatMap(one -> one.sdist().uploadTime().stream())
+                .max(Comparator.naturalOrder()),
+            atOnce);
+    pinned.stream()
+        .flatMap(one -> one.entry().stream())
+        .forEach(entry -> packages.merge(entry.release(), entry, (a, b) -> a.requested() ? a : b));
+    return pinned;
+  }
+
+  private BuildLock make(List<DistributionFile> published) {
     SortedMap<Release, LockedRequirement> files = new TreeMap<>(plan.old());
-    requirements.forEach((release, now) -> files.merge(release, now, LockedRequirement::with));
+    pinner
+        .requirements()
+        .forEach((release, now) -> files.merge(release, now, LockedRequirement::with));
     return LockMaker.make(
             plan.unlocked().python(),
             plan.fromSource(),
@@ -107,8 +159,8 @@ public final class LockRun {
   }
 
   /// The build requirements that have no package yet; those that were locked before are kept.
-  private List<SdistRequest> missing() {
-    Map<Release, SdistRequest> missing = new LinkedHashMap<>();
+  private List<PackagePlan> missing() {
+    Map<Release, PackagePlan> missing = new LinkedHashMap<>();
     Deque<LockedPackage> users = new ArrayDeque<>(packages.values());
     while (!users.isEmpty()) {
       for (Release release : users.remove().buildRequirements()) {
@@ -141,107 +193,33 @@ public final class LockRun {
   }
 
   private LockedRequirement requirement(Release release) {
-    return Objects.requireNonNull(requirements.getOrDefault(release, plan.old().get(release)));
+    return Objects.requireNonNull(
+        pinner.requirements().getOrDefault(release, plan.old().get(release)));
   }
 
-  private SdistRequest forBuild(Release release) {
+  private PackagePlan forBuild(Release release) {
     LockedRequirement requirement = requirement(release);
     List<Hash> hashes =
         requirement.files().stream()
             .filter(file -> !file.isWheel())
             .flatMap((DistributionFile file) -> file.hashes().stream())
             .toList();
-    return new SdistRequest.ForBuild(
-        release,
-        hashes,
-        plan.config(),
-        requirement.files().stream().findFirst().filter(_ -> requirement.isSource()));
-  }
-
-  private void lock(List<SdistRequest> wanted) throws InterruptedException {
-    List<ValueOrProblem<Fetched>> fetched =
-        Parallel.fetch(wanted, want -> attempt(want, "fetch", () -> fetch(want)));
-    List<Fetched> read = fetched.stream().flatMap(result -> result.value().stream()).toList();
-    Optional<Instant> newest =
-        Stream.concat(
-                packages.values().stream().flatMap(p -> p.sdist().uploadTime().stream()),
-                read.stream().flatMap(one -> one.source().sdist().uploadTime().stream()))
-            .max(Comparator.naturalOrder());
-    List<ValueOrProblem<LockedPackage>> locked =
-        Parallel.build(
-            plan.unlocked().request().settings().jobs(),
-            read,
-            one -> attempt(one.wanted(), "ask", () -> lock(one, newest)));
-    ValueOrProblem.requireAll(Stream.concat(fetched.stream(), locked.stream()));
-    locked.stream()
-        .flatMap(result -> result.value().stream())
-        .forEach(entry -> packages.merge(entry.release(), entry, (a, b) -> a.requested() ? a : b));
-  }
-
-  /// Runs a step. Its error names the line that asks for the package.
-  private <T> ValueOrProblem<T> attempt(
-      SdistRequest wanted, String phase, ValueOrProblem.Step<T> step) throws InterruptedException {
-    listener.on(new Event.Phase(wanted.subject(), phase));
-    ValueOrProblem<T> result = ValueOrProblem.of(wanted.subject(), listener, step);
-    return new ValueOrProblem<>(result.value(), result.problem().map(wanted::located));
-  }
-
-  private PackagePlan unpinned(SdistRequest wanted) {
-    return new PackagePlan(
-        wanted, new Pins.None(), plan.unlocked().inputs().getFirst().installer());
-  }
-
-  private Fetched fetch(SdistRequest wanted) throws InterruptedException {
-    if (wanted instanceof SdistRequest.ForBuild build && build.hashes().isEmpty()) {
+    if (hashes.isEmpty()) {
       throw new AsamanException(
-          new Problem.NotFound(
-              "source distribution of " + build.release().subject(),
-              "on the index",
-              "use its wheel with --allow-binary " + build.release().name()));
+          new Problem.ForBuild(
+              release.subject(),
+              new Problem.NotFound(
+                  "source distribution of " + release.subject(),
+                  "on the index",
+                  "use its wheel with --allow-binary " + release.name())));
     }
-    SourcePackage source = sources.fitting(sources.read(unpinned(wanted)));
-    listener.on(new Event.Waiting(wanted.subject()));
-    return new Fetched(wanted, source);
-  }
-
-  /// Asks the package's backend and locks what it needs.
-  private LockedPackage lock(Fetched fetched, Optional<Instant> newest)
-      throws InterruptedException {
-    PackagePlan open = unpinned(fetched.wanted());
-    SourcePackage source = sources.withPins(open, fetched.source());
-    Frontend.Attempt attempt =
-        frontend.ask(source, tools.of(open, source, newest, tools.wheels(open), true));
-    BuildRequirements resolved = attempt.requirements();
-    resolved
-        .dateWarnings(archives.index())
-        .forEach(warning -> listener.on(new Event.Warning(source.subject() + ": " + warning)));
-    for (BuildPin pin : resolved.pins()) {
-      if (!requirements.containsKey(pin.release())) {
-        requirements.put(pin.release(), entries.requirement(source, pin));
-      }
-    }
-    LockedPackage entry =
-        new LockedPackage(
-            source.release(),
-            Optional.of(
-                entries.sdist(
-                    source,
-                    fetched.wanted() instanceof SdistRequest.Line line
-                        ? Optional.of(line.line())
-                        : Optional.empty())),
-            !(fetched.wanted() instanceof SdistRequest.ForBuild),
-            resolved.asOf(),
-            resolved.undated(),
-            source.buildSystem().backend(),
-            source.buildSystem().backendPath(),
-            source.requires(),
-            attempt.dynamic(),
-            resolved.pins().stream().map(BuildPin::release).toList(),
-            source.config().facts(),
-            PackageCrates.locked(attempt.crates(), archives.store()),
-            source.pins(),
-            source.installer());
-    listener.on(new Event.Finished(fetched.wanted().subject(), Event.Outcome.LOCKED, ""));
-    return entry;
+    return new PackagePlan(
+        new SdistRequest.ForBuild(
+            release,
+            hashes,
+            plan.config(),
+            requirement.files().stream().findFirst().filter(_ -> requirement.isSource())),
+        new Pins.None(),
+        plan.unlocked().inputs().getFirst().installer());
   }
 }

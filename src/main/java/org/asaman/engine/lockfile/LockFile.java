@@ -101,6 +101,13 @@ public final class LockFile {
     return ProjectFiles.start(file, (int) Table.LOCK_LIMIT);
   }
 
+  /// The lock of a requirements file as it would be read from its file.
+  public static LockTargets asWritten(LockTargets lock, PackageChoice choice, Path file) {
+    Path folder = file.toAbsolutePath().resolveSibling("");
+    return new LockReader(folder, false, false)
+        .read(file.toString(), LockWriter.text(lock, choice, folder));
+  }
+
   /// Writes a lock as a whole or not at all; a file with the very same text is left alone.
   ///
   /// @return whether anything changed

@@ -88,7 +88,7 @@ public record LockSummary(
     }
   }
 
-  static LockSummary of(PackageChoice recorded, LockTargets lock) {
+  public static LockSummary of(PackageChoice recorded, LockTargets lock) {
     return new LockSummary(
         recorded,
         Optional.of(LockKind.of(lock)),

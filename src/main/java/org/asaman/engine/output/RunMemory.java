@@ -53,6 +53,7 @@ public final class RunMemory implements Listener {
   public void on(Event event) {
     switch (event) {
       case Event.Note(String text) -> said.add("N" + text);
+      case Event.Remark(String text) -> said.add("N" + text);
       case Event.Warning(String text) -> said.add("W" + text);
       case Event.Detail(String text) -> said.add("D" + text);
       case Event.Provisional _ -> provisional = true;

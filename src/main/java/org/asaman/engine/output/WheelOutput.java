@@ -2,12 +2,12 @@ package org.asaman.engine.output;
 
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
 import org.asaman.engine.builder.BuiltWheel;
 import org.asaman.engine.builder.PublishedWheels;
 import org.asaman.engine.builder.WheelBuilder;
@@ -28,6 +28,7 @@ import org.asaman.engine.store.Store;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
+import org.asaman.formats.problem.Wording;
 import org.asaman.formats.wheel.Tag;
 import org.asaman.formats.wheel.WheelName;
 
@@ -72,9 +73,22 @@ public record WheelOutput(
   /// Adds the published wheels, and then runs the load tests that had to wait.
   public List<Outcome> finish(List<Pending> built, List<PublishedPlan> wanted, int jobs)
       throws InterruptedException {
-    List<Outcome> taken = place(wanted);
-    return Stream.concat(Parallel.build(jobs, built, Pending::finish).stream(), taken.stream())
-        .toList();
+    List<Pending> all = new ArrayList<>(built);
+    place(wanted).forEach(taken -> all.add(() -> tried(taken)));
+    return Parallel.build(jobs, all, Pending::finish);
+  }
+
+  private Outcome tried(Outcome taken) throws InterruptedException {
+    if (taken instanceof Outcome.Published wheel) {
+      try {
+        loadTest.runPublished(
+            WheelName.parse(String.valueOf(wheel.file().getFileName())), wheel.digest(), wheels);
+      } catch (AsamanException e) {
+        listener.on(
+            new Event.Warning(wheel.subject() + ": not tried: " + Wording.oneLine(e.problem())));
+      }
+    }
+    return taken;
   }
 
   private List<Outcome> place(List<PublishedPlan> wanted) throws InterruptedException {
@@ -93,10 +107,15 @@ public record WheelOutput(
                 content,
                 Duration.ofNanos(System.nanoTime() - began));
           } catch (AsamanException e) {
-            return new Outcome.Failed(
-                one.subject(), e.problem(), Duration.ofNanos(System.nanoTime() - began));
+            return failure(one, e.problem());
           }
         });
+  }
+
+  /// The outcome of a published wheel that cannot be fetched.
+  public static Outcome failure(PublishedPlan wanted, Problem problem) {
+    return new Outcome.Failed(
+        wanted.subject(), wanted.line().project(), problem, Duration.ZERO, Optional.empty());
   }
 
   @Override
@@ -162,7 +181,11 @@ public record WheelOutput(
   private Outcome refused(BuiltWheel made, Problem problem, long began, Optional<LoadResult> load) {
     listener.on(new Event.Finished(made.subject(), Event.Outcome.FAILED, ""));
     return new Outcome.Failed(
-        made.subject(), problem, Duration.ofNanos(System.nanoTime() - began), load);
+        made.subject(),
+        Optional.of(made.release().name()),
+        problem,
+        Duration.ofNanos(System.nanoTime() - began),
+        load);
   }
 
   private Outcome handOut(BuiltWheel made, WheelChecks checks, long began) {

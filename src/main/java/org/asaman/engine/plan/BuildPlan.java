@@ -2,6 +2,8 @@ package org.asaman.engine.plan;
 
 import java.util.List;
 import java.util.Set;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import org.asaman.engine.index.IndexOptions;
 import org.asaman.engine.python.Interpreter;
 import org.asaman.engine.request.BuildRequest;
@@ -52,6 +54,14 @@ public record BuildPlan(
     return inputs.stream().map(RequirementsInput::config).toList();
   }
 
+  /// All that its requirements files or locks name, also for other groups and platforms.
+  public Set<ProjectName> projectsOfInputs() {
+    return inputs.stream()
+        .flatMap(input -> input.file().lines().stream())
+        .flatMap(line -> line.project().stream())
+        .collect(Collectors.toSet());
+  }
+
   /// Whether a pre-release of a project may be chosen.
   public boolean allowsPrereleases(ProjectName name) {
     return inputs.stream().anyMatch(input -> input.file().options().prereleases(name));
@@ -69,16 +79,16 @@ public record BuildPlan(
   }
 
   /// The same without some releases of its lock.
-  public BuildPlan without(Set<Release> releases) {
+  public BuildPlan without(Predicate<Release> releases) {
     return withPackages(
         packages.stream()
-            .filter(one ->
-                one.locked().filter(pins -> releases.contains(pins.entry().release())).isEmpty())
+            .filter(
+                one -> one.locked().filter(pins -> releases.test(pins.entry().release())).isEmpty())
             .toList(),
         published.stream()
             .filter(one ->
                 one.locked()
-                    .filter(wheel -> releases.contains(WheelName.parse(wheel.filename()).release()))
+                    .filter(wheel -> releases.test(WheelName.parse(wheel.filename()).release()))
                     .isEmpty())
             .toList(),
         projects);

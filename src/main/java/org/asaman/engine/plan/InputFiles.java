@@ -116,6 +116,14 @@ public final class InputFiles {
     return LockFile.write(lock, choice, file);
   }
 
+  /// Lets later plans read this lock of a requirements file, though it is not written.
+  public void stage(LockTargets lock, PackageChoice choice, Path requirements) {
+    PinFile file = lockOf(requirements).file();
+    Optional<LockTargets> read = Optional.of(LockFile.asWritten(lock, choice, file.path()));
+    locks.put(
+        file.path(), new Lock(file, () -> LockSummary.of(choice, lock), () -> read, () -> read));
+  }
+
   public List<Lock> locks(BuildRequest request) {
     return Stream.concat(
             request.requirements().stream().map(this::lockOf),

@@ -27,7 +27,7 @@ import org.asaman.formats.requirements.RequirementLine;
 ///
 /// @param unlocked the packages that the old lock does not cover, or the project with its old lock
 /// @param fromSource whether build tools are to be built from source
-/// @param requested the entries of the old lock that hold for the other lines
+/// @param requested the other lines, each with its entry of the old lock
 /// @param kept all entries of the old lock that still hold
 /// @param old the files of their build tools
 public record LockPlan(
@@ -35,7 +35,7 @@ public record LockPlan(
     PinFile file,
     boolean fromSource,
     Config config,
-    List<LockedPackage> requested,
+    List<PackagePlan> requested,
     SortedMap<Release, LockedPackage> kept,
     SortedMap<Release, LockedRequirement> old) {
   static LockPlan ofProject(
@@ -98,7 +98,7 @@ public record LockPlan(
         .forEach(entry -> kept.put(entry.release(), entry.withRequested(false)));
 
     List<PackagePlan> lines = new ArrayList<>();
-    List<LockedPackage> requested = new ArrayList<>();
+    List<PackagePlan> requested = new ArrayList<>();
     List<PublishedPlan> published = new ArrayList<>();
     for (RequirementLine line : input.lines()) {
       Optional<LockedPackage> before =
@@ -111,7 +111,11 @@ public record LockPlan(
                 renewed ? Optional.empty() : usable.map(one -> one.published().get(line)),
                 Optional.of(beside.file())));
       } else if (before.isPresent()) {
-        requested.add(before.get());
+        requested.add(
+            new PackagePlan(
+                new SdistRequest.Line(line, config, Optional.of(before.get().sdist())),
+                new Pins.Locked(beside.file(), old.orElseThrow(), before.get()),
+                input.installer()));
       } else {
         lines.add(
             new PackagePlan(

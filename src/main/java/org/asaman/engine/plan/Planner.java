@@ -231,6 +231,14 @@ public record Planner(BuildHost host, InputFiles files, Systems systems, Listene
     return locks;
   }
 
+  /// Names the settings and the words of `--upgrade` that a new lock has no use for.
+  public void warnOfUnusedNames(BuildRequest request, LockChoice choice, LockTargets lock) {
+    warnOfUnusedSettings(request, lock);
+    choice
+        .unknownUpgrades(lock, files.locks(request).getFirst().file().path())
+        .forEach(text -> listener.on(new Event.Warning(text)));
+  }
+
   /// An update can leave a setting behind, such as a patch for one version.
   public void warnOfUnusedSettings(BuildRequest request, LockTargets lock) {
     for (Path file : request.requirements()) {

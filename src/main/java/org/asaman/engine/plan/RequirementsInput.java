@@ -33,21 +33,26 @@ public record RequirementsInput(
     if (!choice.isBinary(line, config)) {
       return false;
     }
+    if (isPatched(line)) {
+      throw AsamanException.badFile(
+          config.file(),
+          "has a patch for " + line.project().orElseThrow() + ", whose published wheel is taken",
+          "remove the patch, or take the package out of only-binary");
+    }
+    return true;
+  }
+
+  /// Whether the settings have a patch that may be for this line.
+  public boolean isPatched(RequirementLine line) {
     Optional<Version> version =
         line.target() instanceof Target.Named(Requirement named)
             ? named.specifier().pin()
             : Optional.empty();
-    for (Config.Entry entry : config.entries()) {
-      if (line.project().equals(Optional.of(entry.name()))
-          && !entry.settings().patches().isEmpty()
-          && version.map(entry.versions()::contains).orElse(true)) {
-        throw AsamanException.badFile(
-            config.file(),
-            "has a patch for " + entry.name() + ", whose published wheel is taken",
-            "remove the patch, or take the package out of only-binary");
-      }
-    }
-    return true;
+    return config.entries().stream()
+        .anyMatch(entry ->
+            line.project().equals(Optional.of(entry.name()))
+                && !entry.settings().patches().isEmpty()
+                && version.map(entry.versions()::contains).orElse(true));
   }
 
   /// Every file that has a say in what is built, whether it is there or not.

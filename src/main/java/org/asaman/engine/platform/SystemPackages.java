@@ -12,7 +12,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Supplier;
-import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.asaman.engine.index.Lazy;
@@ -50,6 +49,16 @@ public record SystemPackages(Optional<Distribution> distribution) {
     Kind(String words, int column) {
       this.words = words;
       this.column = column;
+    }
+
+    /// One of this kind, within a sentence.
+    public String describe(String name) {
+      return words + name;
+    }
+
+    /// The same without its name.
+    public String noun() {
+      return this == HEADER ? "a header" : this == PROGRAM ? "a program" : "the library";
     }
 
     private String key(String name) {
@@ -123,20 +132,10 @@ public record SystemPackages(Optional<Distribution> distribution) {
         : "run asaman lock --hermetic and build again";
   }
 
-  /// What to do where something is missing.
-  ///
-  /// @param advice shows a setting in the user's file
-  public String hint(Kind kind, String name, UnaryOperator<String> advice) {
-    String what = kind.words + name;
-    if (equals(CONDA_FORGE)) {
-      return "it needs "
-          + what
-          + advice.apply(
-              find(Distribution.CONDA_FORGE, kind, name)
-                  .map(found -> "libraries = [\"" + found + "\"]")
-                  .orElse(
-                      "libraries = [\"...\"]  # the package of conda-forge that has it, unless the sdist lacks a file of its own"));
-    }
+  /// What to install on a system that lacks something.
+  public String hint(Kind kind, String name) {
+    String what = kind.describe(name);
+
     return distribution
         .flatMap(system -> find(system, kind, name).map(found -> system.command + found))
         .map(command ->

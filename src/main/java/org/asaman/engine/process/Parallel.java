@@ -11,7 +11,7 @@ import java.util.concurrent.Future;
 /// Works on many things side by side and gives the results in order; when the calling thread is
 /// interrupted, all that work are, and each ends what it started.
 public final class Parallel {
-  private static final int FETCHES_AT_ONCE = 8;
+  public static final int FETCHES_AT_ONCE = 8;
 
   private Parallel() {}
 
@@ -20,10 +20,32 @@ public final class Parallel {
     R on(T one) throws InterruptedException;
   }
 
+  /// Work without a result.
+  public interface Part {
+    void run() throws InterruptedException;
+  }
+
+  /// Runs each part on a thread of its own.
+  public static void together(Part... parts) throws InterruptedException {
+    List<Part> _ =
+        build(
+            parts.length,
+            List.of(parts),
+            part -> {
+              part.run();
+              return part;
+            });
+  }
+
   /// For work that mostly waits for others.
   public static <T, R> List<R> fetch(List<T> all, Work<T, R> work) throws InterruptedException {
     return run(
         Executors.newFixedThreadPool(FETCHES_AT_ONCE, Thread.ofVirtual().factory()), all, work);
+  }
+
+  /// The same for all at once.
+  public static <T, R> List<R> each(List<T> all, Work<T, R> work) throws InterruptedException {
+    return run(Executors.newVirtualThreadPerTaskExecutor(), all, work);
   }
 
   /// For work that starts programs, which end with the thread that started them.

@@ -116,7 +116,7 @@ public record RepairActions(
         store.put(command.toBytes()),
         root.store(store),
         actions.salt(runner.toolchains()),
-        actions.conditions(source, variant),
+        actions.conditions(source.pins(), variant),
         timeout);
   }
 

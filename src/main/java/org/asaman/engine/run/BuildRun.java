@@ -1,18 +1,15 @@
 package org.asaman.engine.run;
 
-import java.io.UncheckedIOException;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.CancellationException;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.asaman.engine.builder.BuildTools;
@@ -24,27 +21,21 @@ import org.asaman.engine.environment.ToolWheel;
 import org.asaman.engine.environment.ToolWheels;
 import org.asaman.engine.event.Event;
 import org.asaman.engine.event.Listener;
-import org.asaman.engine.fetch.SdistRequest;
 import org.asaman.engine.fetch.SourcePackage;
-import org.asaman.engine.frontend.RequirementSource;
 import org.asaman.engine.plan.PackagePlan;
-import org.asaman.engine.process.Parallel;
 import org.asaman.engine.request.Settings;
-import org.asaman.engine.system.BuildHost;
 import org.asaman.engine.system.Repair;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
-import org.asaman.formats.problem.SetupException;
 
-/// One run: fetches and reads every sdist, then builds, so many at once and each after those that
-/// it needs; no failure stops another package that does not need the one that failed.
-public final class BuildRun<T> {
-  private static final long LARGE = 256 << 10;
+/// One run: builds so many packages at once, each after those that it needs. No failure stops
+/// another package that does not need the one that failed.
+public final class BuildRun<T> implements Pipeline.Steps {
 
   private final Chain chain;
   private final Map<Integer, Ended<T>> ended = new ConcurrentHashMap<>();
 
-  private final BuildHost host;
+  private final Preparation preparation;
   private final Settings settings;
   private final PackageSources sources;
   private final BuildTools tools;
@@ -53,7 +44,7 @@ public final class BuildRun<T> {
   private final Listener listener;
 
   public BuildRun(
-      BuildHost host,
+      Preparation preparation,
       Settings settings,
       PackageSources sources,
       BuildTools tools,
@@ -61,7 +52,7 @@ public final class BuildRun<T> {
       WheelHandler<T> handler,
       Listener listener,
       List<PackagePlan> packages) {
-    this.host = host;
+    this.preparation = preparation;
     this.settings = settings;
     this.sources = sources;
     this.tools = tools;
@@ -82,34 +73,10 @@ public final class BuildRun<T> {
 
   /// Builds all that is wanted and hands it on; what that gave is in the order of the plans, and
   /// after them come the build requirements that failed.
-  public List<T> run(int atOnce, Preparation preparation) throws InterruptedException {
+  public List<T> run(int atOnce) throws InterruptedException {
     int tasks = chain.plans().size();
-    listener.on(new Event.Planned(tasks));
-    try (preparation) {
-      List<Optional<SourcePackage>> fetched =
-          Parallel.fetch(
-              IntStream.range(0, tasks).boxed().toList(),
-              task -> {
-                Optional<SourcePackage> source = fetch(task);
-                source.ifPresent(found -> prepare(task, found, preparation));
-                return source;
-              });
-      Optional<Instant> newest =
-          fetched.stream()
-              .flatMap(Optional::stream)
-              .flatMap(source -> source.sdist().uploadTime().stream())
-              .max(Comparator.naturalOrder());
-      new Schedule(
-              chain.before(),
-              task -> fetched.get(task).filter(_ -> atOnce > 1).map(BuildRun::effort).orElse(0L))
-          .run(
-              atOnce,
-              task -> {
-                if (!ended.containsKey(task)) {
-                  ended.put(task, build(task, fetched.get(task).orElseThrow(), newest));
-                }
-              });
-    }
+    new Pipeline(sources, chain.plans(), chain.before(), this, listener).run(atOnce);
+
     List<Ended<T>> all = IntStream.range(0, tasks).mapToObj(this::end).toList();
     if (settings.fromSource()) {
       report(all);
@@ -129,28 +96,22 @@ public final class BuildRun<T> {
   }
 
   /// Takes the wheel of an earlier interpreter, or else begins to get the package's tools.
-  private void prepare(int task, SourcePackage source, Preparation preparation) {
+  @Override
+  public boolean prepare(int task, SourcePackage source) {
     PackagePlan plan = chain.plans().get(task);
     Optional<T> known =
         task < chain.asked() && !chain.isNeeded(task) ? handler.known(source) : Optional.empty();
     if (known.isPresent()) {
       ended.put(task, new Ended.Known<>(known.get()));
-      return;
+      return false;
     }
     if (!chain.isForBuild(task)) {
       preparation.begin(() -> handler.expect(source));
     }
     if (chain.graph(plan).isEmpty()) {
-      preparation.begin(
-          source, () -> tools.of(plan, source, Optional.empty(), tools.wheels(plan), false));
+      preparation.begin(plan, source);
     }
-  }
-
-  /// Large sdists and the slowest backend start first, so that no processor waits for them at the
-  /// end.
-  private static long effort(SourcePackage source) {
-    boolean slow = source.buildSystem().backend().startsWith("setuptools.");
-    return source.sdist().digest().size() / LARGE + (slow ? 1 : 0);
+    return true;
   }
 
   /// Says what a chain came to: the table at the end has only what was asked for.
@@ -172,71 +133,54 @@ public final class BuildRun<T> {
                 + (binaries.isEmpty() ? "none" : String.join(", ", binaries))));
   }
 
-  private Optional<SourcePackage> fetch(int task) throws InterruptedException {
-    long began = System.nanoTime();
-    PackagePlan plan = chain.plans().get(task);
-    SdistRequest wanted = plan.wanted();
-    listener.on(new Event.Phase(wanted.subject(), "fetch"));
-    try {
-      SourcePackage source = sources.fetch(plan);
-      listener.on(new Event.Waiting(wanted.subject()));
-      return Optional.of(source);
-    } catch (SetupException e) {
-      throw e;
-    } catch (RuntimeException | OutOfMemoryError e) {
-      Problem problem = wanted.located(problem(wanted.subject(), e));
-      ended.put(task, failed(wanted.subject(), problem, began));
-      return Optional.empty();
-    }
-  }
-
-  private Ended<T> build(int task, SourcePackage source, Optional<Instant> newest)
+  @Override
+  public void work(int task, SourcePackage source, Supplier<Optional<Instant>> newest)
       throws InterruptedException {
-    long began = System.nanoTime();
     PackagePlan plan = chain.plans().get(task);
     boolean forBuild = chain.isForBuild(task);
-    Optional<Problem> needed = failedBefore(task, source);
-    if (needed.isPresent()) {
-      return failed(source.subject(), needed.get(), began);
-    }
-    try {
-      // What nobody asked for is only built to build others, and stays as it is.
-      Repair repair = forBuild ? Repair.NONE : settings.repair();
-      RequirementSource requirements = tools.of(plan, source, newest, wheels(plan, source), true);
-      BuiltWheel wheel =
-          host.alone(source.tree(), () -> builder.build(source, requirements, repair));
-      if (!forBuild) {
-        return new Ended.Built<>(wheel, Optional.of(handler.wheel(wheel)));
-      }
+    requireBuiltBefore(task, source);
+    // What nobody asked for is only built to build others, and stays as it is.
+    BuiltWheel wheel =
+        builder.buildAlone(
+            source,
+            tools.of(plan, source, newest, wheels(plan, source), true),
+            forBuild ? Repair.NONE : settings.repair(),
+            _ -> {});
+    if (forBuild) {
       Event.Outcome how = wheel.cached() ? Event.Outcome.CACHED : Event.Outcome.BUILT;
       listener.on(new Event.Finished(source.subject(), how, "for other builds"));
-      return new Ended.Built<>(wheel, Optional.empty());
-    } catch (SetupException e) {
-      throw e;
-    } catch (RuntimeException | OutOfMemoryError e) {
-      Problem problem = problem(source.subject(), e);
-      boolean located = forBuild && !(problem instanceof Problem.Bug);
-      return failed(source.subject(), located ? plan.wanted().located(problem) : problem, began);
     }
+    ended.put(
+        task,
+        new Ended.Built<>(wheel, forBuild ? Optional.empty() : Optional.of(handler.wheel(wheel))));
   }
 
-  /// What is said of a package one of whose build requirements could not be built.
-  private Optional<Problem> failedBefore(int task, SourcePackage source) {
+  @Override
+  public boolean locates(int task) {
+    return chain.isForBuild(task);
+  }
+
+  @Override
+  public void failed(int task, Outcome.Failed why) {
+    ended.put(task, new Ended.Failed<>(why));
+  }
+
+  private void requireBuiltBefore(int task, SourcePackage source) {
     List<String> failed = new ArrayList<>();
     for (int earlier : chain.before().get(task)) {
       if (end(earlier) instanceof Ended.Failed<T>(Outcome.Failed why)) {
         failed.add(why.subject());
       }
     }
-    return failed.isEmpty()
-        ? Optional.empty()
-        : Optional.of(
-            new Problem.BuildFailed(
-                source.subject(),
-                "was not built, because it needs " + String.join(", ", failed),
-                List.of(),
-                "",
-                "fix that first"));
+    if (!failed.isEmpty()) {
+      throw new AsamanException(
+          new Problem.BuildFailed(
+              source.subject(),
+              "was not built, because it needs " + String.join(", ", failed),
+              List.of(),
+              "",
+              "fix that first"));
+    }
   }
 
   /// The wheels of a package's build requirements. In a chain from source they are those built
@@ -255,23 +199,5 @@ public final class BuildRun<T> {
               return index.of(subject, pin).from(origin);
             })
         .orElse(index);
-  }
-
-  /// What ended one package; an interruption ends all.
-  private static Problem problem(String subject, Throwable failure) {
-    return switch (failure) {
-      case AsamanException known -> known.problem();
-      case CancellationException interrupted -> throw interrupted;
-      case OutOfMemoryError _ -> Problem.tooLarge(subject);
-      case UncheckedIOException io -> AsamanException.badFile(io).problem();
-      case RuntimeException bug -> new Problem.Bug(subject, bug);
-      default -> throw new IllegalStateException(failure);
-    };
-  }
-
-  private Ended<T> failed(String subject, Problem problem, long began) {
-    listener.on(new Event.Finished(subject, Event.Outcome.FAILED, ""));
-    return new Ended.Failed<>(
-        new Outcome.Failed(subject, problem, Duration.ofNanos(System.nanoTime() - began)));
   }
 }

@@ -2,10 +2,13 @@ package org.asaman.engine.run;
 
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 import org.asaman.engine.load.LoadResult;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.Problem;
+import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
 
 /// How one package of a run ended.
@@ -50,13 +53,29 @@ public sealed interface Outcome {
     };
   }
 
+  /// The failures among them. A bug of asaman is thrown.
+  static List<Failed> failures(List<Outcome> all) {
+    List<Failed> failures = new ArrayList<>();
+    for (Outcome outcome : all) {
+      if (outcome instanceof Failed failed) {
+        if (failed.problem() instanceof Problem.Bug bug) {
+          throw bug.cause();
+        }
+        failures.add(failed);
+      }
+    }
+    return failures;
+  }
+
   /// There is no wheel, and why.
   ///
+  /// @param project empty if its input names none
   /// @param load the load test, if that refused the wheel
-  record Failed(String subject, Problem problem, Duration time, Optional<LoadResult> load)
-      implements Outcome {
-    public Failed(String subject, Problem problem, Duration time) {
-      this(subject, problem, time, Optional.empty());
-    }
-  }
+  record Failed(
+      String subject,
+      Optional<ProjectName> project,
+      Problem problem,
+      Duration time,
+      Optional<LoadResult> load)
+      implements Outcome {}
 }

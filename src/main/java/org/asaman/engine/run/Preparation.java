@@ -1,15 +1,16 @@
 package org.asaman.engine.run;
 
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
-import java.util.function.Supplier;
+import org.asaman.engine.builder.BuildTools;
 import org.asaman.engine.environment.Environments;
 import org.asaman.engine.environment.ToolWheel;
 import org.asaman.engine.fetch.SourcePackage;
 import org.asaman.engine.frontend.Frontend;
-import org.asaman.engine.frontend.RequirementSource;
+import org.asaman.engine.plan.PackagePlan;
 
 /// Gets the build tools of packages ready before their turn. A build does what is still missing,
 /// and meets any failure itself.
@@ -23,28 +24,33 @@ public final class Preparation implements AutoCloseable {
   private final ExecutorService others =
       Executors.newFixedThreadPool(4, Thread.ofVirtual().factory());
 
+  private final BuildTools tools;
   private final Frontend frontend;
   private final Environments environments;
   private final boolean unpacks;
 
-  public Preparation(Frontend frontend, Environments environments, boolean unpacks) {
+  public Preparation(
+      BuildTools tools, Frontend frontend, Environments environments, boolean unpacks) {
+    this.tools = tools;
     this.frontend = frontend;
     this.environments = environments;
     this.unpacks = unpacks;
   }
 
-  void begin(SourcePackage source, Supplier<RequirementSource> from) {
+  public void begin(PackagePlan plan, SourcePackage source) {
     Future<?> _ =
         downloads.submit(() -> {
-          List<ToolWheel> tools = frontend.firstTools(source, from.get());
+          List<ToolWheel> first =
+              frontend.firstTools(
+                  source, tools.of(plan, source, Optional::empty, tools.wheels(plan), false));
           if (unpacks) {
-            Future<?> _ = unpacking.submit(() -> environments.layOutAhead(source.subject(), tools));
+            Future<?> _ = unpacking.submit(() -> environments.layOutAhead(source.subject(), first));
           }
         });
   }
 
   /// Begins other work that mostly waits for an index.
-  void begin(Runnable work) {
+  public void begin(Runnable work) {
     Future<?> _ = others.submit(work);
   }
 

@@ -3,11 +3,11 @@ package org.asaman.engine.run;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashSet;
-import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
-import java.util.function.ToLongFunction;
-import java.util.stream.IntStream;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import org.asaman.engine.process.Parallel;
 
 /// Tasks of which some must run after others: as many at once as may, and of those that can start
@@ -17,21 +17,19 @@ import org.asaman.engine.process.Parallel;
 /// before it failed.
 final class Schedule {
   private final List<Set<Integer>> before;
-  private final Set<Integer> left = new LinkedHashSet<>();
+  private final int[] lengths;
+
+  /// The effort of each task that is ready, and has not started.
+  private final SortedMap<Integer, Long> ready = new TreeMap<>();
+
   private final Set<Integer> done = new HashSet<>();
+  private int left;
 
   /// @param before for each task those that must have run; free of cycles
-  /// @param effort of tasks with chains of one length, the greatest starts first
-  Schedule(List<Set<Integer>> before, ToLongFunction<Integer> effort) {
+  Schedule(List<Set<Integer>> before) {
     this.before = before;
-    int[] lengths = chains(before);
-    IntStream.range(0, before.size())
-        .boxed()
-        .sorted(
-            Comparator.<Integer>comparingInt(task -> lengths[task])
-                .thenComparingLong(effort)
-                .reversed())
-        .forEach(left::add);
+    this.lengths = chains(before);
+    this.left = before.size();
   }
 
   /// How many tasks the longest chain has that starts with each.
@@ -48,6 +46,19 @@ final class Schedule {
       }
     }
     return lengths;
+  }
+
+  /// Lets a task start. Each task needs this or [#skip].
+  ///
+  /// @param effort of tasks with chains of one length, the greatest starts first
+  synchronized void release(int task, long effort) {
+    ready.put(task, effort);
+    notifyAll();
+  }
+
+  synchronized void skip(int task) {
+    left--;
+    finish(task);
   }
 
   /// One task's work.
@@ -76,12 +87,17 @@ final class Schedule {
 
   /// The next task that can start, waited for; -1 when there is none to come.
   private synchronized int take() throws InterruptedException {
-    while (!left.isEmpty()) {
-      for (int task : left) {
-        if (done.containsAll(before.get(task))) {
-          left.remove(task);
-          return task;
-        }
+    while (left > 0) {
+      Optional<Integer> next =
+          ready.keySet().stream()
+              .filter(task -> done.containsAll(before.get(task)))
+              .max(
+                  Comparator.<Integer>comparingInt(task -> lengths[task])
+                      .thenComparingLong(task -> ready.getOrDefault(task, 0L)));
+      if (next.isPresent()) {
+        ready.remove(next.get());
+        left--;
+        return next.get();
       }
       wait();
     }
@@ -93,8 +109,9 @@ final class Schedule {
     notifyAll();
   }
 
-  private synchronized void giveUp() {
-    left.clear();
+  /// No further task starts.
+  synchronized void giveUp() {
+    left = 0;
     notifyAll();
   }
 }

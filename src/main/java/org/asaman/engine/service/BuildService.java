@@ -18,6 +18,7 @@ import org.asaman.engine.bundle.Bundle;
 import org.asaman.engine.event.Event;
 import org.asaman.engine.event.Listener;
 import org.asaman.engine.index.PackageIndex;
+import org.asaman.engine.lock.LockRun;
 import org.asaman.engine.lockfile.BuildLock;
 import org.asaman.engine.lockfile.LockChanges;
 import org.asaman.engine.lockfile.LockTargets;
@@ -51,16 +52,15 @@ import org.asaman.engine.request.BuildRequest;
 import org.asaman.engine.request.LockChoice;
 import org.asaman.engine.request.OutputLayout;
 import org.asaman.engine.request.ServerChoice;
+import org.asaman.engine.run.NotBuilt;
 import org.asaman.engine.run.Outcome;
 import org.asaman.engine.run.WheelHandler;
-import org.asaman.engine.store.HostFiles;
 import org.asaman.engine.store.Store;
 import org.asaman.engine.system.BuildHost;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.otherlocks.Selection;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
-import org.asaman.formats.project.RealPath;
 import org.asaman.formats.requirements.Release;
 
 /// Builds wheels from source: the one way into the engine.
@@ -174,11 +174,10 @@ public final class BuildService implements AutoCloseable {
     return results;
   }
 
-  /// Builds a locked requirements file for one Python, but for the releases whose wheels are
-  /// `given`. Load tests get these too.
-  public List<Outcome> runWithout(Planner planner, BuildRequest request, Map<Release, Path> given)
+  /// Builds a part of a locked requirements file for one Python, into a folder of the cache.
+  public List<Outcome> runWithout(Planner planner, BuildRequest request, NotBuilt leftOut)
       throws InterruptedException {
-    BuildPlan plan = onePlan(planner, request).without(given.keySet());
+    BuildPlan plan = onePlan(planner, request).without(leftOut::has);
     Optional<ServerChoice.Server> server = server(plan);
     if (server.isEmpty()) {
       requireSandbox(request);
@@ -186,9 +185,7 @@ public final class BuildService implements AutoCloseable {
     try (Servers servers =
         Servers.open(server.stream().toList(), false, host, planner.listener())) {
       Wiring wiring = new Wiring(host, plan, servers.one(), false, planner.listener());
-      WheelOutput output = wiring.output(new EarlierWheels());
-      given.forEach((release, wheel) ->
-          output.wheels().add(release, HostFiles.put(RealPath.of(wheel), store())));
+      WheelOutput output = wiring.output(leftOut);
       int atOnce = atOnce(request, server);
       return output.finish(wiring.run(List.of(), atOnce, output), plan.published(), atOnce);
     }
@@ -315,26 +312,25 @@ public final class BuildService implements AutoCloseable {
     return lock(planner(request, once(shown)), request, choice);
   }
 
-  /// The same as one step of a longer run.
-  public Locked lock(Planner planner, BuildRequest request, LockChoice choice)
+  private Locked lock(Planner planner, BuildRequest request, LockChoice choice)
       throws InterruptedException {
     InputFiles.Lock before = planner.files().locks(request).getFirst();
     List<BuildLock> targets = new ArrayList<>();
     for (LockPlan plan : planner.toLock(request, choice)) {
-      targets.add(lock(plan, choice, planner.listener()));
+      targets.add(lock(plan, choice, Optional.empty(), planner.listener()).orThrow());
     }
     LockTargets lock = new LockTargets(targets);
-    planner.warnOfUnusedSettings(request, lock);
-    choice
-        .unknownUpgrades(lock, before.file().path())
-        .forEach(text -> planner.listener().on(new Event.Warning(text)));
+    planner.warnOfUnusedNames(request, choice, lock);
     return new Locked(
         lock,
         LockChanges.between(before.readable(), lock),
         planner.files().write(lock, request.packages(), before.file().path()));
   }
 
-  private BuildLock lock(LockPlan plan, LockChoice choice, Listener listener)
+  /// Pins the packages for one Python, and writes no lock. With `leftOut`, the same pass builds all
+  /// other wheels, into a folder of the cache.
+  public LockRun.Result lock(
+      LockPlan plan, LockChoice choice, Optional<NotBuilt> leftOut, Listener listener)
       throws InterruptedException {
     BuildRequest request = plan.unlocked().request();
     boolean ofProject = !request.projects().isEmpty();
@@ -343,12 +339,15 @@ public final class BuildService implements AutoCloseable {
       requireSandbox(request);
     }
     try (Servers servers = Servers.open(server.stream().toList(), false, host, listener)) {
-      BuildLock lock =
+      Wiring wiring =
           new Wiring(
-                  host, plan.unlocked(), servers.one(), ofProject || choice.isUpgrade(), listener)
-              .lock(plan);
-      new LockedSettings(store(), plan.file()).remember(lock);
-      return lock;
+              host, plan.unlocked(), servers.one(), ofProject || choice.isUpgrade(), listener);
+      LockRun.Result result =
+          ofProject
+              ? new LockRun.Result(Optional.of(wiring.lockProject(plan)), List.of())
+              : wiring.lock(plan, leftOut, atOnce(request, server));
+      result.lock().ifPresent(new LockedSettings(store(), plan.file())::remember);
+      return result;
     }
   }
 
@@ -444,7 +443,10 @@ public final class BuildService implements AutoCloseable {
   public static Listener once(Listener listener) {
     Set<Event> seen = ConcurrentHashMap.newKeySet();
     return event -> {
-      if (!(event instanceof Event.Note || event instanceof Event.Warning) || seen.add(event)) {
+      if (!(event instanceof Event.Note
+              || event instanceof Event.Remark
+              || event instanceof Event.Warning)
+          || seen.add(event)) {
         listener.on(event);
       }
     };

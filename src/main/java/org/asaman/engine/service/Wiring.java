@@ -5,6 +5,7 @@ import java.time.Clock;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.asaman.engine.builder.BuildTools;
@@ -40,6 +41,7 @@ import org.asaman.engine.load.RunWheels;
 import org.asaman.engine.lock.BundleRun;
 import org.asaman.engine.lock.LockEntries;
 import org.asaman.engine.lock.LockRun;
+import org.asaman.engine.lock.PackagePinner;
 import org.asaman.engine.lock.ProjectLock;
 import org.asaman.engine.lockfile.BuildLock;
 import org.asaman.engine.output.EarlierWheels;
@@ -64,11 +66,14 @@ import org.asaman.engine.repair.RepairTools;
 import org.asaman.engine.repair.Repairs;
 import org.asaman.engine.request.Settings;
 import org.asaman.engine.run.BuildRun;
+import org.asaman.engine.run.NotBuilt;
 import org.asaman.engine.run.Preparation;
 import org.asaman.engine.run.WheelHandler;
+import org.asaman.engine.store.HostFiles;
 import org.asaman.engine.store.Store;
 import org.asaman.engine.system.BuildHost;
 import org.asaman.engine.system.TargetSystem;
+import org.asaman.formats.project.RealPath;
 import org.asaman.formats.requirements.Version;
 
 /// Constructs the classes that carry out one plan. Each gets what it uses, and none gets this one.
@@ -128,7 +133,12 @@ final class Wiring {
     environments = new Environments(indexes.uv(), python);
     runner = new ActionRunner(system, server, archives, environments, listener);
     actions = new BuildActions(host, system, settings, plan.request().sandbox());
-    logs = new BuildLogs(store, new Lazy<>(system::packageNames), settings.isolation());
+    logs =
+        new BuildLogs(
+            store,
+            new Lazy<>(system::packageNames),
+            settings.isolation(),
+            new Lazy<>(plan::projectsOfInputs));
     crates = new PackageCrates(store, this::crates, listener);
     frontend =
         new Frontend(
@@ -164,6 +174,7 @@ final class Wiring {
         new PackageSources(archives, commits, system, listedSdists, listedTools, refresh, listener);
     builder =
         new WheelBuilder(
+            host,
             sources,
             tools,
             frontend,
@@ -193,7 +204,7 @@ final class Wiring {
   private Crates crates(SourcePackage source) {
     return new Crates(
         store,
-        () -> runner.here(source),
+        () -> runner.here(source.pins()),
         plan.python().binary().toString(),
         plan.python().libraryPath(),
         system.cargoKey(source.pins()),
@@ -243,23 +254,48 @@ final class Wiring {
     if (settings.isolation() && !plan.isLocked()) {
       indexes.configuration().begin(); // asking pip takes as long as all else where nothing changed
     }
-    return new BuildRun<>(host, settings, sources, tools, builder, handler, listener, all)
-        .run(
-            atOnce,
-            new Preparation(
-                frontend, environments, server.isEmpty() && settings.isolation() && atOnce > 1));
+    try (Preparation preparation = preparation(atOnce)) {
+      return new BuildRun<>(preparation, settings, sources, tools, builder, handler, listener, all)
+          .run(atOnce);
+    }
+  }
+
+  private Preparation preparation(int atOnce) {
+    return new Preparation(
+        tools, frontend, environments, server.isEmpty() && settings.isolation() && atOnce > 1);
   }
 
   WheelOutput output(EarlierWheels earlier) {
+    return output(settings.output(), earlier, plan.isLocked());
+  }
+
+  /// For wheels that have pins, or get them now. They go into a folder of the cache.
+  WheelOutput output(NotBuilt leftOut) {
+    WheelOutput output = output(store.temporaryFolder("wheels"), new EarlierWheels(), true);
+    leftOut
+        .given()
+        .forEach((release, wheel) ->
+            output.wheels().add(release, HostFiles.put(RealPath.of(wheel), store)));
+    return output;
+  }
+
+  private WheelOutput output(Path folder, EarlierWheels earlier, boolean locked) {
     return new WheelOutput(
         store,
-        new OutputFolder(settings.output(), settings.layout(), store),
+        new OutputFolder(folder, settings.layout(), store),
         settings.layout(),
         builder,
         new ReducedWheels(store, indexes.sdists(), system, listener),
         published,
-        new WheelWarnings(indexes.sdists(), system.rules(), plan.isLocked(), listener),
-        new LoadTest(store, system, new LoadAction(store, system, actions), runner, logs, listener),
+        new WheelWarnings(indexes.sdists(), system.rules(), locked, listener),
+        new LoadTest(
+            store,
+            system,
+            new LoadAction(store, system, actions),
+            runner,
+            logs,
+            plan.configs(),
+            listener),
         new RunWheels(store, plan.python().markers()),
         earlier,
         new Lazy<>(() -> Set.copyOf(plan.python().tags())),
@@ -298,31 +334,51 @@ final class Wiring {
         other -> new Wiring(host, other, server, false, listener).recipes(systems));
   }
 
-  BuildLock lock(LockPlan wanted) throws InterruptedException {
-    LockEntries entries =
-        new LockEntries(
-            wanted.file().path().toAbsolutePath().resolveSibling(""),
-            store,
-            archives,
-            indexes.tools(),
-            offered,
+  /// Pins the packages of a requirements file. With `leftOut`, it also builds all others.
+  LockRun.Result lock(LockPlan wanted, Optional<NotBuilt> leftOut, int atOnce)
+      throws InterruptedException {
+    try (Preparation preparation = preparation(atOnce)) {
+      PackagePinner pinner =
+          new PackagePinner(
+              sources,
+              tools,
+              frontend,
+              builder,
+              preparation,
+              entries(wanted),
+              new ConcurrentHashMap<>(),
+              listener);
+      return new LockRun(wanted, pinner, published)
+          .run(
+              leftOut.map(some -> new PackagePinner.Builds(output(some), some, settings.repair())),
+              atOnce);
+    }
+  }
+
+  BuildLock lockProject(LockPlan wanted) throws InterruptedException {
+    return new ProjectLock(
+            system,
+            settings,
+            projects(),
+            sources,
+            tools,
             sourceTools,
-            plan.python());
-    return plan.projects().isEmpty()
-        ? new LockRun(wanted, archives, sources, tools, frontend, published, entries, listener)
-            .run()
-        : new ProjectLock(
-                system,
-                settings,
-                projects(),
-                sources,
-                tools,
-                sourceTools,
-                frontend,
-                entries,
-                indexes.sdists(),
-                listener)
-            .make(plan.projects().getFirst());
+            frontend,
+            entries(wanted),
+            indexes.sdists(),
+            listener)
+        .make(plan.projects().getFirst());
+  }
+
+  private LockEntries entries(LockPlan wanted) {
+    return new LockEntries(
+        wanted.file().path().toAbsolutePath().resolveSibling(""),
+        store,
+        archives,
+        indexes.tools(),
+        offered,
+        sourceTools,
+        plan.python());
   }
 
   BundleRun bundle() {

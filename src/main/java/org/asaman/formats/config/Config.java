@@ -1,5 +1,6 @@
 package org.asaman.formats.config;
 
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -47,6 +48,13 @@ public record Config(
         List.of(),
         Optional.empty(),
         List.of());
+  }
+
+  /// The same, or `asaman.toml` as the place for settings where there is no file yet.
+  public Config orNewFile() {
+    return Files.exists(Path.of(file))
+        ? this
+        : empty(Path.of(file).resolveSibling(ConfigReader.FILE).toString());
   }
 
   /// The settings of one table, and the versions of the project that they are for.

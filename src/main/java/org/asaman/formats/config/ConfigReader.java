@@ -67,6 +67,8 @@ public record ConfigReader(Path folder) {
   /// What `[tool.asaman]` of a pyproject.toml may hold for the build backend `asaman.backend`.
   private static final List<String> BACKEND_KEYS = List.of("backend", "backend-path");
 
+  private static final String PYPROJECT_KEYS = KEYS + " " + String.join(" ", BACKEND_KEYS);
+
   /// What every build has from asaman, and what its paths depend on.
   private static final Set<String> FIXED =
       Set.of("PATH", "HOME", "TMPDIR", "SOURCE_DATE_EPOCH", "PYTHONHASHSEED", "PWD");
@@ -115,8 +117,7 @@ public record ConfigReader(Path folder) {
                 .filter(table -> table.keys().isEmpty() || !BACKEND_KEYS.containsAll(table.keys()))
             : Optional.empty();
     if (!Files.exists(own, LinkOption.NOFOLLOW_LINKS)) {
-      return tool.map(table ->
-              new ConfigReader(folder).read(table, KEYS + " " + String.join(" ", BACKEND_KEYS)))
+      return tool.map(table -> new ConfigReader(folder).read(table, PYPROJECT_KEYS))
           .orElseGet(() -> Config.empty(pyproject.toString()));
     }
     if (tool.isPresent()) {
@@ -130,6 +131,16 @@ public record ConfigReader(Path folder) {
     }
     trust.accept(own);
     return new ConfigReader(folder).read(Table.readSettings(own, LIMIT), KEYS);
+  }
+
+  /// The settings that a file would have with this text.
+  public static Config parse(Path file, String text) {
+    ConfigReader reader =
+        new ConfigReader(Optional.ofNullable(file.getParent()).orElse(Path.of("")));
+    Table root = Table.parse(file.toString(), text, "");
+    return file.endsWith(FILE)
+        ? reader.read(root, KEYS)
+        : reader.read(root.at("tool.asaman"), PYPROJECT_KEYS);
   }
 
   /// A stranger's file is not parsed, and no matter if it says nothing of asaman.

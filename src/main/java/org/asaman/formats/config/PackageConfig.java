@@ -144,6 +144,11 @@ public record PackageConfig(
             file));
   }
 
+  /// The build requirements that they name.
+  public List<String> namedTools() {
+    return joined(buildRequires.orElse(List.of()), extraBuildRequires);
+  }
+
   /// Whether the source itself is another one than the sdist's.
   public boolean changesSource() {
     return !patches.isEmpty() || !sources.isEmpty() || !directory.isEmpty();

@@ -1,6 +1,7 @@
 package org.asaman.formats.problem;
 
 import java.util.List;
+import java.util.Optional;
 
 /// Something that went wrong, as data: [Wording] makes the lines of it.
 ///
@@ -26,6 +27,15 @@ public sealed interface Problem {
       case ForBuild needed -> needed.problem().mayPass();
       case Located located -> located.problem().mayPass();
       default -> false;
+    };
+  }
+
+  /// The problem itself, without the line or the build that led to it.
+  default Problem innermost() {
+    return switch (this) {
+      case ForBuild needed -> needed.problem().innermost();
+      case Located located -> located.problem().innermost();
+      default -> this;
     };
   }
 
@@ -100,10 +110,20 @@ public sealed interface Problem {
 
   /// A build that failed; `lines` are the ones of the log that explain it. Further lines of `hint`
   /// are settings that help.
-  record BuildFailed(String subject, String what, List<String> lines, String log, String hint)
+  record BuildFailed(
+      String subject,
+      String what,
+      List<String> lines,
+      String log,
+      String hint,
+      Optional<Advice> advice)
       implements Problem {
     public BuildFailed {
       lines = List.copyOf(lines); // and not the end of a long log with all of it
+    }
+
+    public BuildFailed(String subject, String what, List<String> lines, String log, String hint) {
+      this(subject, what, lines, log, hint, Optional.empty());
     }
   }
 
@@ -124,6 +144,13 @@ public sealed interface Problem {
 
   /// A problem with a package that is only needed to build others; `subject` is that package.
   record ForBuild(String subject, Problem problem) implements Problem {}
+
+  /// Packages that failed while the others went on.
+  ///
+  /// @param brief a line for each
+  /// @param command the way on; empty if no command helps
+  record Unfinished(List<Problem> problems, List<String> brief, List<String> command)
+      implements Problem {}
 
   /// Several problems, reported together.
   record Several(List<Problem> problems) implements Problem {}

@@ -128,6 +128,10 @@ public final class Wording {
                   (first.startsWith(p.subject()) ? "" : p.subject() + ": ")
                       + first
                       + " (other packages need it to build)");
+      case Problem.Unfinished p ->
+          Stream.concat(
+              Stream.of(count(p.brief().size(), "package") + " failed"),
+              p.brief().stream().map("  "::concat));
       case Problem.Several p -> p.problems().stream().flatMap(Wording::raw);
     };
   }

@@ -48,6 +48,7 @@ import org.asaman.proof.model.Publication;
 import org.asaman.proof.model.RepositoryOutcome;
 import org.asaman.proof.model.VerificationResult;
 import org.asaman.proof.model.Votes;
+import org.asaman.proof.policy.DecidedWheel;
 import org.asaman.proof.policy.Verification;
 import org.asaman.proof.recipe.InputsUsed;
 import org.asaman.proof.verify.CheckSequence.Depth;
@@ -124,13 +125,7 @@ public record Verifier(BuildService service, VerifyOptions options, Listener lis
   private List<VerificationResult> verifySynced(SyncedWheels wheels) throws InterruptedException {
     try (BuildService.HostedBuilds builds =
         service.hosted(wheels.request(), wheels.input(), listener)) {
-      WheelSelector selector =
-          new WheelSelector(
-              service.store(),
-              builds.index(),
-              builds.builds().getFirst().interpreter(),
-              HostedWheels.Kind.BEST,
-              true);
+      WheelSelector selector = selector(builds);
       List<ReleasePlan> plans =
           new ArrayList<>(wheels.built().stream().map(ReleasePlan::of).toList());
       plans.addAll(
@@ -153,6 +148,38 @@ public record Verifier(BuildService service, VerifyOptions options, Listener lis
                   : result)
           .toList();
     }
+  }
+
+  /// Compares the published wheels of a synced project with their source distributions, as
+  /// `--quick` does.
+  public List<DecidedWheel> screen(SyncedWheels wheels) throws InterruptedException {
+    try (BuildService.HostedBuilds builds =
+        service.hosted(wheels.request(), wheels.input(), listener)) {
+      WheelSelector selector = selector(builds);
+      QuickCheck screens =
+          new QuickCheck(new HostedWheels(service.store(), builds.index()), options.program());
+      return Parallel.fetch(
+              wheels.published(),
+              wheel -> {
+                ReleasePlan plan = new TakenWheel(wheel).plan(selector, false);
+                return Stream.concat(
+                        plan.settled().stream(), screens.check(plan.wheels()).values().stream())
+                    .toList();
+              })
+          .stream()
+          .flatMap(List::stream)
+          .map(options.policy()::decide)
+          .toList();
+    }
+  }
+
+  private WheelSelector selector(BuildService.HostedBuilds builds) {
+    return new WheelSelector(
+        service.store(),
+        builds.index(),
+        builds.builds().getFirst().interpreter(),
+        HostedWheels.Kind.BEST,
+        true);
   }
 
   private static List<UnrecordedWheel> unrecorded(

@@ -95,6 +95,9 @@ def check_links(file: Path, name: str, code: Elf, loader: str, installed: list[P
     text = subprocess.run([loader, str(file)], env=variables, stdout=subprocess.PIPE, stderr=subprocess.STDOUT).stdout.decode(errors="replace")
     libraries = dict(re.findall(r"(?m)^\t(\S+) => (not found|\S+)", text))
     missing = [library for library, path in libraries.items() if path == "not found"]
+    embedded = [library for library in libraries if library.startswith("libpython3")] + sorted({"Py_Initialize"} & code.defined)
+    if REQUEST["every-linux"] and code.loader and embedded and re.match(r"[^/]+\.(data/)?scripts/", name):
+        return report("embeds_python", name, embedded[0])  # it would run another Python than that of its environment
     if REQUEST["every-linux"] and not any(map(is_of_system, libraries)):  # this root also has Python's own libraries
         outside = (library for library, path in libraries.items() if path.startswith(("/usr/", "/lib")))
         missing += [library for library in outside if not re.fullmatch(REQUEST["every-linux"], os.path.basename(library))]

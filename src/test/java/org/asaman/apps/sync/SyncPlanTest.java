@@ -73,7 +73,13 @@ final class SyncPlanTest {
         options.apply(BuildRequest.of(project.input(), project.output()).with(project.stored()));
     try (BuildService service = new BuildService(cache, "asaman", Needed.uv(), System.getenv())) {
       return SyncPreview.of(
-          new SyncRequest(project, build, LockChoice.USUAL, locked, Optional.empty(), ""),
+          new SyncRequest(
+              project,
+              build,
+              LockChoice.USUAL,
+              locked ? SyncRequest.Mode.LOCKED : SyncRequest.Mode.USUAL,
+              Optional.empty(),
+              List.of()),
           service,
           said::add);
     }

@@ -14,6 +14,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.ToLongFunction;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -34,7 +35,7 @@ final class ScheduleTest {
     }
     List<Integer> done = new CopyOnWriteArrayList<>();
 
-    new Schedule(before, _ -> 0)
+    released(before, _ -> 0)
         .run(
             jobs,
             task -> {
@@ -49,7 +50,7 @@ final class ScheduleTest {
   void theLongestChainStartsFirst() throws InterruptedException {
     List<Integer> order = Collections.synchronizedList(new ArrayList<>());
 
-    new Schedule(List.of(Set.of(), Set.of(), Set.of(1), Set.of(2), Set.of()), _ -> 0)
+    released(List.of(Set.of(), Set.of(), Set.of(1), Set.of(2), Set.of()), _ -> 0)
         .run(1, order::add);
 
     assertThat(order).containsExactly(1, 2, 0, 3, 4);
@@ -58,7 +59,7 @@ final class ScheduleTest {
   @Test
   void aBugInOneTaskEndsTheRun() {
     assertThatThrownBy(() ->
-            new Schedule(List.of(Set.of(), Set.of(0), Set.of()), _ -> 0)
+            released(List.of(Set.of(), Set.of(0), Set.of()), _ -> 0)
                 .run(
                     2,
                     task -> {
@@ -75,7 +76,7 @@ final class ScheduleTest {
         Thread.ofPlatform()
             .start(() -> {
               try {
-                new Schedule(List.of(Set.of(), Set.of(0)), _ -> 0)
+                released(List.of(Set.of(), Set.of(0)), _ -> 0)
                     .run(
                         2,
                         task -> {
@@ -95,7 +96,7 @@ final class ScheduleTest {
 
   @Test
   void nothingToDoIsDoneAtOnce() throws InterruptedException {
-    new Schedule(List.of(), _ -> 0).run(4, task -> fail("runs " + task));
+    released(List.of(), _ -> 0).run(4, task -> fail("runs " + task));
   }
 
   @Test
@@ -103,9 +104,34 @@ final class ScheduleTest {
     List<Integer> order = new CopyOnWriteArrayList<>();
     List<Long> efforts = List.of(1L, 5L, 0L, 3L, 5L);
 
-    new Schedule(List.of(Set.of(), Set.of(), Set.of(), Set.of(2), Set.of()), efforts::get)
+    released(List.of(Set.of(), Set.of(), Set.of(), Set.of(2), Set.of()), efforts::get)
         .run(1, order::add);
 
     assertThat(order).containsExactly(2, 1, 4, 3, 0);
+  }
+
+  private static Schedule released(List<Set<Integer>> before, ToLongFunction<Integer> effort) {
+    Schedule schedule = new Schedule(before);
+    for (int task = 0; task < before.size(); task++) {
+      schedule.release(task, effort.applyAsLong(task));
+    }
+    return schedule;
+  }
+
+  @Test
+  void aTaskThatIsNotReadyKeepsNoOtherWaiting() throws InterruptedException {
+    List<Integer> order = new CopyOnWriteArrayList<>();
+    Schedule schedule = new Schedule(List.of(Set.of(), Set.of(2), Set.of()));
+    schedule.release(1, 0);
+    schedule.skip(2);
+
+    schedule.run(
+        1,
+        task -> {
+          order.add(task);
+          schedule.release(0, 9);
+        });
+
+    assertThat(order).containsExactly(1, 0);
   }
 }

@@ -127,7 +127,7 @@ public final class LockCommand extends ProgramCommand {
               return made;
             });
     if (!common.quiet) {
-      changes.stream().flatMap(ChangeText::of).forEach(console::note);
+      ChangeText.of(changes, true).forEach(console::note);
       ChangeText.of(locked.changes()).forEach(console::note);
       if (!dropped.isEmpty() && !request.packages().synced()) {
         console.note(

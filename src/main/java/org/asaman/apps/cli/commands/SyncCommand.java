@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
-import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.asaman.apps.cli.terminal.ChangeText;
 import org.asaman.apps.cli.terminal.ExitCode;
 import org.asaman.apps.cli.terminal.Help;
@@ -44,6 +44,7 @@ import picocli.CommandLine.Spec;
     },
     footer = {
       "asaman sync                after each change of your lock",
+      "asaman sync --fix          after a package failed",
       "asaman sync --locked       a colleague, CI, a deployment",
       "asaman sync --no-install   a bot's pull request",
       "asaman verify wheels       rebuild these wheels, and compare"
@@ -55,6 +56,12 @@ public final class SyncCommand extends ProgramCommand {
 
   @Option(names = "--locked", description = "Fail if a committed file would change.")
   boolean locked;
+
+  @Option(
+      names = "--fix",
+      description =
+          "Try asaman's advice on the packages that fail, and write the settings that help.")
+  boolean fix;
 
   @Option(
       names = "--no-install",
@@ -118,6 +125,7 @@ public final class SyncCommand extends ProgramCommand {
     repair.checkUsage(false);
     refuseIf(
         locked && !upgrade.names.isEmpty(), "--locked and --upgrade cannot be combined", "use one");
+    refuseIf(locked && fix, "--locked and --fix cannot be combined", "use one");
     refuseIf(
         noInstall && !part().equals(InstallPart.ALL),
         "--no-dev, --no-install-project and --package choose what is installed, not what is built",
@@ -131,7 +139,7 @@ public final class SyncCommand extends ProgramCommand {
       return ExitCode.OK;
     }
     List<SyncChange> changes = new ArrayList<>();
-    String summary;
+    String summary = "";
     try {
       summary =
           engine(
@@ -143,10 +151,17 @@ public final class SyncCommand extends ProgramCommand {
                           spec.commandLine().getParseResult().originalArgs(),
                           this::request));
     } finally {
-      changes.stream().filter(_ -> !common.quiet).flatMap(ChangeText::of).forEach(console::line);
+      if (!common.quiet) {
+        ChangeText.of(changes, !summary.isEmpty()).forEach(console::sentence);
+      }
     }
     if (!common.quiet) {
-      console.line(summary);
+      console.sentence(summary);
+      for (SyncChange change : changes) {
+        if (change instanceof SyncChange.ToCommit files) {
+          ChangeText.of(files).forEach(console::sentence);
+        }
+      }
     }
     return ExitCode.OK;
   }
@@ -184,20 +199,25 @@ public final class SyncCommand extends ProgramCommand {
             repair.repair(),
             remote.choice(console.environment())),
         upgrade.choice(buildDeps, List.of(), List.of()),
-        locked,
+        locked ? SyncRequest.Mode.LOCKED : fix ? SyncRequest.Mode.FIX : SyncRequest.Mode.USUAL,
         noInstall ? Optional.empty() : Optional.of(part()),
-        spec.commandLine().getParseResult().originalArgs().stream()
-            .filter(word -> !defaults().contains(word))
-            .map(word -> ShellWords.quote(word.replaceFirst("://[^/]*@", "://LOGIN@")))
-            .collect(Collectors.joining(" ", "asaman ", "")));
+        Stream.concat(
+                Stream.of("asaman"),
+                spec.commandLine().getParseResult().originalArgs().stream()
+                    .filter(word -> !defaults().contains(word))
+                    .map(word -> ShellWords.quote(word.replaceFirst("://[^/]*@", "://LOGIN@"))))
+            .toList());
   }
 
-  /// The list of changes names what was locked, and new wheels do not lie in their place yet.
-  private static void show(Event event, Progress progress) {
+  /// The list of changes names each package, and new wheels do not lie in their place yet.
+  private void show(Event event, Progress progress) {
     switch (event) {
-      case Event.Finished done when done.outcome() == Event.Outcome.LOCKED -> progress.count(done);
-      case Event.Finished done ->
+      case Event.Finished done
+          when done.outcome() == Event.Outcome.FAILED
+              || (common.verbose && done.outcome() != Event.Outcome.LOCKED) ->
           progress.on(new Event.Finished(done.subject(), done.outcome(), ""));
+      case Event.Finished done -> progress.count(done);
+      case Event.Remark _ when !common.verbose -> {}
       default -> progress.on(event);
     }
   }

@@ -1,10 +1,14 @@
 package org.asaman.apps.cli.terminal;
 
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.asaman.apps.sync.SyncChange;
 import org.asaman.apps.sync.SyncPreview;
@@ -13,6 +17,7 @@ import org.asaman.formats.problem.Wording;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.toml.TomlEdit;
+import org.asaman.formats.wheel.WheelName;
 
 /// Lists changes as uv does.
 public final class ChangeText {
@@ -20,25 +25,79 @@ public final class ChangeText {
 
   private ChangeText() {}
 
-  public static Stream<String> of(SyncChange change) {
+  /// Lists a package under the first file that it changes, and not again.
+  ///
+  /// @param finished false after a failure. The run that installs the new packages then lists them
+  public static List<String> of(List<SyncChange> changes, boolean finished) {
+    Set<Release> listed = new HashSet<>();
+    return changes.stream().flatMap(change -> of(change, listed, finished)).toList();
+  }
+
+  private static Stream<String> of(SyncChange change, Set<Release> listed, boolean finished) {
     return switch (change) {
-      case SyncChange.Chosen(Path file, TomlEdit edit) ->
-          Stream.concat(Stream.of("wrote to " + file), edit.lines().stream().map("   "::concat));
-      case SyncChange.Locked(Path file, LockChanges changes) ->
-          Stream.concat(Stream.of("wrote " + file), of(changes).stream());
+      case SyncChange.Chosen chosen ->
+          Stream.concat(
+              Stream.of("wrote to " + chosen.settings()),
+              lines(chosen).stream().map("   "::concat));
+      case SyncChange.Locked(Path file, LockChanges lock) ->
+          Stream.concat(
+              section("wrote " + file, lock.removed(), finished ? lock.added() : Set.of(), listed),
+              pins(lock));
       case SyncChange.Listed(Path file, Set<Release> changed) ->
-          Stream.concat(Stream.of("wrote " + file), of(changed, changed).stream());
-      case SyncChange.Removed(Path wheel) -> Stream.of("removed " + wheel);
+          section("wrote " + file, changed, changed, listed);
+      case SyncChange.Removed(Path wheel) ->
+          listed.contains(WheelName.parse(String.valueOf(wheel.getFileName())).release())
+              ? Stream.empty()
+              : Stream.of("removed " + wheel);
       case SyncChange.Installed(Path environment, Set<Release> removed, Set<Release> added) ->
-          Stream.concat(Stream.of("updated " + environment), of(removed, added).stream());
+          section("updated " + environment, removed, added, listed);
+      case SyncChange.ToCommit _ -> Stream.empty();
     };
+  }
+
+  private static Stream<String> section(
+      String title, Set<Release> removed, Set<Release> added, Set<Release> listed) {
+    List<String> lines = of(without(removed, listed), without(added, listed));
+    listed.addAll(removed);
+    listed.addAll(added);
+    return Stream.concat(Stream.of(title), lines.stream());
+  }
+
+  private static Set<Release> without(Set<Release> all, Set<Release> listed) {
+    return all.stream()
+        .filter(one -> !listed.contains(one))
+        .collect(Collectors.toCollection(TreeSet::new));
+  }
+
+  private static List<String> lines(SyncChange.Chosen chosen) {
+    return TomlEdit.applyAll(chosen.edits(), chosen.settings(), "")
+        .lines()
+        .filter(line -> !line.isEmpty())
+        .toList();
+  }
+
+  /// The last lines of a first run.
+  public static List<String> of(SyncChange.ToCommit files) {
+    return Stream.concat(
+            Stream.of("commit these files: " + names(files.paths())),
+            files.ignored().stream()
+                .map(ignored ->
+                    "warning: git ignores %s; to commit that, change %s"
+                        .formatted(names(ignored.paths()), Wording.some(ignored.rules(), 3))))
+        .toList();
+  }
+
+  private static String names(List<Path> paths) {
+    return paths.stream()
+        .map(path -> path + (Files.isDirectory(path) ? "/" : ""))
+        .collect(Collectors.joining(", "));
   }
 
   public static List<String> of(SyncPreview plan) {
     List<String> lines = new ArrayList<>();
     plan.settings()
-        .ifPresent(chosen ->
-            list(lines, "would write to " + chosen.settings(), "   ", chosen.edit().lines()));
+        .ifPresent(
+            chosen -> list(lines, "would write to " + chosen.settings(), "   ", lines(chosen)));
     list(lines, "would write " + plan.lockFile(), "   ", plan.lock());
     list(lines, "would build", " + ", plan.build());
     list(lines, "would take as published", " + ", plan.fetch());
@@ -59,11 +118,11 @@ public final class ChangeText {
   }
 
   public static List<String> of(LockChanges changes) {
-    return Stream.concat(
-            of(changes.removed(), changes.added()).stream(),
-            changes.pins().entrySet().stream()
-                .map(one -> pin(one.getKey()) + users(one.getValue())))
-        .toList();
+    return Stream.concat(of(changes.removed(), changes.added()).stream(), pins(changes)).toList();
+  }
+
+  private static Stream<String> pins(LockChanges changes) {
+    return changes.pins().entrySet().stream().map(one -> pin(one.getKey()) + users(one.getValue()));
   }
 
   /// A release on both sides is replaced, and gets a `~`.

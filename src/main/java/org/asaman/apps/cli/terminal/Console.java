@@ -32,6 +32,9 @@ public final class Console {
 
   private static final Pattern NOT_ASCII = Pattern.compile("[^\\x00-\\x7e]");
 
+  /// A shorter line needs no look at the terminal.
+  private static final int NARROWEST = 40;
+
   private final Map<String, String> environment;
   private final PrintStream out;
   private final PrintStream err;
@@ -165,10 +168,32 @@ public final class Console {
         : cell.substring(0, start) + "..." + cell.substring(cell.length() - (width - 3 - start));
   }
 
-  /// Prints a line beside the result.
+  /// Prints a sentence of the result. A terminal gets it broken between words.
+  public void sentence(String text) {
+    wrapped(text, reserved ? SystemStream.Error : SystemStream.Output).forEach(this::line);
+  }
+
+  /// Prints a line beside the result, broken in the same way.
   public void note(String text) {
+    wrapped(text, SystemStream.Error).forEach(this::whole);
+  }
+
+  private void whole(String text) {
     err.println(printable(text));
     err.flush();
+  }
+
+  private List<String> wrapped(String text, SystemStream stream) {
+    return Wrapping.prose(Printable.of(text), text.length() > NARROWEST ? width(stream) : 0);
+  }
+
+  /// 0 unless the stream is a terminal.
+  private int width(SystemStream stream) {
+    if (isDumb()) {
+      return 0;
+    }
+    FfmTerminalProvider terminals = new FfmTerminalProvider();
+    return terminals.isSystemStream(stream) ? terminals.systemStreamWidth(stream) : 0;
   }
 
   /// Whether a person can answer questions.
@@ -186,10 +211,25 @@ public final class Console {
   public void problem(Problem problem) {
     switch (problem) {
       case Problem.Several several -> several.problems().forEach(this::problem);
+      case Problem.Unfinished run -> {
+        run.problems().forEach(this::problem);
+        List<String> lines = Wording.lines(run);
+        note("error: " + lines.getFirst());
+        lines.stream().skip(1).forEach(this::note);
+        if (!run.command().isEmpty()) {
+          note("to go on, run:");
+          Wrapping.command(run.command(), width(SystemStream.Error)).forEach(this::whole);
+        }
+      }
       default -> {
         List<String> lines = Wording.lines(problem);
         note("error: " + lines.getFirst());
-        lines.stream().skip(1).forEach(this::note);
+        // Other lines than those of a log may be settings to copy.
+        lines.stream()
+            .skip(1)
+            .forEach(line ->
+                (line.startsWith("  | ") ? wrapped(line, SystemStream.Error) : List.of(line))
+                    .forEach(this::whole));
       }
     }
   }

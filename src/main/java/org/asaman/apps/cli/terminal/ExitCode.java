@@ -31,6 +31,7 @@ public final class ExitCode {
           ExitCode.USAGE;
       case Problem.ForBuild needed -> of(needed.problem());
       case Problem.Located located -> of(located.problem());
+      case Problem.Unfinished run -> of(new Problem.Several(run.problems()));
       case Problem.Several several ->
           several.problems().stream().mapToInt(ExitCode::of).max().orElse(ExitCode.FAILED);
       case Problem.BadArchive _,

@@ -45,6 +45,7 @@ final class LiveProgress implements Progress {
   private final Map<Outcome, Integer> ended = new EnumMap<>(Outcome.class);
   private final long began = System.nanoTime();
   private int planned;
+  private String stage = "";
 
   /// What becomes of subjects in this run, but for the exceptions.
   private Outcome usual = Outcome.BUILT;
@@ -125,11 +126,27 @@ final class LiveProgress implements Progress {
         }
       }
       case Event.Warning _ -> style = style.foreground(AttributedStyle.YELLOW);
-      case Event.Note _, Event.Detail _, Event.Provisional _, Event.Replaced _ -> {}
+      case Event.Stage(String what) -> {
+        stage = what;
+        planned = 0;
+        ended.clear();
+        rows.clear();
+      }
+      case Event.Note _,
+          Event.Remark _,
+          Event.Overview _,
+          Event.LongBuild _,
+          Event.Detail _,
+          Event.Provisional _,
+          Event.Replaced _ -> {}
     }
     String line = Console.printable(Progress.line(event, verbose));
     if (shown && !line.isEmpty() && !(event instanceof Event.Download)) {
-      print(line, style);
+      print(
+          event instanceof Event.Detail
+              ? line
+              : String.join(System.lineSeparator(), Wrapping.prose(line, terminal.getWidth())),
+          style);
     }
   }
 
@@ -192,7 +209,8 @@ final class LiveProgress implements Progress {
             .map(one -> one.getValue() + " " + one.getKey() + ", ")
             .collect(Collectors.joining());
     String line =
-        (planned == 0 ? "" : all + "/" + Math.max(all, planned) + "  ")
+        (stage.isEmpty() ? "" : Console.printable(stage) + "  ")
+            + (planned == 0 ? "" : all + "/" + Math.max(all, planned) + "  ")
             + counts
             + "elapsed "
             + time(System.nanoTime() - began);

@@ -41,7 +41,14 @@ public interface Progress extends Listener, AutoCloseable {
   /// The one-line form of an event that stays on the screen; empty for those that only move a row.
   static String line(Event event, boolean verbose) {
     return switch (event) {
-      case Event.Planned _, Event.Provisional _, Event.Waiting _ -> "";
+      case Event.Planned _,
+          Event.Provisional _,
+          Event.Waiting _,
+          Event.Stage _,
+          Event.LongBuild _ ->
+          "";
+      case Event.Overview(String text) -> text;
+      case Event.Remark(String text) -> "note: " + text;
       case Event.Download(String file, long received, long size) ->
           received == 0 && (verbose || size >= 10_000_000)
               ? "note: downloading " + file + " (" + Wording.megabytes(size) + ")"

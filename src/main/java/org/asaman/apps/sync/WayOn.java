@@ -1,0 +1,83 @@
+package org.asaman.apps.sync;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import org.asaman.engine.run.Outcome;
+import org.asaman.formats.problem.Advice;
+import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.Printable;
+import org.asaman.formats.problem.Problem;
+import org.asaman.formats.problem.Wording;
+import org.asaman.formats.requirements.ProjectName;
+
+/// How a failed run ends: a line for each failure, and one command that helps.
+record WayOn(SyncRequest request, Offers offers) {
+  private static final int LONGEST_CAUSE = 100;
+  private static final String FIX = "--fix";
+
+  AsamanException of(List<Outcome.Failed> all) {
+    Map<String, Outcome.Failed> failures = new TreeMap<>();
+    all.forEach(failed -> failures.putIfAbsent(failed.subject(), failed));
+    List<Problem> problems = all.stream().map(Outcome.Failed::problem).distinct().toList();
+    List<String> brief = new ArrayList<>();
+    Set<ProjectName> published = new TreeSet<>();
+    boolean fix = false;
+    boolean again = false;
+    for (Outcome.Failed failed : failures.values()) {
+      Optional<Advice> advice =
+          FixSearch.adviceFor(failed).filter(_ -> request.mode() != SyncRequest.Mode.FIX);
+      boolean unbuildable = advice.isEmpty() && isOfSource(failed.problem());
+      Optional<ProjectName> taken =
+          failed.project().filter(name -> unbuildable && offers.fit(name));
+      taken.ifPresent(published::add);
+      fix |= advice.isPresent();
+      again |=
+          failed.problem().innermost() instanceof Problem.IndexFailed
+              || failed.problem().innermost() instanceof Problem.RemoteFailed;
+      brief.add(
+          failed.subject()
+              + ": "
+              + advice.map(Advice::reason).orElseGet(() -> cause(failed))
+              + (unbuildable && taken.isEmpty() ? "; no published wheel fits" : ""));
+    }
+    List<String> command = new ArrayList<>(request.command());
+    if (fix || !published.isEmpty()) {
+      command.removeAll(List.of("--locked", FIX));
+      if (fix) {
+        command.add(FIX);
+      }
+      command.addAll(Offers.option(List.copyOf(published)));
+    }
+    return new AsamanException(
+        new Problem.Unfinished(
+            problems, brief, fix || again || !published.isEmpty() ? command : List.of()));
+  }
+
+  /// Whether a published wheel is a way around it. It is none around a wrong hash or a pin that
+  /// nothing explains.
+  private static boolean isOfSource(Problem problem) {
+    return switch (problem.innermost()) {
+      case Problem.BuildFailed _, Problem.NotFound _ -> true;
+      case Problem.Unresolved tools -> !tools.unreached();
+      default -> false;
+    };
+  }
+
+  private static String cause(Outcome.Failed failed) {
+    Problem problem = failed.problem().innermost();
+    String text =
+        switch (problem) {
+          case Problem.BuildFailed build -> build.what();
+          case Problem.NotFound missing -> "no " + missing.what().replaceFirst("^an? ", "");
+          default -> Wording.oneLine(problem).replaceFirst("; .*", "");
+        };
+    return Printable.cut(
+        text.replace(failed.subject() + ": ", "").replace(" of " + failed.subject(), ""),
+        LONGEST_CAUSE);
+  }
+}

@@ -1,0 +1,14 @@
+package org.asaman.engine.frontend;
+
+import java.util.Optional;
+import org.asaman.formats.problem.Advice;
+
+/// What to do about a failed build.
+///
+/// @param text empty if the cause is not known. Its further lines show settings
+/// @param advice the same settings, if `asaman sync --fix` may try them
+public record Hint(String text, Optional<Advice> advice) {
+  public static Hint of(String text) {
+    return new Hint(text, Optional.empty());
+  }
+}
