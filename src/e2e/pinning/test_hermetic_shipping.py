@@ -6,7 +6,7 @@ import re
 
 import pytest
 from harness.index import Index
-from harness.packages import OWN_BACKEND, hashes, members, sdist
+from harness.packages import OWN_BACKEND, hashes, members, sdist, wheel
 from hermetic_projects import HERMETIC
 
 pytestmark = pytest.mark.x86_64
@@ -48,8 +48,8 @@ def wrap(server, name, content):
     return {f"subprojects/{name}.wrap": text}
 
 
-def names_in(wheel):
-    return "\n".join(members(wheel))
+def names_in(archive):
+    return "\n".join(members(archive))
 
 
 @pytest.fixture(scope="module")
@@ -76,7 +76,7 @@ def built(workspace, shared):
 def test_only_wheels_that_load_are_handed_out_with_true_and_normal_names(built):
     assert re.fullmatch(r"good_one-1.0-7-py3-none-many\S+ wraps\S+", " ".join(sorted(hashes(built / "wheels"))))
     assert "error: borrows 1.0: does not load: import borrows does not find the library libssl" in built.read("log"), "Python's own OpenSSL counted"
-    assert re.search("error: embeds.*no link to libpython", built.read("log"))
+    assert re.search("error: embeds.*embeds Python", built.read("log"))
 
 
 def test_a_library_under_the_gpl_is_named(built):
@@ -84,9 +84,9 @@ def test_a_library_under_the_gpl_is_named(built):
 
 
 def test_a_header_brings_its_library_which_the_wheel_lists_with_its_licence(built):
-    wheel = built.one("wheels/good_one-*.whl")
-    assert "licenses/bundled/yaml/" in names_in(wheel)
-    bill = next(json.loads(content) for name, content in members(wheel).items() if "/sboms/" in name)
+    good = built.one("wheels/good_one-*.whl")
+    assert "licenses/bundled/yaml/" in names_in(good)
+    bill = next(json.loads(content) for name, content in members(good).items() if "/sboms/" in name)
     yaml = next(one for one in bill["components"] if one["name"] == "yaml")
     assert re.fullmatch(r"pkg:conda/yaml@[\d.]+\?channel=conda-forge", yaml["purl"])
     assert "MIT" in str(yaml["licenses"])
@@ -102,8 +102,8 @@ def test_the_advice_gives_wheels_that_work_and_a_lock_that_takes_no_other_archiv
     project.run(f"cp -r {built}/. .")
     advice = dict(re.findall(r"add to asaman.toml.*\n +\[packages.(\w+)\]\n +(.*)", built.read("log")))
     settings = built.read("asaman.toml").replace("['borrows']", "[]")
-    project.write({"asaman.toml": f"{settings}{advice['opens']}\n[packages.embeds]\n{advice['embeds']}\n"})
-    project.run("asaman lock; asaman build")
+    project.write({"asaman.toml": f"{settings}{advice['opens']}\n[packages.embeds]\nsystem-libraries = ['libpython3*']\n"})
+    project.run("asaman lock; asaman build", "embeds Python (libpython3.11", code=1)
     opens = project.one("wheels/opens-*.whl")
     assert "licenses/bundled/yaml/" in names_in(opens)
     installed = project.at("installed").write(members(built.one("wheels/good_one-*.whl")) | members(opens))
@@ -112,3 +112,24 @@ def test_the_advice_gives_wheels_that_work_and_a_lock_that_takes_no_other_archiv
 
     project.write({"requirements.build.toml": project.read("requirements.build.toml").replace('"part.zip ', '"other.zip ')})
     asaman("build", "no .wrap file that names", code=1)
+
+
+def test_fix_mends_c_code_and_a_terminal_breaks_no_word(shared, project, index):
+    project.env["XDG_CACHE_HOME"] = shared.conda_cache
+    # No scan finds this header. It also brings conda's iconv.h, whose functions need their library.
+    code = "#if 1\n#include <libxml/parser.h>\n#endif\n#include <iconv.h>\n"
+    code += 'int works(void) { return getpid() && iconv_open("UTF-8", "ASCII") != (iconv_t)-1; }'
+    files = {"a.c": code, "out/old/__init__.py": LOAD.format("__path__[0] + '/libold.so'")}
+    pins = index.publish(shell_sdist("old", "cc $CPPFLAGS $CFLAGS $LDFLAGS -shared -fPIC a.c -o out/old/libold.so", files))
+    published = wheel("broken", "1.0", {"broken.py": "", "broken.abi3.so": "no library"})
+    pins += index.publish(shell_sdist("broken", "false", {}) | published)
+    project.write({"requirements.txt": pins})
+    options = f"--python 3.11 --extra-index-url {index.url}"
+    in_terminal = ["script", "-qec", f"stty cols 80 rows 24; asaman sync {options}", "/dev/null"]
+    screen = project.at(TERM="xterm").run(in_terminal, "building for Python 3.11", code=1)
+    lines = re.split(r"[\r\n]", re.sub(r"\x1b\[[0-9;?]*[A-Za-z]", "\r", screen))
+    assert not [line for line in lines if len(line) > 80 and " " in line[8:].strip()]
+    command = "\n".join(filter(None, lines[lines.index("to go on, run:") + 1 :]))
+    project.run(command, "old 1.0: trying again", "the published broken-1.0-py3-none-any.whl does not load")
+    assert re.findall(r"-I\S+libxml2|-fpermissive|-liconv", project.read("asaman.toml")) == ["-I/usr/include/libxml2", "-fpermissive", "-liconv"]
+    project.run([".venv/bin/python", "-c", "import old; assert old.library.works()"])

@@ -72,7 +72,10 @@ record WayOn(SyncRequest request, Offers offers) {
     Problem problem = failed.problem().innermost();
     String text =
         switch (problem) {
-          case Problem.BuildFailed build -> build.what();
+          case Problem.BuildFailed build when build.lines().isEmpty() -> build.what();
+          case Problem.BuildFailed build when build.hint().isEmpty() ->
+              build.what() + ": " + build.lines().getLast().strip();
+          case Problem.BuildFailed build -> build.hint().replaceFirst("(?s)[;\n].*", "");
           case Problem.NotFound missing -> "no " + missing.what().replaceFirst("^an? ", "");
           default -> Wording.oneLine(problem).replaceFirst("; .*", "");
         };

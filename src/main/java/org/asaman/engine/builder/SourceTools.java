@@ -439,7 +439,7 @@ public final class SourceTools {
     }
     listener.on(new Event.Waiting(wheel.subject()));
     listener.on(
-        new Event.Note("the build tool " + wheel.release().subject() + " is built from source"));
+        new Event.Remark("the build tool " + wheel.release().subject() + " is built from source"));
     ToolWheel tool = asTool(wheel);
     byPin.put(
         tool.pin(),

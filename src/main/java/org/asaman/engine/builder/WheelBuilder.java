@@ -3,7 +3,6 @@ package org.asaman.engine.builder;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.asaman.engine.event.Event;
@@ -48,34 +47,19 @@ public record WheelBuilder(
     return build(source, tools.of(plan, source), Repair.NONE);
   }
 
-  public BuiltWheel build(SourcePackage source, RequirementSource requirements, Repair repair)
+  /// Builds while no other run builds this source.
+  public BuiltWheel buildAlone(SourcePackage source, RequirementSource requirements, Repair repair)
       throws InterruptedException {
-    return build(source, requirements, repair, _ -> {});
+    return host.alone(source.tree(), () -> build(source, requirements, repair));
   }
 
-  /// The same while no other run builds this source.
-  ///
-  /// @param called gets the backend's last attempt, also if that failed
-  public BuiltWheel buildAlone(
-      SourcePackage source,
-      RequirementSource requirements,
-      Repair repair,
-      Consumer<Frontend.Attempt> called)
-      throws InterruptedException {
-    return host.alone(source.tree(), () -> build(source, requirements, repair, called));
-  }
-
-  private BuiltWheel build(
-      SourcePackage fetched,
-      RequirementSource requirements,
-      Repair repair,
-      Consumer<Frontend.Attempt> called)
+  public BuiltWheel build(SourcePackage fetched, RequirementSource requirements, Repair repair)
       throws InterruptedException {
     long began = System.nanoTime();
 
     // 3. Install the tools and run the backend in the sandbox, unless the cache has the result.
     Frontend.Attempt attempt = frontend.build(fetched, requirements, BuildVariant.NONE);
-    called.accept(attempt);
+
     Backend.Built built = logs.built(fetched, attempt.result());
     SourcePackage source = fetched.isFolder() ? fetched.with(built.release()) : fetched;
     Path _ = logs.keep(source, attempt.result());

@@ -56,8 +56,7 @@ final class PlainResolver {
   ///
   /// @param asked requirements that apply to the interpreter
   Optional<List<BuildPin>> resolve(List<Requirement> asked, Instant asOf) {
-    // For a root, uv uses markers and tags of its own.
-    if (!interpreter.site().isHost() || !interpreter.isStable()) {
+    if (!UvTarget.isExact(interpreter) || !interpreter.isStable()) {
       return Optional.empty();
     }
     try {

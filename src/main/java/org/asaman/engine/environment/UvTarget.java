@@ -14,6 +14,8 @@ import org.asaman.formats.problem.Problem;
 final class UvTarget {
   private static final Pattern GLIBC = Pattern.compile("glibc 2\\.(\\d{1,3})(?!\\d).*");
 
+  private static final String MACHINES = "x86_64|aarch64";
+
   /// The minor versions of glibc that uv knows by name, newest first.
   private static final List<Integer> GLIBC_MINORS =
       List.of(40, 39, 38, 37, 36, 35, 34, 33, 32, 31, 28, 17);
@@ -24,21 +26,39 @@ final class UvTarget {
     if (interpreter.site().isHost()) {
       return List.of("--python", interpreter.binary().toString());
     }
-    if (!interpreter.implementation().equals("cpython")
-        || interpreter.variables().getOrDefault("Py_GIL_DISABLED", "0").equals("1")) {
+    if (!isStandard(interpreter)) {
       throw bad(interpreter, "is not standard CPython, and --root supports nothing else");
     }
     return List.of(
         "--python-version", interpreter.version(), "--python-platform", platform(interpreter));
   }
 
+  /// Whether uv works with the interpreter's own tags, and with its values of the usual markers.
+  static boolean isExact(Interpreter interpreter) {
+    Matcher glibc = GLIBC.matcher(interpreter.libc());
+    return interpreter.site().isHost()
+        || (isStandard(interpreter)
+            && machine(interpreter).matches(MACHINES)
+            && glibc.matches()
+            && GLIBC_MINORS.contains(Integer.parseInt(glibc.group(1))));
+  }
+
+  private static boolean isStandard(Interpreter interpreter) {
+    return interpreter.implementation().equals("cpython")
+        && !interpreter.variables().getOrDefault("Py_GIL_DISABLED", "0").equals("1");
+  }
+
+  private static String machine(Interpreter interpreter) {
+    return interpreter.markers().getOrDefault("platform_machine", "");
+  }
+
   private static String platform(Interpreter interpreter) {
-    String machine = interpreter.markers().getOrDefault("platform_machine", "");
+    String machine = machine(interpreter);
     Matcher glibc = GLIBC.matcher(interpreter.libc());
     int minor = glibc.matches() ? Integer.parseInt(glibc.group(1)) : 0;
     String libc = interpreter.libc().isEmpty() ? "another libc than glibc" : interpreter.libc();
     return GLIBC_MINORS.stream()
-        .filter(named -> named <= minor && machine.matches("x86_64|aarch64"))
+        .filter(named -> named <= minor && machine.matches(MACHINES))
         .findFirst()
         .map(named -> machine + "-manylinux_2_" + named)
         .orElseThrow(() ->

@@ -35,8 +35,13 @@ public sealed interface Event {
   /// Something that the user should know and need not act on.
   record Note(String text) implements Event {}
 
-  /// A note on how one package is built. `asaman sync` shows it only with `--verbose`.
-  record Remark(String text) implements Event {}
+  /// A note or a warning that gives the user nothing to do. `asaman sync` shows it only with
+  /// `--verbose`.
+  record Remark(Event message) implements Event {
+    public Remark(String note) {
+      this(new Note(note));
+    }
+  }
 
   /// A wheel takes the place of a different file in the output folder.
   record Replaced(String fileName) implements Event {}

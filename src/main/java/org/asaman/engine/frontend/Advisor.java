@@ -64,7 +64,7 @@ record Advisor(
       return Hint.of(system.hint(kind, name));
     }
     String needs = "it needs " + kind.describe(name);
-    Optional<String> owner = SystemPackages.inCondaForge(kind, name);
+    Optional<String> owner = SystemPackages.inCondaForge(kind, name).or(() -> byStem(kind, name));
     if (owner.isEmpty()) {
       return Hint.of(
           needs
@@ -85,6 +85,20 @@ record Advisor(
                 "the build needs " + kind.noun() + " of " + owner.get(),
                 Map.of(Advice.Setting.LIBRARIES, List.of(owner.get())),
                 Map.of()));
+  }
+
+  /// `gsl-config`, `-lgsl` and the `libgsl` of pkg-config mostly come with one package.
+  private static Optional<String> byStem(SystemPackages.Kind kind, String name) {
+    String stem = name.replaceFirst("^lib", "").replaceFirst("[-_]config$", "");
+    boolean ofLibrary =
+        kind != SystemPackages.Kind.HEADER
+            && (kind != SystemPackages.Kind.PROGRAM || name.endsWith("config"));
+    return Stream.of(SystemPackages.Kind.DEPENDENCY, SystemPackages.Kind.LIBRARY)
+        .filter(_ -> ofLibrary)
+        .flatMap(other ->
+            Stream.of(stem, "lib" + stem)
+                .flatMap(one -> SystemPackages.inCondaForge(other, one).stream()))
+        .findFirst();
   }
 
   /// Whether the settings name a library, or leave it out.

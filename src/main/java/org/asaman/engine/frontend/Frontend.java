@@ -98,11 +98,6 @@ public record Frontend(
     };
   }
 
-  /// Whether the backend said what it requires, and had all that. Its build may still have failed.
-  public boolean isAnswered(Attempt attempt) {
-    return Backend.requires(attempt.result(), store).isPresent();
-  }
-
   private Attempt run(Order order) throws InterruptedException {
     if (order.from() instanceof RequirementSource.Resolved) {
       listener.on(new Event.Phase(order.source().subject(), "resolve"));

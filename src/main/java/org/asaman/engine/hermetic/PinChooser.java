@@ -168,7 +168,7 @@ public record PinChooser(
     solution
         .relaxed()
         .forEach(bound ->
-            warn(
+            remark(
                 source,
                 "nothing fits the bound '"
                     + bound
@@ -177,7 +177,7 @@ public record PinChooser(
     solution
         .dropped()
         .forEach(name ->
-            warn(
+            remark(
                 source,
                 "conda-forge has no " + name + " that fits, so asaman leaves it out" + setting));
     libraries.stream()
@@ -191,7 +191,7 @@ public record PinChooser(
                 .limit(1))
         .forEach(name ->
             listener.on(
-                new Event.Note(
+                new Event.Remark(
                     source.subject()
                         + ": takes conda-forge's "
                         + name
@@ -199,7 +199,7 @@ public record PinChooser(
     List<String> missing = found.missing(libraries);
     if (!missing.isEmpty()) {
       listener.on(
-          new Event.Note(
+          new Event.Remark(
               source.subject()
                   + ": pkg-config will not find "
                   + Wording.some(missing, 5)
@@ -215,7 +215,7 @@ public record PinChooser(
                   && !shared.packages().contains(one))
           .forEach(one ->
               listener.on(
-                  new Event.Note(
+                  new Event.Remark(
                       "%s: its library %s is held behind %s, as %s"
                           .formatted(source.subject(), one.subject(), held.newest(), cause))));
     }
@@ -236,5 +236,10 @@ public record PinChooser(
 
   private void warn(SourcePackage source, String text) {
     listener.on(new Event.Warning(source.subject() + ": " + text));
+  }
+
+  /// For what matters only if the build fails.
+  private void remark(SourcePackage source, String text) {
+    listener.on(new Event.Remark(new Event.Warning(source.subject() + ": " + text)));
   }
 }

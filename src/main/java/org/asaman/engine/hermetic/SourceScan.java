@@ -52,7 +52,7 @@ record SourceScan(
 
   static SourceScan of(SourcePackage source, Store store) {
     // The number goes up when the scan or its table changes.
-    Digest key = Digest.ofUtf8("source scan 3\n" + source.tree() + source.config().directory());
+    Digest key = Digest.ofUtf8("source scan 4\n" + source.tree() + source.config().directory());
     return CachedJson.get(store, key, SourceScan.class, () -> read(source, store));
   }
 

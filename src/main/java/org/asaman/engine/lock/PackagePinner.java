@@ -8,13 +8,14 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.asaman.engine.builder.BuildTools;
+import org.asaman.engine.builder.BuiltWheel;
 import org.asaman.engine.builder.PackageSources;
 import org.asaman.engine.builder.WheelBuilder;
+import org.asaman.engine.environment.AsOf;
 import org.asaman.engine.environment.BuildPin;
 import org.asaman.engine.environment.BuildRequirements;
 import org.asaman.engine.event.Event;
@@ -29,26 +30,42 @@ import org.asaman.engine.lockfile.LockedRequirement;
 import org.asaman.engine.output.WheelOutput;
 import org.asaman.engine.plan.PackagePlan;
 import org.asaman.engine.plan.Pins;
+import org.asaman.engine.process.ValueOrProblem;
 import org.asaman.engine.run.NotBuilt;
 import org.asaman.engine.run.Outcome;
 import org.asaman.engine.run.Pipeline;
 import org.asaman.engine.run.Preparation;
 import org.asaman.engine.system.Repair;
+import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.requirements.Release;
 
 /// Finds out what a lock says of each package. If its wheel is wanted too, one start of its backend
 /// gives both.
-///
-/// @param requirements takes the files of all build requirements that are found
-public record PackagePinner(
-    PackageSources sources,
-    BuildTools tools,
-    Frontend frontend,
-    WheelBuilder builder,
-    Preparation preparation,
-    LockEntries entries,
-    Map<Release, LockedRequirement> requirements,
-    Listener listener) {
+public final class PackagePinner {
+  private final Map<Release, LockedRequirement> requirements = new ConcurrentHashMap<>();
+  private final PackageSources sources;
+  private final BuildTools tools;
+  private final Frontend frontend;
+  private final WheelBuilder builder;
+  private final Preparation preparation;
+  private final LockEntries entries;
+  private final Listener listener;
+
+  public PackagePinner(
+      WheelBuilder builder, Preparation preparation, LockEntries entries, Listener listener) {
+    this.sources = builder.sources();
+    this.tools = builder.tools();
+    this.frontend = builder.frontend();
+    this.builder = builder;
+    this.preparation = preparation;
+    this.entries = entries;
+    this.listener = listener;
+  }
+
+  /// The files of all build requirements that were found so far.
+  Map<Release, LockedRequirement> requirements() {
+    return requirements;
+  }
 
   /// Where wheels go that are built on the way.
   public record Builds(WheelOutput output, NotBuilt leftOut, Repair repair) {
@@ -69,80 +86,114 @@ public record PackagePinner(
   List<Pinned> pin(
       List<PackagePlan> plans, Optional<Builds> builds, Optional<Instant> newestKept, int atOnce)
       throws InterruptedException {
-    Map<Integer, LockedPackage> found = new ConcurrentHashMap<>();
-    Map<Integer, WheelOutput.Pending> outcomes = new ConcurrentHashMap<>();
-    Pipeline.Steps steps =
-        new Pipeline.Steps() {
-          @Override
-          public boolean prepare(int task, SourcePackage source) {
-            builds
-                .filter(some -> some.wants(source.release()))
-                .ifPresent(some -> preparation.begin(() -> some.output().expect(source)));
-            preparation.begin(plans.get(task), source);
-            return true;
-          }
-
-          @Override
-          public void work(int task, SourcePackage source, Supplier<Optional<Instant>> newest)
-              throws InterruptedException {
-            PackagePlan plan = plans.get(task);
-            RequirementSource from =
-                tools.of(
-                    plan,
-                    source,
-                    () ->
-                        Stream.concat(newestKept.stream(), newest.get().stream())
-                            .max(Comparator.naturalOrder()),
-                    tools.wheels(plan),
-                    true);
-            Consumer<Frontend.Attempt> keep =
-                attempt -> {
-                  if (plan.locked().isEmpty() && frontend.isAnswered(attempt)) {
-                    found.put(task, entry(plan.wanted(), source, attempt));
-                  }
-                };
-            if (builds.isPresent() && builds.get().wants(source.release())) {
-              outcomes.put(
-                  task,
-                  builds
-                      .get()
-                      .output()
-                      .wheel(builder.buildAlone(source, from, builds.get().repair(), keep)));
-            } else {
-              keep.accept(frontend.ask(source, from));
-              listener.on(new Event.Finished(source.subject(), Event.Outcome.LOCKED, ""));
-            }
-          }
-
-          @Override
-          public boolean locates(int task) {
-            return builds.isEmpty();
-          }
-
-          @Override
-          public void failed(int task, Outcome.Failed why) {
-            outcomes.put(task, () -> why);
-          }
-        };
-    new Pipeline(sources, plans, Collections.nCopies(plans.size(), Set.of()), steps, listener)
+    Pass pass = new Pass(plans, builds, newestKept);
+    new Pipeline(sources, plans, Collections.nCopies(plans.size(), Set.of()), pass, listener)
         .run(atOnce);
-    return IntStream.range(0, plans.size())
-        .mapToObj(task ->
-            new Pinned(
-                plans
-                    .get(task)
-                    .locked()
-                    .map(Pins.Locked::entry)
-                    .or(() -> Optional.ofNullable(found.get(task))),
-                Optional.ofNullable(outcomes.get(task))))
-        .toList();
+    return IntStream.range(0, plans.size()).mapToObj(pass::result).toList();
+  }
+
+  private final class Pass implements Pipeline.Steps {
+    private final Map<Integer, LockedPackage> found = new ConcurrentHashMap<>();
+    private final Map<Integer, WheelOutput.Pending> outcomes = new ConcurrentHashMap<>();
+    private final List<PackagePlan> plans;
+    private final Optional<Builds> builds;
+    private final Optional<Instant> newestKept;
+
+    Pass(List<PackagePlan> plans, Optional<Builds> builds, Optional<Instant> newestKept) {
+      this.plans = plans;
+      this.builds = builds;
+      this.newestKept = newestKept;
+    }
+
+    Pinned result(int task) {
+      return new Pinned(
+          plans
+              .get(task)
+              .locked()
+              .map(Pins.Locked::entry)
+              .or(() -> Optional.ofNullable(found.get(task))),
+          Optional.ofNullable(outcomes.get(task)));
+    }
+
+    @Override
+    public boolean prepare(int task, SourcePackage source) {
+      builds
+          .filter(some -> some.wants(source.release()))
+          .ifPresent(some -> preparation.begin(() -> some.output().expect(source)));
+      preparation.begin(plans.get(task), source);
+      return true;
+    }
+
+    @Override
+    public void work(int task, SourcePackage source, Supplier<Optional<Instant>> newest)
+        throws InterruptedException {
+      PackagePlan plan = plans.get(task);
+      RequirementSource from =
+          tools.of(
+              plan,
+              source,
+              () ->
+                  Stream.concat(newestKept.stream(), newest.get().stream())
+                      .max(Comparator.naturalOrder()),
+              tools.wheels(plan),
+              true);
+      if (builds.isPresent() && builds.get().wants(source.release())) {
+        outcomes.put(
+            task, builds.get().output().wheel(build(task, source, from, builds.get().repair())));
+      } else {
+        keep(task, source, frontend.ask(source, from));
+        listener.on(new Event.Finished(source.subject(), Event.Outcome.LOCKED, ""));
+      }
+    }
+
+    private BuiltWheel build(int task, SourcePackage source, RequirementSource from, Repair repair)
+        throws InterruptedException {
+      if (plans.get(task).locked().isPresent()) {
+        return builder.buildAlone(source, from, repair);
+      }
+      BuiltWheel wheel;
+      try {
+        wheel = builder.buildAlone(source, from, repair);
+      } catch (AsamanException failure) {
+        // A failed build gives no answer. With one, the lock is whole, and keeps the pins of all
+        // other packages.
+        if (!failure.problem().mayPass()) {
+          ValueOrProblem.of(source.subject(), _ -> {}, () -> frontend.ask(source, from))
+              .value()
+              .ifPresent(asked -> keep(task, source, asked));
+        }
+        throw failure;
+      }
+      keep(task, source, wheel.attempt());
+      return wheel;
+    }
+
+    private void keep(int task, SourcePackage source, Frontend.Attempt attempt) {
+      found.put(task, entry(plans.get(task).wanted(), source, attempt));
+    }
+
+    @Override
+    public boolean locates(int task) {
+      return builds.isEmpty();
+    }
+
+    @Override
+    public void failed(int task, Outcome.Failed why) {
+      outcomes.put(task, () -> why);
+    }
   }
 
   private LockedPackage entry(SdistRequest wanted, SourcePackage source, Frontend.Attempt attempt) {
     BuildRequirements resolved = attempt.requirements();
-    resolved
-        .dateWarnings(entries.sources().index())
-        .forEach(warning -> listener.on(new Event.Warning(source.subject() + ": " + warning)));
+    for (String text : resolved.dateWarnings(entries.sources().index())) {
+      Event warning = new Event.Warning(source.subject() + ": " + text);
+      // The lock pins the tools anyway, so their date matters only if the user named it.
+      listener.on(
+          resolved.asOf().filter(date -> date.reason() == AsOf.Reason.ASKED).isPresent()
+              ? warning
+              : new Event.Remark(warning));
+    }
+
     for (BuildPin pin : resolved.pins()) {
       if (!requirements.containsKey(pin.release())) {
         requirements.put(pin.release(), entries.requirement(source, pin));

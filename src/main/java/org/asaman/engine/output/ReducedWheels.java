@@ -152,7 +152,7 @@ public final class ReducedWheels {
       List<String> names = wheel.flatMap(file -> sdistIndex.names(file, store)).orElse(List.of());
       if (wheel.isPresent() && names.isEmpty()) {
         listener.on(
-            new Event.Note(
+            new Event.Remark(
                 source.subject()
                     + " is not compared: its published wheel is too large or cannot be read"));
       } else if (wheel.isEmpty() && sdistIndex.isOffline()) {

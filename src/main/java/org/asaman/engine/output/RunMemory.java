@@ -51,15 +51,19 @@ public final class RunMemory implements Listener {
 
   @Override
   public void on(Event event) {
+    hear(event);
+    shown.on(event);
+  }
+
+  private void hear(Event event) {
     switch (event) {
       case Event.Note(String text) -> said.add("N" + text);
-      case Event.Remark(String text) -> said.add("N" + text);
+      case Event.Remark(Event message) -> hear(message);
       case Event.Warning(String text) -> said.add("W" + text);
       case Event.Detail(String text) -> said.add("D" + text);
       case Event.Provisional _ -> provisional = true;
       default -> {}
     }
-    shown.on(event);
   }
 
   /// The last answer, if it still holds and `reader` takes it. Then its messages are shown again.

@@ -48,6 +48,7 @@ public record WheelWarnings(
       warnings.add(
           "was built with network access (allow-network): nobody checked what it downloaded");
     }
+
     warnings.addAll(made.remarks());
     if (!made.copied().isEmpty()) {
       warnings.add(
@@ -69,10 +70,14 @@ public record WheelWarnings(
             warnings.add(
                 "bundles code under the GPL, whose terms apply if you pass the wheel on: "
                     + names));
-    bundled(made, Repaired.Bundled::lacksText)
-        .ifPresent(names ->
-            warnings.add("lacks a licence text, as conda-forge's package has none: " + names));
     warnings.forEach(warning -> listener.on(new Event.Warning(made.subject() + ": " + warning)));
+    bundled(made, Repaired.Bundled::lacksText)
+        .map(names ->
+            new Event.Warning(
+                made.subject()
+                    + ": lacks a licence text, as conda-forge's package has none: "
+                    + names))
+        .ifPresent(warning -> listener.on(new Event.Remark(warning)));
   }
 
   private static Optional<String> bundled(BuiltWheel made, Predicate<Repaired.Bundled> which) {

@@ -144,8 +144,7 @@ public final class BuildRun<T> implements Pipeline.Steps {
         builder.buildAlone(
             source,
             tools.of(plan, source, newest, wheels(plan, source), true),
-            forBuild ? Repair.NONE : settings.repair(),
-            _ -> {});
+            forBuild ? Repair.NONE : settings.repair());
     if (forBuild) {
       Event.Outcome how = wheel.cached() ? Event.Outcome.CACHED : Event.Outcome.BUILT;
       listener.on(new Event.Finished(source.subject(), how, "for other builds"));

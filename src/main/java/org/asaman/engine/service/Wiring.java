@@ -5,7 +5,6 @@ import java.time.Clock;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.asaman.engine.builder.BuildTools;
@@ -338,16 +337,7 @@ final class Wiring {
   LockRun.Result lock(LockPlan wanted, Optional<NotBuilt> leftOut, int atOnce)
       throws InterruptedException {
     try (Preparation preparation = preparation(atOnce)) {
-      PackagePinner pinner =
-          new PackagePinner(
-              sources,
-              tools,
-              frontend,
-              builder,
-              preparation,
-              entries(wanted),
-              new ConcurrentHashMap<>(),
-              listener);
+      PackagePinner pinner = new PackagePinner(builder, preparation, entries(wanted), listener);
       return new LockRun(wanted, pinner, published)
           .run(
               leftOut.map(some -> new PackagePinner.Builds(output(some), some, settings.repair())),

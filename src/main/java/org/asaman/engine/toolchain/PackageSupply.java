@@ -25,6 +25,8 @@ import org.asaman.formats.problem.Wording;
 final class PackageSupply {
   private static final int AT_ONCE = Math.max(8, Runtime.getRuntime().availableProcessors());
 
+  private static final long LARGE = 50_000_000;
+
   private final Store store;
   private final Rattler client;
   private final Optional<String> offline;
@@ -74,7 +76,7 @@ final class PackageSupply {
           if (fresh.contains(one)) {
             download(one);
             if (awaited.decrementAndGet() == 0) {
-              listener.on(new Event.Note("unpacking " + shown(spec, fresh)));
+              listener.on(new Event.Remark("unpacking " + shown(spec, fresh)));
             }
           }
           return files.apply(one);
@@ -112,13 +114,11 @@ final class PackageSupply {
   private void announce(ToolchainSpec spec, List<CondaPackage> packages) {
     List<CondaPackage> missing = packages.stream().filter(this::isMissing).toList();
     if (!missing.isEmpty() && offline.isEmpty()) {
-      listener.on(
+      long bytes = missing.stream().mapToLong(one -> one.content().size()).sum();
+      Event note =
           new Event.Note(
-              "downloading "
-                  + shown(spec, missing)
-                  + " ("
-                  + Wording.megabytes(missing.stream().mapToLong(one -> one.content().size()).sum())
-                  + ")"));
+              "downloading " + shown(spec, missing) + " (" + Wording.megabytes(bytes) + ")");
+      listener.on(bytes < LARGE ? new Event.Remark(note) : note);
     }
   }
 

@@ -2,34 +2,48 @@ package org.asaman.engine.frontend;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.util.function.UnaryOperator;
-import org.asaman.engine.frontend.LogCause.Tools;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.asaman.engine.frontend.Advisor.Tools;
 import org.asaman.engine.platform.SystemPackages;
-import org.asaman.formats.config.SettingsFile;
+import org.asaman.formats.config.PackageConfig;
+import org.asaman.formats.requirements.Release;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 final class LogExplanationTest {
-  private static final UnaryOperator<String> ADVICE =
-      setting -> new SettingsFile("pyproject.toml", false).advice("PACKAGE", setting);
+
   private static final SystemPackages DEBIAN =
       SystemPackages.of("PRETTY_NAME=\"x\"\nID=debian\nVERSION_ID=\"12\"\n");
 
   private static String hint(String log) {
-    return LogExplanation.of(log, DEBIAN, Tools.PACKAGE, ADVICE).hint();
+    return explain(log, DEBIAN, Tools.PACKAGE).hint().text();
+  }
+
+  private static LogExplanation explain(String log, SystemPackages system, Tools tools) {
+    return LogExplanation.of(
+        log,
+        new Advisor(
+            Release.parse("demo==1.0"),
+            PackageConfig.NONE,
+            Map.of(),
+            List.of(),
+            tools,
+            system,
+            Set.of()));
   }
 
   @Test
   void aKnownCauseIsShownWithWhatToDo() {
     LogExplanation explanation =
-        LogExplanation.of(
+        explain(
             "gcc -c x.c\nx.c:1:10: fatal error: zlib.h: No such file or directory\n",
             DEBIAN,
-            Tools.PACKAGE,
-            ADVICE);
+            Tools.PACKAGE);
     assertThat(explanation.lines()).last().asString().contains("zlib.h");
-    assertThat(explanation.hint())
+    assertThat(explanation.hint().text())
         .isEqualTo(
             "it needs the header zlib.h; get it with asaman lock --hermetic, or run: apt install zlib1g-dev");
   }
@@ -49,9 +63,9 @@ final class LogExplanationTest {
   void eachDistributionHasItsOwnNames(String osRelease, String command) {
     SystemPackages system = SystemPackages.of(osRelease.replace("\\n", "\n"));
     assertThat(
-            LogExplanation.of(
-                    "fatal error: ffi.h: No such file or directory", system, Tools.PACKAGE, ADVICE)
-                .hint())
+            explain("fatal error: ffi.h: No such file or directory", system, Tools.PACKAGE)
+                .hint()
+                .text())
         .isEqualTo(
             "it needs the header ffi.h; get it with asaman lock --hermetic, or run: " + command);
   }
@@ -59,12 +73,12 @@ final class LogExplanationTest {
   @Test
   void whereTheDistributionIsNotKnownNothingIsGuessed() {
     assertThat(
-            LogExplanation.of(
+            explain(
                     "fatal error: ffi.h: No such file or directory",
                     SystemPackages.of("ID=nixos"),
-                    Tools.PACKAGE,
-                    ADVICE)
-                .hint())
+                    Tools.PACKAGE)
+                .hint()
+                .text())
         .startsWith("install the development package that has the header ffi.h");
     assertThat(hint("fatal error: nobody/has/this.h: No such file or directory"))
         .startsWith("install the development package that has the header nobody/has/this.h");
@@ -130,12 +144,12 @@ final class LogExplanationTest {
   @Test
   void apxsIsInApachesDevelopmentPackage() {
     assertThat(
-            LogExplanation.of(
+            explain(
                     "RuntimeError: The 'apxs' command appears not to be installed or is not executable.",
                     SystemPackages.of("ID=debian"),
-                    LogCause.Tools.PACKAGE,
-                    ADVICE)
-                .hint())
+                    Advisor.Tools.PACKAGE)
+                .hint()
+                .text())
         .endsWith("apt install apache2-dev");
   }
 
@@ -150,7 +164,7 @@ final class LogExplanationTest {
     assertThat(hint(log))
         .startsWith("it needs Rust 1.82 or newer, and 1.63.0 is installed: ")
         .contains("apt install rustc-web cargo-web");
-    assertThat(LogExplanation.of(log, SystemPackages.of("ID=fedora"), Tools.PACKAGE, ADVICE).hint())
+    assertThat(explain(log, SystemPackages.of("ID=fedora"), Tools.PACKAGE).hint().text())
         .doesNotContain("apt");
     assertThat(
             hint(
@@ -179,27 +193,26 @@ final class LogExplanationTest {
   void whatABuildWantsToFetchIsNamed(String lines, String what) {
     assertThat(hint(lines.replace("\\n", "\n")))
         .startsWith("the build downloads " + what + ", and builds have no network")
-        .contains("[tool.asaman.packages.PACKAGE");
+        .contains("[tool.asaman.packages.demo");
   }
 
   @Test
   void aMissingBuildToolIsForWhoeverNamesTheTools() {
     String log = "ModuleNotFoundError: No module named 'numpy'";
-    assertThat(LogExplanation.of(log, DEBIAN, Tools.PACKAGE, ADVICE).hint())
+    assertThat(explain(log, DEBIAN, Tools.PACKAGE).hint().text())
         .contains(
-            "the package does not declare\nadd to pyproject.toml:\n  [tool.asaman.packages.PACKAGE]\n");
-    assertThat(LogExplanation.of(log, DEBIAN, Tools.PROJECT, ADVICE).hint())
+            "the package does not declare\nadd to pyproject.toml:\n  [tool.asaman.packages.demo]\n");
+    assertThat(explain(log, DEBIAN, Tools.PROJECT).hint().text())
         .endsWith("the project does not declare: add it to 'requires' in [build-system]");
-    assertThat(LogExplanation.of(log, DEBIAN, Tools.INTERPRETER, ADVICE).hint())
+    assertThat(explain(log, DEBIAN, Tools.INTERPRETER).hint().text())
         .endsWith("--no-isolation installs no build tools; install it, or leave that option out");
   }
 
   @Test
   void linesWithoutEndAreCutBeforeTheyAreLookedAt() {
-    LogExplanation explanation =
-        LogExplanation.of("cargo".repeat(10_000_000), DEBIAN, Tools.PACKAGE, ADVICE);
+    LogExplanation explanation = explain("cargo".repeat(10_000_000), DEBIAN, Tools.PACKAGE);
     assertThat(explanation.lines()).singleElement().asString().hasSize(1000);
-    assertThat(explanation.hint()).isEmpty();
+    assertThat(explanation.hint().text()).isEmpty();
   }
 
   @Test

@@ -217,6 +217,7 @@ public final class SyncCommand extends ProgramCommand {
               || (common.verbose && done.outcome() != Event.Outcome.LOCKED) ->
           progress.on(new Event.Finished(done.subject(), done.outcome(), ""));
       case Event.Finished done -> progress.count(done);
+      case Event.Download _ when !common.verbose -> progress.count(event);
       case Event.Remark _ when !common.verbose -> {}
       default -> progress.on(event);
     }

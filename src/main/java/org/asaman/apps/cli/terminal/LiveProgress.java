@@ -125,6 +125,10 @@ final class LiveProgress implements Progress {
           case DIFFERENT, FAILED -> style = style.bold().foreground(AttributedStyle.RED);
         }
       }
+      case Event.Remark(Event message) -> {
+        take(message, shown);
+        return;
+      }
       case Event.Warning _ -> style = style.foreground(AttributedStyle.YELLOW);
       case Event.Stage(String what) -> {
         stage = what;
@@ -133,7 +137,6 @@ final class LiveProgress implements Progress {
         rows.clear();
       }
       case Event.Note _,
-          Event.Remark _,
           Event.Overview _,
           Event.LongBuild _,
           Event.Detail _,

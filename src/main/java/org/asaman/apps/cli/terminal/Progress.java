@@ -10,9 +10,9 @@ public interface Progress extends Listener, AutoCloseable {
   @Override
   default void close() {}
 
-  /// The same without a line for each thing that is done.
+  /// The same without a line for each thing that is done or downloaded.
   default void count(Event event) {
-    if (!(event instanceof Event.Finished)) {
+    if (!(event instanceof Event.Finished || event instanceof Event.Download)) {
       on(event);
     }
   }
@@ -48,7 +48,7 @@ public interface Progress extends Listener, AutoCloseable {
           Event.LongBuild _ ->
           "";
       case Event.Overview(String text) -> text;
-      case Event.Remark(String text) -> "note: " + text;
+      case Event.Remark(Event message) -> line(message, verbose);
       case Event.Download(String file, long received, long size) ->
           received == 0 && (verbose || size >= 10_000_000)
               ? "note: downloading " + file + " (" + Wording.megabytes(size) + ")"
