@@ -1,6 +1,7 @@
 #!/usr/bin/env python3
 """Measures `asaman sync`, and prints tables.
 
+    sync.py first FOLDER             times a first run and its proof with empty caches, beside uv building the same sdists
     sync.py speed PROJECT            times it in a uv project that is in sync, beside `asaman --help` and `uv sync`; it replaces .venv
     sync.py scale FOLDER             times it for 50 and for 500 made-up packages
     sync.py replay CLONE --start CMD checks out the last ten changes of the lock, syncs each, and runs CMD in .venv
@@ -18,6 +19,7 @@ import time
 from functools import partial
 from pathlib import Path
 
+from hermetic import SMALL
 from measure import Figures, in_turn, table
 
 CHECKOUT = Path(__file__).resolve().parents[1]
@@ -45,6 +47,28 @@ def speed(asaman: Path, project: Path) -> None:
     again(project, [asaman, "sync"], 0)
     warm = {"asaman --help": partial(again, project, [asaman, "--help"]), "asaman sync, nothing changed": partial(again, project, [asaman, "sync"])}
     print(table(in_turn(RUNS, warm), next(iter(warm))))
+
+
+def first(asaman: Path, folder: Path) -> None:
+    uv = next(CHECKOUT.glob(".tools/uv-*/uv"))
+
+    def measure(project: Path, words: list[str | Path], removed: str, _run: int) -> Figures:
+        subprocess.run(["rm", "-rf", "cache", *removed.split()], cwd=project, check=True)
+        os.sync()
+        return Figures([(project, [*words, "--cache-dir", "cache"])])
+
+    for name, requirements in {"pure": (CHECKOUT / "bench/pure.txt").read_text(), "small": SMALL}.items():
+        (project := folder / name).mkdir(parents=True, exist_ok=True)
+        (project / "requirements.txt").write_text(requirements)
+        built = ",".join(re.findall(r"(?m)^([\w.-]+)==", requirements))
+        peer = f"pip install --native-tls --no-deps --no-binary {built} -r requirements.txt --python /usr/bin/python3 --target target"
+        made = ".venv wheels asaman.toml requirements.build.toml verified-requirements.txt"
+        tools = {
+            f"{name}: uv": partial(measure, project, [uv, *peer.split()], "target"),
+            f"{name}: asaman sync": partial(measure, project, [asaman, "sync", "--python", "3.11", "--no-hash"], made),
+            f"{name}: asaman verify wheels": partial(measure, project, [asaman, "verify", "wheels"], ""),
+        }
+        print(table(in_turn(3, tools), next(iter(tools))))
 
 
 def made_up(folder: Path, name: str) -> str:
@@ -89,14 +113,14 @@ def replay(asaman: Path, clone: Path, start: str) -> None:
         started = run("sh", "-c", f". .venv/bin/activate; {start}")
         print(f"## {commit}\n{synced.stdout}{started.stdout[-500:]}", flush=True)
         new = re.findall(r"(?m)^ \+ \S+==", synced.stdout.partition("updated .venv")[0])
-        built = re.findall(r"(?m)^(?:built|cached) ", synced.stdout)
-        rows.append(f"| {commit} | {len(new)} | {len(built)} | {seconds:.0f} | {synced.returncode} | {'no' if started.returncode else 'yes'} |")
+        built = sum(map(int, re.findall(r"[:,] (\d+) (?:built|cached)", synced.stdout)))
+        rows.append(f"| {commit} | {len(new)} | {built} | {seconds:.0f} | {synced.returncode} | {'no' if started.returncode else 'yes'} |")
     print(*rows, sep="\n")
 
 
 if __name__ == "__main__":
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawTextHelpFormatter)
-    parser.add_argument("part", choices=("speed", "scale", "replay"))
+    parser.add_argument("part", choices=("first", "speed", "scale", "replay"))
     parser.add_argument("folder", type=Path)
     parser.add_argument("--asaman", type=Path, default=CHECKOUT / "asaman")
     parser.add_argument("--start", default="false", help="a command that starts the application")
@@ -107,4 +131,4 @@ if __name__ == "__main__":
     if options.part == "replay":
         replay(*places, options.start)
     else:
-        (speed if options.part == "speed" else scale)(*places)
+        {"first": first, "speed": speed, "scale": scale}[options.part](*places)

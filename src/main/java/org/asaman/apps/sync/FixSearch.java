@@ -2,13 +2,15 @@ package org.asaman.apps.sync;
 
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.asaman.engine.event.Event;
+import org.asaman.engine.load.LoadResult;
 import org.asaman.engine.run.Outcome;
 import org.asaman.formats.config.Config;
 import org.asaman.formats.config.ConfigReader;
@@ -16,6 +18,7 @@ import org.asaman.formats.config.SettingsFile;
 import org.asaman.formats.problem.Advice;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.requirements.ProjectName;
+import org.asaman.formats.requirements.Release;
 import org.asaman.formats.toml.TomlEdit;
 
 /// `asaman sync --fix`: builds the packages that failed with asaman's advice, and writes the advice
@@ -52,31 +55,61 @@ final class FixSearch {
   BuildStep.Result run(BuildStep.Result first) throws InterruptedException {
     BuildStep.Result last = first;
     List<Advice> used = List.of();
-    while (follow(last.failures())) {
+    // The last attempt has exactly the advice that stays, so that its lock fits the settings.
+    for (follow(failures(last)); !used.equals(all()); follow(failures(last))) {
       used = all();
       last = attempts.run(ConfigReader.parse(file, text()), Set.copyOf(hopeless.keySet()));
     }
-    Set<ProjectName> built = new HashSet<>();
+    // Without a whole lock, a package may have had no build at all.
+    tried.keySet().retainAll(withWheels(last));
+    write();
     List<Outcome> outcomes = new ArrayList<>(hopeless.values());
-    for (Outcome outcome : last.outcomes()) {
-      if (outcome instanceof Outcome.Wheel wheel) {
-        built.add(ProjectName.of(wheel.name()));
-      }
-      if (!(outcome instanceof Outcome.Failed failed && failed.project().isPresent())) {
-        outcomes.add(outcome);
+    last.outcomes().stream()
+        .filter(one -> !(one instanceof Outcome.Failed failed && failed.project().isPresent()))
+        .forEach(outcomes::add);
+    return new BuildStep.Result(last.state(), last.plan(), last.lock(), outcomes);
+  }
+
+  /// Outside a hermetic build, a wheel that does not load is only a warning. Advice that leads to
+  /// one has failed all the same.
+  private List<Outcome.Failed> failures(BuildStep.Result attempt) {
+    List<Outcome.Failed> all = new ArrayList<>(attempt.failures());
+    for (Outcome outcome : attempt.outcomes()) {
+      if (outcome instanceof Outcome.Wheel wheel
+          && tried.containsKey(ProjectName.of(wheel.name()))) {
+        wheel
+            .checks()
+            .load()
+            .filter(load -> load.status() == LoadResult.Status.FAILS)
+            .ifPresent(load ->
+                all.add(
+                    new Outcome.Failed(
+                        wheel.subject(),
+                        Optional.of(ProjectName.of(wheel.name())),
+                        new Problem.BuildFailed(
+                            wheel.subject(), "does not load: " + load.reason(), List.of(), "", ""),
+                        wheel.time(),
+                        Optional.of(load))));
       }
     }
-    tried.keySet().retainAll(built);
-    write();
-    // A lock must not pin settings that were dropped.
-    return new BuildStep.Result(
-        last.state(), last.plan(), used.equals(all()) ? last.lock() : Optional.empty(), outcomes);
+    return all;
+  }
+
+  private static Set<ProjectName> withWheels(BuildStep.Result attempt) {
+    return Stream.concat(
+            attempt.outcomes().stream()
+                .flatMap(one ->
+                    one instanceof Outcome.Wheel wheel
+                        ? Stream.of(ProjectName.of(wheel.name()))
+                        : Stream.empty()),
+            attempt.plan().with(PlannedWheel.Step.KEEP).stream()
+                .flatMap(one -> one.release().stream())
+                .map(Release::name))
+        .collect(Collectors.toSet());
   }
 
   /// Adds the new advice for each failure, and gives up the packages without any.
-  ///
-  /// @return whether there is something new to try
-  private boolean follow(List<Outcome.Failed> failures) {
+  private void follow(List<Outcome.Failed> failures) {
     Map<ProjectName, Outcome.Failed> open = new TreeMap<>();
     failures.forEach(failed ->
         failed
@@ -101,7 +134,6 @@ final class FixSearch {
                 failed.subject() + ": that was not enough, so its settings stay as they are"));
       }
     });
-    return !hopeless.keySet().containsAll(open.keySet());
   }
 
   /// Two packages may fail for the same build tool.

@@ -3,10 +3,13 @@ package org.asaman.apps.sync;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import org.asaman.engine.index.Lazy;
 import org.asaman.engine.index.Once;
 import org.asaman.engine.index.SdistFinder;
 import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.Problem;
+import org.asaman.formats.problem.SetupException;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.RequirementLine;
 import org.asaman.formats.wheel.Tag;
@@ -19,7 +22,8 @@ final class Offers {
 
   private final SyncPlan plan;
   private final Lazy<SdistFinder> finder;
-  private final Once<RequirementLine, List<WheelName>> wheels = new Once<>();
+  private final Once<RequirementLine, Optional<List<WheelName>>> wheels = new Once<>();
+  private volatile boolean unreached;
 
   Offers(SyncState state) {
     this.plan = state.plan();
@@ -34,39 +38,78 @@ final class Offers {
                     .sdists()));
   }
 
+  private List<PlannedWheel> planned(ProjectName name) {
+    return plan.wheels().stream()
+        .filter(one -> one.line().project().equals(Optional.of(name)))
+        .toList();
+  }
+
+  /// Whether the application has this package, and builds it from source.
+  boolean isBuilt(ProjectName name) {
+    return planned(name).stream()
+        .anyMatch(one ->
+            !one.target().input().takesPublished(one.line(), plan.request().build().packages()));
+  }
+
   /// Whether `--only-binary` would work for a package, with each Python.
   boolean fit(ProjectName name) {
-    List<PlannedWheel> planned =
-        plan.wheels().stream()
-            .filter(one -> one.line().project().equals(Optional.of(name)))
-            .toList();
-    return !planned.isEmpty()
-        && planned.stream()
+    return isBuilt(name)
+        && planned(name).stream()
             .allMatch(one ->
-                !one.target().input().takesPublished(one.line(), plan.request().build().packages())
-                    && !one.target().input().isPatched(one.line())
-                    && of(one.line()).stream().anyMatch(one.target().python()::installs));
+                !one.target().input().isPatched(one.line())
+                    && of(one.line()).orElse(List.of()).stream()
+                        .anyMatch(one.target().python()::installs));
+  }
+
+  /// Refuses a new name of `--only-binary` that has no wheel, before the settings keep it.
+  void requireForNewNames() {
+    Set<ProjectName> stored = plan.request().source().stored().onlyBinary();
+    for (PlannedWheel one : plan.with(PlannedWheel.Step.FETCH)) {
+      one.line()
+          .project()
+          .filter(name ->
+              plan.request().build().packages().onlyBinary().contains(name)
+                  && !stored.contains(name))
+          .filter(_ ->
+              of(one.line())
+                  .filter(all -> all.stream().noneMatch(one.target().python()::mayInstall))
+                  .isPresent())
+          .ifPresent(name -> {
+            throw new AsamanException(
+                new Problem.NotFound(
+                    "a wheel of " + one.subject() + " for Python " + one.target().python().minor(),
+                    "for " + plan.request().input(),
+                    "take " + name + " out of --only-binary"));
+          });
+    }
   }
 
   /// Whether a package has machine code: its pins say so, or else its published wheels.
   boolean compiles(PlannedWheel wheel) {
-    return wheel.entry().isPresent() && plan.request().kind().hermetic()
-        ? wheel.entry().get().pins().packages().stream()
-            .anyMatch(one -> one.name().startsWith("gcc"))
-        : of(wheel.line()).stream()
-            .anyMatch(name -> !name.tags().stream().allMatch(Tag::isAnyPlatform));
+    if (wheel.entry().isPresent() && plan.request().kind().hermetic()) {
+      return wheel.entry().get().pins().packages().stream()
+          .anyMatch(one -> one.name().startsWith("gcc"));
+    }
+    return of(wheel.line()).orElse(List.of()).stream()
+        .anyMatch(name -> !name.tags().stream().allMatch(Tag::isAnyPlatform));
   }
 
-  private List<WheelName> of(RequirementLine line) {
+  /// Empty if the index does not answer. The build then reports that, and nothing else here waits
+  /// for it.
+  private Optional<List<WheelName>> of(RequirementLine line) {
     return wheels.get(
         line,
         () -> {
           try {
-            return finder.get().wheels(line).stream()
-                .flatMap(name -> WheelName.tryParse(name).stream())
-                .toList();
-          } catch (AsamanException _) {
-            return List.of(); // its build reports that
+            return unreached && line.files().isEmpty()
+                ? Optional.empty()
+                : Optional.of(
+                    finder.get().wheels(line).stream()
+                        .flatMap(name -> WheelName.tryParse(name).stream())
+                        .toList());
+          } catch (AsamanException | SetupException _) {
+            unreached = true;
+            return Optional.empty();
           }
         });
   }

@@ -127,7 +127,7 @@ record SettingsUpdate(Path file, TomlEdit edit) {
   void warn(Path lock, Listener listener) {
     listener.on(
         new Event.Warning(
-            "your choice of %s rests on %s alone, so whoever edits that file can change what is installed; add this table to %s:"
+            "your choice of %s rests on %s alone, so whoever edits that file can change what is installed; add this table to %s, as asaman sync --fix does:"
                 .formatted(String.join(", ", edit.values().keySet()), lock, file)));
     edit.lines().forEach(line -> listener.on(new Event.Detail(line)));
   }

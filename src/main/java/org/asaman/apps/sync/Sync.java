@@ -105,6 +105,7 @@ public record Sync(
     Offers offers = new Offers(state);
     WorkAhead ahead = new WorkAhead(state.plan(), offers, service.store(), log.unremembered());
     log.alsoTell(ahead);
+    offers.requireForNewNames();
     ahead.announce();
     BuildStep.Result built = new BuildStep(service, state, Set.of(), log).run();
     if (request.mode() == SyncRequest.Mode.FIX) {

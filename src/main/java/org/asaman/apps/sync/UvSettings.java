@@ -31,7 +31,7 @@ record UvSettings(Map<String, String> variables, List<Table> files, boolean ofPr
 
   /// Whether `uv run` brings the environment up to date first.
   boolean runSyncs() {
-    return ofProject && !isOn(variables.getOrDefault("UV_NO_SYNC", ""));
+    return ofProject && !UvFiles.isOn(variables.getOrDefault("UV_NO_SYNC", ""));
   }
 
   boolean reinstalls(ProjectName name) {
@@ -43,13 +43,9 @@ record UvSettings(Map<String, String> variables, List<Table> files, boolean ofPr
 
   private boolean isOn(String variable, String key) {
     return Stream.concat(
-            Stream.ofNullable(variables.get(variable)).map(UvSettings::isOn),
+            Stream.ofNullable(variables.get(variable)).map(UvFiles::isOn),
             files.stream().filter(file -> file.has(key)).map(file -> file.isTrue(key)))
         .findFirst()
         .orElse(false);
-  }
-
-  private static boolean isOn(String value) {
-    return value.matches("(?i)1|t|true|y|yes|on");
   }
 }

@@ -31,7 +31,10 @@ record WayOn(SyncRequest request, Offers offers) {
     for (Outcome.Failed failed : failures.values()) {
       Optional<Advice> advice =
           FixSearch.adviceFor(failed).filter(_ -> request.mode() != SyncRequest.Mode.FIX);
-      boolean unbuildable = advice.isEmpty() && isOfSource(failed.problem());
+      boolean unbuildable =
+          advice.isEmpty()
+              && isOfSource(failed.problem())
+              && failed.project().filter(offers::isBuilt).isPresent();
       Optional<ProjectName> taken =
           failed.project().filter(name -> unbuildable && offers.fit(name));
       taken.ifPresent(published::add);
@@ -48,11 +51,11 @@ record WayOn(SyncRequest request, Offers offers) {
     List<String> command = new ArrayList<>(request.command());
     if (fix || !published.isEmpty()) {
       command.removeAll(List.of("--locked", FIX));
-      if (fix) {
-        command.add(FIX);
-      }
-      command.addAll(Offers.option(List.copyOf(published)));
+      List<String> added = new ArrayList<>(fix ? List.of(FIX) : List.of());
+      added.addAll(Offers.option(List.copyOf(published)));
+      command.addAll(command.contains("--") ? command.indexOf("--") : command.size(), added);
     }
+
     return new AsamanException(
         new Problem.Unfinished(
             problems, brief, fix || again || !published.isEmpty() ? command : List.of()));
@@ -62,7 +65,9 @@ record WayOn(SyncRequest request, Offers offers) {
   /// nothing explains.
   private static boolean isOfSource(Problem problem) {
     return switch (problem.innermost()) {
-      case Problem.BuildFailed _, Problem.NotFound _ -> true;
+      case Problem.BuildFailed _ -> true;
+      // Only a fault in getting the package's own source names its line.
+      case Problem.NotFound _ -> problem instanceof Problem.Located;
       case Problem.Unresolved tools -> !tools.unreached();
       default -> false;
     };

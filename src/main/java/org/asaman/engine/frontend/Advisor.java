@@ -3,7 +3,6 @@ package org.asaman.engine.frontend;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.asaman.engine.platform.SystemPackages;
@@ -20,7 +19,7 @@ import org.asaman.formats.requirements.SpecifierSet;
 ///
 /// @param environment the variables that settings already give to the build
 /// @param declared the build requirements that the source names
-/// @param locked the projects of the application
+/// @param locked the projects of the application, each with the versions that it may have
 record Advisor(
     Release release,
     PackageConfig config,
@@ -28,7 +27,7 @@ record Advisor(
     List<String> declared,
     Tools tools,
     SystemPackages system,
-    Set<ProjectName> locked) {
+    Map<ProjectName, SpecifierSet> locked) {
   /// With setuptools, CFLAGS replaces these options of Python.
   private static final String USUAL_FLAGS = "-O2 -fwrapv -DNDEBUG";
 
@@ -72,7 +71,7 @@ record Advisor(
               + table());
     }
     return isDecided(owner.get())
-        ? Hint.of(
+        ? Hint.followed(
             needs
                 + ", and does not find that of "
                 + owner.get()
@@ -189,7 +188,8 @@ record Advisor(
                     : Map.of(PRETEND_VERSION, release.version().toString())));
   }
 
-  /// For a module or a project that a build uses, and does not declare.
+  /// For a module or a project that a build uses, and does not declare. If the application has it,
+  /// the build gets that version.
   Hint undeclared(String name) {
     String needs = "the build needs " + name;
     return byOthers(needs)
@@ -203,7 +203,10 @@ record Advisor(
                         new Advice(
                             project(),
                             "the build needs " + tool + ", which the package does not declare",
-                            Map.of(Advice.Setting.EXTRA_BUILD_REQUIRES, List.of(tool.value())),
+                            Map.of(
+                                Advice.Setting.EXTRA_BUILD_REQUIRES,
+                                List.of(
+                                    tool.value() + locked.getOrDefault(tool, SpecifierSet.ANY))),
                             Map.of())))
                 .orElseGet(() ->
                     Hint.of(
@@ -228,7 +231,7 @@ record Advisor(
   }
 
   private Stream<ProjectName> known() {
-    return Stream.concat(MODULES.values().stream(), locked.stream());
+    return Stream.concat(MODULES.values().stream(), locked.keySet().stream());
   }
 
   /// For a backend that is too new or too old. The next release may need another one, so this
@@ -243,7 +246,7 @@ record Advisor(
               config.buildRequires().orElse(declared).stream().map(Requirement::parse).toList();
           List<Requirement> fitting = all.stream().filter(one -> !contradict(one, bound)).toList();
           if (named().anyMatch(one -> one.equals(bound) || contradict(one, bound))) {
-            return Hint.of(
+            return Hint.followed(
                 needs + "; check 'build-requires' and 'extra-build-requires' in " + table());
           }
           if (fitting.size() == all.size()) {
@@ -316,10 +319,14 @@ record Advisor(
     return advise(advice.reason(), advice);
   }
 
-  /// Advice that the settings already follow is none.
+  /// Advice that the settings already follow is none. Only a source names a build tool of its own,
+  /// so that gets a hint alone.
   private Hint advise(String sentence, Advice advice) {
     return advice.lists().isEmpty() && advice.environment().isEmpty()
-        ? Hint.of(sentence + ", though your settings allow for that; check " + table())
-        : new Hint(sentence + config.file().advice(advice), Optional.of(advice));
+        ? Hint.followed(sentence + ", though it has the setting for that")
+        : new Hint(
+            sentence + config.file().advice(advice),
+            Optional.of(advice).filter(_ -> known().anyMatch(release.name()::equals)),
+            false);
   }
 }

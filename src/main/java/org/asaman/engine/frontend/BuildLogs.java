@@ -6,7 +6,7 @@ import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Set;
+import java.util.Map;
 import java.util.function.Supplier;
 import org.asaman.engine.exec.ActionResult;
 import org.asaman.engine.fetch.SourcePackage;
@@ -17,6 +17,7 @@ import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
+import org.asaman.formats.requirements.SpecifierSet;
 
 /// What builds said: kept where it can be read, and what of it explains a failure.
 ///
@@ -26,7 +27,7 @@ public record BuildLogs(
     Store store,
     Supplier<SystemPackages> system,
     boolean isolation,
-    Supplier<Set<ProjectName>> locked) {
+    Supplier<Map<ProjectName, SpecifierSet>> locked) {
 
   /// What a build says, as text.
   public String text(ActionResult result) {

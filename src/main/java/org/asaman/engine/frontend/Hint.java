@@ -7,8 +7,14 @@ import org.asaman.formats.problem.Advice;
 ///
 /// @param text empty if the cause is not known. Its further lines show settings
 /// @param advice the same settings, if `asaman sync --fix` may try them
-public record Hint(String text, Optional<Advice> advice) {
+/// @param followed whether the settings already do what would help. Then the failure may have
+///   another cause
+public record Hint(String text, Optional<Advice> advice, boolean followed) {
   public static Hint of(String text) {
-    return new Hint(text, Optional.empty());
+    return new Hint(text, Optional.empty(), false);
+  }
+
+  static Hint followed(String text) {
+    return new Hint(text, Optional.empty(), true);
   }
 }

@@ -1,5 +1,6 @@
 package org.asaman.engine.frontend;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Matcher;
 
@@ -24,17 +25,26 @@ public record LogExplanation(List<String> lines, Hint hint) {
             .map(line -> line.replaceAll("\u001b\\[[0-9;?]*[ -/]*[@-~]", "").stripTrailing())
             .filter(line -> !line.isEmpty())
             .toList();
+    List<LogExplanation> followed = new ArrayList<>();
     for (LogCause cause : LogCause.ALL) {
       // From the end: the last line that matches is nearest to the failure.
       for (int at = all.size() - 1; at >= 0; at--) {
         String next = at + 1 < all.size() ? " " + all.get(at + 1).strip() : "";
         Matcher match = cause.line().matcher(all.get(at) + next);
         if (match.find()) {
-          return new LogExplanation(shown(all, at), cause.hint(match, all, at, advisor));
+          LogExplanation found =
+              new LogExplanation(shown(all, at), cause.hint(match, all, at, advisor));
+          if (!found.hint().followed()) {
+            return found;
+          }
+          followed.add(found);
+          break;
         }
       }
     }
-    return new LogExplanation(shown(all, all.size()), Hint.of(""));
+    return followed.isEmpty()
+        ? new LogExplanation(shown(all, all.size()), Hint.of(""))
+        : followed.getFirst();
   }
 
   /// The end of the log; from further above where the cause is there.

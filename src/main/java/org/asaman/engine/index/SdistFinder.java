@@ -166,7 +166,7 @@ public record SdistFinder(PackageIndex index) {
                 && file.mayHave(line.hashes());
     List<DistributionFile> linked = index.linked(named.name());
     List<DistributionFile> files =
-        linked.stream().anyMatch(allowed)
+        linked.stream().filter(DistributionFile::isWheel).anyMatch(allowed)
             ? linked
             : index.project(named.name()).map(Project::files).orElse(List.of());
     return files.stream()

@@ -20,11 +20,7 @@ public record UvFiles(ToolSettings settings) {
     if (named.filter(Files::notExists).isPresent()) {
       throw AsamanException.badFile(named.orElseThrow(), "not found", "correct UV_CONFIG_FILE");
     }
-    if (named.isPresent()
-        || settings
-            .variable("UV_NO_CONFIG")
-            .filter(value -> value.matches("(?i)1|true|yes|on"))
-            .isPresent()) {
+    if (named.isPresent() || settings.variable("UV_NO_CONFIG").filter(UvFiles::isOn).isPresent()) {
       return named.flatMap(ToolSettings::file).stream().toList();
     }
     List<Table> files = new ArrayList<>(List.of(own));
@@ -135,5 +131,10 @@ public record UvFiles(ToolSettings settings) {
     } catch (IOException e) {
       throw AsamanException.unreadable(folder, e);
     }
+  }
+
+  /// Whether uv takes the value of a variable for true.
+  public static boolean isOn(String value) {
+    return value.matches("(?i)1|t|true|y|yes|on");
   }
 }

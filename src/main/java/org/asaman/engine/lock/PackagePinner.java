@@ -37,6 +37,7 @@ import org.asaman.engine.run.Pipeline;
 import org.asaman.engine.run.Preparation;
 import org.asaman.engine.system.Repair;
 import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.PinFile;
 import org.asaman.formats.requirements.Release;
 
 /// Finds out what a lock says of each package. If its wheel is wanted too, one start of its backend
@@ -49,10 +50,16 @@ public final class PackagePinner {
   private final WheelBuilder builder;
   private final Preparation preparation;
   private final LockEntries entries;
+  private final PinFile file;
   private final Listener listener;
 
   public PackagePinner(
-      WheelBuilder builder, Preparation preparation, LockEntries entries, Listener listener) {
+      WheelBuilder builder,
+      Preparation preparation,
+      LockEntries entries,
+      PinFile file,
+      Listener listener) {
+    this.file = file;
     this.sources = builder.sources();
     this.tools = builder.tools();
     this.frontend = builder.frontend();
@@ -151,12 +158,16 @@ public final class PackagePinner {
       if (plans.get(task).locked().isPresent()) {
         return builder.buildAlone(source, from, repair);
       }
+      // Colleagues and verifiers will check these pins, so a lock that they would refuse fails
+      // here.
+      if (!source.pins().packages().isEmpty()) {
+        sources.system().checkPins(file, source, listener);
+      }
       BuiltWheel wheel;
       try {
         wheel = builder.buildAlone(source, from, repair);
       } catch (AsamanException failure) {
-        // A failed build gives no answer. With one, the lock is whole, and keeps the pins of all
-        // other packages.
+        // A failed build does not say what it required. Without that, no lock could be written.
         if (!failure.problem().mayPass()) {
           ValueOrProblem.of(source.subject(), _ -> {}, () -> frontend.ask(source, from))
               .value()

@@ -1,9 +1,9 @@
 package org.asaman.engine.plan;
 
+import java.util.HashMap;
 import java.util.List;
-import java.util.Set;
+import java.util.Map;
 import java.util.function.Predicate;
-import java.util.stream.Collectors;
 import org.asaman.engine.index.IndexOptions;
 import org.asaman.engine.python.Interpreter;
 import org.asaman.engine.request.BuildRequest;
@@ -12,6 +12,9 @@ import org.asaman.engine.system.TargetSystem;
 import org.asaman.formats.config.Config;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
+import org.asaman.formats.requirements.Requirement;
+import org.asaman.formats.requirements.SpecifierSet;
+import org.asaman.formats.requirements.Target;
 import org.asaman.formats.wheel.WheelName;
 
 /// All that a run does for one Python, decided before the first build.
@@ -54,12 +57,21 @@ public record BuildPlan(
     return inputs.stream().map(RequirementsInput::config).toList();
   }
 
-  /// All that its requirements files or locks name, also for other groups and platforms.
-  public Set<ProjectName> projectsOfInputs() {
-    return inputs.stream()
-        .flatMap(input -> input.file().lines().stream())
-        .flatMap(line -> line.project().stream())
-        .collect(Collectors.toSet());
+  /// The projects that its inputs install for this Python, each with the versions that its line
+  /// allows.
+  public Map<ProjectName, SpecifierSet> projectsOfInputs() {
+    Map<ProjectName, SpecifierSet> all = new HashMap<>();
+    inputs.stream()
+        .flatMap(input -> input.lines().stream())
+        .forEach(line ->
+            line.project()
+                .ifPresent(name ->
+                    all.put(
+                        name,
+                        line.target() instanceof Target.Named(Requirement named)
+                            ? named.specifier()
+                            : SpecifierSet.ANY)));
+    return all;
   }
 
   /// Whether a pre-release of a project may be chosen.

@@ -37,6 +37,7 @@ public final class Pipeline {
   private final Listener listener;
   private final Schedule schedule;
   private final Semaphore downloads = new Semaphore(Parallel.FETCHES_AT_ONCE, true);
+  private final Semaphore pinning = new Semaphore(2 * Parallel.FETCHES_AT_ONCE, true);
   private final Map<Integer, SourcePackage> pinned = new ConcurrentHashMap<>();
   private final Set<Instant> uploads = ConcurrentHashMap.newKeySet();
   private final CountDownLatch unread;
@@ -104,7 +105,15 @@ public final class Pipeline {
         task,
         plans.get(task).wanted().subject(),
         true,
-        () -> read(task).ifPresent(source -> pin(task, source)));
+        () -> {
+          Optional<SourcePackage> source = read(task);
+          pinning.acquire();
+          try {
+            source.filter(_ -> !stopped).ifPresent(found -> pin(task, found));
+          } finally {
+            pinning.release();
+          }
+        });
     if (!pinned.containsKey(task)) {
       schedule.skip(task);
     }

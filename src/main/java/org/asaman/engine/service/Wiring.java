@@ -337,7 +337,8 @@ final class Wiring {
   LockRun.Result lock(LockPlan wanted, Optional<NotBuilt> leftOut, int atOnce)
       throws InterruptedException {
     try (Preparation preparation = preparation(atOnce)) {
-      PackagePinner pinner = new PackagePinner(builder, preparation, entries(wanted), listener);
+      PackagePinner pinner =
+          new PackagePinner(builder, preparation, entries(wanted), wanted.file(), listener);
       return new LockRun(wanted, pinner, published)
           .run(
               leftOut.map(some -> new PackagePinner.Builds(output(some), some, settings.repair())),

@@ -113,7 +113,7 @@ final class FirstSyncTest {
             """
             [packages.needy]
             # The build needs django, which the package does not declare.
-            extra-build-requires = ["django"]
+            extra-build-requires = ["django==1.0"]
             """);
     ends(0, sync("--locked"), "5 kept");
   }
@@ -134,6 +134,9 @@ final class FirstSyncTest {
     assertThat(read("asaman.toml"))
         .contains("[\"six\", \"toml\"]")
         .doesNotContain("greedy", "marker", "only-binary");
+    assertThat(folder.resolve("app/requirements.build.toml"))
+        .as("greedy fails when it is asked")
+        .doesNotExist();
   }
 
   @Test
@@ -149,7 +152,9 @@ final class FirstSyncTest {
     Path wheel = world.wheel("demo", "1.0");
     Path sdist = world.sdist("demo", "1.0");
     require(pin("demo", sdist, wheel));
-    world.index.failing("/files/" + sdist.getFileName(), new FakeIndex.Fault.Other(new byte[] {1}));
+    world.index.failing(
+        "/files/" + sdist.getFileName(),
+        new FakeIndex.Fault.Other(new byte[LockWorld.bytes(sdist).length]));
 
     assertThat(ends(1, sync(), "hash mismatch")).doesNotContain("only-binary", "to go on");
   }
@@ -192,5 +197,38 @@ final class FirstSyncTest {
         .startsWith(
             "1 package: keeping 0, building 1 (1 compiled)\nnote: compiling orjson may take minutes")
         .contains("\n  --only-binary orjson\n");
+  }
+
+  @Test
+  void fixWritesSettingsAgainThatAKeptWheelNeeds() throws IOException {
+    world.wheel("six", "1.0");
+    require(release("needy", "import six"));
+    ends(0, sync("--fix"));
+    String settings = read("asaman.toml");
+    world.file("app/asaman.toml", settings.replaceFirst("(?s)\n\\[packages.*", ""));
+
+    ends(0, sync("--fix"), "1 kept");
+
+    assertThat(read("asaman.toml")).isEqualTo(settings);
+  }
+
+  @Test
+  void aSourceCannotPutItsOwnToolIntoTheSettings() throws IOException {
+    world.wheel("six", "1.0");
+    source("marker", "import six");
+    require(pin("demo", world.sdist("demo", "1.0", "marker")));
+
+    ends(1, sync("--fix"), "the build needs six");
+
+    assertThat(read("asaman.toml")).doesNotContain("marker");
+  }
+
+  @Test
+  void theSettingsKeepNoPublishedWheelThatIsNotThere() throws IOException {
+    require(pin("demo", world.sdist("demo", "1.0")));
+
+    ends(1, sync("--only-binary", "demo"), "take demo out of --only-binary");
+
+    assertThat(read("asaman.toml")).doesNotContain("demo");
   }
 }

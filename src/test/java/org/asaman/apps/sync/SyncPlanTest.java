@@ -179,7 +179,8 @@ final class SyncPlanTest {
             plan(false, build -> build.withPythons(List.of("3.13", "3.12")))
                 .settings()
                 .orElseThrow()
-                .edit()
+                .edits()
+                .getFirst()
                 .values())
         .isEqualTo(Map.of("python", List.of("3.12", "3.13")));
   }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import org.asaman.engine.platform.SystemPackages;
@@ -13,6 +14,7 @@ import org.asaman.formats.config.SettingsFile;
 import org.asaman.formats.problem.Advice;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
+import org.asaman.formats.requirements.SpecifierSet;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -25,7 +27,14 @@ final class AdviceTest {
 
   private static Optional<Advice> advice(String log, String settings, String... declared) {
     PackageConfig config = ConfigReader.parse(FILE, settings).of(DEMO.name(), DEMO.version());
-    Set<ProjectName> locked = Set.of(ProjectName.of("django"), ProjectName.of("python-slugify"));
+    Map<ProjectName, SpecifierSet> locked =
+        Map.of(
+            DEMO.name(),
+            SpecifierSet.ANY,
+            ProjectName.of("django"),
+            SpecifierSet.parse("==5.2"),
+            ProjectName.of("python-slugify"),
+            SpecifierSet.ANY);
     Hint hint =
         LogExplanation.of(
                 log,
@@ -66,7 +75,7 @@ final class AdviceTest {
           demo.so has the undefined symbol libiconv | -liconv
           a.c:3:5: error: implicit declaration of function 'f' [-Wimplicit-function-declaration] | CFLAGS = "-O2 -fwrapv -DNDEBUG -fpermissive"
           ld: b.o:(.bss+0x0): multiple definition of `x'; a.o:(.bss+0x0): first defined here | -fcommon
-          ModuleNotFoundError: No module named 'django' | extra-build-requires = ["django"]
+          ModuleNotFoundError: No module named 'django' | extra-build-requires = ["django==5.2"]
           ModuleNotFoundError: No module named 'slugify' | extra-build-requires = ["python-slugify"]
           ModuleNotFoundError: No module named 'Cython.Build' | extra-build-requires = ["cython"]
           ModuleNotFoundError: No module named 'pkg_resources' | extra-build-requires = ["setuptools<81"]
@@ -147,5 +156,30 @@ final class AdviceTest {
     assertThat(followed(log, "", "setuptools==58.*", "Cython<3"))
         .contains("\nbuild-requires = [\"cython<3\", \"setuptools>=66.1\"]");
     assertThat(advice(log, "", "setuptools<60", "marker")).isEmpty();
+  }
+
+  @Test
+  void aHarmlessLineHidesTheCauseOnlyOnce() {
+    String log =
+        "undefined reference to `libiconv_open'\nModuleNotFoundError: No module named 'six'";
+
+    assertThat(followed(log, followed(log, ""))).contains("[\"six\"]");
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "[packages]\ndemo = { environment = { A = '1' } }\n",
+        "[packages.demo]\nenvironment.A = '1'\n",
+        "[packages.demo.environment]\nA = '1'\n"
+      })
+  void eachFormOfATableTakesAdvice(String settings) {
+    String changed = followed("undefined reference to `libiconv_open'", settings);
+
+    assertThat(changed)
+        .contains("A = '1'", "# The build calls libiconv")
+        .contains(settings.lines().findFirst().orElseThrow());
+    assertThat(ConfigReader.parse(FILE, changed).of(DEMO.name(), DEMO.version()).environment())
+        .containsOnlyKeys("A", "LDFLAGS");
   }
 }

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import org.asaman.engine.frontend.Advisor.Tools;
 import org.asaman.engine.platform.SystemPackages;
 import org.asaman.formats.config.PackageConfig;
@@ -32,7 +31,7 @@ final class LogExplanationTest {
             List.of(),
             tools,
             system,
-            Set.of()));
+            Map.of()));
   }
 
   @Test

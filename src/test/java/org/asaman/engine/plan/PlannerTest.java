@@ -168,7 +168,7 @@ final class PlannerTest {
     assertThatThrownBy(() -> planner.toBuild(request)).hasMessageContaining("more");
     LockPlan plan = planner.toLock(request, LockChoice.USUAL).getFirst();
     assertThat(plan.requested())
-        .extracting(one -> one.release().name().value())
+        .extracting(one -> one.wanted().project().orElseThrow().value())
         .containsExactly("tiny");
     assertThat(plan.unlocked().packages()).hasSize(1);
     assertThat(planner.toLock(request, upgrade("tiny")).getFirst().unlocked().packages())
