@@ -176,6 +176,17 @@ public final class LockRun {
         }
       }
     }
+    AsamanException.throwIfAny(
+        missing.keySet().stream()
+            .filter(tool -> sdistHashes(tool).isEmpty())
+            .<Problem>map(tool ->
+                new Problem.ForBuild(
+                    tool.subject(),
+                    new Problem.NotFound(
+                        "source distribution of " + tool.subject(),
+                        "on the index",
+                        "use its wheel with --allow-binary " + tool.name())))
+            .toList());
     return List.copyOf(missing.values());
   }
 
@@ -197,26 +208,19 @@ public final class LockRun {
         pinner.requirements().getOrDefault(release, plan.old().get(release)));
   }
 
+  private List<Hash> sdistHashes(Release tool) {
+    return requirement(tool).files().stream()
+        .filter(file -> !file.isWheel())
+        .flatMap((DistributionFile file) -> file.hashes().stream())
+        .toList();
+  }
+
   private PackagePlan forBuild(Release release) {
     LockedRequirement requirement = requirement(release);
-    List<Hash> hashes =
-        requirement.files().stream()
-            .filter(file -> !file.isWheel())
-            .flatMap((DistributionFile file) -> file.hashes().stream())
-            .toList();
-    if (hashes.isEmpty()) {
-      throw new AsamanException(
-          new Problem.ForBuild(
-              release.subject(),
-              new Problem.NotFound(
-                  "source distribution of " + release.subject(),
-                  "on the index",
-                  "use its wheel with --allow-binary " + release.name())));
-    }
     return new PackagePlan(
         new SdistRequest.ForBuild(
             release,
-            hashes,
+            sdistHashes(release),
             plan.config(),
             requirement.files().stream().findFirst().filter(_ -> requirement.isSource())),
         new Pins.None(),

@@ -58,7 +58,7 @@ public sealed interface Outcome {
     List<Failed> failures = new ArrayList<>();
     for (Outcome outcome : all) {
       if (outcome instanceof Failed failed) {
-        if (failed.problem() instanceof Problem.Bug bug) {
+        if (failed.problem().innermost() instanceof Problem.Bug bug) {
           throw bug.cause();
         }
         failures.add(failed);

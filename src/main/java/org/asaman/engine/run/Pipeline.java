@@ -186,7 +186,7 @@ public final class Pipeline {
           new Outcome.Failed(
               subject,
               wanted.project(),
-              located && !(problem instanceof Problem.Bug) ? wanted.located(problem) : problem,
+              located ? wanted.located(problem) : problem,
               Duration.ofNanos(System.nanoTime() - began),
               Optional.empty()));
     }

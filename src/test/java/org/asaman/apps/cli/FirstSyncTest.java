@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Map;
 import java.util.stream.Stream;
 import org.asaman.testing.Commands;
 import org.asaman.testing.FakeIndex;
@@ -215,7 +216,12 @@ final class FirstSyncTest {
   @Test
   void aSourceCannotPutItsOwnToolIntoTheSettings() throws IOException {
     world.wheel("six", "1.0");
-    source("marker", "import six");
+    Path tool = new SdistBuilder("marker", "1.0").backend("import six").write(folder);
+    world.index.add(
+        "marker",
+        tool.getFileName().toString(),
+        LockWorld.bytes(tool),
+        Map.of("upload-time", "2024-01-01T00:00:00Z"));
     require(pin("demo", world.sdist("demo", "1.0", "marker")));
 
     ends(1, sync("--fix"), "the build needs six");

@@ -48,7 +48,7 @@ class HintsTest {
           entry("CanonicaliseCommand", "canonicalize"),
           entry("ReleaseText|RepairOptions|RecordedWheel|BuildService", "build"),
           entry(
-              "SourceOptions|RepairTools|LogCause|SystemPackages|PackagePlanner|ProjectPlanner",
+              "SourceOptions|RepairTools|Advisor|SystemPackages|PackagePlanner|ProjectPlanner",
               "build stress"),
           entry("ToolchainPlanner|Systems|ToolchainOption", "build stress lock"),
           entry("LockRun|LockPlan|Wording", "lock"),

@@ -38,7 +38,7 @@ public record BuildReport(Console console, boolean quiet, Optional<Path> json) {
     }
     json.ifPresent(file -> write(result, file));
     for (Problem problem : problems) {
-      if (problem instanceof Problem.Bug bug) {
+      if (problem.innermost() instanceof Problem.Bug bug) {
         throw bug.cause(); // with all else said, it is reported as one
       }
     }
