@@ -114,19 +114,17 @@ def test_the_advice_gives_wheels_that_work_and_a_lock_that_takes_no_other_archiv
     asaman("build", "no .wrap file that names", code=1)
 
 
-def test_fix_mends_c_code_and_a_terminal_breaks_no_word(shared, project, index):
+def test_fix_mends_c_code_and_a_terminal_breaks_no_word(shared, project):
     project.env["XDG_CACHE_HOME"] = shared.conda_cache
     # No scan finds this header. It also brings conda's iconv.h, whose functions need their library.
     code = "#if 1\n#include <libxml/parser.h>\n#endif\n#include <iconv.h>\n"
     code += 'int works(void) { return getpid() && iconv_open("UTF-8", "ASCII") != (iconv_t)-1; }'
     files = {"a.c": code, "out/old/__init__.py": LOAD.format("__path__[0] + '/libold.so'")}
-    pins = index.publish(shell_sdist("old", "cc $CPPFLAGS $CFLAGS $LDFLAGS -shared -fPIC a.c -o out/old/libold.so", files))
-    published = wheel("broken", "1.0", {"broken.py": "", "broken.abi3.so": "no library"})
-    pins += index.publish(shell_sdist("broken", "false", {}) | published)
-    project.write({"requirements.txt": pins})
-    options = f"--python 3.11 --extra-index-url {index.url}"
-    in_terminal = ["script", "-qec", f"stty cols 80 rows 24; asaman sync {options}", "/dev/null"]
-    screen = project.at(TERM="xterm").run(in_terminal, "building for Python 3.11", code=1)
+    offered = shell_sdist("old", "cc $CPPFLAGS $CFLAGS $LDFLAGS -shared -fPIC a.c -o out/old/libold.so", files)
+    offered |= shell_sdist("broken", "false", {}) | wheel("broken", "1.0", {"broken.py": "", "broken.abi3.so": "no library"})
+    project.write({"requirements.txt": "old==1.0\nbroken==1.0\n"}).at("a-folder-with-a-long-name").write(offered)
+    typed = "stty cols 80 rows 24; asaman sync --python 3.11 --no-hash --find-links a-folder-with-a-long-name"
+    screen = project.at(TERM="xterm").run(["script", "-qec", typed, "/dev/null"], "reading requirements.txt", "2 packages failed", code=1)
     lines = re.split(r"[\r\n]", re.sub(r"\x1b\[[0-9;?]*[A-Za-z]", "\r", screen))
     assert not [line for line in lines if len(line) > 80 and " " in line[8:].strip()]
     command = "\n".join(filter(None, lines[lines.index("to go on, run:") + 1 :]))

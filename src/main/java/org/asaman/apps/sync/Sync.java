@@ -44,6 +44,7 @@ public record Sync(
   public String run(
       SyncProject project, List<String> words, Function<SyncProject, SyncRequest> asked)
       throws InterruptedException {
+    shown.on(new Event.Stage("reading " + project.input()));
     RunMemory memory = memory(project, words);
     Optional<String> known = memory.find(Optional::of);
     if (known.isPresent()) {
@@ -57,7 +58,7 @@ public record Sync(
       SyncRequest request = asked.apply(SyncProject.of(project.input()));
       memory.watch(request.wheels());
       SyncLog log = new SyncLog(memory, shown, changes, quiet);
-      log.on(new Event.Stage("reading " + request.input()));
+
       return apply(SyncState.read(request, service, log), asked, log);
     }
   }

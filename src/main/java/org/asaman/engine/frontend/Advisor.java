@@ -109,6 +109,22 @@ record Advisor(
         .isPresent();
   }
 
+  /// For a program that is too new.
+  ///
+  /// @param requirement is one of asaman's table
+  Hint older(String requirement) {
+    String needs = "the build needs " + requirement;
+    return system.equals(SystemPackages.CONDA_FORGE)
+            && !isDecided(PackageConfig.libraryName(requirement))
+        ? advise(
+            new Advice(
+                release.toString(),
+                needs,
+                Map.of(Advice.Setting.LIBRARIES, List.of(requirement)),
+                Map.of()))
+        : Hint.followed(needs);
+  }
+
   /// For code that calls a library, and is not linked with it.
   ///
   /// @param library is one of asaman's table
@@ -192,27 +208,27 @@ record Advisor(
   /// the build gets that version.
   Hint undeclared(String name) {
     String needs = "the build needs " + name;
-    return byOthers(needs)
-        .orElseGet(() ->
-            projectOf(name)
-                .filter(tool ->
-                    !tool.equals(release.name())
-                        && named().noneMatch(one -> one.name().equals(tool)))
-                .map(tool ->
-                    advise(
-                        new Advice(
-                            project(),
-                            "the build needs " + tool + ", which the package does not declare",
-                            Map.of(
-                                Advice.Setting.EXTRA_BUILD_REQUIRES,
-                                List.of(
-                                    tool.value() + locked.getOrDefault(tool, SpecifierSet.ANY))),
-                            Map.of())))
-                .orElseGet(() ->
-                    Hint.of(
-                        needs
-                            + ", which the package does not declare; add the project that has it to 'extra-build-requires' in "
-                            + table())));
+    Optional<Hint> others = byOthers(needs);
+    if (others.isPresent()) {
+      return others.get();
+    }
+    ProjectName tool = projectOf(name).filter(found -> !found.equals(release.name())).orElse(null);
+    if (tool == null) {
+      return Hint.of(
+          needs
+              + ", which the package does not declare; add the project that has it to 'extra-build-requires' in "
+              + table());
+    }
+    return named().anyMatch(one -> one.name().equals(tool))
+        ? Hint.followed(needs + ", which this version of " + tool + " does not bring")
+        : advise(
+            new Advice(
+                project(),
+                "the build needs " + tool + ", which the package does not declare",
+                Map.of(
+                    Advice.Setting.EXTRA_BUILD_REQUIRES,
+                    List.of(tool.value() + locked.getOrDefault(tool, SpecifierSet.ANY))),
+                Map.of()));
   }
 
   private Optional<ProjectName> projectOf(String module) {

@@ -53,6 +53,7 @@ record LogCause(String kind, Pattern line, String names) {
       case "do" -> Hint.of(named);
       case "requires" -> advisor.undeclared(named);
       case "bound" -> advisor.bound(Requirement.parse(names));
+      case "older" -> advisor.older(names);
       case "link" -> advisor.link(names);
       case "folder" -> advisor.headers(found, names);
       case "fetch" -> download(advisor, match.groupCount() > 0 ? named : wanted(log, at), "");

@@ -81,6 +81,7 @@ final class AdviceTest {
           ModuleNotFoundError: No module named 'pkg_resources' | extra-build-requires = ["setuptools<81"]
           error in demo setup command: use_2to3 is invalid. | [packages."demo==1.0"]
           AttributeError: module 'pkgutil' has no attribute 'ImpImporter'. | extra-build-requires = ["setuptools>=66.1"]
+          wrap.c:4468:5: error: unknown type name '$function'; did you mean 'PyCFunction'? | libraries = ["swig<4.4"]
           AttributeError: cython_sources | extra-build-requires = ["cython<3"]
           Compatibility with CMake < 3.5 has been removed from CMake. | CMAKE_POLICY_VERSION_MINIMUM = "3.5"
           LookupError: setuptools-scm was unable to detect version for /tmp | SETUPTOOLS_SCM_PRETEND_VERSION = "1.0"
@@ -114,7 +115,8 @@ final class AdviceTest {
         .contains("openssl")
         .doesNotContain("marker");
     LogCause.ALL.stream()
-        .filter(cause -> Set.of("bound", "link", "folder", "flag", "cflag").contains(cause.kind()))
+        .filter(cause ->
+            Set.of("bound", "older", "link", "folder", "flag", "cflag").contains(cause.kind()))
         .forEach(cause -> assertThat(cause.names()).doesNotContain("$"));
   }
 

@@ -213,7 +213,7 @@ public final class SyncCommand extends ProgramCommand {
   private void show(Event event, Progress progress) {
     switch (event) {
       case Event.Finished done
-          when done.outcome() == Event.Outcome.FAILED
+          when (done.outcome() == Event.Outcome.FAILED && !fix)
               || (common.verbose && done.outcome() != Event.Outcome.LOCKED) ->
           progress.on(new Event.Finished(done.subject(), done.outcome(), ""));
       case Event.Finished done -> progress.count(done);
