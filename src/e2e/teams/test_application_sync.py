@@ -31,8 +31,9 @@ def test_sync_follows_the_lock(app, asaman):
     lock = app.read("uv.lock")
     app.at("wheels").write(published("tool", "1"))
     asaman("sync --locked", "lint==1 is not locked", code=1)
-    advice = asaman("sync", "source distribution of closed, member", code=1).partition(", run ")[2]
-    app.run(advice, " - web==1", "removed wheels/web-1-", "1 kept (as published: closed, member)", "settings for web apply to no locked version")
+    advice = asaman("sync", "2 packages failed", "--only-binary closed,member", code=1).partition("to go on, run:")[2]
+    app.run(advice, " - web==1", "1 kept (as published: closed, member)", "settings for web apply to no locked version")
+    assert not list(app.path.glob("wheels/web-*"))
     assert app.read("uv.lock") == lock
     assert (site / "tool.py").exists() and not (site / "web.py").exists()
     app.one("wheels/tool-1*").unlink()  # sync leaves a wheel that it did not put there

@@ -30,7 +30,20 @@ public final class ChangeText {
   /// @param finished false after a failure. The run that installs the new packages then lists them
   public static List<String> of(List<SyncChange> changes, boolean finished) {
     Set<Release> listed = new HashSet<>();
-    return changes.stream().flatMap(change -> of(change, listed, finished)).toList();
+    Set<Release> dropped =
+        changes.stream()
+            .flatMap(change ->
+                change instanceof SyncChange.Locked lock
+                    ? lock.changes().removed().stream()
+                    : Stream.empty())
+            .collect(Collectors.toSet());
+    return changes.stream()
+        .filter(change ->
+            !(change instanceof SyncChange.Removed(Path wheel)
+                && dropped.contains(
+                    WheelName.parse(String.valueOf(wheel.getFileName())).release())))
+        .flatMap(change -> of(change, listed, finished))
+        .toList();
   }
 
   private static Stream<String> of(SyncChange change, Set<Release> listed, boolean finished) {
@@ -45,10 +58,7 @@ public final class ChangeText {
               pins(lock));
       case SyncChange.Listed(Path file, Set<Release> changed) ->
           section("wrote " + file, changed, changed, listed);
-      case SyncChange.Removed(Path wheel) ->
-          listed.contains(WheelName.parse(String.valueOf(wheel.getFileName())).release())
-              ? Stream.empty()
-              : Stream.of("removed " + wheel);
+      case SyncChange.Removed(Path wheel) -> Stream.of("removed " + wheel);
       case SyncChange.Installed(Path environment, Set<Release> removed, Set<Release> added) ->
           section("updated " + environment, removed, added, listed);
       case SyncChange.ToCommit _ -> Stream.empty();
