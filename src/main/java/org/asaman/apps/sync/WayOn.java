@@ -81,11 +81,10 @@ record WayOn(SyncRequest request, Offers offers) {
           case Problem.BuildFailed build when build.hint().isEmpty() ->
               build.what() + ": " + build.lines().getLast().strip();
           case Problem.BuildFailed build -> build.hint().replaceFirst("(?s)[;\n].*", "");
-          case Problem.NotFound missing -> "no " + missing.what().replaceFirst("^an? ", "");
+          case Problem.NotFound missing when missing.what().contains(Problem.NotFound.SDIST) ->
+              "no " + Problem.NotFound.SDIST;
           default -> Wording.oneLine(problem).replaceFirst("; .*", "");
         };
-    return Printable.cut(
-        text.replace(failed.subject() + ": ", "").replace(" of " + failed.subject(), ""),
-        LONGEST_CAUSE);
+    return Printable.cut(text.replace(failed.subject() + ": ", ""), LONGEST_CAUSE);
   }
 }
