@@ -9,7 +9,7 @@ import java.util.regex.Pattern;
 final class Wrapping {
   /// A command that a message names, to the end of its clause.
   private static final Pattern COMMAND =
-      Pattern.compile("\\b(asaman|uv|git) [a-z]+ (?:(?![,;] ).)*+");
+      Pattern.compile("\\b(asaman|uv|git) [a-z]+ (?:(?![,;] ).){1,500}+");
 
   private static final Pattern WORD = Pattern.compile(" *+[^ ]++");
 
@@ -17,10 +17,11 @@ final class Wrapping {
 
   /// Later lines are indented. A command stays on one line if it fits on one, so that it can be
   /// copied.
-  static List<String> prose(String text, int width) {
-    if (width <= 0 || text.length() <= width) {
-      return List.of(text);
+  static List<String> prose(String line, int width) {
+    if (width <= 0 || line.length() <= width) {
+      return List.of(line);
     }
+    String text = line.stripTrailing();
     String indent = text.replaceFirst("^( *+(\\| )?).*", "$1") + "  ";
     List<String> pieces = new ArrayList<>();
     Matcher word = WORD.matcher(text);

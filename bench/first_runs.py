@@ -1,0 +1,57 @@
+#!/usr/bin/env python3
+"""Runs `asaman sync` in the applications of first-runs.toml, and prints a table for docs/survey.md.
+
+    first_runs.py FOLDER [--only PATTERN]
+
+FOLDER has a checkout of each, under its name in lower case. If the plan names long compilations, the run starts again with the option that it prints.
+After a failure, the command that asaman prints runs too. Then the application must start.
+"""
+
+import argparse
+import re
+import subprocess
+from pathlib import Path
+
+import tomllib
+from packages import sync
+
+HERE = Path(__file__).resolve().parent
+
+
+def skipped(asaman: Path, project: Path, words: list[str]) -> list[str]:
+    """The option below the plan. The line after it is the first of the work."""
+    option: list[str] = []
+    with subprocess.Popen([asaman, *words, "--verbose"], cwd=project, stdout=subprocess.DEVNULL, stderr=subprocess.PIPE, text=True) as process:
+        for line in process.stderr or []:
+            if line.startswith("  --only-binary"):
+                option += line.split()
+            elif line.startswith(("fetch ", "error: ")):
+                break
+        process.terminate()
+    return option
+
+
+def row(asaman: Path, project: Path, start: str) -> str:
+    lock = next(name for name in ("uv.lock", "poetry.lock", "pdm.lock", "requirements.txt") if (project / name).exists())
+    words = ["sync", *(["--no-hash"] if "hash" not in (project / lock).read_text() else [])]
+    runs = [sync(asaman, project, words + skipped(asaman, project, words), 20)]
+    if added := runs[0].way_on():
+        runs.append(sync(asaman, project, added, 20))
+    with (project / "log").open("a") as log:
+        started = subprocess.run(["bash", "-ec", f". .venv/bin/activate; {start}"], cwd=project, stdout=log, stderr=log, check=False)
+    end = "fails" if runs[-1].code != 0 else "DOES NOT START" if started.returncode else "runs"
+    count, published = re.search(r"(\d+) packages:", runs[0].text), re.search(r"as published: ([^)]*)", runs[-1].text)
+    return f"{lock} | {count[1] if count else ''} | {len(runs)} | {end} | {published[1] if published else ''}"
+
+
+if __name__ == "__main__":
+    parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawTextHelpFormatter)
+    parser.add_argument("folder", type=Path)
+    parser.add_argument("--asaman", type=Path, default=HERE.parent / "asaman")
+    parser.add_argument("--only", default="", help="a pattern for the applications")
+    options = parser.parse_args()
+    print("| application | lock | packages | commands | result | as published |\n| --- | --- | --- | --- | --- | --- |")
+    for name, entry in tomllib.loads((HERE / "first-runs.toml").read_text()).items():
+        if re.search(options.only, name):
+            checkout = options.folder.resolve() / name.partition("/")[2].lower()
+            print(f"| {name} at {entry['commit']} | {row(options.asaman.resolve(), checkout, entry['start'])} |", flush=True)
