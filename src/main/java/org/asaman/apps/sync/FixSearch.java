@@ -15,7 +15,7 @@ import org.asaman.engine.run.Outcome;
 import org.asaman.formats.config.Config;
 import org.asaman.formats.config.ConfigReader;
 import org.asaman.formats.config.SettingsFile;
-import org.asaman.formats.problem.Advice;
+import org.asaman.formats.problem.BuildAdvice;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
@@ -30,7 +30,7 @@ final class FixSearch {
   private final Path file;
   private final Attempts attempts;
   private final SyncLog log;
-  private final Map<ProjectName, List<Advice>> tried = new TreeMap<>();
+  private final Map<ProjectName, List<BuildAdvice>> tried = new TreeMap<>();
   private final Map<ProjectName, Outcome.Failed> hopeless = new TreeMap<>();
 
   /// Builds with other settings.
@@ -44,7 +44,7 @@ final class FixSearch {
     this.log = log;
   }
 
-  static Optional<Advice> adviceFor(Outcome.Failed failed) {
+  static Optional<BuildAdvice> adviceFor(Outcome.Failed failed) {
     return failed.problem().innermost() instanceof Problem.BuildFailed build
             && failed.project().isPresent()
         ? build.advice()
@@ -54,7 +54,7 @@ final class FixSearch {
   /// Gives the last attempt, with the failures that remain.
   BuildStep.Result run(BuildStep.Result first) throws InterruptedException {
     BuildStep.Result last = first;
-    List<Advice> used = List.of();
+    List<BuildAdvice> used = List.of();
     // The last attempt has exactly the advice that stays, so that its lock fits the settings.
     for (follow(failures(last)); !used.equals(all()); follow(failures(last))) {
       used = all();
@@ -117,8 +117,8 @@ final class FixSearch {
             .filter(name -> !hopeless.containsKey(name))
             .ifPresent(name -> open.putIfAbsent(name, failed)));
     open.forEach((name, failed) -> {
-      List<Advice> pieces = tried.computeIfAbsent(name, _ -> new ArrayList<>());
-      Optional<Advice> next =
+      List<BuildAdvice> pieces = tried.computeIfAbsent(name, _ -> new ArrayList<>());
+      Optional<BuildAdvice> next =
           adviceFor(failed)
               .filter(advice -> !pieces.contains(advice) && pieces.size() < MOST_PIECES);
       if (next.isPresent()) {
@@ -137,7 +137,7 @@ final class FixSearch {
   }
 
   /// Two packages may fail for the same build tool.
-  private List<Advice> all() {
+  private List<BuildAdvice> all() {
     return tried.values().stream().flatMap(List::stream).distinct().toList();
   }
 

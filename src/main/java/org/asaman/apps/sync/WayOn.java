@@ -8,8 +8,8 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import org.asaman.engine.run.Outcome;
-import org.asaman.formats.problem.Advice;
 import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.BuildAdvice;
 import org.asaman.formats.problem.Printable;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.problem.Wording;
@@ -29,7 +29,7 @@ record WayOn(SyncRequest request, Offers offers) {
     boolean fix = false;
     boolean again = false;
     for (Outcome.Failed failed : failures.values()) {
-      Optional<Advice> advice =
+      Optional<BuildAdvice> advice =
           FixSearch.adviceFor(failed).filter(_ -> request.mode() != SyncRequest.Mode.FIX);
       boolean unbuildable =
           advice.isEmpty()
@@ -45,7 +45,7 @@ record WayOn(SyncRequest request, Offers offers) {
       brief.add(
           failed.subject()
               + ": "
-              + advice.map(Advice::reason).orElseGet(() -> cause(failed))
+              + advice.map(BuildAdvice::reason).orElseGet(() -> cause(failed))
               + (unbuildable && taken.isEmpty() ? "; no published wheel fits" : ""));
     }
     List<String> command = new ArrayList<>(request.command());

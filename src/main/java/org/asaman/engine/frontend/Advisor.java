@@ -8,7 +8,7 @@ import java.util.stream.Stream;
 import org.asaman.engine.platform.SystemPackages;
 import org.asaman.engine.store.Resource;
 import org.asaman.formats.config.PackageConfig;
-import org.asaman.formats.problem.Advice;
+import org.asaman.formats.problem.BuildAdvice;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.Requirement;
@@ -79,10 +79,10 @@ record Advisor(
                 + table())
         : advise(
             needs,
-            new Advice(
+            new BuildAdvice(
                 project(),
                 "the build needs " + kind.noun() + " of " + owner.get(),
-                Map.of(Advice.Setting.LIBRARIES, List.of(owner.get())),
+                Map.of(BuildAdvice.Setting.LIBRARIES, List.of(owner.get())),
                 Map.of()));
   }
 
@@ -117,10 +117,10 @@ record Advisor(
     return system.equals(SystemPackages.CONDA_FORGE)
             && !isDecided(PackageConfig.libraryName(requirement))
         ? advise(
-            new Advice(
+            new BuildAdvice(
                 release.toString(),
                 needs,
-                Map.of(Advice.Setting.LIBRARIES, List.of(requirement)),
+                Map.of(BuildAdvice.Setting.LIBRARIES, List.of(requirement)),
                 Map.of()))
         : Hint.followed(needs);
   }
@@ -132,16 +132,16 @@ record Advisor(
     // Python's own options would drop a library that comes before the files that use it.
     Map<String, String> variables =
         extended("", "-Wl,--push-state,--no-as-needed,-l" + library + ",--pop-state", "LDFLAGS");
-    Map<Advice.Setting, List<String>> libraries =
+    Map<BuildAdvice.Setting, List<String>> libraries =
         SystemPackages.inCondaForge(SystemPackages.Kind.LIBRARY, library)
             .filter(owner ->
                 system.equals(SystemPackages.CONDA_FORGE)
                     && !isDecided(owner)
                     && !variables.isEmpty())
-            .map(owner -> Map.of(Advice.Setting.LIBRARIES, List.of(owner)))
+            .map(owner -> Map.of(BuildAdvice.Setting.LIBRARIES, List.of(owner)))
             .orElse(Map.of());
     return advise(
-        new Advice(
+        new BuildAdvice(
             project(),
             "the build calls lib" + library + ", and does not link it",
             libraries,
@@ -151,7 +151,8 @@ record Advisor(
   /// For options of the compiler.
   Hint flags(String reason, String options, String... variables) {
     return advise(
-        new Advice(project(), reason, Map.of(), extended(USUAL_FLAGS + " ", options, variables)));
+        new BuildAdvice(
+            project(), reason, Map.of(), extended(USUAL_FLAGS + " ", options, variables)));
   }
 
   /// For a folder of headers that the compiler does not search by itself.
@@ -161,10 +162,10 @@ record Advisor(
     return variables.isEmpty() || !system.equals(SystemPackages.CONDA_FORGE)
         ? library
         : advise(
-            new Advice(
+            new BuildAdvice(
                 project(),
                 "the build needs the headers in " + folder,
-                library.advice().map(Advice::lists).orElse(Map.of()),
+                library.advice().map(BuildAdvice::lists).orElse(Map.of()),
                 variables));
   }
 
@@ -182,7 +183,7 @@ record Advisor(
 
   Hint variable(String reason, String name, String value) {
     return advise(
-        new Advice(
+        new BuildAdvice(
             project(),
             reason,
             Map.of(),
@@ -195,7 +196,7 @@ record Advisor(
         ? Hint.of(
             "the build asks git for its version; commit and tag the project, or set SETUPTOOLS_SCM_PRETEND_VERSION")
         : advise(
-            new Advice(
+            new BuildAdvice(
                 release.toString(),
                 "the build asks git for its version",
                 Map.of(),
@@ -222,11 +223,11 @@ record Advisor(
     return named().anyMatch(one -> one.name().equals(tool))
         ? Hint.followed(needs + ", which this version of " + tool + " does not bring")
         : advise(
-            new Advice(
+            new BuildAdvice(
                 project(),
                 "the build needs " + tool + ", which the package does not declare",
                 Map.of(
-                    Advice.Setting.EXTRA_BUILD_REQUIRES,
+                    BuildAdvice.Setting.EXTRA_BUILD_REQUIRES,
                     List.of(tool.value() + locked.getOrDefault(tool, SpecifierSet.ANY))),
                 Map.of()));
   }
@@ -267,20 +268,20 @@ record Advisor(
           }
           if (fitting.size() == all.size()) {
             return advise(
-                new Advice(
+                new BuildAdvice(
                     release.toString(),
                     needs,
-                    Map.of(Advice.Setting.EXTRA_BUILD_REQUIRES, List.of(bound.toString())),
+                    Map.of(BuildAdvice.Setting.EXTRA_BUILD_REQUIRES, List.of(bound.toString())),
                     Map.of()));
           }
           String reason = needs + ", and its source rules that out";
           return fitting.stream().allMatch(this::isPlain)
               ? advise(
-                  new Advice(
+                  new BuildAdvice(
                       release.toString(),
                       reason,
                       Map.of(
-                          Advice.Setting.BUILD_REQUIRES,
+                          BuildAdvice.Setting.BUILD_REQUIRES,
                           Stream.concat(fitting.stream(), Stream.of(bound))
                               .map(Requirement::toString)
                               .toList()),
@@ -331,13 +332,13 @@ record Advisor(
     };
   }
 
-  private Hint advise(Advice advice) {
+  private Hint advise(BuildAdvice advice) {
     return advise(advice.reason(), advice);
   }
 
   /// Advice that the settings already follow is none. Only a source names a build tool of its own,
   /// so that gets a hint alone.
-  private Hint advise(String sentence, Advice advice) {
+  private Hint advise(String sentence, BuildAdvice advice) {
     return advice.lists().isEmpty() && advice.environment().isEmpty()
         ? Hint.followed(sentence + ", though it has the setting for that")
         : new Hint(

@@ -1,7 +1,7 @@
 package org.asaman.engine.frontend;
 
 import java.util.Optional;
-import org.asaman.formats.problem.Advice;
+import org.asaman.formats.problem.BuildAdvice;
 
 /// What to do about a failed build.
 ///
@@ -9,7 +9,7 @@ import org.asaman.formats.problem.Advice;
 /// @param advice the same settings, if `asaman sync --fix` may try them
 /// @param followed whether the settings already do what would help. Then the failure may have
 ///   another cause
-public record Hint(String text, Optional<Advice> advice, boolean followed) {
+public record Hint(String text, Optional<BuildAdvice> advice, boolean followed) {
   public static Hint of(String text) {
     return new Hint(text, Optional.empty(), false);
   }

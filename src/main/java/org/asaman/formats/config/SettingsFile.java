@@ -6,7 +6,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.asaman.formats.problem.Advice;
+import org.asaman.formats.problem.BuildAdvice;
 import org.asaman.formats.toml.TomlEdit;
 
 /// Where the user writes the settings of one package.
@@ -21,7 +21,7 @@ public record SettingsFile(String path, boolean hasTable) {
   }
 
   /// The change to this file that follows a piece of advice.
-  public TomlEdit edit(Advice advice) {
+  public TomlEdit edit(BuildAdvice advice) {
     String comment =
         advice.reason().substring(0, 1).toUpperCase(Locale.ROOT)
             + advice.reason().substring(1)
@@ -50,7 +50,7 @@ public record SettingsFile(String path, boolean hasTable) {
     return shown("[" + table(project) + "]\n" + setting);
   }
 
-  public String advice(Advice advice) {
+  public String advice(BuildAdvice advice) {
     return shown(
         edit(advice).lines().stream()
             .filter(line -> !line.startsWith("#"))

@@ -116,7 +116,7 @@ public sealed interface Problem {
       List<String> lines,
       String log,
       String hint,
-      Optional<Advice> advice)
+      Optional<BuildAdvice> advice)
       implements Problem {
     public BuildFailed {
       lines = List.copyOf(lines); // and not the end of a long log with all of it

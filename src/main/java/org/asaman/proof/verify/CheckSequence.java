@@ -106,6 +106,18 @@ record CheckSequence(
         LongestFirst.run(options.request().settings().jobs(), plans, index.store(), check));
   }
 
+  /// Only the screen, whatever else is known of these wheels.
+  List<VerificationResult> screen(List<ReleasePlan> plans) throws InterruptedException {
+    return joined(
+        Parallel.build(
+            DOWNLOADS_AT_ONCE,
+            plans,
+            plan ->
+                Stream.concat(
+                        plan.settled().stream(), screens.check(plan.wheels()).values().stream())
+                    .toList()));
+  }
+
   private static List<VerificationResult> joined(List<List<VerificationResult>> releases) {
     return releases.stream().flatMap(List::stream).toList();
   }

@@ -156,20 +156,9 @@ public record Verifier(BuildService service, VerifyOptions options, Listener lis
     try (BuildService.HostedBuilds builds =
         service.hosted(wheels.request(), wheels.input(), listener)) {
       WheelSelector selector = selector(builds);
-      QuickCheck screens =
-          new QuickCheck(new HostedWheels(service.store(), builds.index()), options.program());
-      return Parallel.fetch(
-              wheels.published(),
-              wheel -> {
-                ReleasePlan plan = new TakenWheel(wheel).plan(selector, false);
-                return Stream.concat(
-                        plan.settled().stream(), screens.check(plan.wheels()).values().stream())
-                    .toList();
-              })
-          .stream()
-          .flatMap(List::stream)
-          .map(options.policy()::decide)
-          .toList();
+      List<ReleasePlan> plans =
+          Parallel.fetch(wheels.published(), wheel -> new TakenWheel(wheel).plan(selector, false));
+      return checks(builds).screen(plans).stream().map(options.policy()::decide).toList();
     }
   }
 

@@ -11,7 +11,7 @@ import org.asaman.engine.platform.SystemPackages;
 import org.asaman.formats.config.ConfigReader;
 import org.asaman.formats.config.PackageConfig;
 import org.asaman.formats.config.SettingsFile;
-import org.asaman.formats.problem.Advice;
+import org.asaman.formats.problem.BuildAdvice;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.SpecifierSet;
@@ -25,7 +25,7 @@ final class AdviceTest {
   private static final Path FILE = Path.of("asaman.toml");
   private static final Release DEMO = Release.parse("demo==1.0");
 
-  private static Optional<Advice> advice(String log, String settings, String... declared) {
+  private static Optional<BuildAdvice> advice(String log, String settings, String... declared) {
     PackageConfig config = ConfigReader.parse(FILE, settings).of(DEMO.name(), DEMO.version());
     Map<ProjectName, SpecifierSet> locked =
         Map.of(

@@ -11,7 +11,7 @@ import java.util.Map;
 /// @param reason why the build needs this, without a full stop
 /// @param lists what each of these settings gets in addition
 /// @param environment the whole new value of each variable
-public record Advice(
+public record BuildAdvice(
     String packages,
     String reason,
     Map<Setting, List<String>> lists,
