@@ -28,7 +28,7 @@ public final class Main {
           "error: asaman cannot read its own program ("
               + e
               + "); allow more open files with ulimit -n");
-      System.exit(ExitCode.BUG);
+      System.exit(ExitCode.USAGE);
     } catch (VirtualMachineError e) {
       // Java would exit with 1, which means a finding.
       System.err.println(

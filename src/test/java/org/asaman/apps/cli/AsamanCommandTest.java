@@ -184,7 +184,7 @@ final class AsamanCommandTest {
     assertThat(wheel("good-1.0-py3-none-any.whl")).exists();
     assertThat(result.err())
         .contains("No module named 'not_there_at_all'")
-        .contains("the build imports the module not_there_at_all", "extra-build-requires = ")
+        .contains("the build needs not_there_at_all", "'extra-build-requires' in")
         .containsPattern("log: " + folder.resolve("store/logs") + "/bad-1\\.0-[0-9a-f]{8}\\.log");
     Path log = Path.of(result.err().replaceFirst("(?s).*log: (\\S+).*", "$1"));
     assertThat(log).content().contains("Traceback");
