@@ -53,7 +53,7 @@ def test_other_libraries_need_a_new_lock_and_a_missing_header_gives_the_line_to_
     project.write({"app/asaman.toml": '[packages.asaman-demo]\nlibraries = ["!yaml"]\n'})
     asaman("build app/requirements.txt", "added libraries", code=2)
     asaman("lock app/requirements.txt")
-    asaman("build app/requirements.txt", 'libraries = ["yaml"]', code=1)
+    asaman("build app/requirements.txt", "which yaml has; check 'libraries'", code=1)
 
 
 def test_an_unknown_library_is_refused(project, asaman):

@@ -73,9 +73,9 @@ record Advisor(
     return isDecided(owner.get())
         ? Hint.followed(
             needs
-                + ", and does not find that of "
+                + ", which "
                 + owner.get()
-                + "; check 'libraries' and 'environment' in "
+                + " has; check 'libraries' and 'environment' in "
                 + table())
         : advise(
             needs,
