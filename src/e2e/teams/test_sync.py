@@ -52,6 +52,11 @@ def test_behind_a_link_only_what_asaman_installed_goes(app, asaman):
     assert "base-1" in installed(app)  # uv had put it there first
 
 
+def test_a_file_of_direct_dependencies_gets_a_warning(shared, project, index, asaman):
+    team(shared, project, index, "pip").write({"requirements.txt": "web==1\n"})
+    asaman("sync --no-hash --no-install", "requirements.txt lacks base, which its packages need")
+
+
 def test_a_tool_stays_with_what_it_needs(shared, project, index, asaman):
     app = team(shared, project, index, "pip")
     index.publish(release("poetry", "1", "large==2\nRequires-Dist: web<2"))

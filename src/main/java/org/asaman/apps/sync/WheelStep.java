@@ -1,15 +1,21 @@
 package org.asaman.apps.sync;
 
+import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 import org.asaman.apps.generate.OutputFormat;
 import org.asaman.apps.generate.VerifiedFile;
+import org.asaman.engine.event.Event;
+import org.asaman.engine.output.MissingDependencies;
 import org.asaman.engine.service.BuildService;
 import org.asaman.formats.digest.Digest;
+import org.asaman.formats.otherlocks.InputReader;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
+import org.asaman.formats.problem.Wording;
+import org.asaman.formats.requirements.ProjectName;
 
 /// Brings the wheels into the output folder, and lists all in the verified file.
 record WheelStep(BuildService service, SyncState state, SyncLog log) {
@@ -33,6 +39,7 @@ record WheelStep(BuildService service, SyncState state, SyncLog log) {
       OutputFormat.REQUIREMENTS.write(verified, request.verifiedFile());
       log.memory().wrote(request.verifiedFile());
       log.report(new SyncChange.Listed(request.verifiedFile(), listed.changedBy(all)));
+      warnOfMissingDependencies(plan);
     }
     update.remove(outdated);
     update.nameOthers(all, state.planner().files().buildable(request.input()));
@@ -51,6 +58,33 @@ record WheelStep(BuildService service, SyncState state, SyncLog log) {
                 "",
                 "has another source for each Python; lock one source for all"));
       }
+    }
+  }
+
+  /// A tool's lock is complete. A requirements file may name only the direct dependencies.
+  private void warnOfMissingDependencies(SyncPlan plan) {
+    Path input = plan.request().input();
+    if (InputReader.isLock(input)) {
+      return;
+    }
+    List<String> names =
+        plan.targets().stream()
+            .flatMap(target ->
+                MissingDependencies.of(
+                    plan.of(target).stream().map(one -> one.wheel().orElseThrow().file()).toList(),
+                    target.markers())
+                    .values()
+                    .stream())
+            .flatMap(List::stream)
+            .map(ProjectName::value)
+            .distinct()
+            .sorted()
+            .toList();
+    if (!names.isEmpty()) {
+      log.on(
+          new Event.Warning(
+              "%s lacks %s, which its packages need, so your application may not start; list all dependencies, as uv pip compile does"
+                  .formatted(input, Wording.some(names, 8))));
     }
   }
 }

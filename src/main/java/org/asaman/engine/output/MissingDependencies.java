@@ -1,12 +1,13 @@
 package org.asaman.engine.output;
 
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.asaman.engine.run.Outcome;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.wheel.WheelMetadata;
 import org.asaman.formats.wheel.WheelName;
@@ -17,23 +18,37 @@ public final class MissingDependencies {
 
   /// A sentence for each wheel that needs more.
   public static Stream<String> of(BuildResult.Python python) {
-    Map<ProjectName, Path> built = new TreeMap<>();
-    for (Outcome outcome : python.outcomes()) {
-      outcome
-          .placed()
-          .ifPresent(
-              file -> built.put(WheelName.parse(String.valueOf(file.getFileName())).name(), file));
-    }
-    return built.entrySet().stream()
+    return of(
+            python.outcomes().stream().flatMap(outcome -> outcome.placed().stream()).toList(),
+            python.interpreter().markers())
+        .entrySet()
+        .stream()
         .map(wheel ->
-            WheelMetadata.requirements(wheel.getValue()).stream()
-                .filter(one -> one.appliesTo(python.interpreter().markers(), Set.of()))
+            wheel.getKey()
+                + " needs "
+                + wheel.getValue().stream()
+                    .map(ProjectName::value)
+                    .collect(Collectors.joining(", "))
+                + ", which you did not list: pip cannot install it");
+  }
+
+  /// The same as names, by the project that needs them.
+  public static SortedMap<ProjectName, List<ProjectName>> of(
+      List<Path> wheels, Map<String, String> markers) {
+    Map<ProjectName, Path> built = new TreeMap<>();
+    wheels.forEach(
+        file -> built.put(WheelName.parse(String.valueOf(file.getFileName())).name(), file));
+    SortedMap<ProjectName, List<ProjectName>> missing = new TreeMap<>();
+    built.forEach((project, file) ->
+        missing.put(
+            project,
+            WheelMetadata.requirements(file).stream()
+                .filter(one -> one.appliesTo(markers, Set.of()))
                 .map(one -> one.name())
                 .filter(name -> !built.containsKey(name))
-                .map(ProjectName::value)
                 .distinct()
-                .collect(Collectors.joining(", ", wheel.getKey() + " needs ", "")))
-        .filter(sentence -> !sentence.endsWith(" needs "))
-        .map(sentence -> sentence + ", which you did not list: pip cannot install it");
+                .toList()));
+    missing.values().removeIf(List::isEmpty);
+    return missing;
   }
 }
