@@ -34,10 +34,13 @@ public record WheelContents(SortedMap<String, String> files) {
     return EXTENSION.matcher(path).find();
   }
 
-  /// The paths that only the other wheel has, extension modules first.
+  /// The paths that only the other wheel has, extension modules first. Some publishers pack data
+  /// with gzip after the build.
   public List<String> lacks(WheelContents other) {
     return other.files.entrySet().stream()
-        .filter(file -> !files.containsKey(file.getKey()))
+        .filter(file ->
+            !files.containsKey(file.getKey())
+                && !files.containsKey(file.getKey().replaceFirst("\\.gz$", "")))
         .map(Map.Entry::getValue)
         .sorted(Comparator.comparing(path -> !isExtension(path)))
         .toList();
