@@ -58,10 +58,12 @@ final class FixSearch {
     // The last attempt has exactly the advice that stays, so that its lock fits the settings.
     for (follow(failures(last)); !used.equals(all()); follow(failures(last))) {
       used = all();
-      last = attempts.run(ConfigReader.parse(file, text()), Set.copyOf(hopeless.keySet()));
+      last = attempts.run(ConfigReader.parse(file, text(edits())), Set.copyOf(hopeless.keySet()));
     }
-    // Without a whole lock, a package may have had no build at all.
-    tried.keySet().retainAll(withWheels(last));
+    if (!hopeless.isEmpty() || !last.failures().isEmpty()) {
+      // Without a whole lock, a package may have had no build at all.
+      tried.keySet().retainAll(withWheels(last));
+    }
     write();
     List<Outcome> outcomes = new ArrayList<>(hopeless.values());
     last.outcomes().stream()
@@ -87,7 +89,12 @@ final class FixSearch {
                         wheel.subject(),
                         Optional.of(ProjectName.of(wheel.name())),
                         new Problem.BuildFailed(
-                            wheel.subject(), "does not load: " + load.reason(), List.of(), "", ""),
+                            wheel.subject(),
+                            "does not load: " + load.reason(),
+                            List.of(),
+                            "",
+                            "",
+                            load.advice()),
                         wheel.time(),
                         Optional.of(load))));
       }
@@ -128,7 +135,7 @@ final class FixSearch {
       }
       hopeless.put(name, failed);
       tried.remove(name);
-      if (!pieces.isEmpty()) {
+      if (!pieces.isEmpty() && !failed.problem().mayPass()) {
         log.on(
             new Event.Note(
                 failed.subject() + ": that was not enough, so its settings stay as they are"));
@@ -145,15 +152,16 @@ final class FixSearch {
     return all().stream().map(new SettingsFile(file.toString(), true)::edit).toList();
   }
 
-  private String text() {
-    return TomlEdit.applyAll(edits(), file, SettingsUpdate.read(file));
+  private String text(List<TomlEdit> edits) {
+    return TomlEdit.applyAll(edits, file, SettingsUpdate.read(file));
   }
 
   private void write() {
     if (!tried.isEmpty()) {
-      SettingsUpdate.save(file, text());
+      List<TomlEdit> edits = edits();
+      SettingsUpdate.save(file, text(edits));
       log.memory().wrote(file);
-      log.report(new SyncChange.Chosen(file, edits()));
+      log.report(new SyncChange.Chosen(file, edits));
     }
   }
 }

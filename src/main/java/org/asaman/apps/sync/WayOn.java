@@ -81,8 +81,7 @@ record WayOn(SyncRequest request, Offers offers) {
           case Problem.BuildFailed build when build.hint().isEmpty() ->
               build.what() + ": " + build.lines().getLast().strip();
           case Problem.BuildFailed build -> build.hint().replaceFirst("(?s)[;\n].*", "");
-          case Problem.NotFound missing when missing.what().contains(Problem.NotFound.SDIST) ->
-              "no " + Problem.NotFound.SDIST;
+          case Problem.NotFound missing when missing.ofSdist() -> "no " + Problem.NotFound.SDIST;
           default -> Wording.oneLine(problem).replaceFirst("; .*", "");
         };
     return Printable.cut(text.replace(failed.subject() + ": ", ""), LONGEST_CAUSE);

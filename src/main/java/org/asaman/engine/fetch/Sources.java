@@ -203,8 +203,8 @@ public record Sources(
   private SdistFile get(RequirementLine line) {
     if (line.listsOnlyWheels()) {
       throw new AsamanException(
-          new Problem.NotFound(
-              "source distribution of " + line.target(),
+          Problem.NotFound.sdistOf(
+              line.target().toString(),
               "in this file",
               "it lists only wheels; "
                   + SdistFinder.takeWheel(line.project().map(ProjectName::value).orElse("NAME"))

@@ -305,7 +305,7 @@ public final class PackageIndex {
   }
 
   private static AsamanException nowhere(AsamanException cause) {
-    return cause.problem() instanceof Problem.NotFound(String what, String where, String _)
+    return cause.problem() instanceof Problem.NotFound(String what, String where, _, _)
         ? new AsamanException(
             new Problem.NotFound(
                 what,

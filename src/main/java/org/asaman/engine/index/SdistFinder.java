@@ -193,10 +193,8 @@ public record SdistFinder(PackageIndex index) {
     if (sdists.isEmpty()) {
       return wheels.isEmpty()
           ? new Problem.NotFound(subject, project.from(), "check the version")
-          : new Problem.NotFound(
-              "source distribution of " + subject,
-              project.from(),
-              "it has only wheels; " + takeWheel(project.name().value()));
+          : Problem.NotFound.sdistOf(
+              subject, project.from(), "it has only wheels; " + takeWheel(project.name().value()));
     }
     List<String> listedWheels =
         wheels.stream()
@@ -209,8 +207,8 @@ public record SdistFinder(PackageIndex index) {
             first.filename(),
             listed.stream().map(Hash::toString).toList(),
             String.join(", ", first.hashes().stream().map(Hash::toString).toList()))
-        : new Problem.NotFound(
-            "source distribution of " + subject + " with a listed hash",
+        : Problem.NotFound.sdistOf(
+            subject + " with a listed hash",
             project.from(),
             "only wheels are listed ("
                 + some(listedWheels.stream())
@@ -229,7 +227,8 @@ public record SdistFinder(PackageIndex index) {
         fitting.isEmpty()
             ? "there is none that this interpreter may use; if it has wheels, "
                 + takeWheel(project.name().value())
-            : "there are " + some(versions));
+            : "there are " + some(versions),
+        true);
   }
 
   private static String some(Stream<?> all) {

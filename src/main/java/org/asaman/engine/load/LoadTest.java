@@ -83,10 +83,16 @@ public record LoadTest(
     Optional<LoadFinding> fault =
         findings.stream().filter(one -> isFault(one, complete, source, published)).findFirst();
     if (fault.isPresent()) {
-      LoadResult fails = new LoadResult(LoadResult.Status.FAILS, fault.get().toString(), imported);
+      Optional<Hint> advised = advised(fault.get(), source);
+      LoadResult fails =
+          new LoadResult(
+              LoadResult.Status.FAILS,
+              fault.get().toString(),
+              imported,
+              advised.flatMap(Hint::advice));
       String what = "does not load: " + fault.get();
       if (system.rules().requiresLoading() && !switchedOff) {
-        Hint hint = wayForward(fault.get(), source);
+        Hint hint = advised.orElseGet(() -> Hint.of(byHand(fault.get(), source)));
         return new Tried(
             fails,
             Optional.of(
@@ -281,15 +287,14 @@ public record LoadTest(
         .findFirst();
   }
 
-  private Hint wayForward(LoadFinding fault, SourcePackage source) {
+  private Optional<Hint> advised(LoadFinding fault, SourcePackage source) {
     return Optional.of(fault)
         .filter(one ->
             one.kind() == LoadFinding.Kind.SYMBOL
                 || one.kind() == LoadFinding.Kind.SHARED_SYMBOL
                 || one.kind() == LoadFinding.Kind.LOADER)
         .map(one -> logs.explain(source, one.toString()).hint())
-        .filter(hint -> hint.advice().isPresent())
-        .orElseGet(() -> Hint.of(byHand(fault, source)));
+        .filter(hint -> hint.advice().isPresent());
   }
 
   private String byHand(LoadFinding fault, SourcePackage source) {

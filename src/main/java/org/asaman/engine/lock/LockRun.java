@@ -182,8 +182,8 @@ public final class LockRun {
             .<Problem>map(tool ->
                 new Problem.ForBuild(
                     tool.subject(),
-                    new Problem.NotFound(
-                        "source distribution of " + tool.subject(),
+                    Problem.NotFound.sdistOf(
+                        tool.subject(),
                         "on the index",
                         "use its wheel with --allow-binary " + tool.name())))
             .toList());

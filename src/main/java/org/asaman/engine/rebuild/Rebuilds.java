@@ -103,6 +103,13 @@ public record Rebuilds(
     return rebuilt(wheel, result, variant);
   }
 
+  /// Remembers a wheel's own build as the result of a variant that changes nothing.
+  public void countAs(BuiltWheel wheel, BuildVariant variant) throws InterruptedException {
+    runner
+        .cache()
+        .put(actions.with(runner.toolchains(), action(wheel, variant)), wheel.attempt().result());
+  }
+
   private Action action(BuiltWheel wheel, BuildVariant variant) {
     Frontend.Attempt attempt = wheel.attempt();
     return actions.action(

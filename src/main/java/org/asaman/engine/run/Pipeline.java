@@ -22,6 +22,7 @@ import org.asaman.engine.fetch.SdistRequest;
 import org.asaman.engine.fetch.SourcePackage;
 import org.asaman.engine.plan.PackagePlan;
 import org.asaman.engine.process.Parallel;
+import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.problem.SetupException;
@@ -139,6 +140,8 @@ public final class Pipeline {
     PackagePlan plan = plans.get(task);
     listener.on(new Event.Phase(plan.wanted().subject(), "pin"));
     SourcePackage source = sources.withPins(plan, read);
+    // Compilers are downloaded here, so that no job waits for them while other packages could run.
+    Optional<Digest> _ = sources.system().rootDigest(source.pins());
     listener.on(new Event.Waiting(plan.wanted().subject()));
     if (steps.prepare(task, source)) {
       pinned.put(task, source);

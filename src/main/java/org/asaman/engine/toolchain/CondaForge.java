@@ -318,7 +318,7 @@ public final class CondaForge {
       store.cache(key, String.join("\n", lines).getBytes(StandardCharsets.UTF_8));
       return answer;
     } catch (AsamanException e) {
-      if (e.problem() instanceof Problem.NotFound(String what, String where, String hint)
+      if (e.problem() instanceof Problem.NotFound(String what, String where, String hint, _)
           && items.stream().anyMatch(item -> item.startsWith(BEFORE))) {
         throw new AsamanException(
             new Problem.NotFound(

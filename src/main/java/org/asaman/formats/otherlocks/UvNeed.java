@@ -102,6 +102,9 @@ record UvNeed(String list, String name, Optional<Set<String>> versions) {
 
   private static List<UvNeed> of(
       String list, Requirement needed, boolean withVersions, Map<String, String> markers) {
+    if (needed.marker().filter(Marker::ordersText).isPresent()) {
+      throw new IllegalArgumentException("uv leaves this condition out of its lock: " + needed);
+    }
     String name =
         needed.name()
             + (needed.extras().isEmpty()

@@ -67,9 +67,19 @@ public sealed interface Problem {
   record RemoteFailed(String server, String what, String hint) implements Problem {}
 
   /// A project, version or file that no index has, or none that fits what was asked.
-  record NotFound(String what, String where, String hint) implements Problem {
+  ///
+  /// @param ofSdist whether the release is there, and has no sdist that may be used
+  record NotFound(String what, String where, String hint, boolean ofSdist) implements Problem {
     /// What is missing where a release has only wheels.
     public static final String SDIST = "source distribution";
+
+    public NotFound(String what, String where, String hint) {
+      this(what, where, hint, false);
+    }
+
+    public static NotFound sdistOf(String release, String where, String hint) {
+      return new NotFound(SDIST + " of " + release, where, hint, true);
+    }
   }
 
   /// A project that its index has locked as unsafe (PEP 792). The reason may be empty.

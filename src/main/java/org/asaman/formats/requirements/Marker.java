@@ -27,6 +27,10 @@ public sealed interface Marker {
   /// `dependency_groups`, and in a `uv.lock` also `extra`.
   boolean evaluate(Map<String, String> environment, Map<String, Set<String>> sets);
 
+  /// Whether it orders a version and a text that is none, as in `python_version < "<3.10"`.
+  /// Installers disagree on such a marker.
+  boolean ordersText();
+
   /// What stands beside an operator: a variable such as `os_name`, or a string without its quotes.
   record Operand(boolean isVariable, String text) {
     private boolean isNames() {
@@ -73,6 +77,14 @@ public sealed interface Marker {
           variable,
           left.isVariable() ? value : left.text(),
           left.isVariable() ? right.text() : value);
+    }
+
+    @Override
+    public boolean ordersText() {
+      return left.isVariable()
+          && VERSIONS.contains(left.text())
+          && Set.of("<", "<=", ">", ">=").contains(operator)
+          && Version.tryParse(right.text()).isEmpty();
     }
 
     private static String value(String variable, Map<String, String> environment) {
@@ -152,6 +164,11 @@ public sealed interface Marker {
         }
       }
       return any || all;
+    }
+
+    @Override
+    public boolean ordersText() {
+      return parts.stream().anyMatch(Marker::ordersText);
     }
 
     @Override

@@ -246,7 +246,7 @@ public record HostedWheels(Store store, PackageIndex index) {
       boolean alsoNative = wheels.stream().anyMatch(file -> !isPure(file));
       return new Files(wheel, sdist.file(), alsoNative);
     } catch (AsamanException e) {
-      if (!wheels.isEmpty() && e.problem() instanceof Problem.NotFound(_, String where, _)) {
+      if (!wheels.isEmpty() && e.problem() instanceof Problem.NotFound(_, String where, _, _)) {
         throw new AsamanException(new Problem.NotFound(Problem.NotFound.SDIST, where, ""), e);
       }
       throw e;

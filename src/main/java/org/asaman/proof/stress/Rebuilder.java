@@ -31,7 +31,8 @@ import org.asaman.proof.stress.Verdict.Rebuild;
 ///
 /// @param naked whether what a build fixes is lifted too
 /// @param sandbox whether builds run in a box, which can have another clock than the machine
-/// @param given the wheels that what is built must be equal to, by release
+/// @param given the wheels that what is built must be equal to, by release. One equal rebuild is
+///   enough for these
 /// @param clusters where wheels are built again, instead of here with all varied
 public record Rebuilder(
     Store store,
@@ -130,13 +131,30 @@ public record Rebuilder(
 
     Verdict verdict() throws InterruptedException {
       RecordedWheel expected = given.get(ready.release());
-      if (expected != null) {
-        String fileName = String.valueOf(expected.wheel().getFileName());
-        if (!expected.digest().equals(ready.digest()) || !fileName.equals(ready.fileName())) {
-          return otherThan(expected, fileName);
+      if (expected == null) {
+        return clusters.isEmpty() ? varied() : elsewhere();
+      }
+      String fileName = String.valueOf(expected.wheel().getFileName());
+      return expected.digest().equals(ready.digest()) && fileName.equals(ready.fileName())
+          ? confirmed()
+          : otherThan(expected, fileName);
+    }
+
+    /// One build proves a given wheel. But a result from the cache may be the very build that made
+    /// the wheel, so that does not count.
+    private Verdict confirmed() throws InterruptedException {
+      VariedRebuilds plain = new VariedRebuilds(rebuilds, ready, false);
+      if (!ready.remembered()) {
+        plain.countAsFirst();
+      } else {
+        phase("rebuild");
+        if (!comparer.same(base, plain.first())) {
+          return varied();
         }
       }
-      return clusters.isEmpty() ? varied() : elsewhere();
+      made.add(new Rebuild("nothing", ready.digest().hash()));
+      notes.addAll(ready.remarks());
+      return verdict(base, List.of(), Optional.empty());
     }
 
     private Verdict verdict(
@@ -161,10 +179,7 @@ public record Rebuilder(
     private Verdict otherThan(RecordedWheel wheel, String fileName) throws InterruptedException {
       Rebuilt.Wheel then = new Rebuilt.Wheel(fileName, store.putFile(wheel.wheel()), ready.raw());
       made.add(new Rebuild("nothing", ready.digest().hash()));
-      made.add(
-          comparer.told(
-              "nothing",
-              new VariedRebuilds(rebuilds, ready, false).of(Set.of(), Round.FIRST, false, 1)));
+      made.add(comparer.told("nothing", new VariedRebuilds(rebuilds, ready, false).first()));
       List<StressFinding> causes =
           explained(
               RecordInputs.between(wheel.record(), rebuilds.record(ready)),

@@ -149,6 +149,47 @@ final class FirstSyncTest {
   }
 
   @Test
+  void fixMendsABuildToolThatIsBuiltFromSource() throws IOException {
+    world.sdist("six", "1.0");
+    source("toml", "import six");
+    require(pin("demo", world.sdist("demo", "1.0", "toml")));
+    world.file(
+        "app/asaman.toml",
+        "build-deps = 'source'\nexclude-newer = '2025-01-01'\n" + read("asaman.toml"));
+
+    assertThat(ends(1, sync(), "the build needs six")).contains("--fix");
+    ends(0, sync("--fix"), "1 built");
+
+    assertThat(read("asaman.toml")).contains("[packages.toml]");
+    ends(0, sync("--locked"), "1 kept");
+  }
+
+  @Test
+  void oneBuildProvesAWheelButNotTheBuildThatMadeIt() {
+    require(release("demo", ""));
+    ends(0, sync());
+    String[] verify = {"verify", folder.resolve("app/wheels").toString(), "-v"};
+
+    assertThat(ends(0, world.run(verify))).contains("rebuild  demo 1.0");
+    assertThat(ends(0, world.runWithStore("empty", verify))).containsOnlyOnce("build  demo 1.0");
+  }
+
+  @Test
+  void aBuildThatVariesFailsTheProofWithTheCacheOfItsSync() {
+    require(
+        pin(
+            "demo",
+            world.sdist(
+                new SdistBuilder("demo", "1.0")
+                    .backend("import os; open('module.py', 'w').write('#' + os.urandom(8).hex())"),
+                "demo",
+                "1.0")));
+    ends(0, sync());
+
+    ends(1, world.run("verify", folder.resolve("app/wheels").toString()), "randomness");
+  }
+
+  @Test
   void aWrongHashGetsNoPublishedWheel() {
     Path wheel = world.wheel("demo", "1.0");
     Path sdist = world.sdist("demo", "1.0");

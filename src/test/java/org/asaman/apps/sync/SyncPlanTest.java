@@ -257,6 +257,12 @@ final class SyncPlanTest {
   }
 
   @Test
+  void aConditionThatUvIgnoresDoesNotOutdateIt() throws Exception {
+    edit(SETTINGS, "\"web\",", "\"web; python_version < '<3.10'\",");
+    assertNothingToDo();
+  }
+
+  @Test
   void theTablesOfAnotherToolDoNotOutdateIt() throws Exception {
     append(
         SETTINGS,
