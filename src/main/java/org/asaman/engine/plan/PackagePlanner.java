@@ -90,7 +90,7 @@ record PackagePlanner(
           "make it with " + command());
     }
     refuseIf(
-        request.settings().asOf().filter(asked -> !isHermeticAsOf(lock.get(), asked)).isPresent(),
+        request.settings().asOf().filter(asked -> !isAsOf(lock.get(), asked)).isPresent(),
         "--exclude-newer has no effect with the lock file " + shown,
         "use it with asaman lock");
     LockStatus status =
@@ -190,9 +190,9 @@ record PackagePlanner(
         .orElse(beside.file());
   }
 
-  /// `asaman build --hermetic` writes such a lock, with the same options as it builds with.
-  private static boolean isHermeticAsOf(BuildLock lock, AsOf asked) {
-    return lock.hermetic().isPresent()
+  /// A sync and a hermetic build write their lock with the same options as they build with.
+  private boolean isAsOf(BuildLock lock, AsOf asked) {
+    return (lock.hermetic().isPresent() || request.packages().synced())
         && lock.packages().values().stream()
             .flatMap(one -> one.asOf().stream())
             .allMatch(date -> date.instant().equals(asked.instant()));
