@@ -5,7 +5,7 @@ inputs:
     description: Either "sync", "verify" or "build"
     default: build
   targets:
-    description: The lock or requirements files to verify, one a line; by default the project's
+    description: The lock or requirements files to verify, or the folder of your own wheels, one a line; by default the project's lock
     default: ""
   quick:
     description: With "false" the verification rebuilds the wheels, which needs a sandbox
@@ -99,8 +99,11 @@ runs:
         STRESS: ${{ inputs.stress }}
         VERIFY: ${{ inputs.verify }}
         CHECK: ${{ inputs.check }}
+        QUICK: ${{ inputs.quick }}
+        REPOSITORY: ${{ inputs.repository }}
         ARGUMENTS: ${{ inputs.arguments }}
       run: |
+        bash "$GITHUB_ACTION_PATH/tools/action-switches.sh"
         bin=$RUNNER_TEMP/asaman/bin
         json=$RUNNER_TEMP/asaman.json
         {
@@ -150,12 +153,16 @@ runs:
         TARGETS: ${{ inputs.targets }}
         QUICK: ${{ inputs.quick }}
         REPOSITORY: ${{ inputs.repository }}
+        CHECK: ${{ inputs.check }}
+        STRESS: ${{ inputs.stress }}
+        VERIFY: ${{ inputs.verify }}
         SINCE: ${{ inputs.since }}
         ARGUMENTS: ${{ inputs.arguments }}
         TOKEN: ${{ inputs.token }}
         PULL_BASE: ${{ github.event.pull_request.base.sha }}
         PULL_HEAD: ${{ github.event.pull_request.head.sha }}
       run: |
+        bash "$GITHUB_ACTION_PATH/tools/action-switches.sh"
         if [ -n "$TOKEN" ]; then
           export ASAMAN_GIT_TOKENS="${GITHUB_SERVER_URL#*://}=$TOKEN"
         fi

@@ -68,9 +68,16 @@ def test_the_action_passes_on_arguments_rebuilds_and_checks(action):
     action.build(check="true", stress="true", arguments="--jobs=1\n\n--quiet")
 
 
+@pytest.mark.parametrize("mode", ["sync", "verify"])
+@pytest.mark.parametrize("switch", ["check", "stress", "verify", "quick", "repository"])
+def test_a_switch_takes_only_true_or_false(action, mode, switch):
+    action.build(f'the input "{switch}" must be true or false', code=2, mode=mode, **{switch: "yes"})
+
+
 def test_inputs_are_never_run_and_write_no_outputs(action, workspace):
     hostile = "$(touch pwned) `touch pwned`; touch pwned #\njson=forged"
-    action.build(code=2, requirements=hostile, output=hostile, arguments="$(touch pwned)", stress=hostile)
+    action.build(code=2, requirements=hostile, output=hostile, arguments="$(touch pwned)")
+    action.build(code=2, stress=hostile)
     assert not list(workspace.path.rglob("pwned"))
     assert "\njson=forged" not in action.temporary.read("output")
 

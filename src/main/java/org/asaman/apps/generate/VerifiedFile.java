@@ -24,9 +24,12 @@ import org.asaman.formats.toml.TomlText;
 
 /// What a generated file says: options first, then the requirements in their order.
 ///
-/// @param namesInputs whether it has the [VerifiedNotes] that `asaman sync` needs
+/// @param notes by file name; present if it has the [VerifiedNotes] that `asaman sync` needs
 public record VerifiedFile(
-    List<String> options, SortedSet<Line> lines, Selection selection, boolean namesInputs) {
+    List<String> options,
+    SortedSet<Line> lines,
+    Selection selection,
+    Optional<Map<String, WheelNote>> notes) {
   static final Comparator<Line> ORDER =
       Comparator.comparing(Line::release).thenComparing(Line::toText);
 
@@ -86,11 +89,18 @@ public record VerifiedFile(
           new Line(
               line.release(), line.extras(), Optional.of(marker), line.wheels(), line.published()));
     }
-    return new VerifiedFile(files.getFirst().options, lines, selection, false);
+    return new VerifiedFile(files.getFirst().options, lines, selection, Optional.empty());
   }
 
-  public VerifiedFile withInputs() {
-    return new VerifiedFile(options, lines, selection, true);
+  public VerifiedFile with(List<WheelNote> known) {
+    return new VerifiedFile(
+        options,
+        lines,
+        selection,
+        Optional.of(
+            known.stream()
+                .collect(
+                    Collectors.toMap(WheelNote::fileName, note -> note, (first, _) -> first))));
   }
 
   public List<Release> published() {
@@ -119,8 +129,9 @@ public record VerifiedFile(
     return header()
         + options.stream().map(o -> o + "\n").collect(Collectors.joining())
         + lines.stream()
-            .map(line -> line.toText() + (namesInputs ? VerifiedNotes.of(line) : ""))
-            .collect(Collectors.joining(namesInputs ? "\n" : ""));
+            .map(line ->
+                line.toText() + notes.map(known -> VerifiedNotes.of(line, known)).orElse(""))
+            .collect(Collectors.joining(notes.isPresent() ? "\n" : ""));
   }
 
   /// As a `pylock.toml` (PEP 751), which names nothing but the wheels that were built.

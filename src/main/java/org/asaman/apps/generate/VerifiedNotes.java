@@ -2,24 +2,34 @@ package org.asaman.apps.generate;
 
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.function.Function;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.asaman.engine.output.WheelFolder;
 import org.asaman.formats.otherlocks.Selection;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Printable;
 import org.asaman.formats.project.ProjectFiles;
+import org.asaman.formats.wheel.WheelName;
 
 /// The comments of a verified file that say how it was made. A file without them is still up to
 /// date.
 public final class VerifiedNotes {
   private static final String OPTIONS = "# Options: ";
   private static final String INPUTS = "    # inputs:";
+  private static final String WHEEL = "    # wheel: ";
+  private static final String PUBLISHED = "published";
+  private static final Pattern NOTE =
+      Pattern.compile(WHEEL.strip() + " ([\\w.+!-]{1,255}) ([0-9]{1,15}) ([0-9a-f]{16})");
 
   private static final Pattern NAME = Pattern.compile("\\w[\\w-]*+");
 
@@ -31,17 +41,52 @@ public final class VerifiedNotes {
         : OPTIONS + Printable.of(String.join(" ", selection.options())) + "\n";
   }
 
-  static String of(VerifiedFile.Line line) {
+  /// A line for the inputs of all wheels, and then one for each own wheel, in the same order.
+  ///
+  /// @param known by file name
+  static String of(VerifiedFile.Line line, Map<String, WheelNote> known) {
+    Function<WheelFolder.Checked, Optional<WheelNote>> note =
+        wheel ->
+            Optional.ofNullable(known.get(String.valueOf(wheel.file().getFileName())))
+                .filter(one -> one.size() == wheel.size());
+    List<WheelNote> notes =
+        line.wheels().stream()
+            .flatMap(wheel -> note.apply(wheel).stream())
+            .sorted(Comparator.comparing(WheelNote::inputs).thenComparing(WheelNote::fileName))
+            .toList();
     return INPUTS
         + line.wheels().stream()
             .map(wheel ->
-                wheel
-                    .buildRecord()
-                    .map(record -> " " + record.inputs().lockedDigest())
-                    .orElse(" published"))
+                note.apply(wheel)
+                    .map(WheelNote::inputs)
+                    .or(() -> wheel.buildRecord().map(record -> record.inputs().lockedDigest()))
+                    .orElse(PUBLISHED))
             .sorted()
-            .collect(Collectors.joining())
-        + "\n";
+            .collect(Collectors.joining(" ", " ", "\n"))
+        + notes.stream()
+            .filter(_ -> notes.size() == line.wheels().size())
+            .map(one -> WHEEL + one.fileName() + " " + one.size() + " " + one.seal() + "\n")
+            .collect(Collectors.joining());
+  }
+
+  /// The notes on the own wheels. The files of earlier versions have none.
+  public static List<WheelNote> wheels(String text) {
+    List<WheelNote> notes = new ArrayList<>();
+    Iterator<String> inputs = Collections.emptyIterator();
+    for (Iterator<String> lines = text.lines().iterator(); lines.hasNext(); ) {
+      String line = lines.next().strip();
+      Matcher note = NOTE.matcher(line);
+      if (line.startsWith(INPUTS.strip())) {
+        inputs = words(line, INPUTS.strip()).iterator();
+      } else if (note.matches()
+          && inputs.hasNext()
+          && WheelName.tryParse(note.group(1)).isPresent()) {
+        notes.add(
+            new WheelNote(
+                note.group(1), Long.parseLong(note.group(2)), inputs.next(), note.group(3)));
+      }
+    }
+    return notes;
   }
 
   /// The groups and extras that a file was made with.

@@ -8,8 +8,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
-import java.util.stream.Collectors;
 import org.asaman.apps.generate.OutputFormat;
 import org.asaman.engine.lockfile.BuildLock;
 import org.asaman.engine.lockfile.LockFile;
@@ -19,18 +17,15 @@ import org.asaman.engine.lockfile.LockTargets;
 import org.asaman.engine.request.Settings;
 import org.asaman.engine.store.Owners;
 import org.asaman.engine.store.Store;
-import org.asaman.formats.archive.Limits;
 import org.asaman.formats.config.Config;
 import org.asaman.formats.otherlocks.InputReader;
 import org.asaman.formats.otherlocks.Selection;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.project.ProjectRoot;
 import org.asaman.formats.project.RealPath;
-import org.asaman.formats.requirements.MetadataHeaders;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.RequirementLine;
 import org.asaman.formats.toml.Table;
-import org.asaman.formats.wheel.Wheel;
 import org.asaman.proof.input.Baseline;
 
 /// A synced project as a git revision has it. `--since` relies on that state being proved.
@@ -116,16 +111,6 @@ record EarlierSync(Optional<LockTargets> lock, ListedWheels listed, List<Require
             .orElseGet(() ->
                 old.get().pinsAlike(release, current)
                     && planned.expected(wheel.name()).staleSettings().isEmpty()
-                    && hasItsName(wheel));
-  }
-
-  /// A new name could give a proved wheel to another Python.
-  private static boolean hasItsName(SyncedWheel wheel) {
-    try (Wheel opened = Wheel.open(wheel.file(), Limits.DEFAULT)) {
-      return Set.copyOf(MetadataHeaders.parse(opened.info("WHEEL")).all("Tag"))
-          .equals(wheel.name().tags().stream().map(Object::toString).collect(Collectors.toSet()));
-    } catch (AsamanException _) {
-      return false;
-    }
+                    && (!wheel.exists() || wheel.hasItsName()));
   }
 }

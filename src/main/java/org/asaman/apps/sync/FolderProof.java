@@ -34,10 +34,12 @@ import org.asaman.engine.request.LockChoice;
 import org.asaman.engine.request.Settings;
 import org.asaman.engine.service.BuildService;
 import org.asaman.formats.config.SyncTable;
+import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Printable;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.problem.Wording;
+import org.asaman.formats.project.LfsPointer;
 import org.asaman.formats.requirements.Hash;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.RequirementLine;
@@ -64,6 +66,7 @@ public final class FolderProof {
   private final SyncedFolder synced;
   private final BuildService service;
   private final VerifyTargets targets;
+  private final boolean mayBuild;
   private final Listener listener;
 
   private final Set<String> planned = new HashSet<>();
@@ -72,7 +75,12 @@ public final class FolderProof {
   private final Set<Coverage.LeftOut> unchanged = new LinkedHashSet<>();
 
   public FolderProof(
-      SyncedFolder synced, BuildService service, VerifyTargets targets, Listener listener) {
+      SyncedFolder synced,
+      BuildService service,
+      VerifyTargets targets,
+      boolean mayBuild,
+      Listener listener) {
+    this.mayBuild = mayBuild;
     this.synced = synced;
     this.service = service;
     this.targets = targets;
@@ -196,12 +204,22 @@ public final class FolderProof {
     return stale.isEmpty();
   }
 
-  private void addWheels(SyncState state, List<SyncState> all, EarlierSync earlier) {
-    SyncPlan plan = state.plan();
-    SyncRequest request = plan.request();
+  private void addWheels(SyncState found, List<SyncState> all, EarlierSync earlier)
+      throws InterruptedException {
+    SyncState state = isShared(found) ? found.withOffers(onlyListed(found)) : found;
+    SyncRequest request = state.plan().request();
     boolean stated = request.source().basis() == SyncProject.Basis.SETTINGS;
     Lazy<List<Interpreter>> installed =
         new Lazy<>(() -> state.planner().pythonsToVerify(request.build()));
+    UnrecordedWheels unrecorded = new UnrecordedWheels(service, state, listener);
+    SyncPlan plan =
+        unrecorded.complete(
+            one ->
+                mayBuild
+                    && isShared(found)
+                    && lacksRecord(one)
+                    && !earlier.has(one, state.listed()),
+            installed);
     SyncedWheels wheels =
         new SyncedWheels(
             request.build(),
@@ -221,18 +239,25 @@ public final class FolderProof {
                 + release
                 + " in "
                 + one.line().origin());
-      } else if (wheel == null) {
+      } else if (unrecorded.problem(release).isPresent()) {
+        fail(release, Wording.oneLine(unrecorded.problem(release).get()));
+      } else if (wheel == null
+          || (!wheel.exists()
+              && one.step() != PlannedWheel.Step.SHARE
+              && !earlier.has(one, state.listed()))) {
         fail(
             release,
             "its wheel is missing from " + request.wheels() + "; run asaman sync --locked");
+      } else if (wheel.exists() && LfsPointer.is(wheel.file())) {
+        fail(release, Wording.oneLine(LfsPointer.problem(wheel.file())));
       } else if (one.step() != PlannedWheel.Step.SHARE
           && seen.add(List.of(wheel.file(), one.target().python()))
           && !isKeptByAnother(one, all)) {
-        if (earlier.has(one, state.listed())) {
+        if (wheel.how() != SyncedWheel.How.BUILT && earlier.has(one, state.listed())) {
           unchanged.add(
               new Coverage.LeftOut(Coverage.Reason.UNCHANGED_WHEEL, wheel.name().fileName()));
         } else if (one.published().isEmpty()) {
-          rebuild(plan, one, wheel.file(), installed.get()).ifPresent(wheels.built()::add);
+          rebuild(plan, one, wheel, installed.get()).ifPresent(wheels.built()::add);
         } else {
           published(request.source(), one, wheel).ifPresent(wheels.published()::add);
         }
@@ -245,6 +270,45 @@ public final class FolderProof {
         .filter(wheel -> request.wheels().equals(synced.folder()))
         .forEach(wheel -> planned.add(wheel.name().fileName()));
     outdated(plan, OutputFormat.REQUIREMENTS).ifPresent(why -> fail(request.verifiedFile(), why));
+  }
+
+  /// Whether the wheels are kept outside git. In a committed folder, each must be there with its
+  /// record.
+  private static boolean isShared(SyncState state) {
+    Path folder = state.plan().request().wheels();
+    if (Files.exists(folder, LinkOption.NOFOLLOW_LINKS) && !Files.isDirectory(folder)) {
+      return false; // an installer could read links from such a file
+    }
+    return state.plan().request().source().settings().option("--wheels-from").isPresent()
+        || state.present().all().stream().noneMatch(wheel -> WheelFolder.hasRecord(wheel.file()))
+        || state.plan().wheels().stream()
+            .anyMatch(one -> one.wheel().isPresent() && lacksRecord(one));
+  }
+
+  private static boolean lacksRecord(PlannedWheel one) {
+    return one.wheel()
+        .filter(wheel ->
+            wheel.exists()
+                && (one.published().isPresent()
+                    || WheelFolder.hasRecord(wheel.file())
+                    || LfsPointer.is(wheel.file())))
+        .isEmpty();
+  }
+
+  /// The wheels that the verified file names, and that the folder lacks. `--since` needs no more of
+  /// an unchanged one.
+  private static List<SyncedWheel> onlyListed(SyncState state) {
+    SyncRequest request = state.plan().request();
+    return state.plan().obtainable().stream()
+        .filter(one -> one.wheel().isEmpty())
+        .flatMap(one -> state.listed().wanted(one, request).stream())
+        .map(wheel ->
+            new SyncedWheel(
+                request.wheels().resolve(wheel.fileName().orElseThrow()),
+                new Digest(wheel.hash().hex(), wheel.mostBytes()),
+                Optional.empty(),
+                SyncedWheel.How.LISTED))
+        .toList();
   }
 
   private Optional<SyncedWheels.Published> published(
@@ -286,9 +350,13 @@ public final class FolderProof {
 
   /// Without a table, the record still chooses the options that no setting has.
   private Optional<RecordedBuild> rebuild(
-      SyncPlan plan, PlannedWheel one, Path file, List<Interpreter> installed) {
+      SyncPlan plan, PlannedWheel one, SyncedWheel found, List<Interpreter> installed) {
+    Path file = found.file();
     try {
-      RecordedWheel wheel = RecordedWheel.claimed(file, false);
+      RecordedWheel wheel =
+          found.how() == SyncedWheel.How.BUILT
+              ? new RecordedWheel(file, found.digest(), found.record().orElseThrow(), false)
+              : RecordedWheel.claimed(file, false);
       ExpectedInputs expected = one.expected(wheel.name());
       BuildRequest build = plan.request().build();
       boolean stated = plan.request().source().basis() == SyncProject.Basis.SETTINGS;

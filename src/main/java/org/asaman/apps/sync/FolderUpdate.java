@@ -150,7 +150,7 @@ record FolderUpdate(
         throw SyncRequest.wouldChange(request.wheels(), List.of(what));
       }
       log.on(new Event.Warning(what + ", and is replaced; find out who changed it"));
-    } else if (old.record().isEmpty()) {
+    } else if (old.record().isEmpty() && wheel.record().isPresent()) {
       log.on(new Event.Note("your own wheel replaces " + old.file()));
     }
     owner

@@ -2,9 +2,12 @@ package org.asaman.apps.sync;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
@@ -12,6 +15,10 @@ import org.asaman.apps.generate.ListedProject;
 import org.asaman.apps.generate.OutputFormat;
 import org.asaman.apps.generate.VerifiedFile;
 import org.asaman.apps.generate.VerifiedNotes;
+import org.asaman.apps.generate.WheelNote;
+import org.asaman.engine.index.DistributionFile;
+import org.asaman.engine.index.WheelPlace;
+import org.asaman.engine.lockfile.LockedPackage;
 import org.asaman.engine.store.Owners;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Wording;
@@ -19,14 +26,22 @@ import org.asaman.formats.project.MergeConflict;
 import org.asaman.formats.requirements.Hash;
 import org.asaman.formats.requirements.HashedPins;
 import org.asaman.formats.requirements.Release;
+import org.asaman.formats.wheel.WheelName;
 
 /// What the verified file said when the run began. In a merge conflict, both sides count.
 ///
 /// @param hashes by releases without their local labels
 /// @param inputs the digests of what these wheels were built from; none in a file of
 ///   `asaman-generate`
-record ListedWheels(String text, Map<Release, Set<Hash>> hashes, Map<String, List<String>> inputs) {
-  static final ListedWheels NONE = new ListedWheels("", Map.of(), Map.of());
+/// @param notes on the own wheels, by the same releases
+/// @param assumed the seals that count for releases without notes
+record ListedWheels(
+    String text,
+    Map<Release, Set<Hash>> hashes,
+    Map<String, List<String>> inputs,
+    Map<Release, List<WheelNote>> notes,
+    Set<String> assumed) {
+  static final ListedWheels NONE = new ListedWheels("", Map.of(), Map.of(), Map.of(), Set.of());
 
   private static final String HINT =
       "restore it from your history, or delete it to list new hashes";
@@ -53,17 +68,100 @@ record ListedWheels(String text, Map<Release, Set<Hash>> hashes, Map<String, Lis
                   Collectors.groupingBy(
                       one -> one.release().withoutLocal(),
                       Collectors.flatMapping(one -> one.hashes().stream(), Collectors.toSet()))),
-          VerifiedNotes.inputs(text));
+          VerifiedNotes.inputs(text),
+          byRelease(VerifiedNotes.wheels(text)),
+          Set.of());
     } catch (AsamanException e) {
       throw AsamanException.badFile(
           file, "cannot be read (" + Wording.oneLine(e.problem()) + ")", HINT);
     }
   }
 
+  private static Map<Release, List<WheelNote>> byRelease(List<WheelNote> all) {
+    return all.stream()
+        .collect(
+            Collectors.groupingBy(
+                note -> WheelName.parse(note.fileName()).release().withoutLocal()));
+  }
+
+  /// Earlier versions wrote no notes on wheels. This takes their hashes to fit the lock as it is
+  /// now, unless they are those of published wheels.
+  ListedWheels assuming(List<PlannedWheel> planned, SyncRequest request) {
+    Set<String> seals = new HashSet<>();
+    for (PlannedWheel one : planned) {
+      one.entry().map(LockedPackage::release).filter(release -> notesOf(release).isEmpty()).stream()
+          .flatMap(release -> hashesOf(release).stream())
+          .filter(hash ->
+              !one.line().hashes().contains(hash) && !one.line().wheelHashes().contains(hash))
+          .forEach(hash -> seals.add(one.seal(hash, request)));
+    }
+    return new ListedWheels(text, hashes, inputs, notes, seals);
+  }
+
+  private Set<Hash> hashesOf(Release release) {
+    return hashes.getOrDefault(release.withoutLocal(), Set.of());
+  }
+
+  List<WheelNote> notesOf(Release release) {
+    return notes.getOrDefault(release.withoutLocal(), List.of());
+  }
+
+  /// The listed files that may be the wheel of a line, as its lock describes it.
+  List<WheelPlace.Wanted> wanted(PlannedWheel one, SyncRequest request) {
+    Release release = one.release().orElseThrow();
+    List<WheelPlace.Wanted> all = new ArrayList<>();
+    for (Hash hash : new TreeSet<>(hashesOf(release))) {
+      if (one.published().isPresent()) {
+        DistributionFile file = one.published().get();
+        if (file.hashes().equals(List.of(hash))) {
+          all.add(
+              new WheelPlace.Wanted(
+                  release,
+                  hash,
+                  Optional.of(file.filename()),
+                  file.size().orElse(WheelPlace.MOST_BYTES)));
+        }
+        continue;
+      }
+      String seal = one.seal(hash, request);
+      if (assumed.contains(seal)) {
+        all.add(new WheelPlace.Wanted(release, hash, Optional.empty(), WheelPlace.MOST_BYTES));
+      }
+      notesOf(release).stream()
+          .filter(note -> note.seal().equals(seal))
+          .forEach(note ->
+              all.add(
+                  new WheelPlace.Wanted(release, hash, Optional.of(note.fileName()), note.size())));
+    }
+    return all;
+  }
+
+  /// The same wheel as an own one, if it is listed for this very lock. It needs no record for that.
+  Optional<SyncedWheel> asOwn(SyncedWheel wheel, PlannedWheel one, SyncRequest request) {
+    String seal = one.seal(wheel.hash(), request);
+    List<String> known = inputsOf(wheel);
+    return notesOf(wheel.name().release()).stream()
+        .filter(note -> note.seal().equals(seal) && wheel.file().endsWith(note.fileName()))
+        .map(WheelNote::inputs)
+        .findFirst()
+        .or(() ->
+            Optional.of(known.size() == 1 ? known.getFirst() : "unknown")
+                .filter(_ -> assumed.contains(seal) && wheel.hasItsName()))
+        .map(wheel::withInputs);
+  }
+
+  /// Whether it lists a wheel as an own one.
+  boolean describes(SyncedWheel wheel) {
+    return has(wheel) && hasName(wheel);
+  }
+
+  boolean hasName(SyncedWheel wheel) {
+    return notesOf(wheel.name().release()).stream()
+        .anyMatch(note -> wheel.file().endsWith(note.fileName()));
+  }
+
   boolean has(SyncedWheel wheel) {
-    return hashes
-        .getOrDefault(wheel.name().release().withoutLocal(), Set.of())
-        .contains(wheel.hash());
+    return hashesOf(wheel.name().release()).contains(wheel.hash());
   }
 
   boolean has(Release release) {
@@ -92,10 +190,13 @@ record ListedWheels(String text, Map<Release, Set<Hash>> hashes, Map<String, Lis
         .collect(Collectors.toCollection(TreeSet::new));
   }
 
-  /// Whether it needs no writing. Of its comments only the notes on inputs count, if it has any.
-  boolean says(VerifiedFile verified, Path file) {
+  /// Whether it needs no writing. Of its comments only the notes count, if it has any or
+  /// `needsNotes`.
+  boolean says(VerifiedFile verified, Path file, boolean needsNotes) {
+    String now = verified.toText();
     return !text.isEmpty()
         && OutputFormat.REQUIREMENTS.means(text, verified, file)
-        && (inputs.isEmpty() || inputs.equals(VerifiedNotes.inputs(verified.toText())));
+        && ((notes.isEmpty() && !needsNotes) || notes.equals(byRelease(VerifiedNotes.wheels(now))))
+        && (inputs.isEmpty() || inputs.equals(VerifiedNotes.inputs(now)));
   }
 }

@@ -94,7 +94,7 @@ record LockStep(BuildService service, SyncState state, Set<ProjectName> skipped,
             .collect(Collectors.toSet());
     Map<Release, Path> given = new HashMap<>();
     Stream.concat(
-            state.present().all().stream()
+            Stream.concat(state.present().all().stream(), state.present().offers().stream())
                 .filter(state.listed()::has)
                 .map(SyncedWheel::file)
                 .filter(file -> !outdated.contains(file)),

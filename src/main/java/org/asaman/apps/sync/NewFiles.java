@@ -30,7 +30,8 @@ final class NewFiles {
             request.verifiedFile())
         .filter(Files::exists)
         .forEach(file -> shownAs.put(file, file));
-    for (SyncedWheel wheel : wheels) {
+    for (SyncedWheel wheel :
+        request.supply().places().isEmpty() ? wheels : List.<SyncedWheel>of()) {
       Path file = request.wheels().resolve(wheel.name().fileName());
       shownAs.put(file, request.wheels());
       shownAs.put(WheelFolder.record(file), request.wheels());

@@ -27,15 +27,7 @@ final class Offers {
 
   Offers(SyncState state) {
     this.plan = state.plan();
-    this.finder =
-        new Lazy<>(() ->
-            new SdistFinder(
-                state
-                    .planner()
-                    .indexes(
-                        plan.request().build(),
-                        plan.targets().stream().map(SyncTarget::input).toList())
-                    .sdists()));
+    this.finder = new Lazy<>(() -> new SdistFinder(state.indexes().sdists()));
   }
 
   private List<PlannedWheel> planned(ProjectName name) {

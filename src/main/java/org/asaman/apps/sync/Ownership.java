@@ -94,7 +94,8 @@ final class Ownership {
         key,
         wheels
             .filter(wheel ->
-                wheel.record().isPresent()
+                wheel.isOwn()
+                    || listed.describes(wheel)
                     || earlier.contains(identity(wheel))
                     || origins(wheel).anyMatch(url -> IndexOptions.path(url).isEmpty()))
             .map(Ownership::identity)
@@ -106,7 +107,7 @@ final class Ownership {
     if (isSupplied(wheel)) {
       return false;
     }
-    if (earlier.contains(identity(wheel))) {
+    if (earlier.contains(identity(wheel)) || listed.describes(wheel)) {
       return true;
     }
     if (wheel.record().isEmpty()) {

@@ -1,13 +1,21 @@
 package org.asaman.apps.sync;
 
-import java.nio.file.Path;
+import java.util.List;
 import java.util.Optional;
+import org.asaman.apps.generate.WheelNote;
+import org.asaman.engine.fetch.SdistRequest;
 import org.asaman.engine.index.DistributionFile;
+import org.asaman.engine.installer.InstallerConfig;
 import org.asaman.engine.lockfile.LockFile;
 import org.asaman.engine.lockfile.LockedPackage;
+import org.asaman.engine.plan.PackagePlan;
 import org.asaman.engine.plan.Pins;
 import org.asaman.engine.records.ExpectedInputs;
+import org.asaman.engine.request.Settings;
+import org.asaman.engine.system.Repair;
+import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.PinFile;
+import org.asaman.formats.requirements.Hash;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.RequirementLine;
 import org.asaman.formats.wheel.WheelName;
@@ -55,14 +63,42 @@ record PlannedWheel(
 
   /// What a wheel of this line must be built from.
   ExpectedInputs expected(WheelName name) {
-    Path input = target.input().path();
-    PinFile pins = new PinFile(LockFile.of(input), PinFile.Kind.REQUIREMENTS_LOCK, true);
     return new ExpectedInputs(
         name,
-        input,
+        target.input().path(),
         Optional.of(line),
-        Optional.of(new Pins.Locked(pins, target.lock(), entry().orElseThrow())),
+        Optional.of(pins()),
         target.input().installer());
+  }
+
+  /// Its build, as a verification makes it.
+  PackagePlan build() {
+    InstallerConfig installer = target.input().installer();
+    return new PackagePlan(
+        new SdistRequest.Line(line, installer.config(), entry().map(LockedPackage::sdist)),
+        pins(),
+        installer);
+  }
+
+  private Pins.Locked pins() {
+    return new Pins.Locked(
+        new PinFile(LockFile.of(target.input().path()), PinFile.Kind.REQUIREMENTS_LOCK, true),
+        target.lock(),
+        entry().orElseThrow());
+  }
+
+  /// The seal of a [WheelNote]. Verified files store it, so it must never change.
+  String seal(Hash wheel, SyncRequest request) {
+    Settings settings = request.build().settings();
+    Repair repair = request.repair();
+    List<?> parts =
+        List.of(
+            wheel,
+            target.lock().pinsText(release().orElseThrow()),
+            settings.epoch(),
+            repair.platform().orElse(""),
+            repair.strip());
+    return Digest.ofUtf8(parts.toString()).hash().substring(0, 16);
   }
 
   /// Whether it is built with a tool from a folder or a commit of the project. No record shows that

@@ -21,7 +21,16 @@ final class PresentWheels {
 
   private final Map<Release, List<SyncedWheel>> byRelease;
 
+  /// Those that the plan may take instead, though they are not in the folder.
+  private final List<SyncedWheel> offers;
+
+  private PresentWheels(Map<Release, List<SyncedWheel>> byRelease, List<SyncedWheel> offers) {
+    this.byRelease = byRelease;
+    this.offers = offers;
+  }
+
   PresentWheels(Path folder) throws InterruptedException {
+    this.offers = List.of();
     List<Path> files =
         ProjectFiles.matching(folder, "*.whl").stream()
             .filter(file -> WheelName.tryParse(String.valueOf(file.getFileName())).isPresent())
@@ -54,6 +63,14 @@ final class PresentWheels {
 
   Stream<SyncedWheel> of(Release release) {
     return byRelease.getOrDefault(release.withoutLocal(), List.of()).stream();
+  }
+
+  PresentWheels withOffers(List<SyncedWheel> others) {
+    return new PresentWheels(byRelease, others);
+  }
+
+  List<SyncedWheel> offers() {
+    return offers;
   }
 
   Set<Hash> hashes() {

@@ -59,8 +59,12 @@ public record Sync(
       memory.watch(request.wheels());
       SyncLog log = new SyncLog(memory, shown, changes, quiet);
 
-      return apply(SyncState.read(request, service, log), asked, log);
+      return apply(fetched(request, log), asked, log);
     }
+  }
+
+  private SyncState fetched(SyncRequest request, SyncLog log) throws InterruptedException {
+    return new FetchStep(SyncState.read(request, service, log), log).run();
   }
 
   private String apply(SyncState first, Function<SyncProject, SyncRequest> asked, SyncLog log)
@@ -114,8 +118,7 @@ public record Sync(
           (settings, skipped) ->
               new BuildStep(
                       service,
-                      SyncState.read(
-                          asked.apply(SyncProject.of(request.input(), settings)), service, log),
+                      fetched(asked.apply(SyncProject.of(request.input(), settings)), log),
                       skipped,
                       log)
                   .run();
@@ -249,7 +252,7 @@ public record Sync(
             .collect(Collectors.joining(", "));
     String published =
         wheels.stream()
-            .filter(wheel -> wheel.record().isEmpty())
+            .filter(wheel -> !wheel.isOwn())
             .map(wheel -> wheel.name().name().value())
             .distinct()
             .sorted()

@@ -9,11 +9,13 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.asaman.apps.generate.Generator;
 import org.asaman.apps.generate.OutputFormat;
 import org.asaman.apps.generate.VerifiedFile;
 import org.asaman.apps.generate.VerifiedFileCheck;
+import org.asaman.apps.generate.WheelNote;
 import org.asaman.engine.lockfile.BuildLock;
 import org.asaman.engine.lockfile.PackageChoice;
 import org.asaman.engine.output.WheelFolder;
@@ -29,6 +31,7 @@ import org.asaman.formats.buildrecord.BuildRecord;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Wording;
 import org.asaman.formats.requirements.ProjectName;
+import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.RequirementLine;
 
 /// What the reviewed files ask for, compared with the generated ones. Making it downloads and
@@ -53,6 +56,9 @@ record SyncPlan(
       Map<String, List<SyncedWheel>> made) {
     SyncPlan plan =
         new SyncPlan(request, targets, differences(request, targets, lock), new ArrayList<>());
+    Map<Release, List<SyncedWheel>> offers =
+        present.offers().stream()
+            .collect(Collectors.groupingBy(wheel -> wheel.name().release().withoutLocal()));
     for (SyncTarget target : targets) {
       List<PlannedWheel> earlier = List.copyOf(plan.wheels);
       for (RequirementLine line : target.input().lines()) {
@@ -73,7 +79,15 @@ record SyncPlan(
                                 .findFirst()
                                 .map(
                                     wheel -> open.with(PlannedWheel.Step.KEEP, Optional.of(wheel))))
-                        .orElseGet(() -> plan.fromFolder(open, present.of(release), listed)))
+                        .orElseGet(() ->
+                            plan.fromFolder(
+                                open,
+                                Stream.concat(
+                                    present.of(release),
+                                    offers
+                                        .getOrDefault(release.withoutLocal(), List.of())
+                                        .stream()),
+                                listed)))
                 .orElse(open));
       }
     }
@@ -147,40 +161,74 @@ record SyncPlan(
                     .thenComparing(wheel -> wheel.record().isEmpty()))
             .toList();
     return candidates.stream()
-        .filter(wheel -> listed.has(wheel) && fits(wheel, open))
+        .filter(listed::has)
+        .flatMap(wheel -> fitting(wheel, open, listed).stream())
         .findFirst()
         .map(wheel -> open.with(PlannedWheel.Step.KEEP, Optional.of(wheel)))
         .orElseGet(() -> open.with(open.step(), candidates.stream().findFirst()));
   }
 
-  private boolean fits(SyncedWheel wheel, PlannedWheel open) {
+  private Optional<SyncedWheel> fitting(SyncedWheel wheel, PlannedWheel open, ListedWheels listed) {
+    boolean recorded = wheel.exists() && WheelFolder.hasRecord(wheel.file());
     if (open.published().isPresent()) {
-      return open.published().get().hashes().equals(List.of(wheel.hash()))
-          && !WheelFolder.hasRecord(wheel.file());
+      return Optional.of(wheel)
+          .filter(_ -> open.published().get().hashes().equals(List.of(wheel.hash())) && !recorded);
+    }
+    if (!keepsPins(open)) {
+      return Optional.empty();
     }
     ExpectedInputs expected = open.expected(wheel.name());
-    return (request.locked()
-            || (!open.usesOwnTool()
-                && open.target().status().orElseThrow().holds(open.entry().orElseThrow())))
-        && wheel
+    return !recorded
+        ? listed.asOwn(wheel, open, request)
+        : wheel
             .record()
             .filter(record ->
                 expected.differences(record.inputs()).isEmpty()
                     && hasOptions(
                         new RecordedWheel(wheel.file(), wheel.digest(), record, false), expected))
-            .isPresent();
+            .map(_ -> wheel);
+  }
+
+  /// Whether an earlier build of a locked package still counts.
+  private boolean keepsPins(PlannedWheel open) {
+    return request.locked()
+        || ((!open.usesOwnTool() || !request.supply().mayBuild())
+            && open.target().status().orElseThrow().holds(open.entry().orElseThrow()));
+  }
+
+  /// The missing wheels that need no new build, if somebody has them.
+  List<PlannedWheel> obtainable() {
+    return wheels.stream()
+        .filter(one ->
+            one.isMissing()
+                && one.release().isPresent()
+                && (one.published().isPresent() || keepsPins(one)))
+        .toList();
+  }
+
+  /// What the verified file says of each own wheel.
+  List<WheelNote> notes() {
+    return with(PlannedWheel.Step.KEEP).stream()
+        .flatMap(one ->
+            one.wheel().filter(SyncedWheel::isOwn).stream()
+                .map(wheel ->
+                    new WheelNote(
+                        wheel.name().fileName(),
+                        wheel.digest().size(),
+                        wheel.inputs().orElseThrow(),
+                        one.seal(wheel.hash(), request))))
+        .toList();
   }
 
   /// Whether a record names the request's time, repair and kind of build tools. No lock pins these.
   boolean hasOptions(RecordedWheel wheel, ExpectedInputs expected) {
     Settings settings = request.build().settings();
     BuildRecord record = wheel.record();
-    Repair asked = request.kind().hermetic() ? settings.repair().grafting() : settings.repair();
     return record.inputs().sourceDateEpoch() == settings.epoch()
         && record
             .inputs()
             .repair()
-            .map(done -> new Repair(done.asked(), done.strip()).equals(asked))
+            .map(done -> new Repair(done.asked(), done.strip()).equals(request.repair()))
             .orElse(record.wheel().pure() || settings.repair().isNone())
         && (!settings.fromSource() || wheel.buildDeps(expected) == BuildDeps.SOURCE);
   }
@@ -226,9 +274,9 @@ record SyncPlan(
           () ->
               new WheelFolder.Checked(
                   wheel.file(),
-                  wheel.digest().size(),
+                  wheel.exists() ? wheel.digest().size() : 0,
                   wheel.hash(),
-                  !WheelFolder.hasRecord(wheel.file())));
+                  !wheel.isOwn() && !WheelFolder.hasRecord(wheel.file())));
     }
     return VerifiedFile.join(
         targets.stream()

@@ -11,6 +11,7 @@ import org.asaman.engine.service.BuildService;
 /// What `asaman sync` would do.
 ///
 /// @param lock why the lock would be renewed
+/// @param shared the own wheels that it would look for in the places of `--wheels-from`
 /// @param verifiedFile present if it would be written, or may be once the wheels are there
 /// @param environment where the wheels would be installed
 public record SyncPreview(
@@ -19,6 +20,7 @@ public record SyncPreview(
     List<String> lock,
     List<String> keep,
     List<String> fetch,
+    List<String> shared,
     List<String> build,
     List<Path> remove,
     Optional<Path> verifiedFile,
@@ -37,8 +39,20 @@ public record SyncPreview(
     }
     boolean listed =
         complete
-            ? state.listed().says(plan.verified(file).withInputs(), file)
+            ? state
+                .listed()
+                .says(plan.verified(file).with(plan.notes()), file, request.supply().isShared())
             : plan.lock().isEmpty() && Files.exists(file);
+    List<String> shared =
+        plan.obtainable().stream()
+            .filter(one ->
+                !request.supply().places().isEmpty()
+                    && one.published().isEmpty()
+                    && !state.listed().wanted(one, request).isEmpty())
+            .map(PlannedWheel::subject)
+            .distinct()
+            .sorted()
+            .toList();
     return new SyncPreview(
         request.isStated() && !request.locked() && !update.edit().isEmpty()
             ? Optional.of(new SyncChange.Chosen(update.file(), List.of(update.edit())))
@@ -49,7 +63,10 @@ public record SyncPreview(
             : plan.lock().stream().map(LockStatus.Difference::text).distinct().toList(),
         names(plan, PlannedWheel.Step.KEEP),
         names(plan, PlannedWheel.Step.FETCH),
-        names(plan, PlannedWheel.Step.BUILD),
+        shared,
+        names(plan, PlannedWheel.Step.BUILD).stream()
+            .filter(name -> !shared.contains(name))
+            .toList(),
         state.owner(plan).outdated(plan, state.present()).stream().map(SyncedWheel::file).toList(),
         listed || request.locked() ? Optional.empty() : Optional.of(file),
         state.installTarget().map(target -> target.environment().folder()));

@@ -16,6 +16,7 @@ import org.asaman.engine.request.BuildRequest;
 import org.asaman.engine.request.LockChoice;
 import org.asaman.engine.request.Settings;
 import org.asaman.engine.service.BuildService;
+import org.asaman.engine.system.Repair;
 import org.asaman.formats.otherlocks.InstallPart;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
@@ -35,6 +36,7 @@ public record SyncRequest(
     LockKind kind,
     Mode mode,
     Optional<InstallPart> install,
+    WheelSupply supply,
     List<String> command) {
 
   public SyncRequest(
@@ -44,7 +46,11 @@ public record SyncRequest(
       Mode mode,
       Optional<InstallPart> install,
       List<String> command) {
-    this(source, build, choice, LockKind.PLAIN, mode, install, command);
+    this(source, build, choice, LockKind.PLAIN, mode, install, WheelSupply.BUILDS, command);
+  }
+
+  public SyncRequest with(WheelSupply other) {
+    return new SyncRequest(source, build, choice, kind, mode, install, other, command);
   }
 
   /// What a run may change.
@@ -83,6 +89,7 @@ public record SyncRequest(
         chosen,
         mode,
         install,
+        supply,
         command);
   }
 
@@ -93,6 +100,12 @@ public record SyncRequest(
   /// Whether the settings hold its choices, or will.
   boolean isStated() {
     return build.packages().stated().isPresent();
+  }
+
+  /// A hermetic build repairs unasked.
+  Repair repair() {
+    Repair asked = build.settings().repair();
+    return kind.hermetic() ? asked.grafting() : asked;
   }
 
   Path input() {

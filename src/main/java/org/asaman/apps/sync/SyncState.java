@@ -13,6 +13,7 @@ import org.asaman.engine.index.Lazy;
 import org.asaman.engine.installer.Installer;
 import org.asaman.engine.lockfile.BuildLock;
 import org.asaman.engine.lockfile.LockTargets;
+import org.asaman.engine.plan.Indexes;
 import org.asaman.engine.plan.InputFiles;
 import org.asaman.engine.plan.LockStatus;
 import org.asaman.engine.plan.Planner;
@@ -23,6 +24,7 @@ import org.asaman.formats.otherlocks.Selection;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.problem.Wording;
+import org.asaman.formats.project.LfsPointer;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
 
@@ -72,10 +74,40 @@ record SyncState(
             listed,
             present,
             SyncPlan.of(request, targets, lock, listed, present, Map.of()));
+    if (request.supply().isShared()) {
+      state = state.with(listed.assuming(state.plan.wheels(), request), present);
+    }
     state.checkInput();
     state.checkSettings();
     state.checkGenerated();
     return state;
+  }
+
+  /// The same with wheels that the plan may take, though they are not in the folder.
+  SyncState withOffers(List<SyncedWheel> offers) {
+    return with(listed, present.withOffers(offers));
+  }
+
+  private SyncState with(ListedWheels hashes, PresentWheels wheels) {
+    SyncRequest request = plan.request();
+    return new SyncState(
+        planner,
+        environment,
+        before,
+        hashes,
+        wheels,
+        SyncPlan.of(
+            request,
+            plan.targets(),
+            planner.files().lockOf(request.input()),
+            hashes,
+            wheels,
+            Map.of()));
+  }
+
+  Indexes indexes() {
+    return planner.indexes(
+        plan.request().build(), plan.targets().stream().map(SyncTarget::input).toList());
   }
 
   /// The plan for a new lock, which is not written yet.
@@ -194,6 +226,14 @@ record SyncState(
       throw AsamanException.badFile(
           request.verifiedFile(), "was not written by asaman", "move or delete it");
     }
+    plan.wheels().stream()
+        .filter(PlannedWheel::isMissing)
+        .flatMap(one -> one.wheel().stream().map(SyncedWheel::file))
+        .filter(LfsPointer::is)
+        .findFirst()
+        .ifPresent(file -> {
+          throw new AsamanException(LfsPointer.problem(file));
+        });
     if (!request.locked()) {
       return;
     }

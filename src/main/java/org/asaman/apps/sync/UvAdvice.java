@@ -32,7 +32,7 @@ record UvAdvice(UvSettings settings, List<SyncedWheel> planned, WantedWheels ins
             .collect(Collectors.toSet());
     List<String> names =
         planned.stream()
-            .filter(wheel -> wheel.record().isPresent())
+            .filter(SyncedWheel::isOwn)
             .map(wheel -> wheel.name().name())
             .filter(name ->
                 installed.has(name)

@@ -19,6 +19,7 @@ import org.asaman.formats.requirements.ProjectName;
 
 /// Brings the wheels into the output folder, and lists all in the verified file.
 record WheelStep(BuildService service, SyncState state, SyncLog log) {
+  private static final long LARGEST_IN_GIT = 50L << 20;
 
   /// @param plan lacks no wheel
   List<SyncedWheel> run(SyncPlan plan) {
@@ -27,7 +28,7 @@ record WheelStep(BuildService service, SyncState state, SyncLog log) {
     Ownership owner = state.owner(plan);
     List<SyncedWheel> all = plan.files();
     requireOneOfEachName(all);
-    VerifiedFile verified = plan.verified(request.verifiedFile()).withInputs();
+    VerifiedFile verified = plan.verified(request.verifiedFile()).with(plan.notes());
     if (request.locked()) {
       plan.requireListed();
     }
@@ -35,11 +36,13 @@ record WheelStep(BuildService service, SyncState state, SyncLog log) {
     List<SyncedWheel> outdated = owner.outdated(plan, state.present());
     update.place(plan, outdated);
     owner.remember(Stream.concat(all.stream(), outdated.stream()));
-    if (!request.locked() && !listed.says(verified, request.verifiedFile())) {
+    if (!request.locked()
+        && !listed.says(verified, request.verifiedFile(), request.supply().isShared())) {
       OutputFormat.REQUIREMENTS.write(verified, request.verifiedFile());
       log.memory().wrote(request.verifiedFile());
       log.report(new SyncChange.Listed(request.verifiedFile(), listed.changedBy(all)));
       warnOfMissingDependencies(plan);
+      warnOfSharing(request, all.stream().filter(wheel -> !listed.has(wheel)).toList());
     }
     update.remove(outdated);
     update.nameOthers(all, state.planner().files().buildable(request.input()));
@@ -58,6 +61,26 @@ record WheelStep(BuildService service, SyncState state, SyncLog log) {
                 "",
                 "has another source for each Python; lock one source for all"));
       }
+    }
+  }
+
+  /// Names the new wheels that an index or a code host would not take.
+  private void warnOfSharing(SyncRequest request, List<SyncedWheel> fresh) {
+    boolean inGit = request.supply().places().isEmpty();
+    List<String> names =
+        fresh.stream()
+            .filter(wheel ->
+                inGit ? wheel.digest().size() > LARGEST_IN_GIT : state.listed().hasName(wheel))
+            .map(wheel -> wheel.name().name().value())
+            .distinct()
+            .toList();
+    if (!names.isEmpty()) {
+      log.on(
+          new Event.Warning(
+              (inGit
+                      ? "%s: more than 50 MiB is much for git, and GitHub refuses 100 MiB; keep your wheels elsewhere, and set wheels-from"
+                      : "%s: a new wheel has the name of an old one, and a place holds only one of them; raise build-tag in the package's settings")
+                  .formatted(Wording.some(names, 8))));
     }
   }
 

@@ -57,12 +57,18 @@ final class WorkAhead implements Listener {
             .toList();
     long published =
         packages.values().stream().filter(one -> one.step() == PlannedWheel.Step.FETCH).count();
+    long fetched =
+        packages.values().stream()
+            .filter(
+                one -> !one.isMissing() && one.wheel().orElseThrow().how() != SyncedWheel.How.KEPT)
+            .count();
     shown.on(
         new Event.Overview(
-            "%s: keeping %d, building %d (%d compiled)%s"
+            "%s: keeping %d%s, building %d (%d compiled)%s"
                 .formatted(
                     Wording.count(packages.size(), "package"),
-                    packages.size() - built.size() - published,
+                    packages.size() - built.size() - published - fetched,
+                    fetched == 0 ? "" : ", fetched " + fetched,
                     built.size(),
                     compiled.size(),
                     published == 0 ? "" : ", taking " + published + " as published")));

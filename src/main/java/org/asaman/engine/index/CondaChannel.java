@@ -4,12 +4,12 @@ import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
 import org.apache.commons.io.input.BoundedInputStream;
 import org.asaman.engine.event.Listener;
 import org.asaman.engine.process.Backoff;
@@ -25,6 +25,7 @@ import org.asaman.formats.requirements.Hash;
 /// index's files.
 public final class CondaChannel {
   private static final long LARGEST_FILE = 1L << 30;
+  private static final String RELAYED_SHARDS = "relayed-shards/";
   private static final Map<String, String> VALIDATORS =
       Map.of("ETag", "If-None-Match", "Last-Modified", "If-Modified-Since");
 
@@ -33,6 +34,9 @@ public final class CondaChannel {
   private final Store store;
   private final Listener listener;
   private final Once<String, Optional<Digest>> indexFiles = new Once<>();
+
+  /// Where the shards really are, by their folder in the relay.
+  private final Map<String, URI> shards = new ConcurrentHashMap<>();
 
   /// A file of the index, with the headers that ask whether it has changed.
   record Cached(String sha256, long size, Map<String, String> validators) {
@@ -56,13 +60,9 @@ public final class CondaChannel {
           new Problem.Usage(
               "'" + withoutSecrets(address) + "' is not an address", "correct --toolchain-mirror"));
     }
-    List<Index> named = new ArrayList<>(network.indexes());
-    if (isMirror && Urls.isWeb(this.address)) {
-      named.addFirst(new Index(this.address));
-    }
     this.transport =
         new Transport(
-            network.routed(named, network.routes(), network.keyring()),
+            isMirror ? network.alsoAt(this.address) : network,
             environment,
             Backoff.USUAL,
             Map.of());
@@ -111,8 +111,11 @@ public final class CondaChannel {
   }
 
   private Optional<Cached> fetch(String path, Optional<Cached> known) {
+    int name = path.lastIndexOf('/') + 1;
     return get(
-        address.resolve(path),
+        shards
+            .getOrDefault(path.substring(0, name), address.resolve(path.substring(0, name)))
+            .resolve(path.substring(name)),
         new Transport.Exchange<>() {
           @Override
           public Map<String, String> requestHeaders() {
@@ -200,6 +203,28 @@ public final class CondaChannel {
     };
   }
 
+  /// The solver would follow a full address by itself, without the user's login.
+  private Digest withRelayedShards(String path, Digest content) {
+    Optional<ShardIndex> index =
+        ShardIndex.read(store.path(content))
+            .filter(one -> one.shardsAddress().matches("(\\w+:)?/.*"));
+    if (index.isEmpty()) {
+      return content;
+    }
+    URI page = address.resolve(path);
+    shards.put(
+        path.replace(ShardIndex.FILE, RELAYED_SHARDS),
+        Urls.link(page, index.get().shardsAddress().replaceFirst("/*$", "/"))
+            .orElseThrow(() ->
+                ofChannel(
+                    page,
+                    Transport.failed(
+                        page,
+                        "has its shards at an address that asaman does not follow",
+                        "use another --toolchain-mirror"))));
+    return store.write(out -> index.get().writeWith(RELAYED_SHARDS, out));
+  }
+
   /// Offers the channel's index to the solver.
   public LoopbackServer relay() {
     return new LoopbackServer(
@@ -212,7 +237,9 @@ public final class CondaChannel {
                   // The solver probes each form of the index, and one is enough.
                   .filter(_ ->
                       !path.endsWith(".bz2") || indexFile(path.replace(".bz2", ".zst")).isEmpty())
-                  .flatMap(this::indexFile);
+                  .flatMap(this::indexFile)
+                  .map(found ->
+                      path.endsWith(ShardIndex.FILE) ? withRelayedShards(path, found) : found);
           if (file.isEmpty() || exchange.getRequestMethod().equals("HEAD")) {
             exchange.sendResponseHeaders(file.isEmpty() ? 404 : 200, -1);
           } else {

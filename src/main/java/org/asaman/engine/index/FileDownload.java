@@ -45,6 +45,8 @@ final class FileDownload implements Transport.Exchange<Void>, AutoCloseable {
   /// The most bytes of a file whose size the index does not state.
   long limit = MOST_BYTES;
 
+  private boolean tooLong;
+  private boolean forbidden;
   private long written;
   private long size;
   private Optional<String> strongTag = Optional.empty();
@@ -76,6 +78,21 @@ final class FileDownload implements Transport.Exchange<Void>, AutoCloseable {
   @Override
   public ServerStream.Pace pace() {
     return ServerStream.Pace.OF_FILE;
+  }
+
+  /// The transport refuses each such status. This only notes which it was.
+  @Override
+  public boolean takes(int status) {
+    forbidden = status == 403;
+    return false;
+  }
+
+  boolean isForbidden() {
+    return forbidden;
+  }
+
+  boolean isTooLong() {
+    return tooLong;
   }
 
   @Override
@@ -131,6 +148,7 @@ final class FileDownload implements Transport.Exchange<Void>, AutoCloseable {
                         .orElse(0L));
     for (int count; (count = answer.body().read(buffer)) >= 0; ) {
       if (written + count > most) {
+        tooLong = true;
         throw Transport.failed(
             answer.url(), "sends more than the " + most + " bytes that are expected", "");
       }

@@ -140,6 +140,15 @@ public record IndexConfiguration(
     return indexes.stream().anyMatch(index -> stored.authorization(index.url(), "").isPresent());
   }
 
+  /// The same for one more place that the user named. It gets their login, as an index does.
+  IndexConfiguration alsoAt(URI place) {
+    return routed(
+        Stream.concat(Stream.of(place).filter(Urls::isWeb).map(Index::new), indexes.stream())
+            .toList(),
+        routes,
+        keyring);
+  }
+
   IndexConfiguration routed(List<Index> general, IndexRoutes rules, Keyring logins) {
     return new IndexConfiguration(
         general.stream().map(rules::withLogin).distinct().toList(),

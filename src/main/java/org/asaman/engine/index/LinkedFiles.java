@@ -64,7 +64,7 @@ final class LinkedFiles {
         .orElseThrow(() -> Transport.failed(location, "not found", "correct --find-links"));
   }
 
-  private static List<DistributionFile> folder(Path folder) {
+  static List<DistributionFile> folder(Path folder) {
     try (Stream<Path> entries = Files.list(folder)) {
       return entries
           .filter(Files::isRegularFile)

@@ -133,7 +133,16 @@ final class Transport {
           "is not secure, and the host is not trusted",
           "use https, or --trusted-host " + url.getHost());
     }
+    return anyPage(url, page, forbiddenIsMissing);
+  }
 
+  /// Gets a page whose files count only by hashes from elsewhere, so plain HTTP will do.
+  Optional<SimplePage.Listing> untrustedPage(URI url) {
+    return anyPage(url, new SimplePage(ReleaseFilter.ALL, Map.of()), () -> true);
+  }
+
+  private Optional<SimplePage.Listing> anyPage(
+      URI url, SimplePage page, BooleanSupplier forbiddenIsMissing) {
     Set<Integer> ignored = configuration.routes().access(url).ignored();
     return get(
         url,

@@ -4,7 +4,6 @@ import java.util.ArrayDeque;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.Deque;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -182,19 +181,47 @@ public record BuildLock(
 
   /// Whether another lock builds a package from the same inputs, down to those of its build tools.
   public boolean pinsAlike(Release release, BuildLock other) {
-    Set<Release> seen = new HashSet<>(Set.of(release));
-    for (Deque<Release> open = new ArrayDeque<>(seen); !open.isEmpty(); ) {
-      Release next = open.remove();
+    for (Release next : withSourceTools(release)) {
       LockedPackage entry = packages.get(next);
       if (!Objects.equals(entry, other.packages.get(next))
           || (entry != null && !pins(entry).equals(other.pins(entry)))) {
         return false;
       }
-      Stream.ofNullable(entry)
+    }
+    return toolchain.equals(other.toolchain) && fromSource == other.fromSource;
+  }
+
+  /// What it pins for the bytes of a package's wheel. Verified files store a digest of this text,
+  /// so it must never change.
+  public String pinsText(Release release) {
+    return List.of(
+            toolchain.map(shared -> shared.spec().toString() + shared.lines()).orElse(python()),
+            fromSource,
+            withSourceTools(release).stream()
+                .flatMap(one -> Stream.ofNullable(packages.get(one)))
+                .map(entry ->
+                    List.of(
+                        entry.sdist().sha256().orElse(""),
+                        entry.buildRequirements(),
+                        entry.settings(),
+                        entry.installer().facts(),
+                        entry.crates().crates(),
+                        entry.pins().packages(),
+                        entry.pins().switches(),
+                        entry.pins().wrapLines()))
+                .toList())
+        .toString();
+  }
+
+  /// A package, and the tools that are built for it.
+  private SortedSet<Release> withSourceTools(Release release) {
+    SortedSet<Release> seen = new TreeSet<>(Set.of(release));
+    for (Deque<Release> open = new ArrayDeque<>(seen); !open.isEmpty(); ) {
+      Stream.ofNullable(packages.get(open.remove()))
           .flatMap(one -> one.buildRequirements().stream())
           .filter(tool -> (fromSource || requirement(tool).isSource()) && seen.add(tool))
           .forEach(open::add);
     }
-    return toolchain.equals(other.toolchain) && fromSource == other.fromSource;
+    return seen;
   }
 }

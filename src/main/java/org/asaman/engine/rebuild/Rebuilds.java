@@ -13,6 +13,7 @@ import org.asaman.engine.builder.WheelBuilder;
 import org.asaman.engine.environment.Environments.PreparedEnvironment;
 import org.asaman.engine.exec.Action;
 import org.asaman.engine.exec.ActionResult;
+import org.asaman.engine.exec.Conditions;
 import org.asaman.engine.exec.Executor;
 import org.asaman.engine.exec.LocalExecutor;
 import org.asaman.engine.exec.Toolchains;
@@ -53,6 +54,7 @@ public record Rebuilds(
     List<ProjectSdist> projects,
     Supplier<Optional<String>> clockFault,
     boolean fresh) {
+  private static final BuildVariant ONCE_MORE = BuildVariant.NONE.under(Conditions.TURN, "1");
 
   public sealed interface Rebuilt {
     /// A wheel: as it would be handed out, and as the backend wrote it.
@@ -103,11 +105,16 @@ public record Rebuilds(
     return rebuilt(wheel, result, variant);
   }
 
-  /// Remembers a wheel's own build as the result of a variant that changes nothing.
-  public void countAs(BuiltWheel wheel, BuildVariant variant) throws InterruptedException {
+  /// The first rebuild in which nothing is varied.
+  public Rebuilt onceMore(BuiltWheel wheel) throws InterruptedException {
+    return again(wheel, ONCE_MORE);
+  }
+
+  /// Lets later calls of [#onceMore] take the wheel's own build, which was a rebuild itself.
+  public void countAsOnceMore(BuiltWheel wheel) throws InterruptedException {
     runner
         .cache()
-        .put(actions.with(runner.toolchains(), action(wheel, variant)), wheel.attempt().result());
+        .put(actions.with(runner.toolchains(), action(wheel, ONCE_MORE)), wheel.attempt().result());
   }
 
   private Action action(BuiltWheel wheel, BuildVariant variant) {

@@ -38,13 +38,17 @@ public record RecordedBuild(
             .locked()
             .map(one -> one.lock().interpreter().version())
             .orElse(inputs.python().version());
-    Interpreter python =
-        Collections.min(
-            pythons,
-            Comparator.comparing((Interpreter one) ->
-                    !one.minorVersion().equals(LockedInterpreter.minor(version)))
-                .thenComparing(one -> !one.version().equals(inputs.python().version())));
+    Interpreter python = nearest(pythons, version, inputs.python().version());
     return new RecordedBuild(wheel, expected, request.withPython(python.executable()), files);
+  }
+
+  /// The Python with the minor version of the `locked` one, and if possible the `used` version.
+  public static Interpreter nearest(List<Interpreter> pythons, String locked, String used) {
+    return Collections.min(
+        pythons,
+        Comparator.comparing(
+                (Interpreter one) -> !one.minorVersion().equals(LockedInterpreter.minor(locked)))
+            .thenComparing(one -> !one.version().equals(used)));
   }
 
   public Batch batch() {

@@ -34,18 +34,22 @@ import org.asaman.engine.plan.BuildPlan;
 import org.asaman.engine.plan.Indexes;
 import org.asaman.engine.plan.InputFiles;
 import org.asaman.engine.plan.LockPlan;
+import org.asaman.engine.plan.PackagePlan;
 import org.asaman.engine.plan.Pins;
 import org.asaman.engine.plan.Planner;
 import org.asaman.engine.plan.ProjectPlan;
 import org.asaman.engine.plan.PublishedPlan;
 import org.asaman.engine.plan.RequirementsInput;
 import org.asaman.engine.plan.Systems;
+import org.asaman.engine.process.ValueOrProblem;
 import org.asaman.engine.project.ProjectSdist;
 import org.asaman.engine.python.Interpreter;
 import org.asaman.engine.rebuild.Rebuilds;
 import org.asaman.engine.rebuild.RecipeBuilds;
+import org.asaman.engine.rebuild.Recorder;
 import org.asaman.engine.records.ExpectedInputs;
 import org.asaman.engine.records.RecordedBuild;
+import org.asaman.engine.records.RecordedWheel;
 import org.asaman.engine.records.UserLocks;
 import org.asaman.engine.remote.Cluster;
 import org.asaman.engine.request.BuildRequest;
@@ -61,6 +65,7 @@ import org.asaman.formats.digest.Digest;
 import org.asaman.formats.otherlocks.Selection;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
+import org.asaman.formats.requirements.Hash;
 import org.asaman.formats.requirements.Release;
 
 /// Builds wheels from source: the one way into the engine.
@@ -299,6 +304,29 @@ public final class BuildService implements AutoCloseable {
         sdists(plan, List.of(), listener),
         request.settings().jobs(),
         finish.apply(wiring.rebuilds(List.of(), false)));
+  }
+
+  /// Builds locked packages for a verification that lacks their records. The results have their
+  /// order.
+  ///
+  /// @param listed see [Recorder]
+  public List<ValueOrProblem<RecordedWheel>> record(
+      BuildRequest request,
+      RequirementsInput input,
+      List<PackagePlan> packages,
+      Set<Hash> listed,
+      Listener listener)
+      throws InterruptedException {
+    requireSandbox(request);
+    Wiring wiring =
+        here(
+            planner(request, listener)
+                .toRebuild(request, List.of(input), packages, Optional.empty()),
+            listener);
+    return wiring.run(
+        List.of(),
+        request.settings().jobs(),
+        new Recorder(wiring.rebuilds(List.of(), false), listed));
   }
 
   /// A lock that was just made.

@@ -47,7 +47,7 @@ public record ConfigReader(Path folder) {
   private static final String TEXTS =
       "index-url exclude-newer source-date-epoch build-deps plat toolchain";
 
-  private static final String PATHS = "output root find-links toolchain-mirror";
+  private static final String PATHS = "output root find-links toolchain-mirror wheels-from";
   private static final String SWITCHES =
       "no-index no-hash locked repair strip raw keep-sources hermetic";
 

@@ -43,7 +43,7 @@ public record SyncTable(
           "write a path such as \"requirements/prod.txt\"");
     }
     table.allowOnly(
-        "python groups extras all-groups all-extras only-binary hermetic build-rules output no-hash build-deps source-date-epoch repair plat strip",
+        "python groups extras all-groups all-extras only-binary hermetic build-rules output wheels-from no-hash build-deps source-date-epoch repair plat strip",
         name.contains(".") ? "" : "put the file's name in quotes, as in sync.\"uv.lock\"");
     Optional<Path> _ = table.parsedIfAny("output", Path::of);
     return new SyncTable(

@@ -143,12 +143,11 @@ public record Rebuilder(
     /// One build proves a given wheel. But a result from the cache may be the very build that made
     /// the wheel, so that does not count.
     private Verdict confirmed() throws InterruptedException {
-      VariedRebuilds plain = new VariedRebuilds(rebuilds, ready, false);
       if (!ready.remembered()) {
-        plain.countAsFirst();
+        rebuilds.countAsOnceMore(ready);
       } else {
         phase("rebuild");
-        if (!comparer.same(base, plain.first())) {
+        if (!comparer.same(base, rebuilds.onceMore(ready))) {
           return varied();
         }
       }
@@ -179,7 +178,7 @@ public record Rebuilder(
     private Verdict otherThan(RecordedWheel wheel, String fileName) throws InterruptedException {
       Rebuilt.Wheel then = new Rebuilt.Wheel(fileName, store.putFile(wheel.wheel()), ready.raw());
       made.add(new Rebuild("nothing", ready.digest().hash()));
-      made.add(comparer.told("nothing", new VariedRebuilds(rebuilds, ready, false).first()));
+      made.add(comparer.told("nothing", rebuilds.onceMore(ready)));
       List<StressFinding> causes =
           explained(
               RecordInputs.between(wheel.record(), rebuilds.record(ready)),

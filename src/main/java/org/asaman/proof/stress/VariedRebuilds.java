@@ -36,20 +36,6 @@ record VariedRebuilds(Rebuilds rebuilds, BuiltWheel ready, boolean freeNames) {
     return rebuilds.again(ready, variant);
   }
 
-  /// The first rebuild in which nothing is varied.
-  Rebuilt first() throws InterruptedException {
-    return rebuilds.again(ready, firstVariant());
-  }
-
-  /// Lets later runs take the wheel's own build for [#first].
-  void countAsFirst() throws InterruptedException {
-    rebuilds.countAs(ready, firstVariant());
-  }
-
-  private BuildVariant firstVariant() {
-    return plain().under(Conditions.TURN, "1");
-  }
-
   /// A rebuild with one more environment variable, which means nothing to anyone.
   Rebuilt withAnyVariable(boolean stopped) throws InterruptedException {
     BuildVariant variant = plain().withVariable("ASAMAN_MEANS_NOTHING", "1");

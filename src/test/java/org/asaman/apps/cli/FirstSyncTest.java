@@ -171,7 +171,7 @@ final class FirstSyncTest {
     String[] verify = {"verify", folder.resolve("app/wheels").toString(), "-v"};
 
     assertThat(ends(0, world.run(verify))).contains("rebuild  demo 1.0");
-    assertThat(ends(0, world.runWithStore("empty", verify))).containsOnlyOnce("build  demo 1.0");
+    assertThat(ends(0, world.runWithStore("empty", verify))).containsOnlyOnce("\nbuild  demo 1.0");
   }
 
   @Test

@@ -99,7 +99,7 @@ final class SyncedWheelsTest {
   @ValueSource(
       strings = {
         "rm wheels/other*",
-        "rm -r wheels",
+        "rm -r wheels; ln -s elsewhere wheels",
         "rm -r wheels; echo other==1.0 > wheels",
         "rm " + LOCK,
         "rm " + VERIFIED,

@@ -108,6 +108,7 @@ final class SyncPlanTest {
                 List.of(),
                 List.of(),
                 List.of(),
+                List.of(),
                 Optional.empty(),
                 Optional.empty()));
   }

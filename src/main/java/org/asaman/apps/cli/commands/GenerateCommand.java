@@ -38,10 +38,12 @@ import org.asaman.formats.otherlocks.Selection;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.problem.Wording;
+import org.asaman.formats.project.ProjectFiles;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.RequirementsFile;
 import org.asaman.formats.requirements.ShellWords;
+import org.asaman.formats.toml.Table;
 import org.asaman.proof.evidence.Witnesses;
 import org.asaman.proof.model.Result;
 import picocli.CommandLine.Command;
@@ -149,7 +151,12 @@ public final class GenerateCommand extends ProgramCommand {
     Path target = target(all.getFirst().file());
     VerifiedFile verified = generate(all, chosen, target, wheels(requirement));
 
-    format.write(synced(requirement).isPresent() ? verified.withInputs() : verified, target);
+    format.write(
+        synced(requirement).isPresent()
+            ? verified.with(
+                VerifiedNotes.wheels(ProjectFiles.start(target, (int) Table.LOCK_LIMIT)))
+            : verified,
+        target);
     report(target, verified, "");
     return ExitCode.OK;
   }

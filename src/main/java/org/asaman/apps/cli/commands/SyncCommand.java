@@ -2,6 +2,7 @@ package org.asaman.apps.cli.commands;
 
 import static org.asaman.formats.problem.AsamanException.refuseIf;
 
+import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -19,11 +20,15 @@ import org.asaman.apps.sync.SyncChange;
 import org.asaman.apps.sync.SyncPreview;
 import org.asaman.apps.sync.SyncProject;
 import org.asaman.apps.sync.SyncRequest;
+import org.asaman.apps.sync.WheelSupply;
 import org.asaman.engine.event.Event;
+import org.asaman.engine.index.IndexOptions;
 import org.asaman.engine.index.Lazy;
 import org.asaman.engine.request.BuildDeps;
 import org.asaman.engine.request.OutputLayout;
 import org.asaman.formats.otherlocks.InstallPart;
+import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.Problem;
 import org.asaman.formats.requirements.ShellWords;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -62,6 +67,16 @@ public final class SyncCommand extends ProgramCommand {
       description =
           "Try asaman's advice on the packages that fail, and write the settings that help.")
   boolean fix;
+
+  @Option(
+      names = "--wheels-from",
+      paramLabel = "PLACE",
+      description =
+          "Fetch missing wheels from this index, folder or address, by the hashes in the verified file. May be repeated.")
+  List<String> places = List.of();
+
+  @Option(names = "--no-build", description = "Fail instead of building a wheel.")
+  boolean noBuild;
 
   @Option(
       names = "--no-install",
@@ -127,6 +142,10 @@ public final class SyncCommand extends ProgramCommand {
         locked && !upgrade.names.isEmpty(), "--locked and --upgrade cannot be combined", "use one");
     refuseIf(locked && fix, "--locked and --fix cannot be combined", "use one");
     refuseIf(
+        noBuild && (fix || !upgrade.names.isEmpty()),
+        "--no-build cannot be combined with --fix or --upgrade",
+        "leave it out");
+    refuseIf(
         noInstall && !part().equals(InstallPart.ALL),
         "--no-dev, --no-install-project and --package choose what is installed, not what is built",
         "leave them out, or --no-install");
@@ -190,23 +209,35 @@ public final class SyncCommand extends ProgramCommand {
     what.packages = packages;
     packages.stored = Optional.of(source.stored());
     return new SyncRequest(
-        source,
-        common.request(
-            what,
-            output.orElseGet(source::output),
-            false,
-            OutputLayout.WHEELS,
-            repair.repair(),
-            remote.choice(console.environment())),
-        upgrade.choice(buildDeps, List.of(), List.of()),
-        locked ? SyncRequest.Mode.LOCKED : fix ? SyncRequest.Mode.FIX : SyncRequest.Mode.USUAL,
-        noInstall ? Optional.empty() : Optional.of(part()),
-        Stream.concat(
-                Stream.of("asaman"),
-                spec.commandLine().getParseResult().originalArgs().stream()
-                    .filter(word -> !defaults().contains(word))
-                    .map(word -> ShellWords.quote(word.replaceFirst("://[^/]*@", "://LOGIN@"))))
-            .toList());
+            source,
+            common.request(
+                what,
+                output.orElseGet(source::output),
+                false,
+                OutputLayout.WHEELS,
+                repair.repair(),
+                remote.choice(console.environment())),
+            upgrade.choice(buildDeps, List.of(), List.of()),
+            locked ? SyncRequest.Mode.LOCKED : fix ? SyncRequest.Mode.FIX : SyncRequest.Mode.USUAL,
+            noInstall ? Optional.empty() : Optional.of(part()),
+            Stream.concat(
+                    Stream.of("asaman"),
+                    spec.commandLine().getParseResult().originalArgs().stream()
+                        .filter(word -> !defaults().contains(word))
+                        .map(word -> ShellWords.quote(word.replaceFirst("://[^/]*@", "://LOGIN@"))))
+                .toList())
+        .with(new WheelSupply(places.stream().map(SyncCommand::place).toList(), !noBuild));
+  }
+
+  private static URI place(String text) {
+    try {
+      return IndexOptions.location(text);
+    } catch (IllegalArgumentException e) {
+      throw new AsamanException(
+          new Problem.Usage(
+              "--wheels-from: " + e.getMessage(), "name an index, a folder or an address"),
+          e);
+    }
   }
 
   /// The list of changes names each package, and new wheels do not lie in their place yet.

@@ -92,8 +92,13 @@ public final class ChangeText {
             Stream.of("commit these files: " + names(files.paths())),
             files.ignored().stream()
                 .map(ignored ->
-                    "warning: git ignores %s; to commit that, change %s"
-                        .formatted(names(ignored.paths()), Wording.some(ignored.rules(), 3))))
+                    "warning: git ignores %s; to commit that, change %s%s"
+                        .formatted(
+                            names(ignored.paths()),
+                            Wording.some(ignored.rules(), 3),
+                            ignored.paths().stream().allMatch(Files::isDirectory)
+                                ? ", or keep your wheels elsewhere and set wheels-from"
+                                : "")))
         .toList();
   }
 
@@ -109,6 +114,7 @@ public final class ChangeText {
         .ifPresent(
             chosen -> list(lines, "would write to " + chosen.settings(), "   ", lines(chosen)));
     list(lines, "would write " + plan.lockFile(), "   ", plan.lock());
+    list(lines, "would fetch, or else build", " + ", plan.shared());
     list(lines, "would build", " + ", plan.build());
     list(lines, "would take as published", " + ", plan.fetch());
     list(lines, "would remove", " - ", plan.remove());

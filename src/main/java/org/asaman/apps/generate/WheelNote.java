@@ -1,0 +1,8 @@
+package org.asaman.apps.generate;
+
+/// What a verified file says of an own wheel, so that others can take it without its build record.
+///
+/// @param inputs the digest of the inputs in its record
+/// @param seal a digest of its hash and of what the lock pins for it. It no longer fits if either
+///   changes
+public record WheelNote(String fileName, long size, String inputs, String seal) {}

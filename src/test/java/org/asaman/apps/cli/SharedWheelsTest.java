@@ -1,0 +1,198 @@
+package org.asaman.apps.cli;
+
+import static org.asaman.apps.cli.SyncWorld.DEMO;
+import static org.asaman.apps.cli.SyncWorld.LOCK;
+import static org.asaman.apps.cli.SyncWorld.VERIFIED;
+import static org.asaman.apps.cli.SyncWorld.ends;
+import static org.asaman.apps.cli.SyncWorld.pin;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.stream.Stream;
+import org.asaman.testing.Commands;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/// A project whose wheels lie in the folder `place`, and not in git.
+final class SharedWheelsTest {
+  @TempDir Path folder;
+  private SyncWorld world;
+  private String place;
+  private int caches;
+
+  @BeforeEach
+  void moveTheWheels() throws Exception {
+    world = new SyncWorld(folder);
+    place = folder.resolve("place").toString();
+    world.shell(
+        "mkdir ../place; cp wheels/*.whl ../place; git rm -q wheels/*.whl*; echo '*.whl*' > .gitignore");
+    commit();
+  }
+
+  @AfterEach
+  void close() {
+    world.close();
+  }
+
+  private void commit() throws Exception {
+    world.shell("git add -A; git -c user.name=t -c user.email=t@example.org commit -qm change");
+  }
+
+  /// With an empty cache.
+  private Commands.Result elsewhere(String command, Path target, String... options) {
+    return world.files.runWithStore(
+        "cache" + caches++,
+        Stream.concat(Stream.of(command, target.toString()), Stream.of(options))
+            .toArray(String[]::new));
+  }
+
+  private Commands.Result fetch(String... options) {
+    return elsewhere(
+        "sync",
+        world.app,
+        Stream.concat(Stream.of("--no-install", "--wheels-from", place), Stream.of(options))
+            .toArray(String[]::new));
+  }
+
+  private Commands.Result prove(String... options) {
+    return elsewhere("verify", world.app.resolve("wheels"), options);
+  }
+
+  private void assertNothingToCommit() throws Exception {
+    world.shell("test -z \"$(git status --porcelain)\"");
+  }
+
+  @Test
+  void aCheckoutFetchesKeepsAndProvesItsWheels() throws Exception {
+    ends(0, fetch("--dry-run"), "would fetch, or else build\n + demo==1.0\n + other==1.0\n");
+    ends(0, fetch("--no-build"), "3 fetched (as published: closed)");
+    assertThat(world.app.resolve(DEMO + ".build.json")).doesNotExist();
+
+    ends(0, elsewhere("sync", world.app, "--no-install"), "3 kept (as published: closed)");
+    assertThat(ends(0, prove("-v"), "2 of 2")).containsOnlyOnce("\nbuild  demo 1.0");
+    assertNothingToCommit();
+  }
+
+  @Test
+  void whatThePlaceLacksIsBuiltAndTheReasonIsGiven() throws Exception {
+    world.shell("rm ../place/{other,closed}*; cp ../offered/demo* ../place");
+    String[] reasons = {"demo==1.0: another hash in ", "other==1.0: absent from "};
+
+    ends(1, fetch("--no-build"), reasons);
+    assertThat(world.app.resolve(DEMO)).doesNotExist();
+
+    assertThat(ends(0, fetch("--locked"), reasons)).contains("2 built, 1 downloaded");
+    assertNothingToCommit();
+  }
+
+  @Test
+  void aLaterPlaceMakesUpForAnEarlierOne() throws Exception {
+    world.shell("mkdir ../second; cp ../place/demo* ../second; truncate -s 100 ../place/demo*");
+
+    String said = ends(0, fetch("--wheels-from", folder.resolve("second").toString()), "3 fetched");
+
+    assertThat(said).doesNotContain("building");
+  }
+
+  @Test
+  void anUpdateBuildsOnlyWhatChangedAndWritesTheSameFileAsAFullBuild() throws Exception {
+    world.write(
+        "requirements.txt",
+        world.read("requirements.txt") + pin("third", world.files.sdist("third", "1.0")));
+
+    ends(1, fetch("--no-build"), LOCK, "third==1.0 is not locked");
+    ends(0, fetch(), "keeping 0, fetched 3, building 1", "1 built, 3 fetched");
+
+    String verified = world.read(VERIFIED);
+    world.shell("rm wheels/*.whl* " + VERIFIED);
+    ends(0, world.sync());
+    assertThat(world.read(VERIFIED)).isEqualTo(verified);
+  }
+
+  @Test
+  void aWheelOfOtherSettingsIsNeitherKeptNorFetched() throws Exception {
+    ends(0, fetch());
+    world.write(
+        "asaman.toml",
+        world
+            .read("asaman.toml")
+            .replace("hermetic", "source-date-epoch = '1700000000'\nhermetic"));
+
+    ends(0, fetch(), "2 built, 1 kept", "demo, other: a new wheel has the name of an old one");
+    commit();
+    world.shell("git checkout -q HEAD~");
+    caches--;
+
+    ends(0, fetch("--locked", "--no-build"), "2 fetched, 1 kept");
+  }
+
+  @Test
+  void aPublishedHashThatABotWroteIsNeitherFetchedNorProved() throws Exception {
+    Path published = folder.resolve("offered/demo-1.0-py3-none-any.whl");
+    String own = LockWorld.sha256(Path.of(place).resolve(published.getFileName()));
+    world.write(VERIFIED, world.read(VERIFIED).replace(own, LockWorld.sha256(published)));
+    Files.delete(Path.of(place).resolve(published.getFileName()));
+    Files.copy(published, Path.of(place).resolve(published.getFileName()));
+
+    ends(1, fetch("--no-build"), "lacks demo==1.0");
+    ends(1, prove("--since", "HEAD"), "demo==1.0 has different hashes");
+
+    world.shell("sed -i '/# wheel:/d' " + VERIFIED);
+    ends(1, fetch("--no-build"), "lacks demo==1.0");
+  }
+
+  @Test
+  void theFileOfAnEarlierVersionServesAndThenGetsItsNotes() throws Exception {
+    String verified = world.read(VERIFIED);
+    world.shell("sed -i '/# wheel:/d' " + VERIFIED);
+
+    ends(0, prove(), "2 of 2");
+    ends(0, fetch("--locked", "--no-build"), "3 fetched");
+    assertThat(world.read(VERIFIED)).doesNotContain("# wheel:");
+
+    ends(0, fetch(), "3 kept");
+    assertThat(world.read(VERIFIED)).isEqualTo(verified);
+  }
+
+  @Test
+  void theProofNeedsNoFolderAndRebuildsOnlyWhatChanged() throws Exception {
+    world.shell("sed -i 1d requirements.txt");
+    ends(0, world.sync());
+    world.shell("rm -r wheels");
+    commit();
+    ends(0, prove(), "2 of 2");
+    world.write(
+        "requirements.txt",
+        world.read("requirements.txt") + pin("third", world.files.sdist("third", "1.0")));
+    ends(0, fetch());
+    world.shell("rm -r wheels");
+
+    assertThat(ends(0, prove("--since", "HEAD", "-v"), "1 of 1")).doesNotContain("build  demo");
+    assertThat(world.app.resolve("wheels")).doesNotExist();
+
+    world.shell("sed -i '0,/--hash/s//--hash=sha256:" + "0".repeat(64) + " --hash/' " + VERIFIED);
+    ends(1, prove("--since", "HEAD"), VERIFIED);
+  }
+
+  @Test
+  void aChangedWheelWithoutARecordShowsItsLine() throws Exception {
+    world.syncMarked();
+    world.shell("cp ../marked/" + DEMO + " wheels");
+
+    ends(1, prove(), "was changed", "MARKER = 1");
+  }
+
+  @Test
+  void aPointerOfGitLfsIsNamed() throws Exception {
+    world.write(DEMO, "version https://git-lfs.github.com/spec/v1\noid sha256:0\nsize 1\n");
+
+    ends(2, world.sync("--locked"), "is a pointer of Git LFS");
+    ends(1, prove(), "is a pointer of Git LFS");
+
+    world.shell("mv " + DEMO + " ../place");
+    ends(1, fetch("--no-build"), "a pointer of Git LFS");
+  }
+}
