@@ -100,7 +100,7 @@ def run_a_week(shared, project, update, rebuilt):
 def test_the_workflow_serves_a_team_for_a_week(shared, project):
     project.env["XDG_CACHE_HOME"] = shared.conda_cache
     project.run("uv init --bare --python python3; uv add --no-sync mdurl==0.1.2 idna==3.9")
-    run_a_week(shared, project, "uv add --no-sync idna==3.10", "mdurl")
+    run_a_week(shared, project, "uv add --no-sync idna==3.10", "idna")
 
 
 def test_the_update_of_a_bot_is_completed_proved_and_uploaded(shared, project):

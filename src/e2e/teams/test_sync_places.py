@@ -62,6 +62,6 @@ def test_a_place_gets_its_login_and_nothing_is_built(app, index):
         app.write({"../netrc": "machine 127.0.0.1 login team password secret\n"})
         index.asked.clear()
         app.at(NETRC=app / "../netrc").run(fetch, "2 fetched; checked in .venv")
-    assert installed(app) == {"web-1": "ours", "base-1": "ours"}
+    assert installed(app) == dict.fromkeys(["app-1", "web-1", "base-1"], "ours")
     assert not [path for path in index.asked if path.endswith(".tar.gz")]
     app.run("asaman verify .venv --wheels wheels; asaman-generate --check; asaman verify wheels", "2 of 2")

@@ -160,6 +160,6 @@ final class FetchStep {
           case NO_ANSWER -> "no answer from ";
         }
         + refusal.place()
-        + (detail.isEmpty() ? "" : " (" + detail + ")");
+        + (detail.isEmpty() ? "" : ": " + detail);
   }
 }

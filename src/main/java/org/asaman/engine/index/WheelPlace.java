@@ -211,7 +211,7 @@ public final class WheelPlace {
             case Problem.IndexFailed _ when download.isTooLong() -> Miss.OTHER_HASH;
             // Storage buckets answer so where there is no such file.
             case Problem.IndexFailed _ when download.isForbidden() ->
-                new Miss(Reason.ABSENT, "or no login, as the status is 403");
+                new Miss(Reason.ABSENT, "status 403, so the file is missing, or no login");
             case Problem.IndexFailed failed -> new Miss(Reason.NO_ANSWER, failed.what());
             default -> throw e;
           });
