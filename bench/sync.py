@@ -3,18 +3,21 @@
 
     sync.py first FOLDER             times a first run and its proof with empty caches, beside uv building the same sdists
     sync.py speed PROJECT            times it in a uv project that is in sync, beside `asaman --help` and `uv sync`; it replaces .venv
+    sync.py share PROJECT            times a new checkout of such a project that fetches its wheels from loopback; it replaces wheels too
     sync.py scale FOLDER             times it for 50 and for 500 made-up packages
     sync.py replay CLONE --start CMD checks out the last ten changes of the lock, syncs each, and runs CMD in .venv
 """
 
 import argparse
 import hashlib
+import http.server
 import os
 import re
 import shutil
 import subprocess
 import tarfile
 import tempfile
+import threading
 import time
 from functools import partial
 from pathlib import Path
@@ -24,6 +27,15 @@ from measure import Figures, in_turn, table
 
 CHECKOUT = Path(__file__).resolve().parents[1]
 RUNS = 5
+
+
+class FileServer(http.server.ThreadingHTTPServer):
+    request_queue_size = 100
+
+
+class QuietFiles(http.server.SimpleHTTPRequestHandler):
+    def log_message(self, *_: object) -> None:
+        pass
 
 
 def from_nothing(project: Path, words: list[str | Path], _run: int) -> Figures:
@@ -47,6 +59,26 @@ def speed(asaman: Path, project: Path) -> None:
     again(project, [asaman, "sync"], 0)
     warm = {"asaman --help": partial(again, project, [asaman, "--help"]), "asaman sync, nothing changed": partial(again, project, [asaman, "sync"])}
     print(table(in_turn(RUNS, warm), next(iter(warm))))
+
+
+def share(asaman: Path, project: Path) -> None:
+    uv = next(CHECKOUT.glob(".tools/uv-*/uv"))
+
+    def without_wheels(words: list[str | Path], run: int) -> Figures:
+        shutil.rmtree(project / "wheels", ignore_errors=True)
+        os.sync()
+        return from_nothing(project, [*words, "--no-dev", "--no-install-project"], run)
+
+    with tempfile.TemporaryDirectory() as place:
+        for wheel in project.glob("wheels/*.whl"):
+            shutil.copy(wheel, place)
+        with FileServer(("127.0.0.1", 0), partial(QuietFiles, directory=place)) as server:
+            threading.Thread(target=server.serve_forever, daemon=True).start()
+            fetch = ["sync", "--locked", "--no-build", f"--wheels-from=http://127.0.0.1:{server.server_port}"]
+            tools = {"uv sync, empty cache": partial(without_wheels, [uv, "sync", "--frozen"]),
+                     "asaman sync --wheels-from, empty cache": partial(without_wheels, [asaman, *fetch])}
+            print(table(in_turn(RUNS, tools), next(iter(tools))))
+            server.shutdown()
 
 
 def first(asaman: Path, folder: Path) -> None:
@@ -120,7 +152,7 @@ def replay(asaman: Path, clone: Path, start: str) -> None:
 
 if __name__ == "__main__":
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawTextHelpFormatter)
-    parser.add_argument("part", choices=("first", "speed", "scale", "replay"))
+    parser.add_argument("part", choices=("first", "speed", "share", "scale", "replay"))
     parser.add_argument("folder", type=Path)
     parser.add_argument("--asaman", type=Path, default=CHECKOUT / "asaman")
     parser.add_argument("--start", default="false", help="a command that starts the application")
@@ -131,4 +163,4 @@ if __name__ == "__main__":
     if options.part == "replay":
         replay(*places, options.start)
     else:
-        {"first": first, "speed": speed, "scale": scale}[options.part](*places)
+        {"first": first, "speed": speed, "share": share, "scale": scale}[options.part](*places)

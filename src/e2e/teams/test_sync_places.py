@@ -64,4 +64,7 @@ def test_a_place_gets_its_login_and_nothing_is_built(app, index):
         app.at(NETRC=app / "../netrc").run(fetch, "2 fetched; checked in .venv")
     assert installed(app) == dict.fromkeys(["app-1", "web-1", "base-1"], "ours")
     assert not [path for path in index.asked if path.endswith(".tar.gz")]
-    app.run("asaman verify .venv --wheels wheels; asaman-generate --check; asaman verify wheels", "2 of 2")
+    app.run("rm wheels/web*; asaman sync", "1 cached, 1 kept")
+    verified = app.read("verified-uv.txt")
+    app.run("asaman verify .venv --wheels wheels; asaman-generate; asaman verify wheels", "2 of 2")
+    assert app.read("verified-uv.txt") == verified

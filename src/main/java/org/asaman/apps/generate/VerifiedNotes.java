@@ -51,7 +51,7 @@ public final class VerifiedNotes {
                 .filter(one -> one.size() == wheel.size());
     List<WheelNote> notes =
         line.wheels().stream()
-            .flatMap(wheel -> note.apply(wheel).stream())
+            .flatMap(wheel -> note.apply(wheel).filter(one -> one.seal().isPresent()).stream())
             .sorted(Comparator.comparing(WheelNote::inputs).thenComparing(WheelNote::fileName))
             .toList();
     return INPUTS
@@ -65,7 +65,8 @@ public final class VerifiedNotes {
             .collect(Collectors.joining(" ", " ", "\n"))
         + notes.stream()
             .filter(_ -> notes.size() == line.wheels().size())
-            .map(one -> WHEEL + one.fileName() + " " + one.size() + " " + one.seal() + "\n")
+            .map(one ->
+                WHEEL + one.fileName() + " " + one.size() + " " + one.seal().orElseThrow() + "\n")
             .collect(Collectors.joining());
   }
 
@@ -83,7 +84,10 @@ public final class VerifiedNotes {
           && WheelName.tryParse(note.group(1)).isPresent()) {
         notes.add(
             new WheelNote(
-                note.group(1), Long.parseLong(note.group(2)), inputs.next(), note.group(3)));
+                note.group(1),
+                Long.parseLong(note.group(2)),
+                inputs.next(),
+                Optional.of(note.group(3))));
       }
     }
     return notes;

@@ -111,6 +111,8 @@ record EarlierSync(Optional<LockTargets> lock, ListedWheels listed, List<Require
             .orElseGet(() ->
                 old.get().pinsAlike(release, current)
                     && planned.expected(wheel.name()).staleSettings().isEmpty()
-                    && (!wheel.exists() || wheel.hasItsName()));
+                    && (wheel.exists()
+                        ? wheel.hasItsName()
+                        : listed.notesOf(release).equals(now.notesOf(release))));
   }
 }

@@ -59,17 +59,10 @@ final class FetchStep {
 
   /// Gives the state with the fetched wheels. With `--no-build`, it throws if any needs a build.
   SyncState run() throws InterruptedException {
-    if (!request.supply().isShared()) {
+    if (places.isEmpty() && request.supply().mayBuild()) {
       return state;
     }
-    if (!request.supply().mayBuild() && !state.plan().lock().isEmpty()) {
-      throw new AsamanException(
-          new Problem.Outdated(
-              request.lockFile().toString(),
-              "is not up to date, and locking starts builds",
-              state.plan().lock().stream().map(LockStatus.Difference::text).distinct().toList(),
-              "run asaman sync without --no-build, and commit what it changes"));
-    }
+    refuseBuilds(state.plan(), List.of(), List.of());
     Map<WheelPlace.Wanted, PlannedWheel> wanted = new LinkedHashMap<>();
     state
         .plan()
@@ -87,29 +80,44 @@ final class FetchStep {
             .collect(Collectors.toCollection(TreeSet::new));
     List<String> reasons =
         reasons(results.stream().filter(one -> toBuild.contains(one.planned().subject())).toList());
-    if (!request.supply().mayBuild() && !toBuild.isEmpty()) {
-      throw new AsamanException(
-          new Problem.Outdated(
-              request.wheels().toString(),
-              "lacks "
-                  + Wording.some(List.copyOf(toBuild), MOST_NAMED)
-                  + ", and --no-build builds nothing",
-              reasons,
-              places.isEmpty()
-                  ? "name the place of your wheels with --wheels-from"
-                  : "run asaman sync without --no-build, and upload the wheels"));
-    }
+    refuseBuilds(fetched.plan(), List.copyOf(toBuild), reasons);
     reasons.forEach(reason -> log.on(new Event.Note("building " + reason)));
     return fetched;
   }
 
-  private Result fetch(PlannedWheel planned, WheelPlace.Wanted wanted) {
+  /// The check of `--no-build`.
+  static void refuseBuilds(SyncPlan plan, List<String> toBuild, List<String> reasons) {
+    SyncRequest request = plan.request();
+    if (request.supply().mayBuild()) {
+      return;
+    }
+    if (!plan.lock().isEmpty()) {
+      throw new AsamanException(
+          new Problem.Outdated(
+              request.lockFile().toString(),
+              "is not up to date, and locking starts builds",
+              plan.lock().stream().map(LockStatus.Difference::text).distinct().toList(),
+              "run asaman sync without --no-build, and commit what it changes"));
+    }
+    if (!toBuild.isEmpty()) {
+      throw new AsamanException(
+          new Problem.Outdated(
+              request.wheels().toString(),
+              "lacks " + Wording.some(toBuild, MOST_NAMED) + ", and --no-build builds nothing",
+              reasons,
+              request.supply().hasPlaces()
+                  ? "run asaman sync without --no-build, commit what it changes, and upload the wheels"
+                  : "name the place of your wheels with --wheels-from"));
+    }
+  }
+
+  private Result fetch(PlannedWheel planned, WheelPlace.Wanted wanted) throws InterruptedException {
     List<Refusal> refusals = new ArrayList<>();
     for (WheelPlace place : places) {
       switch (place.fetch(wanted)) {
         case WheelPlace.Miss miss -> refusals.add(new Refusal(place, miss));
         case WheelPlace.Found(String fileName, Digest content) -> {
-          SyncedWheel wheel = wheel(fileName, content, SyncedWheel.How.FETCHED);
+          SyncedWheel wheel = SyncedWheel.stored(store, fileName, content, SyncedWheel.How.FETCHED);
           // Here the place chose the name, and a name says which Pythons install a wheel.
           if (wanted.fileName().isPresent() || wheel.hasItsName()) {
             return new Result(planned, Optional.of(wheel), List.of());
@@ -118,20 +126,13 @@ final class FetchStep {
         }
       }
     }
+    // If the index fails too, the step that builds reports it beside the other failures.
     return new Result(
         planned,
-        planned
-            .published()
-            .map(file ->
-                wheel(
-                    file.filename(),
-                    indexes.get().sdists().downloadKnown(wanted.release().name(), file, store),
-                    SyncedWheel.How.DOWNLOADED)),
+        planned.published().isPresent()
+            ? planned.download(indexes.get(), store).value()
+            : Optional.empty(),
         refusals);
-  }
-
-  private SyncedWheel wheel(String fileName, Digest content, SyncedWheel.How how) {
-    return new SyncedWheel(store.withName(content, fileName), content, Optional.empty(), how);
   }
 
   /// A line for each place and reason.

@@ -206,7 +206,7 @@ public final class FolderProof {
 
   private void addWheels(SyncState found, List<SyncState> all, EarlierSync earlier)
       throws InterruptedException {
-    SyncState state = isShared(found) ? found.withOffers(onlyListed(found)) : found;
+    SyncState state = isOutsideGit(found) ? found.withOffers(onlyListed(found)) : found;
     SyncRequest request = state.plan().request();
     boolean stated = request.source().basis() == SyncProject.Basis.SETTINGS;
     Lazy<List<Interpreter>> installed =
@@ -216,7 +216,7 @@ public final class FolderProof {
         unrecorded.complete(
             one ->
                 mayBuild
-                    && isShared(found)
+                    && isOutsideGit(found)
                     && lacksRecord(one)
                     && !earlier.has(one, state.listed()),
             installed);
@@ -241,6 +241,14 @@ public final class FolderProof {
                 + one.line().origin());
       } else if (unrecorded.problem(release).isPresent()) {
         fail(release, Wording.oneLine(unrecorded.problem(release).get()));
+      } else if (!mayBuild
+          && isOutsideGit(found)
+          && lacksRecord(one)
+          && one.step() != PlannedWheel.Step.SHARE
+          && !earlier.has(one, state.listed())) {
+        fail(
+            release,
+            "only a build can prove it without its wheel and record; leave out --quick and --no-rebuild");
       } else if (wheel == null
           || (!wheel.exists()
               && one.step() != PlannedWheel.Step.SHARE
@@ -269,12 +277,18 @@ public final class FolderProof {
     plan.files().stream()
         .filter(wheel -> request.wheels().equals(synced.folder()))
         .forEach(wheel -> planned.add(wheel.name().fileName()));
-    outdated(plan, OutputFormat.REQUIREMENTS).ifPresent(why -> fail(request.verifiedFile(), why));
+    // Others choose a wheel by its note, so that must be as right as the hash.
+    List<String> stale = state.listed().withOtherNotes(plan.notes(state.listed()));
+    outdated(plan, OutputFormat.REQUIREMENTS)
+        .or(() ->
+            Optional.of("is not up to date (" + Wording.some(stale, 3) + ")" + SYNC)
+                .filter(_ -> stated && isOutsideGit(found) && !stale.isEmpty()))
+        .ifPresent(why -> fail(request.verifiedFile(), why));
   }
 
-  /// Whether the wheels are kept outside git. In a committed folder, each must be there with its
-  /// record.
-  private static boolean isShared(SyncState state) {
+  /// Whether the settings or the folder show that the wheels are not committed. A committed folder
+  /// has records, and must be complete.
+  private static boolean isOutsideGit(SyncState state) {
     Path folder = state.plan().request().wheels();
     if (Files.exists(folder, LinkOption.NOFOLLOW_LINKS) && !Files.isDirectory(folder)) {
       return false; // an installer could read links from such a file

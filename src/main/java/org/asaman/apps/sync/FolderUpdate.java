@@ -143,7 +143,7 @@ record FolderUpdate(
   }
 
   private void warnOfReplacing(SyncedWheel old, SyncedWheel wheel) {
-    if (old.inputs().equals(wheel.inputs())
+    if ((old.inputs().equals(wheel.inputs()) && (old.isOwn() || !owner.wrote(old)))
         || (old.record().isEmpty() && WheelFolder.hasRecord(old.file()))) {
       String what = old.file() + " is not the wheel that its inputs give";
       if (request.locked()) {

@@ -10,6 +10,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.asaman.apps.generate.ListedProject;
 import org.asaman.apps.generate.OutputFormat;
@@ -34,7 +35,7 @@ import org.asaman.formats.wheel.WheelName;
 /// @param inputs the digests of what these wheels were built from; none in a file of
 ///   `asaman-generate`
 /// @param notes on the own wheels, by the same releases
-/// @param assumed the seals that count for releases without notes
+/// @param assumed the seals that count for releases without notes. They are never written
 record ListedWheels(
     String text,
     Map<Release, Set<Hash>> hashes,
@@ -43,6 +44,7 @@ record ListedWheels(
     Set<String> assumed) {
   static final ListedWheels NONE = new ListedWheels("", Map.of(), Map.of(), Map.of(), Set.of());
 
+  private static final String UNKNOWN = "unknown";
   private static final String HINT =
       "restore it from your history, or delete it to list new hashes";
 
@@ -85,10 +87,14 @@ record ListedWheels(
   }
 
   /// Earlier versions wrote no notes on wheels. This takes their hashes to fit the lock as it is
-  /// now, unless they are those of published wheels.
+  /// now, unless they are those of published wheels, or a record says otherwise.
   ListedWheels assuming(List<PlannedWheel> planned, SyncRequest request) {
     Set<String> seals = new HashSet<>();
     for (PlannedWheel one : planned) {
+      if (one.isMissing()
+          && one.wheel().filter(wheel -> has(wheel) && wheel.record().isPresent()).isPresent()) {
+        continue;
+      }
       one.entry().map(LockedPackage::release).filter(release -> notesOf(release).isEmpty()).stream()
           .flatMap(release -> hashesOf(release).stream())
           .filter(hash ->
@@ -128,7 +134,7 @@ record ListedWheels(
         all.add(new WheelPlace.Wanted(release, hash, Optional.empty(), WheelPlace.MOST_BYTES));
       }
       notesOf(release).stream()
-          .filter(note -> note.seal().equals(seal))
+          .filter(note -> note.seal().equals(Optional.of(seal)))
           .forEach(note ->
               all.add(
                   new WheelPlace.Wanted(release, hash, Optional.of(note.fileName()), note.size())));
@@ -139,15 +145,39 @@ record ListedWheels(
   /// The same wheel as an own one, if it is listed for this very lock. It needs no record for that.
   Optional<SyncedWheel> asOwn(SyncedWheel wheel, PlannedWheel one, SyncRequest request) {
     String seal = one.seal(wheel.hash(), request);
-    List<String> known = inputsOf(wheel);
     return notesOf(wheel.name().release()).stream()
-        .filter(note -> note.seal().equals(seal) && wheel.file().endsWith(note.fileName()))
+        .filter(
+            note -> note.seal().equals(Optional.of(seal)) && wheel.file().endsWith(note.fileName()))
         .map(WheelNote::inputs)
         .findFirst()
         .or(() ->
-            Optional.of(known.size() == 1 ? known.getFirst() : "unknown")
+            Optional.of(someInputs(wheel))
                 .filter(_ -> assumed.contains(seal) && wheel.hasItsName()))
         .map(wheel::withInputs);
+  }
+
+  /// Without notes, nothing ties one of a project's inputs to a hash. They are written sorted, so
+  /// any order will do.
+  private String someInputs(SyncedWheel wheel) {
+    List<Hash> all = List.copyOf(new TreeSet<>(hashesOf(wheel.name().release())));
+    List<String> known = inputs.getOrDefault(wheel.name().name().value(), List.of());
+    return known.size() == all.size() ? known.get(all.indexOf(wheel.hash())) : UNKNOWN;
+  }
+
+  /// The releases whose notes differ from these. No notes are no difference.
+  List<String> withOtherNotes(List<WheelNote> right) {
+    Function<List<WheelNote>, Set<List<?>>> facts =
+        all ->
+            all.stream()
+                .map(note -> List.of(note.fileName(), note.size(), note.seal()))
+                .collect(Collectors.toSet());
+    return byRelease(right).entrySet().stream()
+        .filter(one ->
+            !notesOf(one.getKey()).isEmpty()
+                && !facts.apply(notesOf(one.getKey())).equals(facts.apply(one.getValue())))
+        .map(one -> one.getKey() + " has the note of another wheel")
+        .sorted()
+        .toList();
   }
 
   /// Whether it lists a wheel as an own one.
@@ -174,7 +204,9 @@ record ListedWheels(
 
   /// The inputs that it names for the wheels of this wheel's project.
   List<String> inputsOf(SyncedWheel wheel) {
-    return inputs.getOrDefault(wheel.name().name().value(), List.of());
+    return inputs.getOrDefault(wheel.name().name().value(), List.of()).stream()
+        .filter(word -> !word.equals(UNKNOWN))
+        .toList();
   }
 
   /// The releases that stay, but whose hashes change.

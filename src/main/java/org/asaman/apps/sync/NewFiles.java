@@ -30,8 +30,7 @@ final class NewFiles {
             request.verifiedFile())
         .filter(Files::exists)
         .forEach(file -> shownAs.put(file, file));
-    for (SyncedWheel wheel :
-        request.supply().places().isEmpty() ? wheels : List.<SyncedWheel>of()) {
+    for (SyncedWheel wheel : request.supply().hasPlaces() ? List.<SyncedWheel>of() : wheels) {
       Path file = request.wheels().resolve(wheel.name().fileName());
       shownAs.put(file, request.wheels());
       shownAs.put(WheelFolder.record(file), request.wheels());

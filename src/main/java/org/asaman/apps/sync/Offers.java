@@ -53,10 +53,19 @@ final class Offers {
                         .anyMatch(one.target().python()::installs));
   }
 
+  /// Whether the published wheels of a package are known, and a Python has none among them.
+  boolean lacksWheel(ProjectName name) {
+    return planned(name).stream()
+        .anyMatch(one ->
+            of(one.line())
+                .filter(all -> all.stream().noneMatch(one.target().python()::installs))
+                .isPresent());
+  }
+
   /// Refuses a new name of `--only-binary` that has no wheel, before the settings keep it.
   void requireForNewNames() {
     Set<ProjectName> stored = plan.request().source().stored().onlyBinary();
-    for (PlannedWheel one : plan.with(PlannedWheel.Step.FETCH)) {
+    for (PlannedWheel one : plan.with(PlannedWheel.Step.PUBLISHED)) {
       one.line()
           .project()
           .filter(name ->

@@ -103,11 +103,16 @@ final class Ownership {
             .getBytes(UTF_8));
   }
 
+  /// Whether an earlier run put this very file there, or the verified file notes it.
+  boolean wrote(SyncedWheel wheel) {
+    return earlier.contains(identity(wheel)) || listed.describes(wheel);
+  }
+
   private boolean isOurs(SyncedWheel wheel) {
     if (isSupplied(wheel)) {
       return false;
     }
-    if (earlier.contains(identity(wheel)) || listed.describes(wheel)) {
+    if (wrote(wheel)) {
       return true;
     }
     if (wheel.record().isEmpty()) {

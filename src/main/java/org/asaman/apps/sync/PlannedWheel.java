@@ -8,10 +8,13 @@ import org.asaman.engine.index.DistributionFile;
 import org.asaman.engine.installer.InstallerConfig;
 import org.asaman.engine.lockfile.LockFile;
 import org.asaman.engine.lockfile.LockedPackage;
+import org.asaman.engine.plan.Indexes;
 import org.asaman.engine.plan.PackagePlan;
 import org.asaman.engine.plan.Pins;
+import org.asaman.engine.process.ValueOrProblem;
 import org.asaman.engine.records.ExpectedInputs;
 import org.asaman.engine.request.Settings;
+import org.asaman.engine.store.Store;
 import org.asaman.engine.system.Repair;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.PinFile;
@@ -31,12 +34,13 @@ record PlannedWheel(
     KEEP,
     /// The wheel of an earlier Python fits this one too.
     SHARE,
-    FETCH,
+    /// The published wheel is downloaded.
+    PUBLISHED,
     BUILD
   }
 
   boolean isMissing() {
-    return step == Step.FETCH || step == Step.BUILD;
+    return step == Step.PUBLISHED || step == Step.BUILD;
   }
 
   Optional<LockedPackage> entry() {
@@ -78,6 +82,20 @@ record PlannedWheel(
         new SdistRequest.Line(line, installer.config(), entry().map(LockedPackage::sdist)),
         pins(),
         installer);
+  }
+
+  /// Brings its published wheel into the cache.
+  ValueOrProblem<SyncedWheel> download(Indexes indexes, Store store) throws InterruptedException {
+    DistributionFile file = published().orElseThrow();
+    return ValueOrProblem.of(
+        subject(),
+        _ -> {},
+        () ->
+            SyncedWheel.stored(
+                store,
+                file.filename(),
+                indexes.sdists().downloadKnown(release().orElseThrow().name(), file, store),
+                SyncedWheel.How.DOWNLOADED));
   }
 
   private Pins.Locked pins() {

@@ -67,7 +67,7 @@ record SyncPlan(
             new PlannedWheel(
                 target,
                 line,
-                published ? PlannedWheel.Step.FETCH : PlannedWheel.Step.BUILD,
+                published ? PlannedWheel.Step.PUBLISHED : PlannedWheel.Step.BUILD,
                 Optional.empty());
         plan.wheels.add(
             open.release()
@@ -207,7 +207,7 @@ record SyncPlan(
   }
 
   /// What the verified file says of each own wheel.
-  List<WheelNote> notes() {
+  List<WheelNote> notes(ListedWheels listed) {
     return with(PlannedWheel.Step.KEEP).stream()
         .flatMap(one ->
             one.wheel().filter(SyncedWheel::isOwn).stream()
@@ -216,7 +216,9 @@ record SyncPlan(
                         wheel.name().fileName(),
                         wheel.digest().size(),
                         wheel.inputs().orElseThrow(),
-                        one.seal(wheel.hash(), request))))
+                        Optional.of(one.seal(wheel.hash(), request))
+                            .filter(seal ->
+                                wheel.record().isPresent() || !listed.assumed().contains(seal)))))
         .toList();
   }
 
@@ -289,9 +291,13 @@ record SyncPlan(
   }
 
   /// The check of `--locked` for that file.
-  void requireListed() {
+  void requireListed(ListedWheels listed) {
     new VerifiedFileCheck(
             request.verifiedFile(), OutputFormat.REQUIREMENTS, "asaman sync without --locked")
         .check(verified(request.verifiedFile()));
+    List<String> stale = listed.withOtherNotes(notes(listed));
+    if (request.supply().hasPlaces() && !stale.isEmpty()) {
+      throw SyncRequest.wouldChange(request.verifiedFile(), stale);
+    }
   }
 }

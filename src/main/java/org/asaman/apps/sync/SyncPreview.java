@@ -11,7 +11,7 @@ import org.asaman.engine.service.BuildService;
 /// What `asaman sync` would do.
 ///
 /// @param lock why the lock would be renewed
-/// @param shared the own wheels that it would look for in the places of `--wheels-from`
+/// @param fetch the own wheels that it would look for in the places of `--wheels-from`
 /// @param verifiedFile present if it would be written, or may be once the wheels are there
 /// @param environment where the wheels would be installed
 public record SyncPreview(
@@ -19,8 +19,8 @@ public record SyncPreview(
     Path lockFile,
     List<String> lock,
     List<String> keep,
+    List<String> published,
     List<String> fetch,
-    List<String> shared,
     List<String> build,
     List<Path> remove,
     Optional<Path> verifiedFile,
@@ -35,24 +35,32 @@ public record SyncPreview(
     Path file = request.verifiedFile();
     boolean complete = plan.wheels().stream().noneMatch(PlannedWheel::isMissing);
     if (request.locked() && complete) {
-      plan.requireListed();
+      plan.requireListed(state.listed());
     }
     boolean listed =
         complete
             ? state
                 .listed()
-                .says(plan.verified(file).with(plan.notes()), file, request.supply().isShared())
+                .says(
+                    plan.verified(file).with(plan.notes(state.listed())),
+                    file,
+                    request.supply().hasPlaces())
             : plan.lock().isEmpty() && Files.exists(file);
-    List<String> shared =
+    List<String> fetch =
         plan.obtainable().stream()
             .filter(one ->
-                !request.supply().places().isEmpty()
+                request.supply().hasPlaces()
                     && one.published().isEmpty()
                     && !state.listed().wanted(one, request).isEmpty())
             .map(PlannedWheel::subject)
             .distinct()
             .sorted()
             .toList();
+    List<String> build =
+        names(plan, PlannedWheel.Step.BUILD).stream()
+            .filter(name -> !fetch.contains(name))
+            .toList();
+    FetchStep.refuseBuilds(plan, build, List.of());
     return new SyncPreview(
         request.isStated() && !request.locked() && !update.edit().isEmpty()
             ? Optional.of(new SyncChange.Chosen(update.file(), List.of(update.edit())))
@@ -62,11 +70,9 @@ public record SyncPreview(
             ? List.of("--upgrade may change pins, and then their wheels are built again")
             : plan.lock().stream().map(LockStatus.Difference::text).distinct().toList(),
         names(plan, PlannedWheel.Step.KEEP),
-        names(plan, PlannedWheel.Step.FETCH),
-        shared,
-        names(plan, PlannedWheel.Step.BUILD).stream()
-            .filter(name -> !shared.contains(name))
-            .toList(),
+        names(plan, PlannedWheel.Step.PUBLISHED),
+        fetch,
+        build,
         state.owner(plan).outdated(plan, state.present()).stream().map(SyncedWheel::file).toList(),
         listed || request.locked() ? Optional.empty() : Optional.of(file),
         state.installTarget().map(target -> target.environment().folder()));

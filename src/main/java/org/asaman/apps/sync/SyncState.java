@@ -74,7 +74,7 @@ record SyncState(
             listed,
             present,
             SyncPlan.of(request, targets, lock, listed, present, Map.of()));
-    if (request.supply().isShared()) {
+    if (request.supply().hasPlaces()) {
       state = state.with(listed.assuming(state.plan.wheels(), request), present);
     }
     state.checkInput();

@@ -4,6 +4,7 @@ import java.nio.file.Path;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
+import org.asaman.engine.store.Store;
 import org.asaman.formats.archive.Limits;
 import org.asaman.formats.buildrecord.BuildRecord;
 import org.asaman.formats.digest.Digest;
@@ -21,6 +22,11 @@ record SyncedWheel(
     Path file, Digest digest, Optional<BuildRecord> record, Optional<String> inputs, How how) {
   SyncedWheel(Path file, Digest digest, Optional<BuildRecord> record, How how) {
     this(file, digest, record, record.map(built -> built.inputs().lockedDigest()), how);
+  }
+
+  /// A wheel without a record that lies in the cache.
+  static SyncedWheel stored(Store store, String fileName, Digest content, How how) {
+    return new SyncedWheel(store.withName(content, fileName), content, Optional.empty(), how);
   }
 
   enum How {

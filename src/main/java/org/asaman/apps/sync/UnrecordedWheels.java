@@ -7,7 +7,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Predicate;
 import org.asaman.engine.event.Listener;
-import org.asaman.engine.index.DistributionFile;
 import org.asaman.engine.index.Lazy;
 import org.asaman.engine.plan.Indexes;
 import org.asaman.engine.process.Parallel;
@@ -16,7 +15,6 @@ import org.asaman.engine.python.Interpreter;
 import org.asaman.engine.records.RecordedBuild;
 import org.asaman.engine.records.RecordedWheel;
 import org.asaman.engine.service.BuildService;
-import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.requirements.Release;
 
@@ -54,31 +52,14 @@ final class UnrecordedWheels {
       List<PlannedWheel> published =
           open.stream().filter(one -> one.published().isPresent()).toList();
       List<PlannedWheel> own = open.stream().filter(one -> one.published().isEmpty()).toList();
-      keep(published, Parallel.fetch(published, this::download));
+      keep(
+          published,
+          Parallel.fetch(published, one -> one.download(indexes.get(), service.store())));
       if (!own.isEmpty()) {
         keep(own, build(target, own, pythons.get()));
       }
     }
     return state.with(state.plan(), made);
-  }
-
-  private ValueOrProblem<SyncedWheel> download(PlannedWheel one) throws InterruptedException {
-    DistributionFile file = one.published().orElseThrow();
-    return ValueOrProblem.of(
-        one.subject(),
-        _ -> {},
-        () -> {
-          Digest content =
-              indexes
-                  .get()
-                  .sdists()
-                  .downloadKnown(one.release().orElseThrow().name(), file, service.store());
-          return new SyncedWheel(
-              service.store().withName(content, file.filename()),
-              content,
-              Optional.empty(),
-              SyncedWheel.How.DOWNLOADED);
-        });
   }
 
   private List<ValueOrProblem<SyncedWheel>> build(

@@ -46,7 +46,9 @@ record WayOn(SyncRequest request, Offers offers) {
           failed.subject()
               + ": "
               + advice.map(BuildAdvice::reason).orElseGet(() -> cause(failed))
-              + (unbuildable && taken.isEmpty() ? "; no published wheel fits" : ""));
+              + (unbuildable && failed.project().filter(offers::lacksWheel).isPresent()
+                  ? "; no published wheel fits"
+                  : ""));
     }
     List<String> command = new ArrayList<>(request.command());
     if (fix || !published.isEmpty()) {

@@ -28,16 +28,16 @@ record WheelStep(BuildService service, SyncState state, SyncLog log) {
     Ownership owner = state.owner(plan);
     List<SyncedWheel> all = plan.files();
     requireOneOfEachName(all);
-    VerifiedFile verified = plan.verified(request.verifiedFile()).with(plan.notes());
+    VerifiedFile verified = plan.verified(request.verifiedFile()).with(plan.notes(listed));
     if (request.locked()) {
-      plan.requireListed();
+      plan.requireListed(listed);
     }
     FolderUpdate update = new FolderUpdate(service, request, state.present(), owner, log);
     List<SyncedWheel> outdated = owner.outdated(plan, state.present());
     update.place(plan, outdated);
     owner.remember(Stream.concat(all.stream(), outdated.stream()));
     if (!request.locked()
-        && !listed.says(verified, request.verifiedFile(), request.supply().isShared())) {
+        && !listed.says(verified, request.verifiedFile(), request.supply().hasPlaces())) {
       OutputFormat.REQUIREMENTS.write(verified, request.verifiedFile());
       log.memory().wrote(request.verifiedFile());
       log.report(new SyncChange.Listed(request.verifiedFile(), listed.changedBy(all)));
@@ -66,7 +66,7 @@ record WheelStep(BuildService service, SyncState state, SyncLog log) {
 
   /// Names the new wheels that an index or a code host would not take.
   private void warnOfSharing(SyncRequest request, List<SyncedWheel> fresh) {
-    boolean inGit = request.supply().places().isEmpty();
+    boolean inGit = !request.supply().hasPlaces();
     List<String> names =
         fresh.stream()
             .filter(wheel ->

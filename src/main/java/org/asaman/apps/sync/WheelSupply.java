@@ -9,8 +9,7 @@ import java.util.List;
 public record WheelSupply(List<URI> places, boolean mayBuild) {
   static final WheelSupply BUILDS = new WheelSupply(List.of(), true);
 
-  /// Whether the wheels may come from elsewhere than git and this machine's builds.
-  boolean isShared() {
-    return !equals(BUILDS);
+  boolean hasPlaces() {
+    return !places.isEmpty();
   }
 }

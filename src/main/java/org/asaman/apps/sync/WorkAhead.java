@@ -56,7 +56,7 @@ final class WorkAhead implements Listener {
             .flatMap(Optional::stream)
             .toList();
     long published =
-        packages.values().stream().filter(one -> one.step() == PlannedWheel.Step.FETCH).count();
+        packages.values().stream().filter(one -> one.step() == PlannedWheel.Step.PUBLISHED).count();
     long fetched =
         packages.values().stream()
             .filter(

@@ -31,11 +31,15 @@ public final class PackageCrates {
 
   private final Store store;
   private final Function<SourcePackage, Crates> crates;
+  private final boolean pinned;
   private final Listener listener;
   private final Map<Crates.Order, Vendored> vendored = new ConcurrentHashMap<>();
   private final Set<String> warned = ConcurrentHashMap.newKeySet();
 
-  public PackageCrates(Store store, Function<SourcePackage, Crates> crates, Listener listener) {
+  /// @param pinned whether this run writes the crates that it chooses into a lock
+  public PackageCrates(
+      Store store, Function<SourcePackage, Crates> crates, boolean pinned, Listener listener) {
+    this.pinned = pinned;
     this.store = store;
     this.crates = crates;
     this.listener = listener;
@@ -62,7 +66,7 @@ public final class PackageCrates {
       return Optional.of(vendored(source, locked.crates().get(), locked.file()));
     }
     Vendored found = vendored(source, LockedCrates.NONE.madeLocks(), variant.crates());
-    if (!found.madeLocks().isEmpty() && warned.add(source.subject())) {
+    if (!pinned && !found.madeLocks().isEmpty() && warned.add(source.subject())) {
       listener.on(
           new Event.Warning(
               source.subject()

@@ -46,7 +46,7 @@ final class FileDownload implements Transport.Exchange<Void>, AutoCloseable {
   long limit = MOST_BYTES;
 
   private boolean tooLong;
-  private boolean forbidden;
+  private int status;
   private long written;
   private long size;
   private Optional<String> strongTag = Optional.empty();
@@ -80,15 +80,15 @@ final class FileDownload implements Transport.Exchange<Void>, AutoCloseable {
     return ServerStream.Pace.OF_FILE;
   }
 
-  /// The transport refuses each such status. This only notes which it was.
+  /// It takes no unusual status, and only notes the last one.
   @Override
-  public boolean takes(int status) {
-    forbidden = status == 403;
+  public boolean takes(int answered) {
+    status = answered;
     return false;
   }
 
-  boolean isForbidden() {
-    return forbidden;
+  int status() {
+    return status;
   }
 
   boolean isTooLong() {

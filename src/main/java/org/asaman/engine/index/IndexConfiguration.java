@@ -140,6 +140,14 @@ public record IndexConfiguration(
     return indexes.stream().anyMatch(index -> stored.authorization(index.url(), "").isPresent());
   }
 
+  /// Whether nobody can read or change what goes to an address, or the user trusts its host.
+  boolean isSecure(URI url) {
+    return Urls.isFile(url)
+        || Urls.isHttps(url)
+        || Urls.isThisMachine(url)
+        || TrustedHosts.contains(trustedHosts, url.getHost(), Urls.port(url));
+  }
+
   /// The same for one more place that the user named. It gets their login, as an index does.
   IndexConfiguration alsoAt(URI place) {
     return routed(

@@ -126,8 +126,7 @@ final class Transport {
 
   /// @param forbiddenIsMissing decides whether status 403 means that there is no such page
   Optional<SimplePage.Listing> page(URI url, SimplePage page, BooleanSupplier forbiddenIsMissing) {
-    boolean secure = Urls.isFile(url) || Urls.isHttps(url) || Urls.isThisMachine(url);
-    if (!secure && !isTrusted(url)) {
+    if (!configuration.isSecure(url)) {
       throw failed(
           url,
           "is not secure, and the host is not trusted",

@@ -1,6 +1,7 @@
 package org.asaman.engine.index;
 
 import java.io.IOException;
+import java.net.SocketTimeoutException;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -75,8 +76,15 @@ public final class WheelPlace {
     this.store = store;
     this.listener = listener;
     this.transport =
-        new Lazy<>(() ->
-            new Transport(network.get().alsoAt(address), environment, Backoff.USUAL, Map.of()));
+        new Lazy<>(() -> {
+          IndexConfiguration usual = network.get();
+          // A stored login must not travel where others can read it.
+          return new Transport(
+              usual.isSecure(address) ? usual.alsoAt(address) : usual,
+              environment,
+              Backoff.USUAL,
+              Map.of());
+        });
   }
 
   /// Without its login.
@@ -210,8 +218,16 @@ public final class WheelPlace {
                     Reason.OTHER_HASH, LfsPointer.is(target) ? "it has a pointer of Git LFS" : "");
             case Problem.IndexFailed _ when download.isTooLong() -> Miss.OTHER_HASH;
             // Storage buckets answer so where there is no such file.
-            case Problem.IndexFailed _ when download.isForbidden() ->
+            case Problem.IndexFailed _ when download.status() == 403 ->
                 new Miss(Reason.ABSENT, "status 403, so the file is missing, or no login");
+            case Problem.IndexFailed _ when download.status() == 401 ->
+                new Miss(
+                    Reason.NO_LOGIN,
+                    Urls.isHttps(url)
+                        ? ""
+                        : "over plain HTTP, only a --trusted-host gets a stored login");
+            case Problem.IndexFailed _ when e.getCause() instanceof SocketTimeoutException ->
+                throw e;
             case Problem.IndexFailed failed -> new Miss(Reason.NO_ANSWER, failed.what());
             default -> throw e;
           });

@@ -11,6 +11,7 @@ import java.util.Locale;
 import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.asaman.engine.store.Owners;
@@ -61,6 +62,11 @@ public record WheelFolder(
   ///
   /// @param requirements what the wheels are for: they may belong to its owner too
   public static WheelFolder in(Path folder, Path requirements) {
+    return in(folder, requirements, _ -> false);
+  }
+
+  /// The same, where some wheels are known as own ones though they have no record.
+  public static WheelFolder in(Path folder, Path requirements, Predicate<Path> fetched) {
     WheelFolder wheels =
         new WheelFolder(folder, "build it with asaman, or name the folder with -w");
     List<Path> all = files(folder);
@@ -71,14 +77,13 @@ public record WheelFolder(
         if (!Files.isRegularFile(file)) {
           throw new IllegalArgumentException("it is not a file"); // a pipe would never end
         }
-        if (!hasRecord(file) && built.contains(release(file))) {
+        boolean foreign = !built.isEmpty() && !hasRecord(file) && !fetched.test(file);
+        if (foreign && built.contains(release(file))) {
           throw new IllegalArgumentException("asaman built another wheel of this release");
         }
         WheelName name = WheelName.parse(String.valueOf(file.getFileName()));
         Release release = name.release();
-        wheels.add(
-            release,
-            () -> check(file, requirements, release, !hasRecord(file) && !built.isEmpty()));
+        wheels.add(release, () -> check(file, requirements, release, foreign));
       } catch (IllegalArgumentException e) {
         wheels.passedOver.add(file + " is ignored: " + e.getMessage());
       }

@@ -17,7 +17,7 @@ public record Platform(String machine, String javaArch, String condaFolder, Stri
 
   /// The advice for a machine that cannot run hermetic builds.
   public static final String ELSEWHERE =
-      "let CI build the wheels: see docs/ci-details.md#your-own-wheels";
+      "let CI build the wheels: see docs/ci-details.md#complete-a-pull-request";
 
   /// Why such a machine cannot.
   public static final String NOT_HERE =

@@ -138,7 +138,7 @@ final class Wiring {
             new Lazy<>(system::packageNames),
             settings.isolation(),
             new Lazy<>(plan::projectsOfInputs));
-    crates = new PackageCrates(store, this::crates, listener);
+    crates = new PackageCrates(store, this::crates, plan.request().packages().synced(), listener);
     frontend =
         new Frontend(
             store,

@@ -145,7 +145,7 @@ final class SharedWheelsTest {
   }
 
   @Test
-  void theFileOfAnEarlierVersionServesAndThenGetsItsNotes() throws Exception {
+  void theFileOfAnEarlierVersionServesAndGetsItsNotesFromRecords() throws Exception {
     String verified = world.read(VERIFIED);
     world.shell("sed -i '/# wheel:/d' " + VERIFIED);
 
@@ -153,6 +153,11 @@ final class SharedWheelsTest {
     ends(0, fetch("--locked", "--no-build"), "3 fetched");
     assertThat(world.read(VERIFIED)).doesNotContain("# wheel:");
 
+    ends(0, fetch(), "3 kept");
+    assertThat(world.read(VERIFIED)).doesNotContain("# wheel:", "unknown");
+
+    world.shell("rm wheels/*.whl");
+    ends(0, world.sync());
     ends(0, fetch(), "3 kept");
     assertThat(world.read(VERIFIED)).isEqualTo(verified);
   }
@@ -175,6 +180,34 @@ final class SharedWheelsTest {
 
     world.shell("sed -i '0,/--hash/s//--hash=sha256:" + "0".repeat(64) + " --hash/' " + VERIFIED);
     ends(1, prove("--since", "HEAD"), VERIFIED);
+  }
+
+  @Test
+  void aFalseNoteFailsTheProofAndLocked() throws Exception {
+    world.write(
+        VERIFIED, world.read(VERIFIED).replace("demo-1.0-py3-none", "demo-1.0-py2.py3-none"));
+
+    ends(1, prove("--since", "HEAD"), "demo==1.0 has the note of another wheel");
+    ends(1, fetch("--locked"), "demo==1.0 has the note of another wheel");
+    ends(0, fetch());
+    assertNothingToCommit();
+  }
+
+  @Test
+  void aColleagueFollowsWhenAPackageIsTakenAsPublished() throws Exception {
+    ends(0, fetch());
+    world.shell("mv wheels ../fetched; mkdir wheels");
+    ends(0, world.sync("--only-binary", "demo"));
+    world.shell("rm -r wheels; mv ../fetched wheels");
+    caches--;
+
+    ends(0, fetch("--locked"), "1 downloaded, 2 kept");
+  }
+
+  @Test
+  void withoutABuildNothingStartsOne() {
+    ends(1, world.sync("--no-build", "--dry-run"), "name the place of your wheels");
+    assertThat(ends(1, prove("--quick", "-v"), "leave out --quick")).doesNotContain("build  demo");
   }
 
   @Test

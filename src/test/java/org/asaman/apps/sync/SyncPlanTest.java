@@ -198,7 +198,7 @@ final class SyncPlanTest {
     Files.delete(folder.resolve(WEB));
     Files.delete(folder.resolve(WEB.replace("web", "closed")));
     SyncPreview plan = plan();
-    assertThat(List.of(plan.lock(), plan.build(), plan.fetch()))
+    assertThat(List.of(plan.lock(), plan.build(), plan.published()))
         .containsExactly(List.of(), List.of("web==1.0"), List.of("closed==1.0"));
   }
 
@@ -255,6 +255,21 @@ final class SyncPlanTest {
       throws Exception {
     edit(SETTINGS, from, to);
     lockedFails(why);
+  }
+
+  @Test
+  void theSealOfAWheelNeverChanges() throws Exception {
+    Files.delete(folder.resolve(WEB + ".build.json"));
+    assertThat(plan().build()).containsExactly("web==1.0");
+
+    String note =
+        "$0    # wheel: web-1.0-py3-none-any.whl %d 28d609f999037cb9\n"
+            .formatted(Files.size(folder.resolve(WEB)));
+    Files.writeString(
+        folder.resolve(VERIFIED),
+        Files.readString(folder.resolve(VERIFIED)).replaceFirst("web==.*\n.*\n.*inputs.*\n", note));
+
+    assertThat(plan().build()).isEmpty();
   }
 
   @Test

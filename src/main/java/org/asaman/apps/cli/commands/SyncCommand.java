@@ -231,7 +231,12 @@ public final class SyncCommand extends ProgramCommand {
 
   private static URI place(String text) {
     try {
-      return IndexOptions.location(text);
+      URI place = IndexOptions.location(text);
+      refuseIf(
+          place.getRawQuery() != null,
+          "--wheels-from takes no address with a query",
+          "put a login into your netrc file");
+      return place;
     } catch (IllegalArgumentException e) {
       throw new AsamanException(
           new Problem.Usage(

@@ -379,7 +379,7 @@ public class VerifyCommand extends ProgramCommand {
                 return verifier.compare(named.environments.getFirst(), ours.get());
               }
               for (SyncedFolder folder : generated()) {
-                new FolderProof(folder, service, named, !noRebuild, progress)
+                new FolderProof(folder, service, named, !noRebuild && !quick, progress)
                     .addTargets(options.request(), baseline);
               }
               Verification done = projects.decide(verifier.verify(named));

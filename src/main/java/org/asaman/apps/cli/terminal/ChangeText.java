@@ -114,9 +114,9 @@ public final class ChangeText {
         .ifPresent(
             chosen -> list(lines, "would write to " + chosen.settings(), "   ", lines(chosen)));
     list(lines, "would write " + plan.lockFile(), "   ", plan.lock());
-    list(lines, "would fetch, or else build", " + ", plan.shared());
+    list(lines, "would fetch, or else build", " + ", plan.fetch());
     list(lines, "would build", " + ", plan.build());
-    list(lines, "would take as published", " + ", plan.fetch());
+    list(lines, "would take as published", " + ", plan.published());
     list(lines, "would remove", " - ", plan.remove());
     plan.verifiedFile().ifPresent(file -> lines.add("would write " + file));
     lines.add(
