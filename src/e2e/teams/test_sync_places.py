@@ -66,5 +66,5 @@ def test_a_place_gets_its_login_and_nothing_is_built(app, index):
     assert not [path for path in index.asked if path.endswith(".tar.gz")]
     app.run("rm wheels/web*; asaman sync", "1 cached, 1 kept")
     verified = app.read("verified-uv.txt")
-    app.run("asaman verify .venv --wheels wheels; asaman-generate; asaman verify wheels", "2 of 2")
+    assert "not built" not in app.run("asaman verify .venv --wheels wheels; asaman-generate; asaman verify wheels", "2 of 2")
     assert app.read("verified-uv.txt") == verified

@@ -9,16 +9,20 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.asaman.engine.output.WheelFolder;
+import org.asaman.engine.records.RecordedWheel;
 import org.asaman.formats.otherlocks.Selection;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Printable;
 import org.asaman.formats.project.ProjectFiles;
+import org.asaman.formats.toml.Table;
 import org.asaman.formats.wheel.WheelName;
 
 /// The comments of a verified file that say how it was made. A file without them is still up to
@@ -91,6 +95,18 @@ public final class VerifiedNotes {
       }
     }
     return notes;
+  }
+
+  /// Tells whether one of these verified files has a wheel as an own one.
+  public static Predicate<Path> noted(List<Path> files) {
+    String text =
+        files.stream()
+            .map(file -> ProjectFiles.start(file, (int) Table.LOCK_LIMIT))
+            .collect(Collectors.joining("\n"));
+    Set<String> names = wheels(text).stream().map(WheelNote::fileName).collect(Collectors.toSet());
+    return wheel ->
+        names.contains(String.valueOf(wheel.getFileName()))
+            && text.contains(RecordedWheel.digest(wheel).hash());
   }
 
   /// The groups and extras that a file was made with.

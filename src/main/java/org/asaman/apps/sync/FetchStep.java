@@ -8,6 +8,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.asaman.engine.event.Event;
 import org.asaman.engine.event.Listener;
 import org.asaman.engine.index.Lazy;
@@ -80,7 +81,21 @@ final class FetchStep {
             .collect(Collectors.toCollection(TreeSet::new));
     List<String> reasons =
         reasons(results.stream().filter(one -> toBuild.contains(one.planned().subject())).toList());
-    refuseBuilds(fetched.plan(), List.copyOf(toBuild), reasons);
+    List<String> otherPins = new ArrayList<>(toBuild);
+    otherPins.removeAll(wanted.values().stream().map(PlannedWheel::subject).toList());
+    refuseBuilds(
+        fetched.plan(),
+        List.copyOf(toBuild),
+        Stream.concat(
+                reasons.stream(),
+                otherPins.isEmpty() || places.isEmpty()
+                    ? Stream.empty()
+                    : Stream.of(
+                        Wording.some(otherPins, MOST_NAMED)
+                            + ": "
+                            + request.verifiedFile()
+                            + " has no hash for the present lock and settings"))
+            .toList());
     reasons.forEach(reason -> log.on(new Event.Note("building " + reason)));
     return fetched;
   }

@@ -34,7 +34,6 @@ import org.asaman.engine.request.LockChoice;
 import org.asaman.engine.request.Settings;
 import org.asaman.engine.service.BuildService;
 import org.asaman.formats.config.SyncTable;
-import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Printable;
 import org.asaman.formats.problem.Problem;
@@ -48,10 +47,13 @@ import org.asaman.proof.input.Baseline;
 import org.asaman.proof.input.SyncedWheels;
 import org.asaman.proof.input.VerifyTargets;
 import org.asaman.proof.model.Artifact;
+import org.asaman.proof.model.Cause;
 import org.asaman.proof.model.Coverage;
 import org.asaman.proof.model.Dependency;
+import org.asaman.proof.model.Result;
 import org.asaman.proof.model.Since;
 import org.asaman.proof.model.VerificationResult;
+import org.asaman.proof.model.WheelOutcome;
 
 /// Turns the plans of a synced folder into the targets of `asaman verify`: each planned wheel, and
 /// a failing result for each generated file that is missing, outdated or not planned.
@@ -204,22 +206,15 @@ public final class FolderProof {
     return stale.isEmpty();
   }
 
-  private void addWheels(SyncState found, List<SyncState> all, EarlierSync earlier)
+  private void addWheels(SyncState state, List<SyncState> all, EarlierSync earlier)
       throws InterruptedException {
-    SyncState state = isOutsideGit(found) ? found.withOffers(onlyListed(found)) : found;
     SyncRequest request = state.plan().request();
     boolean stated = request.source().basis() == SyncProject.Basis.SETTINGS;
     Lazy<List<Interpreter>> installed =
         new Lazy<>(() -> state.planner().pythonsToVerify(request.build()));
-    UnrecordedWheels unrecorded = new UnrecordedWheels(service, state, listener);
-    SyncPlan plan =
-        unrecorded.complete(
-            one ->
-                mayBuild
-                    && isOutsideGit(found)
-                    && lacksRecord(one)
-                    && !earlier.has(one, state.listed()),
-            installed);
+    UnrecordedWheels unrecorded = new UnrecordedWheels(service, state, earlier, listener);
+    SyncPlan plan = mayBuild ? unrecorded.complete(installed) : unrecorded.plan();
+    boolean forged = false;
     SyncedWheels wheels =
         new SyncedWheels(
             request.build(),
@@ -241,21 +236,17 @@ public final class FolderProof {
                 + one.line().origin());
       } else if (unrecorded.problem(release).isPresent()) {
         fail(release, Wording.oneLine(unrecorded.problem(release).get()));
-      } else if (!mayBuild
-          && isOutsideGit(found)
-          && lacksRecord(one)
-          && one.step() != PlannedWheel.Step.SHARE
-          && !earlier.has(one, state.listed())) {
+      } else if (!mayBuild && unrecorded.needsBuild(one)) {
         fail(
             release,
-            "only a build can prove it without its wheel and record; leave out --quick and --no-rebuild");
-      } else if (wheel == null
-          || (!wheel.exists()
-              && one.step() != PlannedWheel.Step.SHARE
-              && !earlier.has(one, state.listed()))) {
+            "only a build can prove it without its wheel and record; leave out --no-rebuild");
+      } else if (wheel == null) {
         fail(
             release,
             "its wheel is missing from " + request.wheels() + "; run asaman sync --locked");
+      } else if (unrecorded.isUnlisted(wheel)) {
+        forged = true;
+        failListedHash(request, wheel);
       } else if (wheel.exists() && LfsPointer.is(wheel.file())) {
         fail(release, Wording.oneLine(LfsPointer.problem(wheel.file())));
       } else if (one.step() != PlannedWheel.Step.SHARE
@@ -277,52 +268,39 @@ public final class FolderProof {
     plan.files().stream()
         .filter(wheel -> request.wheels().equals(synced.folder()))
         .forEach(wheel -> planned.add(wheel.name().fileName()));
+    if (!forged) {
+      checkListed(state, plan, stated);
+    }
+  }
+
+  private void checkListed(SyncState state, SyncPlan plan, boolean stated) {
+    Path file = plan.request().verifiedFile();
+    Optional<String> why = outdated(plan, OutputFormat.REQUIREMENTS);
+    if (!UnrecordedWheels.isOutsideGit(state)) {
+      why.ifPresent(text -> fail(file, text));
+      return;
+    }
     // Others choose a wheel by its note, so that must be as right as the hash.
     List<String> stale = state.listed().withOtherNotes(plan.notes(state.listed()));
-    outdated(plan, OutputFormat.REQUIREMENTS)
-        .or(() ->
-            Optional.of("is not up to date (" + Wording.some(stale, 3) + ")" + SYNC)
-                .filter(_ -> stated && isOutsideGit(found) && !stale.isEmpty()))
-        .ifPresent(why -> fail(request.verifiedFile(), why));
-  }
-
-  /// Whether the settings or the folder show that the wheels are not committed. A committed folder
-  /// has records, and must be complete.
-  private static boolean isOutsideGit(SyncState state) {
-    Path folder = state.plan().request().wheels();
-    if (Files.exists(folder, LinkOption.NOFOLLOW_LINKS) && !Files.isDirectory(folder)) {
-      return false; // an installer could read links from such a file
+    if (why.isPresent() || (stated && !stale.isEmpty())) {
+      fail(
+          file,
+          why.orElse("is not up to date (" + Wording.some(stale, 3) + ")" + SYNC)
+              + "; as that fetches what is listed, first delete the lines that you cannot explain");
     }
-    return state.plan().request().source().settings().option("--wheels-from").isPresent()
-        || state.present().all().stream().noneMatch(wheel -> WheelFolder.hasRecord(wheel.file()))
-        || state.plan().wheels().stream()
-            .anyMatch(one -> one.wheel().isPresent() && lacksRecord(one));
   }
 
-  private static boolean lacksRecord(PlannedWheel one) {
-    return one.wheel()
-        .filter(wheel ->
-            wheel.exists()
-                && (one.published().isPresent()
-                    || WheelFolder.hasRecord(wheel.file())
-                    || LfsPointer.is(wheel.file())))
-        .isEmpty();
-  }
-
-  /// The wheels that the verified file names, and that the folder lacks. `--since` needs no more of
-  /// an unchanged one.
-  private static List<SyncedWheel> onlyListed(SyncState state) {
-    SyncRequest request = state.plan().request();
-    return state.plan().obtainable().stream()
-        .filter(one -> one.wheel().isEmpty())
-        .flatMap(one -> state.listed().wanted(one, request).stream())
-        .map(wheel ->
-            new SyncedWheel(
-                request.wheels().resolve(wheel.fileName().orElseThrow()),
-                new Digest(wheel.hash().hex(), wheel.mostBytes()),
-                Optional.empty(),
-                SyncedWheel.How.LISTED))
-        .toList();
+  private void failListedHash(SyncRequest request, SyncedWheel built) {
+    targets.unknown.add(
+        VerificationResult.of(
+            Artifact.of(built.name(), built.digest().hash()),
+            WheelOutcome.of(
+                Result.DIFFERS,
+                "%s lists another hash than its source gives, so do not install it; find out who changed that file, delete the lines of %s there, and run asaman sync"
+                    .formatted(request.verifiedFile(), built.name().name()),
+                List.of(Cause.NOT_IN_PLAN),
+                List.of(),
+                List.of())));
   }
 
   private Optional<SyncedWheels.Published> published(

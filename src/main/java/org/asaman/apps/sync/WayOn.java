@@ -70,6 +70,8 @@ record WayOn(SyncRequest request, Offers offers) {
       case Problem.BuildFailed _ -> true;
       // Only a fault in getting the package's own source names its line.
       case Problem.NotFound _ -> problem instanceof Problem.Located;
+      // Such as a crate from a repository that cannot be reached.
+      case Problem.BadFile _ -> problem instanceof Problem.ForBuild;
       case Problem.Unresolved tools -> !tools.unreached();
       default -> false;
     };

@@ -37,7 +37,10 @@ public final class LockedTools {
       throw stale(locked, "its sdist has the build backend " + system.backend());
     }
     if (!source.requires().equals(entry.requires())) {
-      throw stale(locked, "its sdist requires " + Backend.shown(source.requires()));
+      throw stale(
+          locked,
+          "its sdist requires "
+              + (source.requires().isEmpty() ? "nothing" : Backend.shown(source.requires())));
     }
     List<Requirement> asked;
     try {

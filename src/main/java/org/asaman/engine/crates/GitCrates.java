@@ -22,6 +22,7 @@ import org.asaman.engine.source.SdistReader;
 import org.asaman.engine.store.Store;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.Problem;
 import org.asaman.formats.toml.Table;
 import org.asaman.formats.toml.TomlText;
 
@@ -67,7 +68,12 @@ record GitCrates(Store store, Map<String, String> environment, Optional<String> 
 
   private Digest withLinks(List<GitCrate> crates) {
     GitCrate first = crates.getFirst();
-    Digest files = files(first);
+    Digest files;
+    try {
+      files = files(first);
+    } catch (AsamanException e) {
+      throw new AsamanException(new Problem.ForBuild("the crate " + first.name(), e.problem()), e);
+    }
     Folders folders = new Folders(store);
     CargoTexts texts = new CargoTexts(store, first.remote().toString());
     Set<String> wanted =

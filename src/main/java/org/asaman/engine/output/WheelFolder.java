@@ -32,11 +32,13 @@ import org.asaman.formats.wheel.WheelName;
 /// @param hint what to do about one that is missing
 /// @param byRelease looked into when they are asked for
 /// @param passedOver sentences on files that end in .whl and are not named like wheels
+/// @param fetched knows the own wheels that have no record
 public record WheelFolder(
     Path place,
     String hint,
     NavigableMap<Release, List<Supplier<Checked>>> byRelease,
-    List<String> passedOver) {
+    List<String> passedOver,
+    Predicate<Path> fetched) {
   /// A wheel that was found to be what its name says.
   ///
   /// @param foreign whether it has no build record, though others there have one
@@ -54,7 +56,7 @@ public record WheelFolder(
   }
 
   public WheelFolder(Path place, String hint) {
-    this(place, hint, new TreeMap<>(), new ArrayList<>());
+    this(place, hint, new TreeMap<>(), new ArrayList<>(), _ -> false);
   }
 
   /// The wheels in a folder, by what their names say; one is opened when it is asked for. A folder
@@ -65,10 +67,14 @@ public record WheelFolder(
     return in(folder, requirements, _ -> false);
   }
 
-  /// The same, where some wheels are known as own ones though they have no record.
   public static WheelFolder in(Path folder, Path requirements, Predicate<Path> fetched) {
     WheelFolder wheels =
-        new WheelFolder(folder, "build it with asaman, or name the folder with -w");
+        new WheelFolder(
+            folder,
+            "build it with asaman, or name the folder with -w",
+            new TreeMap<>(),
+            new ArrayList<>(),
+            fetched);
     List<Path> all = files(folder);
     List<String> built =
         all.stream().filter(WheelFolder::hasRecord).map(WheelFolder::release).toList();

@@ -224,7 +224,10 @@ final class OwnWheelsCheck {
     Artifact artifact =
         Artifact.of(
             WheelName.parse(String.valueOf(wheel.file().getFileName())), wheel.hash().hex());
-    List<Cause> causes = WheelFolder.hasRecord(wheel.file()) ? List.of() : List.of(Cause.NO_RECORD);
+    List<Cause> causes =
+        WheelFolder.hasRecord(wheel.file()) || folder.fetched().test(wheel.file())
+            ? List.of()
+            : List.of(Cause.NO_RECORD);
     return VerificationResult.of(
         artifact,
         WheelOutcome.of(

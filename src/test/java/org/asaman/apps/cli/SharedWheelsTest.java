@@ -137,8 +137,9 @@ final class SharedWheelsTest {
     Files.delete(Path.of(place).resolve(published.getFileName()));
     Files.copy(published, Path.of(place).resolve(published.getFileName()));
 
-    ends(1, fetch("--no-build"), "lacks demo==1.0");
-    ends(1, prove("--since", "HEAD"), "demo==1.0 has different hashes");
+    ends(1, fetch("--no-build"), "demo==1.0: ", "has no hash for the present lock");
+    assertThat(ends(1, prove("--since", "HEAD"), "lists another hash than its source gives"))
+        .doesNotContain("1 of 1");
 
     world.shell("sed -i '/# wheel:/d' " + VERIFIED);
     ends(1, fetch("--no-build"), "lacks demo==1.0");
@@ -207,7 +208,7 @@ final class SharedWheelsTest {
   @Test
   void withoutABuildNothingStartsOne() {
     ends(1, world.sync("--no-build", "--dry-run"), "name the place of your wheels");
-    assertThat(ends(1, prove("--quick", "-v"), "leave out --quick")).doesNotContain("build  demo");
+    assertThat(ends(2, prove("--quick", "-v"), "leave out --quick")).doesNotContain("build  demo");
   }
 
   @Test

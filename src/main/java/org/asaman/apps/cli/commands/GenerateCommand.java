@@ -20,7 +20,6 @@ import org.asaman.apps.generate.RecordCheck;
 import org.asaman.apps.generate.VerifiedFile;
 import org.asaman.apps.generate.VerifiedFileCheck;
 import org.asaman.apps.generate.VerifiedNotes;
-import org.asaman.apps.generate.WheelNote;
 import org.asaman.apps.sync.SyncProject;
 import org.asaman.engine.event.Event;
 import org.asaman.engine.event.Listener;
@@ -30,7 +29,6 @@ import org.asaman.engine.lockfile.PackageChoice;
 import org.asaman.engine.output.WheelFolder;
 import org.asaman.engine.plan.InputFiles;
 import org.asaman.engine.python.Interpreter;
-import org.asaman.engine.records.RecordedWheel;
 import org.asaman.engine.request.BuildRequest;
 import org.asaman.engine.service.BuildService;
 import org.asaman.engine.store.Owners;
@@ -258,16 +256,10 @@ public final class GenerateCommand extends ProgramCommand {
         .ifPresent(folder -> {
           throw AsamanException.badFile(folder, "not found", "name the folder of your wheels");
         });
-    String listed =
-        ProjectFiles.start(OutputFormat.REQUIREMENTS.beside(requirement), (int) Table.LOCK_LIMIT);
-    Set<String> noted =
-        VerifiedNotes.wheels(listed).stream().map(WheelNote::fileName).collect(Collectors.toSet());
     return WheelFolder.in(
         wheels.orElseGet(() -> Owners.settings(requirement).forInput(requirement).output()),
         requirement,
-        file ->
-            noted.contains(String.valueOf(file.getFileName()))
-                && listed.contains(RecordedWheel.digest(file).hash()));
+        VerifiedNotes.noted(List.of(OutputFormat.REQUIREMENTS.beside(requirement))));
   }
 
   private VerifiedFile generate(

@@ -20,6 +20,7 @@ import org.asaman.apps.cli.terminal.Help;
 import org.asaman.apps.cli.terminal.Progress;
 import org.asaman.apps.cli.terminal.ResultFiles;
 import org.asaman.apps.cli.terminal.Version;
+import org.asaman.apps.generate.VerifiedNotes;
 import org.asaman.apps.report.Report;
 import org.asaman.apps.report.WayForward;
 import org.asaman.apps.sync.FolderProof;
@@ -433,7 +434,11 @@ public class VerifyCommand extends ProgramCommand {
             || recipes.isPresent(),
         "--wheels DIR compares with no source, so it has no rebuild, repository, page or evidence, and nothing to accept",
         "to check the wheels themselves, name their folder in another run");
-    return WheelFolder.in(Path.of(wheels), named.environments.getFirst().root());
+    return WheelFolder.in(
+        Path.of(wheels),
+        named.environments.getFirst().root(),
+        VerifiedNotes.noted(
+            ProjectFiles.matching(Path.of(wheels).resolve("..").normalize(), "verified-*.txt")));
   }
 
   /// What is done with the results while the engine is at hand.
