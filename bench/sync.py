@@ -32,6 +32,9 @@ RUNS = 5
 class FileServer(http.server.ThreadingHTTPServer):
     request_queue_size = 100
 
+    def handle_error(self, *_: object) -> None:
+        """A client need not read the text of a 404."""
+
 
 class QuietFiles(http.server.SimpleHTTPRequestHandler):
     def log_message(self, *_: object) -> None:

@@ -4,6 +4,7 @@ import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.Stream;
 import org.asaman.apps.generate.OutputFormat;
 import org.asaman.apps.generate.VerifiedFile;
@@ -28,17 +29,21 @@ record WheelStep(BuildService service, SyncState state, SyncLog log) {
     Ownership owner = state.owner(plan);
     List<SyncedWheel> all = plan.files();
     requireOneOfEachName(all);
-    VerifiedFile verified = plan.verified(request.verifiedFile()).with(plan.notes(listed));
     if (request.locked()) {
       plan.requireListed(listed);
     }
+    Optional<VerifiedFile> renewed =
+        Optional.of(request.verifiedFile())
+            .filter(_ -> !request.locked())
+            .map(file -> plan.verified(file).with(plan.notes(listed)))
+            .filter(verified ->
+                !listed.says(verified, request.verifiedFile(), request.supply().hasPlaces()));
     FolderUpdate update = new FolderUpdate(service, request, state.present(), owner, log);
     List<SyncedWheel> outdated = owner.outdated(plan, state.present());
     update.place(plan, outdated);
     owner.remember(Stream.concat(all.stream(), outdated.stream()));
-    if (!request.locked()
-        && !listed.says(verified, request.verifiedFile(), request.supply().hasPlaces())) {
-      OutputFormat.REQUIREMENTS.write(verified, request.verifiedFile());
+    if (renewed.isPresent()) {
+      OutputFormat.REQUIREMENTS.write(renewed.get(), request.verifiedFile());
       log.memory().wrote(request.verifiedFile());
       log.report(new SyncChange.Listed(request.verifiedFile(), listed.changedBy(all)));
       warnOfMissingDependencies(plan);

@@ -42,6 +42,9 @@ public final class WheelPlace {
   /// Once the whole place has failed, no other wheel waits for it.
   private volatile Optional<Miss> fault = Optional.empty();
 
+  /// Once it has given a file by its name, it is no index, and nobody asks it for pages.
+  private volatile boolean servesFiles;
+
   /// A wheel with a known hash.
   ///
   /// @param fileName without it, only a list of files can lead to the wheel
@@ -118,7 +121,8 @@ public final class WheelPlace {
 
   private Answer search(Wanted wanted) {
     ProjectName project = wanted.release().name();
-    List<DistributionFile> indexed = pages.get(project, () -> page(below(project + "/")));
+    List<DistributionFile> indexed =
+        servesFiles ? List.of() : pages.get(project, () -> page(below(project + "/")));
     if (indexed.stream().anyMatch(file -> file.version(project).isPresent())) {
       return among(indexed, wanted);
     }
@@ -130,6 +134,9 @@ public final class WheelPlace {
     if (byName instanceof Miss miss && miss.reason() == Reason.ABSENT) {
       Answer linked = among(links.get(), wanted);
       return linked.equals(Miss.ABSENT) ? miss : linked;
+    }
+    if (byName instanceof Found) {
+      servesFiles = true;
     }
     return byName;
   }
