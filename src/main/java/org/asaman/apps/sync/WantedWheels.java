@@ -48,7 +48,7 @@ record WantedWheels(Map<ProjectName, Wanted> all) {
     WheelChoice choice = new WheelChoice(python::tags);
     List<LockedPackage> entries = lock.requested();
     Map<ProjectName, Wanted> all = new TreeMap<>();
-    List<String> missing = new ArrayList<>();
+    List<RequirementLine> missing = new ArrayList<>();
     for (RequirementLine line : lines) {
       Optional<SyncedWheel> found =
           lock.published(line)
@@ -72,7 +72,7 @@ record WantedWheels(Map<ProjectName, Wanted> all) {
             "the environment's Python %s needs %s, and the locked Python %s does not"
                 .formatted(python.version(), line.target(), lock.interpreter().version()),
             "add it to your dependencies without a marker, or make the environment with the locked Python");
-        missing.add(line.target().toString());
+        missing.add(line);
         continue;
       }
       Release release = found.get().name().release();
@@ -87,13 +87,25 @@ record WantedWheels(Map<ProjectName, Wanted> all) {
         "the wheels are for %s, and those of %s do not fit the environment (%s%s)"
             .formatted(
                 lock.interpreter(),
-                Wording.some(missing, 5),
+                Wording.some(missing.stream().map(line -> line.target().toString()).toList(), 5),
                 LockedInterpreter.of(python),
                 python.libc().isEmpty() ? "" : " with " + python.libc()),
         python.platform().equals(lock.interpreter().platform())
-            ? "make it with a newer Python, on a system with glibc 2.28 or later"
+            ? onThisPlatform(missing, lock, python)
             : elsewhere(tool));
     return new WantedWheels(all);
+  }
+
+  /// An sdist may hold a compiled program that needs a newer system than all that asaman compiles.
+  private static String onThisPlatform(
+      List<RequirementLine> missing, BuildLock lock, Interpreter python) {
+    return lock.interpreter().fits(LockedInterpreter.of(python))
+            && python.tags().stream().anyMatch(tag -> tag.toString().contains("-manylinux_2_28_"))
+        ? "they need a newer system, so take the published wheels with "
+            + String.join(
+                " ",
+                Offers.option(missing.stream().flatMap(line -> line.project().stream()).toList()))
+        : "make it with a newer Python, on a system with glibc 2.28 or later";
   }
 
   /// The advice for a system that the team has no wheels for.
