@@ -76,7 +76,7 @@ def run_a_week(shared, project, update, rebuilt):
         assert f"absent from {index}/simple" in ci.merge()
 
         said = ci.propose(update)
-        assert "[dependabot skip]" in said and "1 of 1 wheel" in said and "checked in .venv" in said
+        assert "[dependabot skip]" in said and " unchanged" in said and "checked in .venv" in said
         assert re.search(r"1 (built|cached), \d+ fetched", ci.merge())
 
         assert "a new wheel has the name of an old one" in ci.propose(changed_setting(rebuilt))

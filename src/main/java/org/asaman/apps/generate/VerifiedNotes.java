@@ -82,7 +82,7 @@ public final class VerifiedNotes {
       String line = lines.next().strip();
       Matcher note = NOTE.matcher(line);
       if (line.startsWith(INPUTS.strip())) {
-        inputs = words(line, INPUTS.strip()).iterator();
+        inputs = digests(line).iterator();
       } else if (note.matches()
           && inputs.hasNext()
           && WheelName.tryParse(note.group(1)).isPresent()) {
@@ -129,10 +129,15 @@ public final class VerifiedNotes {
       if (name.lookingAt()) {
         project = name.group();
       } else if (line.startsWith(INPUTS.strip())) {
-        all.computeIfAbsent(project, _ -> new ArrayList<>()).addAll(words(line, INPUTS.strip()));
+        all.computeIfAbsent(project, _ -> new ArrayList<>()).addAll(digests(line));
       }
     }
     return all;
+  }
+
+  /// They may be written again, so other text is left out.
+  private static List<String> digests(String line) {
+    return words(line, INPUTS.strip()).stream().filter(NAME.asMatchPredicate()).toList();
   }
 
   private static List<String> words(String text, String start) {

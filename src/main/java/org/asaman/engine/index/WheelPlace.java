@@ -55,6 +55,8 @@ public final class WheelPlace {
   /// The wheel is in the store.
   public record Found(String fileName, Digest content) implements Answer {}
 
+  /// Why there is no wheel.
+  ///
   /// @param detail may be empty
   public record Miss(Reason reason, String detail) implements Answer {
     public static final Miss ABSENT = new Miss(Reason.ABSENT, "");
