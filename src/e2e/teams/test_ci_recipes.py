@@ -73,11 +73,11 @@ def run_a_week(shared, project, update, rebuilt):
     with pypiserver(shared, project) as index:
         set_up(project, index)
         ci = Workflow(shared, project, index)
-        assert f"absent from {index}/simple" in ci.merge()
+        assert "Uploading" in ci.merge()
 
         said = ci.propose(update)
         assert "[dependabot skip]" in said and " unchanged" in said and "checked in .venv" in said
-        assert re.search(r"1 (built|cached), \d+ fetched", ci.merge())
+        assert ci.merge().count("Uploading") == 1
 
         assert "a new wheel has the name of an old one" in ci.propose(changed_setting(rebuilt))
         assert f"another hash in {index}/simple" in ci.merge(code=1)
