@@ -42,7 +42,7 @@ def test_a_changed_cut_or_endless_file_is_never_installed(app):
               "broken": breaks_off, "bucket": lambda request: request.send(status=403)}
 
     def answer(request):
-        return request.name == WEB and faults[request.path.split("/")[1]](request)
+        return (request.name == WEB or "endless" in request.path) and faults[request.path.split("/")[1]](request)
 
     with Index(answer, app / "..") as server:
         places = " ".join(f"--wheels-from {server.root}/{name}" for name in faults)

@@ -7,5 +7,4 @@ import java.util.Optional;
 /// @param inputs the digest of the inputs in its record
 /// @param seal a digest of its hash and of what the lock pins for it. It no longer fits if either
 ///   changes. Empty if nothing shows that they belong together; then only `inputs` is written
-
 public record WheelNote(String fileName, long size, String inputs, Optional<String> seal) {}

@@ -229,11 +229,7 @@ record SyncState(
     plan.wheels().stream()
         .filter(PlannedWheel::isMissing)
         .flatMap(one -> one.wheel().stream().map(SyncedWheel::file))
-        .filter(LfsPointer::is)
-        .findFirst()
-        .ifPresent(file -> {
-          throw new AsamanException(LfsPointer.problem(file));
-        });
+        .forEach(LfsPointer::refuse);
     if (!request.locked()) {
       return;
     }

@@ -54,7 +54,7 @@ final class SimplePage implements Transport.Exchange<Optional<SimplePage.Listing
     }
   }
 
-  private static final int MOST_BYTES = 64 << 20;
+  static final int MOST_BYTES = 64 << 20;
   private static final String ACCEPT =
       "application/vnd.pypi.simple.v1+json, application/vnd.pypi.simple.v1+html;q=0.2,"
           + " text/html;q=0.01";
@@ -71,7 +71,14 @@ final class SimplePage implements Transport.Exchange<Optional<SimplePage.Listing
 
   private final Map<String, String> conditions;
 
+  private final int mostBytes;
+
   SimplePage(ReleaseFilter wanted, Map<String, String> conditions) {
+    this(wanted, conditions, MOST_BYTES);
+  }
+
+  SimplePage(ReleaseFilter wanted, Map<String, String> conditions, int mostBytes) {
+    this.mostBytes = mostBytes;
     this.wanted = wanted;
     this.conditions = conditions;
   }
@@ -108,10 +115,10 @@ final class SimplePage implements Transport.Exchange<Optional<SimplePage.Listing
     if (takes(answer.status())) {
       return Optional.of(new Listing(List.of(), Optional.empty(), conditions, true));
     }
-    byte[] body = decoded(answer).readNBytes(MOST_BYTES + 1);
-    if (body.length > MOST_BYTES) {
+    byte[] body = decoded(answer).readNBytes(mostBytes + 1);
+    if (body.length > mostBytes) {
       throw Transport.failed(
-          answer.url(), "the page is larger than " + (MOST_BYTES >> 20) + " MiB", "");
+          answer.url(), "the page is larger than " + (mostBytes >> 20) + " MiB", "");
     }
     try {
       String header = answer.header("Content-Type").orElse("text/html");

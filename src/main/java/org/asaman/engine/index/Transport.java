@@ -136,8 +136,8 @@ final class Transport {
   }
 
   /// Gets a page whose files count only by hashes from elsewhere, so plain HTTP will do.
-  Optional<SimplePage.Listing> untrustedPage(URI url) {
-    return anyPage(url, new SimplePage(ReleaseFilter.ALL, Map.of()), () -> true);
+  Optional<SimplePage.Listing> untrustedPage(URI url, int mostBytes) {
+    return anyPage(url, new SimplePage(ReleaseFilter.ALL, Map.of(), mostBytes), () -> true);
   }
 
   private Optional<SimplePage.Listing> anyPage(

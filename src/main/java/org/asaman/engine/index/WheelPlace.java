@@ -29,6 +29,9 @@ public final class WheelPlace {
   /// Of a wheel whose size is not known.
   public static final long MOST_BYTES = 1L << 30;
 
+  /// Of a project's page. Many are read at once.
+  private static final int LARGEST_PAGE = 4 << 20;
+
   /// Of the files that a page lists for one release.
   private static final int MOST_TRIED = 10;
 
@@ -124,7 +127,9 @@ public final class WheelPlace {
   private Answer search(Wanted wanted) {
     ProjectName project = wanted.release().name();
     List<DistributionFile> indexed =
-        servesFiles ? List.of() : pages.get(project, () -> page(below(project + "/")));
+        servesFiles
+            ? List.of()
+            : pages.get(project, () -> page(below(project + "/"), LARGEST_PAGE));
     if (indexed.stream().anyMatch(file -> file.version(project).isPresent())) {
       return among(indexed, wanted);
     }
@@ -175,16 +180,20 @@ public final class WheelPlace {
     if (folder.filter(path -> !Files.isDirectory(path)).isPresent()) {
       throw Transport.failed(address, "is no folder", "");
     }
-    return folder.map(LinkedFiles::folder).orElseGet(() -> page(address));
+    return folder.map(LinkedFiles::folder).orElseGet(() -> page(address, SimplePage.MOST_BYTES));
   }
 
   /// A server of files may answer anything for a folder. That means only that there is no page.
-  private List<DistributionFile> page(URI url) {
+  private List<DistributionFile> page(URI url, int mostBytes) {
     if (IndexOptions.path(url).filter(path -> !Files.exists(path)).isPresent()) {
       return List.of();
     }
     try {
-      return transport.get().untrustedPage(url).map(SimplePage.Listing::files).orElse(List.of());
+      return transport
+          .get()
+          .untrustedPage(url, mostBytes)
+          .map(SimplePage.Listing::files)
+          .orElse(List.of());
     } catch (AsamanException e) {
       if (e.getCause() instanceof IOException) {
         throw e;

@@ -19,6 +19,7 @@ import org.asaman.formats.archive.Limits;
 import org.asaman.formats.buildrecord.BuildRecord;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.project.LfsPointer;
 import org.asaman.formats.requirements.Hash;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
@@ -130,6 +131,7 @@ public record WheelFolder(
   /// A wheel that is what its name says and agrees with itself, and that nobody slipped in.
   private static Checked check(Path file, Path requirements, Release release, boolean foreign) {
     Owners.require(file, requirements);
+    LfsPointer.refuse(file);
     try (Wheel wheel = Wheel.open(file, Limits.DEFAULT)) {
       wheel.checkRequested(release.name(), release.version());
       Digest digest = Digest.ofFile(file);

@@ -32,6 +32,7 @@ import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.PinFile;
 import org.asaman.formats.problem.Problem;
+import org.asaman.formats.project.LfsPointer;
 import org.asaman.formats.requirements.Hash;
 import org.asaman.formats.requirements.Origin;
 import org.asaman.formats.requirements.ProjectName;
@@ -66,6 +67,7 @@ public record RecordedWheel(Path wheel, Digest digest, BuildRecord record, boole
 
   /// The same for a wheel that may have changed since its record was written.
   public static RecordedWheel claimed(Path wheel, boolean named) {
+    LfsPointer.refuse(wheel);
     Path file = Path.of(wheel + BuildRecord.SUFFIX);
     if (!Files.isRegularFile(file)) {
       throw refused(

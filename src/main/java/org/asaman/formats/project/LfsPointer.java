@@ -1,6 +1,7 @@
 package org.asaman.formats.project;
 
 import java.nio.file.Path;
+import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
 
 /// The short text that a checkout without Git LFS has in place of a large file.
@@ -11,6 +12,13 @@ public final class LfsPointer {
 
   public static boolean is(Path file) {
     return ProjectFiles.start(file, START.length()).equals(START);
+  }
+
+  /// Throws if a wheel is one.
+  public static void refuse(Path file) {
+    if (is(file)) {
+      throw new AsamanException(problem(file));
+    }
   }
 
   public static Problem problem(Path file) {

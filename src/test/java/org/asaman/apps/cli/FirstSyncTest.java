@@ -190,6 +190,21 @@ final class FirstSyncTest {
   }
 
   @Test
+  void aWheelForANewerSystemLeadsToThePublishedOne() {
+    String tag =
+        "py3-none-manylinux_2_99_" + System.getProperty("os.arch").replace("amd64", "x86_64");
+    SdistBuilder demo = new SdistBuilder("demo", "1.0");
+    demo.file("backend/own.py", demo.files().get("backend/own.py").replace("py3-none-any", tag));
+    require(pin("demo", world.sdist(demo, "demo", "1.0"), world.wheel("demo", "1.0")));
+
+    ends(
+        2,
+        world.run("sync", folder.resolve("app").toString()),
+        "newer system",
+        "--only-binary demo");
+  }
+
+  @Test
   void aWrongHashGetsNoPublishedWheel() {
     Path wheel = world.wheel("demo", "1.0");
     Path sdist = world.sdist("demo", "1.0");

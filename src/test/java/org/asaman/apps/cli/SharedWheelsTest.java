@@ -225,6 +225,8 @@ final class SharedWheelsTest {
 
     ends(2, world.sync("--locked"), "is a pointer of Git LFS");
     ends(1, prove(), "is a pointer of Git LFS");
+    world.write(DEMO + ".build.json", "{}");
+    ends(2, elsewhere("verify", world.app.resolve(DEMO)), "is a pointer of Git LFS");
 
     world.shell("mv " + DEMO + " ../place");
     ends(1, fetch("--no-build"), "a pointer of Git LFS");
