@@ -5,7 +5,7 @@ inputs:
     description: Either "sync", "verify" or "build"
     default: build
   targets:
-    description: The lock or requirements files to verify, or the folder of your own wheels, one a line; by default the project's lock
+    description: The locks, requirements files or folders of wheels to verify, one a line; by default the project's lock
     default: ""
   quick:
     description: With "false" the verification rebuilds the wheels, which needs a sandbox

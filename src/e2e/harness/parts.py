@@ -22,7 +22,8 @@ def set_of(test):
 
 
 def names_of(test):
-    return {*SETS[set_of(test)], part_of(test.path), *(marker.name for marker in test.iter_markers("fast"))}
+    """The name ci means the set, so it chooses no heavy test of test_ci.py."""
+    return {*SETS[set_of(test)], *({part_of(test.path)} - {"ci"}), *(marker.name for marker in test.iter_markers("fast"))}
 
 
 def pytest_addoption(parser):

@@ -169,6 +169,7 @@ def test_old_commands_work_though_the_help_hides_them(project, asaman):
 
 
 @first_release
+@pytest.mark.mmdebstrap
 def test_root_refuses_a_changed_package(project, asaman):
     listed = {"suite": "bookworm", "packages": [{"name": "a", "filename": "a.deb", "sha256": "0" * 64}]}
     project.write({"root.debs/a.deb": "changed", "root.packages.json": json.dumps(listed)})

@@ -15,8 +15,9 @@ import java.util.Optional;
 
 /// The file of a conda channel that lists the shards of its index, in MessagePack (CEP 16).
 ///
+/// @param content has a character for each byte
 /// @param start and `end` enclose the address of the shards, with its length
-record ShardIndex(ByteBuffer content, int start, int end, String shardsAddress) {
+record ShardIndex(String content, int start, int end, String shardsAddress) {
   static final String FILE = "repodata_shards.msgpack.zst";
 
   private static final int MOST_BYTES = 32 << 20;
@@ -27,7 +28,8 @@ record ShardIndex(ByteBuffer content, int start, int end, String shardsAddress) 
   static Optional<ShardIndex> read(Path file) {
     try (InputStream in = new ZstdInputStream(Files.newInputStream(file))) {
       byte[] bytes = in.readNBytes(MOST_BYTES);
-      int key = new String(bytes, ISO_8859_1).indexOf(KEY);
+      String whole = new String(bytes, ISO_8859_1);
+      int key = whole.indexOf(KEY);
       if (key < 0 || bytes.length == MOST_BYTES) {
         return Optional.empty();
       }
@@ -42,7 +44,7 @@ record ShardIndex(ByteBuffer content, int start, int end, String shardsAddress) 
               }];
       content.get(text);
       return Optional.of(
-          new ShardIndex(content, key + KEY.length(), content.position(), new String(text, UTF_8)));
+          new ShardIndex(whole, key + KEY.length(), content.position(), new String(text, UTF_8)));
     } catch (IOException | RuntimeException _) {
       return Optional.empty();
     }
@@ -51,10 +53,10 @@ record ShardIndex(ByteBuffer content, int start, int end, String shardsAddress) 
   /// @param address has fewer than 32 characters
   void writeWith(String address, OutputStream target) throws IOException {
     try (OutputStream out = new ZstdOutputStream(target)) {
-      out.write(content.array(), 0, start);
+      out.write(content.substring(0, start).getBytes(ISO_8859_1));
       out.write(SHORT_TEXT + address.length());
       out.write(address.getBytes(UTF_8));
-      out.write(content.array(), end, content.capacity() - end);
+      out.write(content.substring(end).getBytes(ISO_8859_1));
     }
   }
 }
