@@ -2,7 +2,6 @@ package org.asaman.apps.sync;
 
 import java.util.List;
 import java.util.Optional;
-import org.asaman.apps.generate.WheelNote;
 import org.asaman.engine.fetch.SdistRequest;
 import org.asaman.engine.index.DistributionFile;
 import org.asaman.engine.installer.InstallerConfig;
