@@ -11,6 +11,7 @@ import java.util.TreeSet;
 import java.util.function.IntFunction;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.asaman.engine.output.WheelFolder;
 import org.asaman.formats.otherlocks.InputReader;
 import org.asaman.formats.otherlocks.Selection;
@@ -61,12 +62,21 @@ public record VerifiedFile(
     }
   }
 
-  /// One file for several Pythons. A line that only some of them have gets a marker.
+  /// One file for several Pythons and platforms. A line that only some of them have gets a marker.
   ///
   /// @param markers those of the Python of each file
   public static VerifiedFile join(
       List<VerifiedFile> files, IntFunction<Map<String, String>> markers, Selection selection) {
     SortedSet<Line> lines = new TreeSet<>(ORDER);
+    List<String> deciding =
+        Stream.of("python_version", "platform_machine")
+            .filter(name ->
+                IntStream.range(0, files.size())
+                        .mapToObj(index -> markers.apply(index).get(name))
+                        .distinct()
+                        .count()
+                    > 1)
+            .toList();
     for (Line line : files.stream().flatMap(file -> file.lines.stream()).toList()) {
       List<Integer> having =
           IntStream.range(0, files.size())
@@ -79,8 +89,11 @@ public record VerifiedFile(
       }
       String pythons =
           having.stream()
-              .map(
-                  index -> "python_version == '" + markers.apply(index).get("python_version") + "'")
+              .map(index ->
+                  deciding.stream()
+                      .map(name -> name + " == '" + markers.apply(index).get(name) + "'")
+                      .collect(Collectors.joining(" and ")))
+              .distinct()
               .collect(Collectors.joining(" or "));
       Marker marker =
           Marker.parse(

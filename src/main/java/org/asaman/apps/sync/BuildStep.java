@@ -12,6 +12,8 @@ import java.util.stream.Stream;
 import org.asaman.engine.event.Event;
 import org.asaman.engine.lockfile.LockTargets;
 import org.asaman.engine.output.WheelFolder;
+import org.asaman.engine.platform.Platform;
+import org.asaman.engine.platform.PythonTarget;
 import org.asaman.engine.request.BuildRequest;
 import org.asaman.engine.run.NotBuilt;
 import org.asaman.engine.run.Outcome;
@@ -30,10 +32,10 @@ final class BuildStep {
   private final Set<ProjectName> skipped;
   private final SyncLog log;
 
-  /// By the minor version of their Python.
-  private final Map<String, List<SyncedWheel>> made = new HashMap<>();
+  private final Map<PythonTarget, List<SyncedWheel>> made = new HashMap<>();
 
   private final List<Outcome> outcomes = new ArrayList<>();
+  private final Map<ProjectName, Platform> failedOn = new HashMap<>();
 
   /// @param skipped the packages that have failed before
   BuildStep(BuildService service, SyncState state, Set<ProjectName> skipped, SyncLog log) {
@@ -47,8 +49,13 @@ final class BuildStep {
   ///
   /// @param plan lacks no wheel, unless a package failed or was skipped
   /// @param lock the new one, if one was needed and is whole
+  /// @param failedOn the first platform on which each package failed
   record Result(
-      SyncState state, SyncPlan plan, Optional<LockTargets> lock, List<Outcome> outcomes) {
+      SyncState state,
+      SyncPlan plan,
+      Optional<LockTargets> lock,
+      List<Outcome> outcomes,
+      Map<ProjectName, Platform> failedOn) {
     List<Outcome.Failed> failures() {
       return Outcome.failures(outcomes);
     }
@@ -65,20 +72,27 @@ final class BuildStep {
       LockStep.Pass pass = new LockStep(service, state, skipped, log).run();
       lock = pass.lock();
       if (lock.isEmpty()) {
-        return new Result(
-            state, plan, lock, pass.outcomes().values().stream().flatMap(List::stream).toList());
+        pass.outcomes().forEach(this::add);
+        return new Result(state, plan, lock, outcomes, failedOn);
       }
       plan = state.planFor(pass.request(), lock.get());
       state.planner().warnOfUnusedNames(request.build(), request.choice(), lock.get());
       for (SyncTarget target : plan.targets()) {
-        take(plan, target, pass.outcomes().getOrDefault(target.python().minor(), List.of()));
+        take(plan, target, pass.outcomes().getOrDefault(target.key(), List.of()));
       }
     }
     for (SyncTarget target : plan.targets()) {
-      // Only now is it known which wheels of earlier Pythons fit this one too.
+      // Only now is it known which wheels of earlier targets fit this one too.
       build(state.with(plan, made), target);
     }
-    return new Result(state, state.with(plan, made), lock, outcomes);
+    return new Result(state, state.with(plan, made), lock, outcomes, failedOn);
+  }
+
+  private void add(PythonTarget target, List<Outcome> fresh) {
+    outcomes.addAll(fresh);
+    Outcome.failures(fresh).stream()
+        .flatMap(failed -> failed.project().stream())
+        .forEach(name -> failedOn.putIfAbsent(name, target.platform()));
   }
 
   private void build(SyncPlan plan, SyncTarget target) throws InterruptedException {
@@ -89,7 +103,7 @@ final class BuildStep {
         .forEach(one -> given.put(one.release().orElseThrow(), one.wheel().orElseThrow().file()));
     NotBuilt leftOut = new NotBuilt(given, skipped).after(outcomes);
     if (!own.stream().allMatch(one -> leftOut.has(one.release().orElseThrow()))) {
-      log.on(new Event.Stage("building for Python " + target.python().minor()));
+      log.on(new Event.Stage("building for Python " + target.key()));
       BuildRequest build =
           new SyncPythons(plan.request(), state.planner()).request(List.of(target.python()));
       take(plan, target, service.runWithout(state.planner(), build, leftOut));
@@ -97,10 +111,9 @@ final class BuildStep {
   }
 
   private void take(SyncPlan plan, SyncTarget target, List<Outcome> fresh) {
-    List<SyncedWheel> wheels =
-        made.computeIfAbsent(target.python().minor(), _ -> new ArrayList<>());
+    List<SyncedWheel> wheels = made.computeIfAbsent(target.key(), _ -> new ArrayList<>());
+    add(target.key(), fresh);
     for (Outcome outcome : fresh) {
-      outcomes.add(outcome);
       switch (outcome) {
         case Outcome.Failed _ -> {}
         case Outcome.Published wheel ->
@@ -156,7 +169,7 @@ final class BuildStep {
     return known.isEmpty()
         ? state
             .before()
-            .flatMap(lock -> lock.find(target.lock().python()))
+            .flatMap(lock -> lock.find(target.key()))
             .filter(old -> old.pinsAlike(release, target.lock()))
             .isPresent()
         : known.contains(wheel.inputs().orElseThrow());

@@ -75,7 +75,7 @@ record EarlierSync(Optional<LockTargets> lock, ListedWheels listed, List<Require
               "",
               Table.text(LockFile.of(input), Table.LOCK_LIMIT, ""),
               request.lockFile().toAbsolutePath().resolveSibling(""));
-      return LockKind.of(lock).minors().equals(request.kind().minors())
+      return LockKind.of(lock).targets().equals(request.kind().targets())
           ? new EarlierSync(
               Optional.of(lock),
               ListedWheels.read(verified, input),
@@ -91,7 +91,7 @@ record EarlierSync(Optional<LockTargets> lock, ListedWheels listed, List<Require
   /// @param now the verified file of today
   boolean has(PlannedWheel planned, ListedWheels now) {
     BuildLock current = planned.target().lock();
-    Optional<BuildLock> old = lock.flatMap(all -> all.find(current.python()));
+    Optional<BuildLock> old = lock.flatMap(all -> all.find(current.target()));
     if (old.isEmpty() || planned.step() != PlannedWheel.Step.KEEP || planned.usesOwnTool()) {
       return false;
     }

@@ -11,6 +11,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.asaman.engine.event.Event;
 import org.asaman.engine.load.LoadResult;
+import org.asaman.engine.platform.Platform;
 import org.asaman.engine.run.Outcome;
 import org.asaman.formats.config.Config;
 import org.asaman.formats.config.ConfigReader;
@@ -32,6 +33,7 @@ final class FixSearch {
   private final SyncLog log;
   private final Map<ProjectName, List<BuildAdvice>> tried = new TreeMap<>();
   private final Map<ProjectName, Outcome.Failed> hopeless = new TreeMap<>();
+  private final Map<ProjectName, Platform> failedOn = new TreeMap<>();
 
   /// Builds with other settings.
   interface Attempts {
@@ -69,12 +71,13 @@ final class FixSearch {
     last.outcomes().stream()
         .filter(one -> !(one instanceof Outcome.Failed failed && failed.project().isPresent()))
         .forEach(outcomes::add);
-    return new BuildStep.Result(last.state(), last.plan(), last.lock(), outcomes);
+    return new BuildStep.Result(last.state(), last.plan(), last.lock(), outcomes, failedOn);
   }
 
   /// Outside a hermetic build, a wheel that does not load is only a warning. Advice that leads to
   /// one has failed all the same.
   private List<Outcome.Failed> failures(BuildStep.Result attempt) {
+    failedOn.putAll(attempt.failedOn());
     List<Outcome.Failed> all = new ArrayList<>(attempt.failures());
     for (Outcome outcome : attempt.outcomes()) {
       if (outcome instanceof Outcome.Wheel wheel

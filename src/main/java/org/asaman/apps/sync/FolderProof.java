@@ -263,7 +263,7 @@ public final class FolderProof {
       }
     }
     targets.synced.add(wheels);
-    pythons.addAll(request.kind().minors());
+    request.kind().targets().forEach(target -> pythons.add(target.toString()));
     lines.addAll(state.planner().files().buildable(request.input()));
     plan.files().stream()
         .filter(wheel -> request.wheels().equals(synced.folder()))
@@ -328,7 +328,7 @@ public final class FolderProof {
         wheel ->
             List.of(
                 wheel.wheel().map(SyncedWheel::file),
-                wheel.target().python().minor(),
+                wheel.target().key(),
                 wheel
                     .entry()
                     .map(entry ->

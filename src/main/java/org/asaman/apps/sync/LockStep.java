@@ -19,6 +19,7 @@ import org.asaman.engine.lockfile.PackageChoice;
 import org.asaman.engine.plan.LockPlan;
 import org.asaman.engine.plan.Planner;
 import org.asaman.engine.plan.RequirementsInput;
+import org.asaman.engine.platform.PythonTarget;
 import org.asaman.engine.run.NotBuilt;
 import org.asaman.engine.run.Outcome;
 import org.asaman.engine.service.BuildService;
@@ -36,9 +37,8 @@ record LockStep(BuildService service, SyncState state, Set<ProjectName> skipped,
   ///
   /// @param request has the full version of each Python that needs it
   /// @param lock empty if a package could not be pinned
-  /// @param outcomes by the minor version of their Python
   record Pass(
-      SyncRequest request, Optional<LockTargets> lock, Map<String, List<Outcome>> outcomes) {}
+      SyncRequest request, Optional<LockTargets> lock, Map<PythonTarget, List<Outcome>> outcomes) {}
 
   Pass run() throws InterruptedException {
     SyncRequest request = state.plan().request();
@@ -61,10 +61,10 @@ record LockStep(BuildService service, SyncState state, Set<ProjectName> skipped,
                         .toList()));
     SettingsUpdate.keep(exact, log);
     List<BuildLock> targets = new ArrayList<>();
-    Map<String, List<Outcome>> outcomes = new LinkedHashMap<>();
+    Map<PythonTarget, List<Outcome>> outcomes = new LinkedHashMap<>();
     for (LockPlan plan : plans) {
       LockedInterpreter python = LockedInterpreter.of(plan.unlocked().python());
-      log.on(new Event.Stage("building for Python " + python.minor()));
+      log.on(new Event.Stage("building for Python " + python.target()));
       // With tools from source, each build waits for a chain that only the whole lock describes.
       Optional<NotBuilt> leftOut =
           plan.fromSource()
@@ -73,7 +73,7 @@ record LockStep(BuildService service, SyncState state, Set<ProjectName> skipped,
                   leftOut(python, outcomes.values().stream().flatMap(List::stream).toList()));
       LockRun.Result result = service.lock(plan, request.choice(), leftOut, planner.listener());
       result.lock().ifPresent(targets::add);
-      outcomes.put(python.minor(), result.outcomes());
+      outcomes.put(python.target(), result.outcomes());
     }
     return new Pass(
         exact,
@@ -84,11 +84,11 @@ record LockStep(BuildService service, SyncState state, Set<ProjectName> skipped,
   /// Only the new lock shows whether a listed wheel can stay. So that is not built yet, unless the
   /// old lock rules it out.
   ///
-  /// @param earlier what the Pythons before this one gave
+  /// @param earlier what the targets before this one gave
   private NotBuilt leftOut(LockedInterpreter python, List<Outcome> earlier) {
     Set<Path> outdated =
         state.plan().wheels().stream()
-            .filter(one -> one.isMissing() && one.target().python().minor().equals(python.minor()))
+            .filter(one -> one.isMissing() && one.target().key().equals(python.target()))
             .flatMap(one -> one.wheel().stream())
             .map(SyncedWheel::file)
             .collect(Collectors.toSet());

@@ -4,13 +4,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
 import org.asaman.engine.index.Lazy;
 import org.asaman.engine.index.Once;
 import org.asaman.engine.index.SdistFinder;
+import org.asaman.formats.config.OnlyBinary;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.problem.SetupException;
-import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.RequirementLine;
 import org.asaman.formats.wheel.Tag;
 import org.asaman.formats.wheel.WheelName;
@@ -30,21 +31,24 @@ final class Offers {
     this.finder = new Lazy<>(() -> new SdistFinder(state.indexes().sdists()));
   }
 
-  private List<PlannedWheel> planned(ProjectName name) {
+  private List<PlannedWheel> planned(OnlyBinary name) {
     return plan.wheels().stream()
-        .filter(one -> one.line().project().equals(Optional.of(name)))
+        .filter(one ->
+            one.line()
+                .project()
+                .filter(project -> name.covers(project, one.target().key().platform().toString()))
+                .isPresent())
         .toList();
   }
 
   /// Whether the application has this package, and builds it from source.
-  boolean isBuilt(ProjectName name) {
+  boolean isBuilt(OnlyBinary name) {
     return planned(name).stream()
-        .anyMatch(one ->
-            !one.target().input().takesPublished(one.line(), plan.request().build().packages()));
+        .anyMatch(one -> !one.target().takesPublished(one.line(), plan.request()));
   }
 
   /// Whether `--only-binary` would work for a package, with each Python.
-  boolean fit(ProjectName name) {
+  boolean fit(OnlyBinary name) {
     return isBuilt(name)
         && planned(name).stream()
             .allMatch(one ->
@@ -54,7 +58,7 @@ final class Offers {
   }
 
   /// Whether the published wheels of a package are known, and a Python has none among them.
-  boolean lacksWheel(ProjectName name) {
+  boolean lacksWheel(OnlyBinary name) {
     return planned(name).stream()
         .anyMatch(one ->
             of(one.line())
@@ -64,24 +68,21 @@ final class Offers {
 
   /// Refuses a new name of `--only-binary` that has no wheel, before the settings keep it.
   void requireForNewNames() {
-    Set<ProjectName> stored = plan.request().source().stored().onlyBinary();
-    for (PlannedWheel one : plan.with(PlannedWheel.Step.PUBLISHED)) {
-      one.line()
-          .project()
-          .filter(name ->
-              plan.request().build().packages().onlyBinary().contains(name)
-                  && !stored.contains(name))
-          .filter(_ ->
-              of(one.line())
-                  .filter(all -> all.stream().noneMatch(one.target().python()::mayInstall))
-                  .isPresent())
-          .ifPresent(name -> {
-            throw new AsamanException(
-                new Problem.NotFound(
-                    "a wheel of " + one.subject() + " for Python " + one.target().python().minor(),
-                    "for " + plan.request().input(),
-                    "take " + name + " out of --only-binary"));
-          });
+    Set<OnlyBinary> fresh = new TreeSet<>(plan.request().build().packages().onlyBinary());
+    fresh.removeAll(plan.request().source().stored().onlyBinary());
+    for (OnlyBinary name : fresh) {
+      for (PlannedWheel one : planned(name)) {
+        if (one.step() == PlannedWheel.Step.PUBLISHED
+            && of(one.line())
+                .filter(all -> all.stream().noneMatch(one.target().python()::mayInstall))
+                .isPresent()) {
+          throw new AsamanException(
+              new Problem.NotFound(
+                  "a wheel of " + one.subject() + " for Python " + one.target().key(),
+                  "for " + plan.request().input(),
+                  "take " + name + " out of --only-binary"));
+        }
+      }
     }
   }
 
@@ -116,10 +117,10 @@ final class Offers {
   }
 
   /// The option that takes the published wheels of these packages, in parts that fit on a line.
-  static List<String> option(List<ProjectName> names) {
+  static List<String> option(List<OnlyBinary> names) {
     List<String> parts = new ArrayList<>();
-    for (ProjectName name : names) {
-      if (parts.isEmpty() || parts.getLast().length() + name.value().length() > LONGEST_OPTION) {
+    for (OnlyBinary name : names) {
+      if (parts.isEmpty() || parts.getLast().length() + name.toString().length() > LONGEST_OPTION) {
         parts.add("--only-binary " + name);
       } else {
         parts.add(parts.removeLast() + "," + name);

@@ -23,7 +23,7 @@ import org.asaman.formats.requirements.RequirementLine;
 import org.asaman.formats.wheel.WheelName;
 import org.asaman.proof.model.Dependency;
 
-/// What a line needs for one Python.
+/// What a line needs for one target.
 ///
 /// @param wheel the one to keep or, for another step, the nearest that the folder has
 record PlannedWheel(
@@ -31,7 +31,7 @@ record PlannedWheel(
 
   enum Step {
     KEEP,
-    /// The wheel of an earlier Python fits this one too.
+    /// The wheel of an earlier target fits this one too.
     SHARE,
     /// The published wheel is downloaded.
     PUBLISHED,

@@ -12,6 +12,7 @@ import java.util.Set;
 import org.asaman.engine.event.Event;
 import org.asaman.engine.event.Listener;
 import org.asaman.engine.lockfile.LockKind;
+import org.asaman.engine.platform.Platform;
 import org.asaman.engine.request.Settings;
 import org.asaman.engine.store.WholeFile;
 import org.asaman.engine.system.Repair;
@@ -56,6 +57,7 @@ record SettingsUpdate(Path file, TomlEdit edit) {
         "python",
         kind.pythons(),
         stated.map(LockKind::pythons).orElse(LockKind.usualPython(settings)));
+    set("platform", names(kind.platforms()), names(stated.orElse(LockKind.PLAIN).platforms()));
     set("groups", sorted(now.groups()), sorted(before.groups()));
     set("all-groups", now.allGroups(), before.allGroups());
     set("extras", sorted(now.extras()), sorted(before.extras()));
@@ -104,6 +106,10 @@ record SettingsUpdate(Path file, TomlEdit edit) {
     if (!wanted.equals(stated)) {
       edit.values().put(key, wanted);
     }
+  }
+
+  private static List<String> names(List<Platform> platforms) {
+    return platforms.stream().map(Platform::toString).toList();
   }
 
   private static List<String> sorted(Set<?> names) {

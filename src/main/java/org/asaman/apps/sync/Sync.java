@@ -24,6 +24,7 @@ import org.asaman.engine.output.RunMemory;
 import org.asaman.engine.plan.Planner;
 import org.asaman.engine.plan.ProjectPython;
 import org.asaman.engine.platform.Platform;
+import org.asaman.engine.platform.PythonTarget;
 import org.asaman.engine.request.BuildRequest;
 import org.asaman.engine.request.LockChoice;
 import org.asaman.engine.request.Settings;
@@ -72,7 +73,7 @@ public record Sync(
     watch(first.plan(), first.planner(), log.memory());
     refuseIf(
         first.plan().request().kind().hermetic()
-            && !Platform.PINNED.isThisMachine()
+            && !Platform.BUILDER.isThisMachine()
             && !first.plan().isComplete(),
         Platform.NOT_HERE,
         WantedWheels.elsewhere(first.plan().request().installer()));
@@ -97,9 +98,9 @@ public record Sync(
                 .summary();
     if (!request.choice().isUpgrade()) {
       log.finish(
-          summary(plan.targets(), wheels.stream().map(SyncedWheel::asKept).toList()) + installed);
+          summary(request.kind(), wheels.stream().map(SyncedWheel::asKept).toList()) + installed);
     }
-    return summary(plan.targets(), wheels) + installed;
+    return summary(request.kind(), wheels) + installed;
   }
 
   /// Writes the lock as soon as it is whole, and throws if a package failed.
@@ -138,7 +139,7 @@ public record Sync(
     }
     if (!built.failures().isEmpty()) {
       ahead.remember(built.outcomes());
-      throw new WayOn(request, offers).of(built.failures());
+      throw new WayOn(request, offers, built.failedOn()).of(built.failures());
     }
     return built;
   }
@@ -190,7 +191,8 @@ public record Sync(
         InstallerReader.beside(
                 project.input(),
                 service.environment(),
-                LockedInterpreter.hermetic("3.99").linuxMarkers())
+                LockedInterpreter.hermetic(new PythonTarget("3.99", Platform.BUILDER))
+                    .linuxMarkers())
             .state();
     return new RunMemory(
         service.store(),
@@ -242,7 +244,7 @@ public record Sync(
     }
   }
 
-  private static String summary(List<SyncTarget> targets, List<SyncedWheel> wheels) {
+  private static String summary(LockKind kind, List<SyncedWheel> wheels) {
     String counts =
         wheels.stream()
             .collect(Collectors.groupingBy(SyncedWheel::how, TreeMap::new, Collectors.counting()))
@@ -259,7 +261,7 @@ public record Sync(
             .collect(Collectors.joining(", "));
     return Wording.count(wheels.size(), "wheel")
         + " for Python "
-        + targets.stream().map(one -> one.lock().python()).collect(Collectors.joining(", "))
+        + kind.targetsText(", ")
         + (counts.isEmpty() ? "" : ": " + counts)
         + (published.isEmpty() ? "" : " (as published: " + published + ")");
   }

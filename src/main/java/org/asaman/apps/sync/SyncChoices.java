@@ -18,6 +18,7 @@ import org.asaman.engine.plan.Planner;
 import org.asaman.engine.python.PythonRequest;
 import org.asaman.engine.toolchain.BuildRules;
 import org.asaman.formats.config.Config;
+import org.asaman.formats.config.OnlyBinary;
 import org.asaman.formats.config.SyncTable;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.requirements.ProjectName;
@@ -46,6 +47,9 @@ record SyncChoices(SyncRequest request, Planner planner, SyncPythons pythons) {
         // As in a CI matrix, --python only chooses for the environment.
         kind = kind.withPythons(had.pythons());
       }
+      if (request.locked() && had.platforms().containsAll(kind.platforms())) {
+        kind = kind.withPlatforms(had.platforms());
+      }
       check(kind.minors(), environment);
     }
     SyncProject source = request.source();
@@ -71,7 +75,7 @@ record SyncChoices(SyncRequest request, Planner planner, SyncPythons pythons) {
             .summary()
             .get()
             .kind()
-            .orElse(new LockKind(List.of(), true, BuildRules.NEWEST, false));
+            .orElse(new LockKind(List.of(), List.of(), true, BuildRules.NEWEST, false));
     return switch (request.source().basis()) {
       case SETTINGS -> request.build().packages().stated().orElseThrow().kind();
       case LOST -> locked.withPythons(List.of());
@@ -81,18 +85,18 @@ record SyncChoices(SyncRequest request, Planner planner, SyncPythons pythons) {
 
   /// Drops each name of `--only-binary` that the input lacks. In the settings, that is left to the
   /// user.
-  private Set<ProjectName> published() {
+  private Set<OnlyBinary> published() {
     Config settings = request.source().settings();
-    Set<ProjectName> stated =
+    Set<OnlyBinary> stated =
         settings.tableOf(request.input()).map(SyncTable::onlyBinary).orElse(Set.of());
     Set<ProjectName> known =
         planner.files().parsed(request.input()).all().stream()
             .flatMap(line -> line.project().stream())
             .collect(Collectors.toSet());
-    Set<ProjectName> names = new TreeSet<>(request.build().packages().onlyBinary());
-    names.removeIf(name -> settings.onlyBinary().contains(name) && !stated.contains(name));
+    Set<OnlyBinary> names = new TreeSet<>(request.build().packages().onlyBinary());
+    names.removeIf(name -> settings.onlyBinary().contains(name.name()) && !stated.contains(name));
     names.stream()
-        .filter(name -> !known.contains(name))
+        .filter(name -> !known.contains(name.name()))
         .forEach(name ->
             planner
                 .listener()
@@ -101,7 +105,7 @@ record SyncChoices(SyncRequest request, Planner planner, SyncPythons pythons) {
                         stated.contains(name)
                             ? request.input()
                                 + " has no "
-                                + name
+                                + name.name()
                                 + "; take it out of only-binary in "
                                 + request.source().ofRoot().file()
                             : "--only-binary "
@@ -109,7 +113,7 @@ record SyncChoices(SyncRequest request, Planner planner, SyncPythons pythons) {
                                 + " is dropped: "
                                 + request.input()
                                 + " has no such package")));
-    names.removeIf(name -> !known.contains(name) && !stated.contains(name));
+    names.removeIf(name -> !known.contains(name.name()) && !stated.contains(name));
     return names;
   }
 

@@ -17,10 +17,12 @@ import org.asaman.apps.generate.VerifiedFile;
 import org.asaman.apps.generate.VerifiedFileCheck;
 import org.asaman.apps.generate.WheelNote;
 import org.asaman.engine.lockfile.BuildLock;
+import org.asaman.engine.lockfile.LockTargets;
 import org.asaman.engine.lockfile.PackageChoice;
 import org.asaman.engine.output.WheelFolder;
 import org.asaman.engine.plan.InputFiles;
 import org.asaman.engine.plan.LockStatus;
+import org.asaman.engine.platform.PythonTarget;
 import org.asaman.engine.python.Interpreter;
 import org.asaman.engine.records.ExpectedInputs;
 import org.asaman.engine.records.RecordedWheel;
@@ -29,10 +31,12 @@ import org.asaman.engine.request.Settings;
 import org.asaman.engine.system.Repair;
 import org.asaman.formats.buildrecord.BuildRecord;
 import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.Problem;
 import org.asaman.formats.problem.Wording;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.RequirementLine;
+import org.asaman.formats.wheel.WheelName;
 
 /// What the reviewed files ask for, compared with the generated ones. Making it downloads and
 /// writes nothing. `asaman sync` applies it, `--locked` refuses to, `--dry-run` prints it, and
@@ -45,15 +49,14 @@ record SyncPlan(
     List<LockStatus.Difference> lock,
     List<PlannedWheel> wheels) {
 
-  /// @param made the wheels that this run has built or fetched so far, by the minor version of
-  ///   their Python
+  /// @param made the wheels that this run has built or fetched so far, by their target
   static SyncPlan of(
       SyncRequest request,
       List<SyncTarget> targets,
       InputFiles.Lock lock,
       ListedWheels listed,
       PresentWheels present,
-      Map<String, List<SyncedWheel>> made) {
+      Map<PythonTarget, List<SyncedWheel>> made) {
     SyncPlan plan =
         new SyncPlan(request, targets, differences(request, targets, lock), new ArrayList<>());
     Map<Release, List<SyncedWheel>> offers =
@@ -62,7 +65,7 @@ record SyncPlan(
     for (SyncTarget target : targets) {
       List<PlannedWheel> earlier = List.copyOf(plan.wheels);
       for (RequirementLine line : target.input().lines()) {
-        boolean published = target.input().takesPublished(line, request.build().packages());
+        boolean published = target.takesPublished(line, request);
         PlannedWheel open =
             new PlannedWheel(
                 target,
@@ -74,7 +77,7 @@ record SyncPlan(
                 .map(release ->
                     shared(open, earlier)
                         .or(() ->
-                            made.getOrDefault(target.python().minor(), List.of()).stream()
+                            made.getOrDefault(target.key(), List.of()).stream()
                                 .filter(wheel -> wheel.name().release().isBuildOf(release))
                                 .findFirst()
                                 .map(
@@ -91,7 +94,25 @@ record SyncPlan(
                 .orElse(open));
       }
     }
+    plan.wheels.forEach(plan::requireOnlyWherePublished);
     return plan;
+  }
+
+  /// All wheels share one folder, so an installer could take a published one where it was not
+  /// chosen.
+  private void requireOnlyWherePublished(PlannedWheel taken) {
+    Optional<WheelName> name = taken.published().map(file -> WheelName.parse(file.filename()));
+    for (SyncTarget other : targets) {
+      if (name.filter(other.python()::mayInstall).isPresent()
+          && !other.takesPublished(taken.line(), request)) {
+        throw new AsamanException(
+            new Problem.Usage(
+                "the published " + name.get().fileName() + " also fits " + other.key().platform(),
+                "take it on every platform with --only-binary "
+                    + name.get().name()
+                    + ", or on none"));
+      }
+    }
   }
 
   private static List<LockStatus.Difference> differences(
@@ -128,7 +149,7 @@ record SyncPlan(
     return List.copyOf(found);
   }
 
-  /// The wheel of an earlier Python comes first, so that every machine lets the same Python build
+  /// The wheel of an earlier target comes first, so that every machine lets the same target build
   /// it.
   private static Optional<PlannedWheel> shared(PlannedWheel open, List<PlannedWheel> earlier) {
     Optional<ProjectName> name = open.line().project();
@@ -236,11 +257,8 @@ record SyncPlan(
   }
 
   BuildLock lockFor(Interpreter python) {
-    return targets.stream()
-        .map(SyncTarget::lock)
-        .filter(one -> one.python().equals(python.minorVersion()))
-        .findFirst()
-        .orElseThrow();
+    return new LockTargets(targets.stream().map(SyncTarget::lock).toList())
+        .nearest(python.target());
   }
 
   /// Whether it needs neither a new lock nor a new wheel.

@@ -53,7 +53,7 @@ record SyncPythons(SyncRequest request, Planner planner) {
   BuildRequest request(List<LockedInterpreter> pythons) {
     BuildRequest build = request.build();
     if (request.kind().hermetic()) {
-      return build.withPythons(pythons.stream().map(LockedInterpreter::minor).toList());
+      return build.withTargets(pythons.stream().map(LockedInterpreter::target).toList());
     }
     return build.pythons().isEmpty() && build.root().isEmpty()
         ? build.withPython(installed(pythons, "").executable())
@@ -80,7 +80,7 @@ record SyncPythons(SyncRequest request, Planner planner) {
           environment.folder(), "has lost its Python", "delete it, and run asaman sync again");
     }
     Interpreter python = probe(RealPath.of(environment.python()));
-    List<String> minors = pythons.stream().map(LockedInterpreter::minor).toList();
+    List<String> minors = pythons.stream().map(LockedInterpreter::minor).distinct().toList();
     if (!minors.contains(python.minorVersion())) {
       throw AsamanException.badFile(
           environment.folder(),
@@ -110,7 +110,7 @@ record SyncPythons(SyncRequest request, Planner planner) {
 
   /// uv would replace an environment that contradicts `.python-version`, so that comes first.
   private Interpreter installed(List<LockedInterpreter> pythons, String otherwise) {
-    List<String> minors = pythons.stream().map(LockedInterpreter::minor).toList();
+    List<String> minors = pythons.stream().map(LockedInterpreter::minor).distinct().toList();
     List<String> versions =
         Stream.concat(
                 asked()

@@ -17,10 +17,10 @@ import org.asaman.engine.request.LockChoice;
 import org.asaman.engine.request.Settings;
 import org.asaman.engine.service.BuildService;
 import org.asaman.engine.system.Repair;
+import org.asaman.formats.config.OnlyBinary;
 import org.asaman.formats.otherlocks.InstallPart;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
-import org.asaman.formats.requirements.ProjectName;
 
 /// What the user asks of `asaman sync`.
 ///
@@ -69,7 +69,7 @@ public record SyncRequest(
   /// The same for this kind of lock.
   ///
   /// @param stated false for a project whose choices stay in its lock
-  SyncRequest with(LockKind chosen, Set<ProjectName> published, boolean stated) {
+  SyncRequest with(LockKind chosen, Set<OnlyBinary> published, boolean stated) {
     Settings settings = build.settings();
     PackageChoice packages =
         new PackageChoice(

@@ -17,6 +17,7 @@ import org.asaman.engine.plan.Indexes;
 import org.asaman.engine.plan.InputFiles;
 import org.asaman.engine.plan.LockStatus;
 import org.asaman.engine.plan.Planner;
+import org.asaman.engine.platform.PythonTarget;
 import org.asaman.engine.service.BuildService;
 import org.asaman.formats.otherlocks.InputReader;
 import org.asaman.formats.otherlocks.LockDrift;
@@ -131,8 +132,8 @@ record SyncState(
     return next;
   }
 
-  /// The same plan with the wheels that this run has made, by the minor version of their Python.
-  SyncPlan with(SyncPlan now, Map<String, List<SyncedWheel>> made) {
+  /// The same plan with the wheels that this run has made.
+  SyncPlan with(SyncPlan now, Map<PythonTarget, List<SyncedWheel>> made) {
     return SyncPlan.of(
         now.request(),
         now.targets(),

@@ -13,13 +13,16 @@ import org.asaman.engine.plan.InputFiles;
 import org.asaman.engine.plan.LockStatus;
 import org.asaman.engine.plan.OutputInputs;
 import org.asaman.engine.plan.RequirementsInput;
+import org.asaman.engine.platform.Platform;
+import org.asaman.engine.platform.PythonTarget;
 import org.asaman.engine.python.Interpreter;
 import org.asaman.formats.config.SyncTable;
 import org.asaman.formats.requirements.RequirementLine;
 import org.asaman.formats.requirements.SpecifierSet;
 import org.asaman.formats.requirements.Version;
 
-/// Selects the lines for each Python. The version that a lock claims has no say in that.
+/// Selects the lines for each Python on each platform. The version that a lock claims has no say in
+/// that.
 ///
 /// @param machine the implementation and platform, for a lock that is not hermetic
 /// @param here gives the markers of another system than Linux
@@ -29,9 +32,11 @@ record SyncTargets(
 
   List<SyncTarget> of(SyncRequest request) {
     Optional<LockTargets> lock = files.lockOf(request.input()).readable();
-    return request.kind().pythons().stream()
-        .map(version -> {
-          LockedInterpreter python = interpreter(request, version);
+    return request.kind().platforms().stream()
+        .flatMap(platform ->
+            request.kind().pythons().stream()
+                .map(version -> interpreter(request, version, platform)))
+        .map(python -> {
           RequirementsInput input = select(request, python);
           return new SyncTarget(
               python,
@@ -57,7 +62,12 @@ record SyncTargets(
                         .filter(python ->
                             !select(request, python)
                                 .lines()
-                                .equals(select(request, interpreter(request, version)).lines()))
+                                .equals(
+                                    select(
+                                            request,
+                                            interpreter(
+                                                request, version, python.target().platform()))
+                                        .lines()))
                         .map(LockedInterpreter::version)
                         .findFirst()
                         .orElse(version))
@@ -69,9 +79,11 @@ record SyncTargets(
   }
 
   /// A minor version stands for its newest release that the project allows.
-  private LockedInterpreter interpreter(SyncRequest request, String version) {
+  private LockedInterpreter interpreter(SyncRequest request, String version, Platform platform) {
     LockedInterpreter system =
-        request.kind().hermetic() ? LockedInterpreter.hermetic(version) : machine.get();
+        request.kind().hermetic()
+            ? LockedInterpreter.hermetic(new PythonTarget(version, platform))
+            : machine.get();
     SpecifierSet required = files.parsed(request.input()).requiresPython().orElse(SpecifierSet.ANY);
     String full =
         version.equals(LockedInterpreter.minor(version))

@@ -12,6 +12,7 @@ import org.asaman.engine.event.Listener;
 import org.asaman.engine.index.Lazy;
 import org.asaman.engine.output.WheelFolder;
 import org.asaman.engine.plan.Indexes;
+import org.asaman.engine.platform.PythonTarget;
 import org.asaman.engine.process.Parallel;
 import org.asaman.engine.process.ValueOrProblem;
 import org.asaman.engine.python.Interpreter;
@@ -32,7 +33,7 @@ final class UnrecordedWheels {
   private final EarlierSync earlier;
   private final Listener listener;
   private final Lazy<Indexes> indexes;
-  private final Map<String, List<SyncedWheel>> made = new HashMap<>();
+  private final Map<PythonTarget, List<SyncedWheel>> made = new HashMap<>();
   private final Map<Release, Problem> problems = new HashMap<>();
 
   UnrecordedWheels(BuildService service, SyncState found, EarlierSync earlier, Listener listener) {
@@ -109,7 +110,7 @@ final class UnrecordedWheels {
   /// Gives the plan with the new wheels. One that the folder has stays in it, with the new record.
   SyncPlan complete(Lazy<List<Interpreter>> pythons) throws InterruptedException {
     for (SyncTarget target : state.plan().targets()) {
-      // Only now is it known which wheels of earlier Pythons fit this one too.
+      // Only now is it known which wheels of earlier targets fit this one too.
       List<PlannedWheel> open = plan().of(target).stream().filter(this::needsBuild).toList();
       List<PlannedWheel> published =
           open.stream().filter(one -> one.published().isPresent()).toList();
@@ -165,8 +166,7 @@ final class UnrecordedWheels {
       results
           .get(i)
           .value()
-          .ifPresent(
-              made.computeIfAbsent(one.target().python().minor(), _ -> new ArrayList<>())::add);
+          .ifPresent(made.computeIfAbsent(one.target().key(), _ -> new ArrayList<>())::add);
       results
           .get(i)
           .problem()

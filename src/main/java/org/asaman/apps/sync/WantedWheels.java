@@ -21,6 +21,7 @@ import org.asaman.engine.lockfile.LockedInterpreter;
 import org.asaman.engine.lockfile.LockedPackage;
 import org.asaman.engine.platform.Platform;
 import org.asaman.engine.python.Interpreter;
+import org.asaman.formats.config.OnlyBinary;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Wording;
 import org.asaman.formats.project.DirectUrl;
@@ -92,7 +93,7 @@ record WantedWheels(Map<ProjectName, Wanted> all) {
                 python.libc().isEmpty() ? "" : " with " + python.libc()),
         python.platform().equals(lock.interpreter().platform())
             ? onThisPlatform(missing, lock, python)
-            : elsewhere(tool));
+            : onOtherPlatform(lock, python, tool));
     return new WantedWheels(all);
   }
 
@@ -104,8 +105,24 @@ record WantedWheels(Map<ProjectName, Wanted> all) {
         ? "they need a newer system, so take the published wheels with "
             + String.join(
                 " ",
-                Offers.option(missing.stream().flatMap(line -> line.project().stream()).toList()))
+                Offers.option(
+                    missing.stream()
+                        .flatMap(line -> line.project().stream())
+                        .map(OnlyBinary::of)
+                        .toList()))
         : "make it with a newer Python, on a system with glibc 2.28 or later";
+  }
+
+  private static String onOtherPlatform(BuildLock lock, Interpreter python, Installer tool) {
+    Optional<Platform> here = Platform.find(python.platform());
+    if (lock.hermetic().isEmpty() || here.isEmpty()) {
+      return elsewhere(tool);
+    }
+    String add =
+        "run asaman sync --platform " + lock.target().platform() + " --platform " + here.get();
+    return here.get() == Platform.BUILDER
+        ? "add --no-install, or " + add
+        : "use " + tool.installCommand() + " here, or " + add + " on x86-64 Linux";
   }
 
   /// The advice for a system that the team has no wheels for.

@@ -7,7 +7,10 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import org.asaman.engine.cross.BuildMethod;
+import org.asaman.engine.platform.Platform;
 import org.asaman.engine.run.Outcome;
+import org.asaman.formats.config.OnlyBinary;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.BuildAdvice;
 import org.asaman.formats.problem.Printable;
@@ -16,7 +19,9 @@ import org.asaman.formats.problem.Wording;
 import org.asaman.formats.requirements.ProjectName;
 
 /// How a failed run ends: a line for each failure, and one command that helps.
-record WayOn(SyncRequest request, Offers offers) {
+///
+/// @param failedOn the first platform on which each package failed
+record WayOn(SyncRequest request, Offers offers, Map<ProjectName, Platform> failedOn) {
   private static final int LONGEST_CAUSE = 100;
   private static final String FIX = "--fix";
 
@@ -25,18 +30,20 @@ record WayOn(SyncRequest request, Offers offers) {
     all.forEach(failed -> failures.putIfAbsent(failed.subject(), failed));
     List<Problem> problems = all.stream().map(Outcome.Failed::problem).distinct().toList();
     List<String> brief = new ArrayList<>();
-    Set<ProjectName> published = new TreeSet<>();
+    Set<OnlyBinary> published = new TreeSet<>();
     boolean fix = false;
     boolean again = false;
     for (Outcome.Failed failed : failures.values()) {
       Optional<BuildAdvice> advice =
           FixSearch.adviceFor(failed).filter(_ -> request.mode() != SyncRequest.Mode.FIX);
-      boolean unbuildable =
-          advice.isEmpty()
-              && isOfSource(failed.problem())
-              && failed.project().filter(offers::isBuilt).isPresent();
-      Optional<ProjectName> taken =
-          failed.project().filter(name -> unbuildable && offers.fit(name));
+      Optional<OnlyBinary> unbuildable =
+          failed
+              .project()
+              .filter(_ -> advice.isEmpty() && isOfSource(failed.problem()))
+              .map(name ->
+                  BuildMethod.of(failedOn.getOrDefault(name, Platform.BUILDER)).onlyBinary(name))
+              .filter(offers::isBuilt);
+      Optional<OnlyBinary> taken = unbuildable.filter(offers::fit);
       taken.ifPresent(published::add);
       fix |= advice.isPresent();
       again |=
@@ -46,7 +53,7 @@ record WayOn(SyncRequest request, Offers offers) {
           failed.subject()
               + ": "
               + advice.map(BuildAdvice::reason).orElseGet(() -> cause(failed))
-              + (unbuildable && failed.project().filter(offers::lacksWheel).isPresent()
+              + (unbuildable.filter(offers::lacksWheel).isPresent()
                   ? "; no published wheel fits"
                   : ""));
     }

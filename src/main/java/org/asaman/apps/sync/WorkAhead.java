@@ -13,6 +13,7 @@ import org.asaman.engine.process.Parallel;
 import org.asaman.engine.run.Outcome;
 import org.asaman.engine.store.Resource;
 import org.asaman.engine.store.Store;
+import org.asaman.formats.config.OnlyBinary;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.Wording;
 import org.asaman.formats.requirements.ProjectName;
@@ -97,8 +98,7 @@ final class WorkAhead implements Listener {
   }
 
   private static Digest finished(PlannedWheel wheel) {
-    return Digest.ofUtf8(
-        "long build 1\n" + wheel.subject() + "\n" + wheel.target().python().minor());
+    return Digest.ofUtf8("long build 1\n" + wheel.subject() + "\n" + wheel.target().key());
   }
 
   /// Names each other build that turns out to be long.
@@ -117,7 +117,10 @@ final class WorkAhead implements Listener {
     // With --locked, the user has no say in the settings.
     List<String> option =
         Offers.option(
-            names.stream().filter(name -> !plan.request().locked() && offers.fit(name)).toList());
+            names.stream()
+                .map(OnlyBinary::of)
+                .filter(name -> !plan.request().locked() && offers.fit(name))
+                .toList());
     shown.on(
         new Event.Note(
             "compiling "

@@ -76,7 +76,7 @@ public final class BuildTools {
           new RequirementSource.Locked(
               sourceTools.locked(
                   source,
-                  LockedTools.of(source, pins, system.python()),
+                  LockedTools.of(source, pins, system.toolPython()),
                   pins.pinFile(),
                   pins.lock(),
                   installer),

@@ -47,6 +47,15 @@ public record WheelBuilder(
     return build(source, tools.of(plan, source), Repair.NONE);
   }
 
+  /// The same wheel, if another build can use it.
+  public BuiltWheel asTool(BuiltWheel wheel) {
+    Optional<String> fault = system.method().faultAsTool(WheelName.parse(wheel.fileName()));
+    if (fault.isPresent()) {
+      throw logs.wrongPlatform(wheel.source(), fault.get());
+    }
+    return wheel;
+  }
+
   /// Builds while no other run builds this source.
   public BuiltWheel buildAlone(SourcePackage source, RequirementSource requirements, Repair repair)
       throws InterruptedException {
@@ -69,6 +78,14 @@ public record WheelBuilder(
     CanonicalForms.Form form = forms.of(source, built);
     if (OperatingSystem.isWindows() && !form.pure()) {
       throw BuildLogs.nativeCode(source);
+    }
+    Optional<String> fault =
+        system
+            .method()
+            .fault(
+                WheelName.parse(form.fileName()), host.store().path(form.digest()), form.copied());
+    if (fault.isPresent()) {
+      throw logs.wrongPlatform(source, fault.get());
     }
     Action action = frontend.remember(attempt, form.pure());
     Finished finished = finish(source, built, form, repair, BuildVariant.NONE, false);

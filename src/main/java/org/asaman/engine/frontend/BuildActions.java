@@ -119,7 +119,7 @@ public final class BuildActions {
             : interpreter.executable().toString();
     Command command =
         new Command(
-            List.of(python, script),
+            system.method().command(List.of(python, script)),
             interpreter.libraryPath().addTo(fixed.environment(source, variant)),
             work,
             List.of(OUTPUT));

@@ -8,8 +8,10 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Supplier;
+import org.asaman.engine.cross.BuildMethod;
 import org.asaman.engine.exec.ActionResult;
 import org.asaman.engine.fetch.SourcePackage;
+import org.asaman.engine.index.SdistFinder;
 import org.asaman.engine.platform.SystemPackages;
 import org.asaman.engine.process.OperatingSystem;
 import org.asaman.engine.store.Store;
@@ -27,7 +29,8 @@ public record BuildLogs(
     Store store,
     Supplier<SystemPackages> system,
     boolean isolation,
-    Supplier<Map<ProjectName, SpecifierSet>> locked) {
+    Supplier<Map<ProjectName, SpecifierSet>> locked,
+    BuildMethod method) {
 
   /// What a build says, as text.
   public String text(ActionResult result) {
@@ -73,11 +76,25 @@ public record BuildLogs(
     return new AsamanException(
         new Problem.BuildFailed(
             source.subject(),
-            what,
+            method.failure(what),
             explanation.lines(),
             keep(source, result).toString(),
             explanation.hint().text(),
             explanation.hint().advice()));
+  }
+
+  /// A build that ended well, and gave a wheel for another platform.
+  public AsamanException wrongPlatform(SourcePackage source, String what) {
+    return new AsamanException(
+        new Problem.BuildFailed(
+            source.subject(), method.failure(what), List.of(), "", wayAround(source)));
+  }
+
+  /// The advice for a package that gives no wheel that works.
+  public String wayAround(SourcePackage source) {
+    return source.isOwnProject()
+        ? "correct its build"
+        : SdistFinder.takeWheel(method.onlyBinary(source.name()).toString());
   }
 
   public static AsamanException nativeCode(SourcePackage source) {

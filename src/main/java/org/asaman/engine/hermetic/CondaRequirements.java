@@ -59,7 +59,7 @@ record CondaRequirements(SourcePackage source, SourceNeeds needs, Map<String, St
       all.add(spec.requirement(Component.RUST));
     }
     if (needs.hasFortran()) {
-      all.add(Platform.PINNED.condaPackage("gfortran_impl"));
+      all.add(Platform.BUILDER.condaPackage("gfortran_impl"));
     }
     return all;
   }

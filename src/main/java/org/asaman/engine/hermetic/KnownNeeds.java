@@ -16,7 +16,7 @@ enum KnownNeeds {
 
   private static final List<List<String>> ROWS =
       Resource.text(KnownNeeds.class, "needs.tsv")
-          .replace("PLATFORM", Platform.PINNED.condaFolder())
+          .replace("PLATFORM", Platform.BUILDER.condaFolder())
           .lines()
           .filter(line -> !line.startsWith("#"))
           .map(line -> List.of(line.split("\t", -1)))

@@ -97,11 +97,10 @@ public record PinChooser(
     for (int round = 0; round < MOST_ROUNDS; round++) {
       Solution solution = solve(source, requests);
       if (libraries.isEmpty()) {
-        return solution.toolchain();
+        return new PinnedToolchain(shared.spec(), solution.packages());
       }
       PinnedToolchain pinned =
-          withoutReplaced(
-              shared.with(new PackagePins(solution.toolchain().packages(), List.of())), requests);
+          withoutReplaced(shared.with(new PackagePins(solution.packages(), List.of())), requests);
       PinnedLibraries found = new PinnedLibraries(channel.contents(pinned));
       Optional<PinnedLibraries.Clash> clash = found.clash();
       if (clash.isPresent()) {

@@ -113,7 +113,8 @@ public record LoadAction(Store store, TargetSystem system, BuildActions actions)
     request.put(
         "system-libraries",
         Stream.concat(wheel.leftToSystem().stream(), OF_SYSTEM.stream()).toList());
-
+    request.put("python", system.method().loadingPython());
+    request.put("emulator", system.method().emulator());
     request.put("seconds", IMPORT_LIMIT.toSeconds());
     String work = BuildVariables.workingDirectory(wheel.release(), BuildVariant.NONE);
     Tree root = new Tree();
@@ -131,7 +132,9 @@ public record LoadAction(Store store, TargetSystem system, BuildActions actions)
         .forEach((name, file) -> root.file(work + "/dependencies/" + name, file, false));
     Command command =
         new Command(
-            List.of(system.python().binary().toString(), "-I", "-B", "load.py"),
+            system
+                .method()
+                .command(List.of(system.python().binary().toString(), "-I", "-B", "load.py")),
             system
                 .python()
                 .libraryPath()

@@ -97,7 +97,12 @@ public record LoadTest(
             fails,
             Optional.of(
                 new Problem.BuildFailed(
-                    source.subject(), what, List.of(), answer.log(), hint.text(), hint.advice())));
+                    source.subject(),
+                    system.method().failure(what),
+                    List.of(),
+                    answer.log(),
+                    hint.text(),
+                    hint.advice())));
       }
 
       listener.on(
@@ -298,9 +303,7 @@ public record LoadTest(
   }
 
   private String byHand(LoadFinding fault, SourcePackage source) {
-    String published =
-        source.isOwnProject() ? "correct its build" : SdistFinder.takeWheel(source.name().value());
-
+    String published = logs.wayAround(source);
     String leave = "system-libraries = " + TomlText.array(List.of(fault.what()));
     return switch (fault.kind()) {
       case EMBEDS_PYTHON ->

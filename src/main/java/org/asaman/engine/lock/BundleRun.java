@@ -127,7 +127,7 @@ public final class BundleRun {
         .forEach(pins ->
             plan.system()
                 .downloads(pins)
-                .forEach((name, digest) -> add("toolchain", name, digest)));
+                .forEach((digest, name) -> add("toolchain", name, digest)));
     if (plan.system().bundlesLibraries()) {
       repairTools.wheels().forEach(wheel -> add("wheels", wheel.fileName(), wheel.digest()));
     }

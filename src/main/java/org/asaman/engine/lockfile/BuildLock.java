@@ -18,6 +18,8 @@ import org.asaman.engine.environment.AsOf;
 import org.asaman.engine.environment.BuildPin;
 import org.asaman.engine.environment.ToolWheel;
 import org.asaman.engine.index.DistributionFile;
+import org.asaman.engine.platform.Platform;
+import org.asaman.engine.platform.PythonTarget;
 import org.asaman.engine.python.Interpreter;
 import org.asaman.engine.toolchain.BuildRules;
 import org.asaman.engine.toolchain.PinnedToolchain;
@@ -27,7 +29,7 @@ import org.asaman.formats.requirements.RequirementLine;
 import org.asaman.formats.requirements.Target;
 import org.asaman.formats.wheel.WheelName;
 
-/// All inputs of the builds of one requirements file, for one Python.
+/// All inputs of the builds of one requirements file, for one Python on one platform.
 ///
 /// @param fromSource whether every build requirement has a package of its own, to be built from its
 ///   sdist
@@ -154,6 +156,17 @@ public record BuildLock(
   /// The minor version of its Python.
   public String python() {
     return interpreter.minor();
+  }
+
+  public PythonTarget target() {
+    return interpreter.target();
+  }
+
+  /// The Python that runs its build tools.
+  LockedInterpreter toolPython() {
+    return hermetic().isEmpty()
+        ? interpreter
+        : LockedInterpreter.hermetic(new PythonTarget(python(), Platform.BUILDER));
   }
 
   /// The releases that it builds or takes as published, without build tools.

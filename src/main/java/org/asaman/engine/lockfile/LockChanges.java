@@ -10,6 +10,7 @@ import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.asaman.engine.fetch.SourcePackage;
@@ -40,16 +41,23 @@ public record LockChanges(Set<Release> removed, Set<Release> added, Map<Pin, Use
     LockChanges changes =
         new LockChanges(before, added, new TreeMap<>(Comparator.comparing(Pin::toString)));
     for (BuildLock target : now.all()) {
-      old.flatMap(lock -> lock.find(target.python()))
+      old.flatMap(lock -> lock.find(target.target()))
           .ifPresent(earlier -> changes.compare(earlier, target));
     }
-    old.map(LockTargets::pythons)
-        .filter(pythons -> !pythons.equals(now.pythons()))
-        .ifPresent(pythons ->
-            changes.pins.put(
-                new Pin("Python", String.join(", ", pythons), String.join(", ", now.pythons())),
-                new Users(new TreeSet<>(), false)));
+    old.map(LockKind::of)
+        .ifPresent(kind -> {
+          changes.compare("Python", kind.pythons(), LockKind.of(now).pythons());
+          changes.compare("platform", kind.platforms(), LockKind.of(now).platforms());
+        });
     return changes;
+  }
+
+  private void compare(String name, List<?> old, List<?> now) {
+    Function<List<?>, String> text =
+        all -> all.stream().map(Object::toString).collect(Collectors.joining(", "));
+    if (!old.equals(now)) {
+      pins.put(new Pin(name, text.apply(old), text.apply(now)), new Users(new TreeSet<>(), false));
+    }
   }
 
   private static Set<Release> releases(LockTargets lock) {
@@ -109,7 +117,8 @@ public record LockChanges(Set<Release> removed, Set<Release> added, Map<Pin, Use
   private static Map<String, String> builds(Optional<PinnedToolchain> toolchain) {
     return toolchain.stream()
         .flatMap(all -> all.packages().stream())
-        .collect(Collectors.toMap(CondaPackage::name, CondaPackage::build, (first, _) -> first));
+        .collect(
+            Collectors.toMap(CondaPackage::fullName, CondaPackage::build, (first, _) -> first));
   }
 
   private static List<Pin> differences(Map<String, String> old, Map<String, String> now) {

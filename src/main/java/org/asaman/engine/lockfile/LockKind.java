@@ -4,7 +4,10 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.asaman.engine.platform.Platform;
+import org.asaman.engine.platform.PythonTarget;
 import org.asaman.engine.toolchain.BuildRules;
 import org.asaman.formats.config.Config;
 import org.asaman.formats.config.SyncTable;
@@ -14,17 +17,33 @@ import org.asaman.formats.requirements.Version;
 /// The choices that hold for a whole lock.
 ///
 /// @param pythons their versions, in the order in which they build; empty while none is chosen
+/// @param platforms those of a hermetic lock. The builder's comes first, so that another changes no
+///   wheel
 /// @param fromSource whether build tools are built from source
 public record LockKind(
-    List<String> pythons, boolean hermetic, BuildRules rules, boolean fromSource) {
+    List<String> pythons,
+    List<Platform> platforms,
+    boolean hermetic,
+    BuildRules rules,
+    boolean fromSource) {
   /// That of `asaman lock` without options.
-  public static final LockKind PLAIN = new LockKind(List.of(), false, BuildRules.FIRST, false);
+  public static final LockKind PLAIN =
+      new LockKind(List.of(), List.of(), false, BuildRules.FIRST, false);
+
+  public LockKind {
+    platforms =
+        hermetic && !platforms.isEmpty()
+            ? platforms.stream().distinct().sorted().toList()
+            : List.of(Platform.BUILDER);
+  }
 
   public static LockKind of(LockTargets lock) {
     return new LockKind(
         lock.all().stream()
             .map(one -> one.hermetic().map(pinned -> pinned.spec().python()).orElse(one.python()))
+            .distinct()
             .toList(),
+        lock.targets().stream().map(PythonTarget::platform).toList(),
         lock.first().hermetic().isPresent(),
         lock.first().rules(),
         lock.first().fromSource());
@@ -37,6 +56,7 @@ public record LockKind(
       LockKind kind =
           new LockKind(
               table.pythons().isEmpty() ? usualPython(config) : table.pythons(),
+              table.platforms().stream().map(Platform::parse).toList(),
               table.hermetic(),
               table.hermetic()
                   ? BuildRules.parse(Long.toString(table.buildRules()))
@@ -44,6 +64,9 @@ public record LockKind(
               config.option("--build-deps").equals(Optional.of("source")));
       if (Set.copyOf(kind.minors()).size() < kind.pythons.size()) {
         throw new IllegalArgumentException("it names two releases of one Python");
+      }
+      if (!table.hermetic() && !table.platforms().isEmpty()) {
+        throw new IllegalArgumentException("only hermetic builds have a choice of 'platform'");
       }
       return kind;
     } catch (IllegalArgumentException e) {
@@ -67,7 +90,29 @@ public record LockKind(
   }
 
   public LockKind withPythons(List<String> versions) {
-    return new LockKind(versions, hermetic, rules, fromSource);
+    return new LockKind(versions, platforms, hermetic, rules, fromSource);
+  }
+
+  public LockKind withPlatforms(List<Platform> others) {
+    return new LockKind(pythons, others, hermetic, rules, fromSource);
+  }
+
+  /// Each Python on each platform, in the order in which they build.
+  public List<PythonTarget> targets() {
+    return platforms.stream()
+        .flatMap(platform -> minors().stream().map(python -> new PythonTarget(python, platform)))
+        .toList();
+  }
+
+  /// Such as `3.12, 3.13 on linux-x86_64 and linux-aarch64`. The builder's platform alone is not
+  /// named.
+  public String targetsText(String between) {
+    return String.join(between, minors())
+        + (platforms.equals(PLAIN.platforms)
+            ? ""
+            : platforms.stream()
+                .map(Platform::toString)
+                .collect(Collectors.joining(" and ", " on ", "")));
   }
 
   /// The same for these minor versions. New ones come last, so that they change no wheel. The
@@ -85,7 +130,7 @@ public record LockKind(
   @Override
   public String toString() {
     return "Python "
-        + String.join(" and ", minors())
+        + targetsText(" and ")
         + (hermetic ? ", hermetic with build rules " + rules : ", not hermetic")
         + (fromSource ? ", with build tools from source" : "");
   }

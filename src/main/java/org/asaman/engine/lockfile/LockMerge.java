@@ -21,12 +21,12 @@ final class LockMerge {
                 ours.all().stream(),
                 theirs.all().stream()
                     .filter(one ->
-                        ours.first().rules().hasLockTargets() && ours.find(one.python()).isEmpty()))
+                        ours.first().rules().hasLockTargets() && ours.find(one.target()).isEmpty()))
             .map(one ->
                 of(
                     one,
                     theirs
-                        .find(one.python())
+                        .find(one.target())
                         .filter(other -> other.holdsWith(one.toolchain()))
                         .orElse(one)))
             .toList());

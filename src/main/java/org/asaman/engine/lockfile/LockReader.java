@@ -19,6 +19,8 @@ import org.asaman.engine.environment.AsOf;
 import org.asaman.engine.environment.ToolWheel;
 import org.asaman.engine.fetch.SourcePackage;
 import org.asaman.engine.index.DistributionFile;
+import org.asaman.engine.platform.Platform;
+import org.asaman.engine.platform.PythonTarget;
 import org.asaman.engine.toolchain.BuildRules;
 import org.asaman.engine.toolchain.CondaPackage;
 import org.asaman.engine.toolchain.PackagePins;
@@ -101,20 +103,20 @@ public record LockReader(Path folder, boolean ofProject, boolean partial) {
       return new LockTargets(List.of(target(root, fromSource, rules)));
     }
     List<Table> tables = root.tables("targets");
-    if (tables.isEmpty() || tables.size() > LockTargets.MOST) {
+    if (tables.isEmpty() || tables.size() > LockTargets.MOST * Platform.values().length) {
       throw root.refuse("targets", "a lock is for 1 to " + LockTargets.MOST + " Pythons", HINT);
     }
-    Map<String, BuildLock> targets = new LinkedHashMap<>();
+    Map<PythonTarget, BuildLock> targets = new LinkedHashMap<>();
     for (Table table : tables) {
       table.allowOnly(ofTarget, HINT);
       BuildLock target = target(table, fromSource, rules);
       if (!target
           .interpreter()
-          .fits(LockedInterpreter.hermetic(target.hermetic().orElseThrow().spec().python()))) {
+          .fits(LockedInterpreter.hermetic(target.hermetic().orElseThrow().spec().target()))) {
         throw table.refuse("interpreter", "the interpreter is not that of its toolchain", HINT);
       }
-      if (targets.put(target.python(), target) != null) {
-        throw table.refuse("interpreter", "Python " + target.python() + " is there twice", HINT);
+      if (targets.put(target.target(), target) != null) {
+        throw table.refuse("interpreter", "Python " + target.target() + " is there twice", HINT);
       }
     }
     return new LockTargets(List.copyOf(targets.values()));
@@ -202,6 +204,10 @@ public record LockReader(Path folder, boolean ofProject, boolean partial) {
   private static PinnedToolchain toolchain(Table table, BuildRules rules) {
     table.allowOnly("spec packages", HINT);
     List<CondaPackage> packages = table.parsedAll("packages", CondaPackage::parse);
+    if (!rules.hasLockTargets()
+        && table.parsed("spec", ToolchainSpec::parse).platform() != Platform.BUILDER) {
+      throw table.refuse("spec", "this format has no platforms", HINT);
+    }
     return table.parsed(
         "spec", text -> new PinnedToolchain(ToolchainSpec.parse(text).with(rules), packages));
   }

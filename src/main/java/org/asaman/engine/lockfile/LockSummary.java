@@ -77,6 +77,7 @@ public record LockSummary(
       LockKind kind =
           new LockKind(
               pythons,
+              hermetic.stream().map(ToolchainSpec::platform).toList(),
               !hermetic.isEmpty(),
               rules,
               root.textIfAny("build-deps").equals(Optional.of("source")));

@@ -4,14 +4,16 @@ import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import org.asaman.engine.platform.PythonTarget;
 import org.asaman.formats.buildrecord.BuildRecord;
 import org.asaman.formats.wheel.WheelName;
 
-/// All that a lock file pins: a [BuildLock] for each Python. Only a hermetic lock has several.
+/// All that a lock file pins: a [BuildLock] for each Python on each platform. Only a hermetic lock
+/// has several.
 ///
-/// Their order counts. The first Python builds a wheel that fits later ones too.
+/// Their order counts. The first target builds a wheel that fits later ones too.
 public record LockTargets(List<BuildLock> all) {
-  /// Each needs a download of its own.
+  /// The most Pythons. Each needs a download of its own.
   public static final int MOST = 12;
 
   public LockTargets {
@@ -22,18 +24,21 @@ public record LockTargets(List<BuildLock> all) {
     return all.getFirst();
   }
 
-  /// The minor versions.
-  public List<String> pythons() {
-    return all.stream().map(BuildLock::python).toList();
+  public List<PythonTarget> targets() {
+    return all.stream().map(BuildLock::target).toList();
   }
 
-  public Optional<BuildLock> find(String python) {
-    return all.stream().filter(one -> one.python().equals(python)).findFirst();
+  public Optional<BuildLock> find(PythonTarget target) {
+    return all.stream().filter(one -> one.target().equals(target)).findFirst();
   }
 
-  /// The lock for a minor version, or else the first. Its caller finds that this does not fit.
-  public BuildLock nearest(String python) {
-    return find(python).orElse(first());
+  /// The lock for a target, or else one for its Python or its platform, or else the first. Its
+  /// caller finds that this does not fit.
+  public BuildLock nearest(PythonTarget target) {
+    return Collections.min(
+        all,
+        Comparator.comparing((BuildLock one) -> !one.python().equals(target.python()))
+            .thenComparing(one -> one.target().platform() != target.platform()));
   }
 
   /// The lock that builds a wheel of this name.
@@ -47,7 +52,11 @@ public record LockTargets(List<BuildLock> all) {
   /// The same, where a record may name another of these Pythons, as `asaman build --python` can.
   public BuildLock nearest(WheelName wheel, Optional<BuildRecord> record) {
     return record
-        .flatMap(claim -> find(LockedInterpreter.minor(claim.inputs().python().version())))
+        .flatMap(claim ->
+            find(
+                new PythonTarget(
+                    LockedInterpreter.minor(claim.inputs().python().version()),
+                    nearest(wheel).target().platform())))
         .filter(one -> one.interpreter().mayInstall(wheel))
         .orElse(nearest(wheel));
   }

@@ -21,8 +21,8 @@ import org.asaman.formats.wheel.WheelName;
 public final class LockWriter {
   static final String FORMAT = "1.0";
 
-  /// The format of hermetic locks. Each Python is a target, and each package lists the files of its
-  /// own tools. So changes to two packages share no line.
+  /// The format of hermetic locks. Each Python on each platform is a target, and each package lists
+  /// the files of its own tools. So changes to two packages share no line.
   static final String WITH_TARGETS = "2.0";
 
   private static final String HEADER =
@@ -198,10 +198,10 @@ public final class LockWriter {
         this::file);
   }
 
-  /// A target lists only the wheels for its own platform.
+  /// A target lists only the wheels that its builder can install.
   private boolean isListed(DistributionFile wheel) {
     return !hasTargets
-        || WheelName.tryParse(wheel.filename()).filter(lock.interpreter()::mayInstall).isPresent();
+        || WheelName.tryParse(wheel.filename()).filter(lock.toolPython()::mayInstall).isPresent();
   }
 
   private void header(String brackets, String table) {

@@ -4,7 +4,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
-import org.asaman.engine.platform.Platform;
+import org.asaman.engine.platform.PythonTarget;
 import org.asaman.engine.python.Interpreter;
 import org.asaman.formats.config.PackageConfig;
 import org.asaman.formats.requirements.Version;
@@ -30,8 +30,12 @@ public record LockedInterpreter(String implementation, String version, String pl
   }
 
   /// Stands for the newest release of a hermetic Python that is not locked yet.
-  public static LockedInterpreter hermetic(String minor) {
-    return new LockedInterpreter("cpython", minor + ".99", "linux-" + Platform.PINNED.machine());
+  public static LockedInterpreter hermetic(PythonTarget target) {
+    return new LockedInterpreter("cpython", target.python() + ".99", target.platform().toString());
+  }
+
+  public PythonTarget target() {
+    return PythonTarget.of(minor(), platform);
   }
 
   /// Its environment markers. Unless it is CPython on Linux, all but the version are those of

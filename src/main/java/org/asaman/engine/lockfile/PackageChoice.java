@@ -7,11 +7,12 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.asaman.engine.platform.Platform;
 import org.asaman.engine.store.Owners;
 import org.asaman.formats.config.Config;
+import org.asaman.formats.config.OnlyBinary;
 import org.asaman.formats.config.SyncTable;
 import org.asaman.formats.otherlocks.Selection;
-import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.RequirementLine;
 
 /// Which packages of the user's lock are wanted, and which of them are not built.
@@ -19,7 +20,7 @@ import org.asaman.formats.requirements.RequirementLine;
 /// @param onlyBinary those that sync's table or the command line add to the setting
 /// @param stated what else the settings of a synced project demand
 public record PackageChoice(
-    Selection selection, Set<ProjectName> onlyBinary, LockAuthor author, Optional<Stated> stated) {
+    Selection selection, Set<OnlyBinary> onlyBinary, LockAuthor author, Optional<Stated> stated) {
   public static final PackageChoice DEFAULT =
       new PackageChoice(Selection.TO_BUILD, Set.of(), LockAuthor.LOCK, Optional.empty());
 
@@ -56,7 +57,7 @@ public record PackageChoice(
     return author != LockAuthor.LOCK;
   }
 
-  public PackageChoice with(Selection chosen, Set<ProjectName> published) {
+  public PackageChoice with(Selection chosen, Set<OnlyBinary> published) {
     return new PackageChoice(chosen, published, author, stated);
   }
 
@@ -66,7 +67,7 @@ public record PackageChoice(
         Selection.parse(options.stream().filter(word -> !word.startsWith(ONLY_BINARY)).toList()),
         options.stream()
             .filter(word -> word.startsWith(ONLY_BINARY))
-            .map(word -> ProjectName.of(word.substring(ONLY_BINARY.length())))
+            .map(word -> OnlyBinary.parse(word.substring(ONLY_BINARY.length())))
             .collect(Collectors.toCollection(TreeSet::new)),
         author,
         Optional.empty());
@@ -80,19 +81,33 @@ public record PackageChoice(
         .toList();
   }
 
-  /// Whether the published wheel of a line is taken.
-  public boolean isBinary(RequirementLine line, Config config) {
+  /// Whether the published wheel of a line is taken on a platform.
+  public boolean isBinary(RequirementLine line, Config config, Platform platform) {
     return line.project()
-        .filter(name -> onlyBinary.contains(name) || config.onlyBinary().contains(name))
+        .filter(name ->
+            config.onlyBinary().contains(name)
+                || onlyBinary.stream().anyMatch(one -> one.covers(name, platform.toString())))
         .isPresent();
   }
 
   /// The same with those of the lines whose published wheels a lock pins.
   public PackageChoice withPublishedOf(List<BuildLock> targets, List<RequirementLine> lines) {
-    Set<ProjectName> names = new TreeSet<>(onlyBinary);
-    lines.stream()
-        .filter(line -> targets.stream().anyMatch(lock -> lock.published(line).isPresent()))
-        .forEach(line -> line.project().ifPresent(names::add));
+    Set<OnlyBinary> names = new TreeSet<>(onlyBinary);
+    for (RequirementLine line : lines) {
+      List<BuildLock> taking =
+          targets.stream().filter(lock -> lock.published(line).isPresent()).toList();
+      boolean builtElsewhere =
+          targets.stream()
+              .filter(lock -> lock.requested().stream().anyMatch(entry -> entry.isAbout(line)))
+              .anyMatch(lock ->
+                  taking.stream()
+                      .noneMatch(other -> other.target().platform() == lock.target().platform()));
+      taking.forEach(lock ->
+          names.add(
+              new OnlyBinary(
+                  line.project().orElseThrow(),
+                  Optional.of(lock.target().platform().toString()).filter(_ -> builtElsewhere))));
+    }
     return with(selection, names);
   }
 }

@@ -102,7 +102,8 @@ public final class ReducedWheels {
   }
 
   private String advice(BuiltWheel wheel, List<String> lacks) {
-    String published = SdistFinder.takeWheel(wheel.name());
+    String published =
+        SdistFinder.takeWheel(system.method().onlyBinary(wheel.release().name()).toString());
     if (lacks.stream().anyMatch(WheelContents::isExtension)) {
       return "its build probably missed a library, a compiler or a switch; "
           + system.packageNames().moduleHint(wheel.source().settingsTable())

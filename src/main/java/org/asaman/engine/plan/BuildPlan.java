@@ -52,6 +52,13 @@ public record BuildPlan(
     return system.python();
   }
 
+  /// Its Python, as a run with several names it.
+  public String shown() {
+    return system.toolPython().equals(python())
+        ? python().executable().toString()
+        : "Python " + python().target();
+  }
+
   /// The settings beside its requirements files.
   public List<Config> configs() {
     return inputs.stream().map(RequirementsInput::config).toList();

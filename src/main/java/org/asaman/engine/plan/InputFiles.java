@@ -76,7 +76,7 @@ public final class InputFiles {
     }
 
     Optional<BuildLock> of(Interpreter python) {
-      return content.get().map(lock -> lock.nearest(python.minorVersion()));
+      return content.get().map(lock -> lock.nearest(python.target()));
     }
   }
 

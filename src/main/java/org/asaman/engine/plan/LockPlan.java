@@ -54,7 +54,7 @@ public record LockPlan(
             : before
                 .toRenew()
                 .get()
-                .map(lock -> lock.nearest(plan.python().minorVersion()))
+                .map(lock -> lock.nearest(plan.python().target()))
                 .filter(lock -> !lock.packages().isEmpty());
     ProjectPlan project = new ProjectPlan(folder, installer, old, Optional.empty(), false);
     return new LockPlan(
@@ -103,7 +103,8 @@ public record LockPlan(
     for (RequirementLine line : input.lines()) {
       Optional<LockedPackage> before =
           usable.map(one -> one.entries().get(line)).map(entry -> kept.get(entry.release()));
-      if (input.takesPublished(line, plan.request().packages())) {
+      if (input.takesPublished(
+          line, plan.request().packages(), plan.python().target().platform())) {
         boolean renewed = choice.upgrades().contains(line.project().orElseThrow());
         published.add(
             new PublishedPlan(

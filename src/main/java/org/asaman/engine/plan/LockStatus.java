@@ -22,6 +22,7 @@ import org.asaman.engine.lockfile.LockedPackage;
 import org.asaman.engine.lockfile.LockedRequirement;
 import org.asaman.engine.lockfile.LockedSettings;
 import org.asaman.engine.lockfile.PackageChoice;
+import org.asaman.engine.platform.Platform;
 import org.asaman.engine.python.Interpreter;
 import org.asaman.engine.request.BuildRequest;
 import org.asaman.engine.request.Settings;
@@ -50,7 +51,7 @@ public record LockStatus(
   public enum Reason {
     /// It is missing, or cannot be read.
     UNREADABLE,
-    /// It has other Pythons, build rules, groups or extras than the settings choose.
+    /// It has other Pythons, platforms, build rules, groups or extras than the settings choose.
     CHOICES,
     PYTHON,
     TOOLCHAIN,
@@ -79,17 +80,19 @@ public record LockStatus(
   /// Compares the lock of a requirements file with the lines that apply to `python`.
   public static LockStatus of(
       LockTargets all, LockedInterpreter python, RequirementsInput input, BuildRequest request) {
-    LockStatus status = start(all.nearest(python.minor()), python, request.settings());
+    LockStatus status = start(all.nearest(python.target()), python, request.settings());
     LockKind kind = LockKind.of(all);
     request
         .packages()
         .stated()
         .map(PackageChoice.Stated::kind)
         .filter(wanted ->
-            request.bundle().isEmpty() && !wanted.withPythons(wanted.minors()).equals(kind))
+            request.bundle().isEmpty()
+                && !(wanted.withPythons(wanted.minors()).equals(kind)
+                    && (!kind.hermetic() || kind.targets().equals(all.targets()))))
         .ifPresent(
             wanted -> status.add(Reason.CHOICES, "it is for " + kind + "; you chose " + wanted));
-    status.compareLines(input, request.packages());
+    status.compareLines(input, request.packages(), python.target().platform());
     status.entries.forEach(
         (line, entry) -> status.compare(entry, Optional.of(line), input, request.settings()));
     status.lock.packages().values().stream()
@@ -147,11 +150,11 @@ public record LockStatus(
     return status;
   }
 
-  private void compareLines(RequirementsInput input, PackageChoice choice) {
+  private void compareLines(RequirementsInput input, PackageChoice choice, Platform platform) {
     List<LockedPackage> requested = lock.requested();
     Set<LockedPackage> ofBuilt = Collections.newSetFromMap(new IdentityHashMap<>());
     for (RequirementLine line : input.lines()) {
-      if (input.takesPublished(line, choice)) {
+      if (input.takesPublished(line, choice, platform)) {
         lock.published(line)
             .filter(wheel -> wheel.mayHave(line.wheelHashes()))
             .ifPresentOrElse(

@@ -62,7 +62,7 @@ record PackagePlanner(
     List<PublishedPlan> published = new ArrayList<>();
     for (RequirementLine line : input.lines()) {
       Optional<DistributionFile> wheel = lock.flatMap(one -> one.published(line));
-      if (input.takesPublished(line, choice)) {
+      if (input.takesPublished(line, choice, interpreter.target().platform())) {
         published.add(new PublishedPlan(line, wheel, Optional.of(pinFile())));
       } else {
         lines.add(line);

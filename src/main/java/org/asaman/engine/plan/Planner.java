@@ -51,7 +51,7 @@ public record Planner(BuildHost host, InputFiles files, Systems systems, Listene
         host, new InputFiles(host.environment(), selection), new Systems(host, listener), listener);
   }
 
-  /// For `build`, `bundle` and `stress`: a plan for each Python.
+  /// For `build`, `bundle` and `stress`: a plan for each Python and platform.
   public List<BuildPlan> toBuild(BuildRequest request) {
     return drafts(request).stream().map(this::complete).toList();
   }
@@ -399,7 +399,8 @@ public record Planner(BuildHost host, InputFiles files, Systems systems, Listene
     inputs.forEach(input ->
         input.omissions().notes(input.path()).forEach(text -> listener.on(new Event.Note(text))));
     plan.request().packages().onlyBinary().stream()
-        .filter(name -> inputs.stream().allMatch(input -> input.installer().line(name).isEmpty()))
+        .filter(name ->
+            inputs.stream().allMatch(input -> input.installer().line(name.name()).isEmpty()))
         .forEach(name ->
             listener.on(new Event.Warning("--only-binary " + name + ": no line has this project")));
   }

@@ -7,6 +7,7 @@ import java.util.Optional;
 import org.asaman.engine.installer.InstallerConfig;
 import org.asaman.engine.lockfile.LockFile;
 import org.asaman.engine.lockfile.PackageChoice;
+import org.asaman.engine.platform.Platform;
 import org.asaman.formats.config.Config;
 import org.asaman.formats.otherlocks.Omissions;
 import org.asaman.formats.problem.AsamanException;
@@ -29,8 +30,8 @@ public record RequirementsInput(
     InstallerConfig installer) {
 
   /// Whether the published wheel of a line is taken. No patch can apply to that.
-  public boolean takesPublished(RequirementLine line, PackageChoice choice) {
-    if (!choice.isBinary(line, config)) {
+  public boolean takesPublished(RequirementLine line, PackageChoice choice, Platform platform) {
+    if (!choice.isBinary(line, config, platform)) {
       return false;
     }
     if (isPatched(line)) {

@@ -69,7 +69,7 @@ public final class Systems {
   /// Like [#anyOnHost], and fails if this machine cannot run a hermetic build.
   TargetSystem forCondaClient(BuildRequest request) {
     refuseInHermeticBuild(request.root().isPresent(), "--root");
-    refuseIf(!Platform.PINNED.isThisMachine(), Platform.NOT_HERE, Platform.ELSEWHERE);
+    refuseIf(!Platform.BUILDER.isThisMachine(), Platform.NOT_HERE, Platform.ELSEWHERE);
     try {
       requireSandbox(request);
     } catch (AsamanException e) {

@@ -14,6 +14,8 @@ import org.asaman.engine.lockfile.BuildLock;
 import org.asaman.engine.lockfile.LockKind;
 import org.asaman.engine.lockfile.LockTargets;
 import org.asaman.engine.lockfile.PackageChoice;
+import org.asaman.engine.platform.Platform;
+import org.asaman.engine.platform.PythonTarget;
 import org.asaman.engine.python.Interpreter;
 import org.asaman.engine.request.BuildDeps;
 import org.asaman.engine.request.BuildRequest;
@@ -48,7 +50,7 @@ record ToolchainPlanner(BuildRequest request, List<InputFiles.Lock> locks, Other
     }
   }
 
-  /// One toolchain for each Python of a hermetic build; none for another build.
+  /// One toolchain for each Python and platform of a hermetic build; none for another build.
   List<Wanted> hermetic(Optional<BuildLock> bundled) {
     ToolchainOptions asked = request.settings().toolchain();
     List<InputFiles.Lock> hermetic =
@@ -75,7 +77,8 @@ record ToolchainPlanner(BuildRequest request, List<InputFiles.Lock> locks, Other
             plain.getFirst(), "has no hermetic pins", "run asaman lock --hermetic");
       }
       return asked.hermetic()
-          ? pythons().stream().map(python -> Wanted.of(spec(asked.spec(), python))).toList()
+          ? new LockKind(pythons(), asked.platforms(), true, BuildRules.NEWEST, false)
+              .targets().stream().map(target -> Wanted.of(spec(asked.spec(), target))).toList()
           : List.of();
     }
     refuseIf(
@@ -84,8 +87,11 @@ record ToolchainPlanner(BuildRequest request, List<InputFiles.Lock> locks, Other
             && hermetic.size() < locks.size() + request.sources().size(),
         "only some of what is named has a hermetic lock",
         "add --hermetic, or build the rest in another run");
-    List<String> has = locked.stream().map(one -> one.spec().python()).toList();
+    List<String> has = locked.stream().map(one -> one.spec().python()).distinct().toList();
     List<String> wanted = request.pythons().isEmpty() ? has : pythons();
+    String relock =
+        "run asaman lock "
+            + hermetic.stream().findFirst().map(lock -> lock.file().input() + " ").orElse("");
     for (String python : wanted) {
       refuseIf(
           !has.contains(python),
@@ -94,9 +100,15 @@ record ToolchainPlanner(BuildRequest request, List<InputFiles.Lock> locks, Other
               + ", and "
               + python
               + " is asked for",
-          "leave --python out, or run asaman lock "
-              + hermetic.stream().findFirst().map(lock -> lock.file().input() + " ").orElse("")
-              + pythonOptions(Stream.concat(has.stream(), wanted.stream())));
+          "leave --python out, or " + relock + options("--python", has, wanted));
+    }
+    List<Platform> pinned = locked.stream().map(one -> one.spec().platform()).distinct().toList();
+    List<Platform> platforms = asked.platforms().isEmpty() ? pinned : asked.platforms();
+    for (Platform platform : platforms) {
+      refuseIf(
+          !pinned.contains(platform),
+          "the hermetic lock has no pins for " + platform,
+          "leave --platform out, or " + relock + options("--platform", pinned, platforms));
     }
     refuseIf(
         asked.spec().isPresent() && !asked.allows(locked.stream().findFirst()),
@@ -104,13 +116,17 @@ record ToolchainPlanner(BuildRequest request, List<InputFiles.Lock> locks, Other
             + asked.spec().map(Object::toString).orElse(""),
         "run asaman lock " + asked.options());
     return locked.stream()
-        .filter(one -> wanted.contains(one.spec().python()))
+        .filter(one ->
+            wanted.contains(one.spec().python()) && platforms.contains(one.spec().platform()))
         .map(Wanted::exactly)
         .toList();
   }
 
-  private static String pythonOptions(Stream<String> versions) {
-    return versions.distinct().map("--python "::concat).collect(Collectors.joining(" "));
+  private static String options(String option, List<?> locked, List<?> wanted) {
+    return Stream.concat(locked.stream(), wanted.stream())
+        .distinct()
+        .map(value -> option + " " + value)
+        .collect(Collectors.joining(" "));
   }
 
   /// The one toolchain that the locks or records of a plan name, or else its options.
@@ -138,7 +154,7 @@ record ToolchainPlanner(BuildRequest request, List<InputFiles.Lock> locks, Other
         .or(() -> asked);
   }
 
-  /// The toolchains of a new lock, one for each hermetic Python. It keeps those of the old one,
+  /// The toolchains of a new lock, one for each hermetic target. It keeps those of the old one,
   /// unless others are asked for. An upgrade keeps only their specs, and a full one takes the
   /// newest build rules.
   List<Wanted> toLock(LockChoice choice) {
@@ -159,19 +175,20 @@ record ToolchainPlanner(BuildRequest request, List<InputFiles.Lock> locks, Other
     BuildRules rules = kind.rules();
     List<String> pythons = kind.minors();
     refuseIf(
-        pythons.size() > 1 && !rules.hasLockTargets(),
-        "a lock with the first build rules holds one Python",
+        (pythons.size() > 1 || !kind.platforms().equals(List.of(Platform.BUILDER)))
+            && !rules.hasLockTargets(),
+        "a lock with the first build rules holds one Python, on " + Platform.BUILDER,
         "run asaman lock " + before.file().input() + " --upgrade first, which changes your wheels");
     refuseIf(
         pythons.size() > LockTargets.MOST,
         "a lock holds at most " + LockTargets.MOST + " Pythons",
         "name fewer");
-    return pythons.stream()
-        .map(python -> {
+    return kind.targets().stream()
+        .map(target -> {
           Optional<PinnedToolchain> old =
-              choice.keptToolchain(there.map(lock -> lock.nearest(python)));
+              choice.keptToolchain(there.map(lock -> lock.nearest(target)));
           ToolchainSpec spec =
-              spec(asked.spec().or(() -> stated).or(() -> old.map(PinnedToolchain::spec)), python)
+              spec(asked.spec().or(() -> stated).or(() -> old.map(PinnedToolchain::spec)), target)
                   .with(rules);
           return new Wanted(spec, old.filter(pinned -> pinned.spec().equals(spec)));
         })
@@ -193,9 +210,11 @@ record ToolchainPlanner(BuildRequest request, List<InputFiles.Lock> locks, Other
         !hermetic && Math.max(request.pythons().size(), had.pythons().size()) > 1,
         "only a hermetic lock holds several Pythons",
         "add --hermetic, or name one");
+    List<Platform> named = request.settings().toolchain().platforms();
     LockKind kind =
         new LockKind(
             had.pythons().stream().filter(SyncTable::isPython).toList(),
+            named.isEmpty() ? had.platforms() : named,
             hermetic,
             hermetic && (!had.hermetic() || choice.upgradeAll()) ? BuildRules.NEWEST : had.rules(),
             choice.from().map(BuildDeps.SOURCE::equals).orElse(had.fromSource()));
@@ -226,7 +245,8 @@ record ToolchainPlanner(BuildRequest request, List<InputFiles.Lock> locks, Other
     return found.minorVersion();
   }
 
-  private static ToolchainSpec spec(Optional<ToolchainSpec> asked, String python) {
+  private static ToolchainSpec spec(Optional<ToolchainSpec> asked, PythonTarget target) {
+    String python = target.python();
     ToolchainSpec compilers = asked.orElse(ToolchainSpec.DEFAULT);
     refuseIf(
         Version.parse(python).compareTo(OLDEST_PYTHON) < 0,
@@ -236,6 +256,6 @@ record ToolchainPlanner(BuildRequest request, List<InputFiles.Lock> locks, Other
         compilers.versions().containsKey(Component.CLANG),
         "hermetic builds use GCC",
         "leave clang out of --toolchain, or name it in the setting 'libraries' of a package");
-    return compilers.with(Component.PYTHON, python).with(BuildRules.NEWEST);
+    return compilers.with(Component.PYTHON, python).with(target.platform()).with(BuildRules.NEWEST);
   }
 }

@@ -1,19 +1,16 @@
 package org.asaman.engine.platform;
 
+import java.util.Arrays;
+import java.util.Optional;
 import org.asaman.engine.process.OperatingSystem;
 
-/// A platform that asaman can pin compilers and libraries for, as each tool names it.
-///
-/// @param machine the processor in wheel tags and compiler triples
-/// @param javaArch the same in Java's `os.arch`
-/// @param condaFolder the folder of conda-forge that has its packages
-/// @param loader the dynamic loader of its programs
-public record Platform(String machine, String javaArch, String condaFolder, String loader) {
-  public static final Platform LINUX_X86_64 =
-      new Platform("x86_64", "amd64", "linux-64", "/lib64/ld-linux-x86-64.so.2");
+/// A platform that hermetic wheels can be built for, as each tool names it.
+public enum Platform {
+  LINUX_X86_64("x86_64", "amd64", "linux-64", "/lib64/ld-linux-x86-64.so.2"),
+  LINUX_AARCH64("aarch64", "aarch64", "linux-aarch64", "/lib/ld-linux-aarch64.so.1");
 
-  /// The platform of all pinned toolchains.
-  public static final Platform PINNED = LINUX_X86_64;
+  /// The platform that runs all pinned compilers.
+  public static final Platform BUILDER = LINUX_X86_64;
 
   /// The advice for a machine that cannot run hermetic builds.
   public static final String ELSEWHERE =
@@ -26,9 +23,45 @@ public record Platform(String machine, String javaArch, String condaFolder, Stri
           + " on "
           + System.getProperty("os.arch");
 
+  private final String machine;
+  private final String javaArch;
+  private final String condaFolder;
+  private final String loader;
+
+  Platform(String machine, String javaArch, String condaFolder, String loader) {
+    this.machine = machine;
+    this.javaArch = javaArch;
+    this.condaFolder = condaFolder;
+    this.loader = loader;
+  }
+
+  /// The platform of a name as `sysconfig.get_platform()` gives it.
+  public static Optional<Platform> find(String name) {
+    return Arrays.stream(values()).filter(one -> one.toString().equals(name)).findFirst();
+  }
+
+  /// @throws IllegalArgumentException for any other name
+  public static Platform parse(String name) {
+    return find(name)
+        .orElseThrow(() ->
+            new IllegalArgumentException(
+                "'%s' is no platform of asaman; write %s or %s"
+                    .formatted(name, LINUX_X86_64, LINUX_AARCH64)));
+  }
+
   public boolean isThisMachine() {
     return OperatingSystem.current() == OperatingSystem.LINUX
         && javaArch.equals(System.getProperty("os.arch"));
+  }
+
+  /// The processor in wheel tags, markers and compiler triples.
+  public String machine() {
+    return machine;
+  }
+
+  /// The folder of conda-forge that has its packages.
+  public String condaFolder() {
+    return condaFolder;
   }
 
   /// The compiler triple with a vendor such as `conda`, or `unknown` for Rust.
@@ -46,6 +79,16 @@ public record Platform(String machine, String javaArch, String condaFolder, Stri
     return name + "_" + condaFolder;
   }
 
+  /// Where conda's packages have its glibc, below their prefix.
+  public String sysroot() {
+    return triple("conda") + "/sysroot";
+  }
+
+  /// The dynamic loader of its programs.
+  public String loader() {
+    return loader;
+  }
+
   /// The folder of the loader, below the root.
   public String loaderFolder() {
     return loader.substring(1, loader.lastIndexOf('/'));
@@ -54,5 +97,10 @@ public record Platform(String machine, String javaArch, String condaFolder, Stri
   /// A regular expression for the platform tags of its wheels.
   public String tags() {
     return "(many)?linux.*_" + machine;
+  }
+
+  @Override
+  public String toString() {
+    return "linux-" + machine;
   }
 }

@@ -5,6 +5,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
+import java.util.TreeMap;
+import org.asaman.engine.platform.PythonTarget;
 import org.asaman.engine.process.Site;
 import org.asaman.engine.store.HostFiles;
 import org.asaman.formats.wheel.Tag;
@@ -52,6 +54,31 @@ public record Interpreter(
       String pathOrName, Map<String, String> environment, Site site, HostFiles files) {
     String asked = pathOrName.matches("3(\\.\\d+t?)?") ? "python" + pathOrName : pathOrName;
     return new Probe(asked, environment, site, LibraryPath.NONE).run(files);
+  }
+
+  /// The same Python on another platform. Only its markers and tags describe that one.
+  public Interpreter on(String otherPlatform, String machine) {
+    SortedMap<String, String> there = new TreeMap<>(markers);
+    there.put("platform_machine", machine);
+    return new Interpreter(
+        executable,
+        binary,
+        prefix,
+        basePrefix,
+        installation,
+        sitePackages,
+        cacheTag,
+        otherPlatform,
+        libc,
+        libraries,
+        variables,
+        there,
+        fingerprint,
+        site);
+  }
+
+  public PythonTarget target() {
+    return PythonTarget.of(minorVersion(), platform);
   }
 
   /// The Python that started asaman, if one did.

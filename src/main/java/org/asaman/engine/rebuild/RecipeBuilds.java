@@ -240,8 +240,7 @@ public record RecipeBuilds(
                 new PinFile(Path.of(LockFile.OF_PROJECT), PinFile.Kind.RECORD_OR_RECIPE),
                 new SourceNeeds(source, store())
                     .lock()
-                    .map(
-                        lock -> lock.nearest(plan.python().minorVersion()).project().pins().wraps())
+                    .map(lock -> lock.nearest(plan.python().target()).project().pins().wraps())
                     .orElse(List.of()));
     BuiltWheel wheel =
         host.alone(source.tree(), () -> builder.build(pinned, requirements(pinned, tools), repair));

@@ -216,7 +216,7 @@ public final class RecordComparison {
         lines,
         line -> {
           try {
-            return CondaPackage.parse(line).name();
+            return CondaPackage.parse(line).fullName();
           } catch (IllegalArgumentException _) {
             return "with a malformed line";
           }

@@ -86,7 +86,9 @@ public record RepairActions(
     request.put("wheel", wheel.fileName());
     request.put("umask", variant.umask());
     if (system.rules().shipsFiles()) {
-      request.put("include", source.config().wheel().included());
+      Map<String, String> included = new TreeMap<>(source.config().wheel().included());
+      included.replaceAll((_, path) -> system.method().includedPath(path));
+      request.put("include", included);
       request.put("system-libraries", system.leftToSystem(source));
     }
     byte[] json = JSON.writeValueAsString(request).getBytes(StandardCharsets.UTF_8);
@@ -108,7 +110,7 @@ public record RepairActions(
     variant.applyTo(variables);
     Command command =
         new Command(
-            List.of("/" + work + "/env/bin/python", scripts.getFirst()),
+            system.method().command(List.of("/" + work + "/env/bin/python", scripts.getFirst())),
             system.python().libraryPath().addTo(variables),
             work,
             List.of(BuildActions.OUTPUT));

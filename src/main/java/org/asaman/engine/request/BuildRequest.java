@@ -8,6 +8,8 @@ import java.util.OptionalInt;
 import org.asaman.engine.environment.AsOf;
 import org.asaman.engine.exec.SandboxChoice;
 import org.asaman.engine.lockfile.PackageChoice;
+import org.asaman.engine.platform.Platform;
+import org.asaman.engine.platform.PythonTarget;
 import org.asaman.engine.system.Repair;
 
 /// All that is asked of a run.
@@ -100,6 +102,13 @@ public record BuildRequest(
 
   public BuildRequest withPythons(List<String> names) {
     return with(requirements, sources, projects, settings, names);
+  }
+
+  /// The same for these targets of a hermetic lock.
+  public BuildRequest withTargets(List<PythonTarget> targets) {
+    List<Platform> platforms = targets.stream().map(PythonTarget::platform).distinct().toList();
+    return with(requirements, settings.with(settings.toolchain().with(platforms)))
+        .withPythons(targets.stream().map(PythonTarget::python).distinct().toList());
   }
 
   public BuildRequest with(PackageChoice other) {

@@ -70,6 +70,11 @@ public record Settings(
     return toRebuild(folder, epoch, buildDeps, repair);
   }
 
+  Settings with(ToolchainOptions other) {
+    return new Settings(
+        epoch, output, jobs, asOf, timeout, raw, isolation, buildDeps, layout, repair, other);
+  }
+
   public boolean fromSource() {
     return buildDeps == BuildDeps.SOURCE;
   }

@@ -1,21 +1,31 @@
 package org.asaman.engine.request;
 
+import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.asaman.engine.platform.Platform;
 import org.asaman.engine.toolchain.PinnedToolchain;
 import org.asaman.engine.toolchain.ToolchainSpec;
 
-/// What the user says with `--toolchain`, `--toolchain-mirror` and `--hermetic`.
+/// What the user says with `--toolchain`, `--toolchain-mirror`, `--hermetic` and `--platform`.
 ///
 /// @param spec empty for those of the system
 /// @param mirror the address or folder that stands in for conda-forge
 /// @param hermetic whether Python and libraries are to be pinned too
+/// @param platforms empty if none is named
 public record ToolchainOptions(
-    Optional<ToolchainSpec> spec, Optional<String> mirror, boolean hermetic) {
+    Optional<ToolchainSpec> spec,
+    Optional<String> mirror,
+    boolean hermetic,
+    List<Platform> platforms) {
 
   public static final ToolchainOptions SYSTEM =
-      new ToolchainOptions(Optional.empty(), Optional.empty(), false);
+      new ToolchainOptions(Optional.empty(), Optional.empty(), false, List.of());
+
+  public ToolchainOptions with(List<Platform> others) {
+    return new ToolchainOptions(spec, mirror, hermetic, others);
+  }
 
   /// Whether the toolchain of a lock is the one that is asked for, if one is.
   public boolean allows(Optional<PinnedToolchain> locked) {

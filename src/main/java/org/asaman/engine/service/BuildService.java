@@ -41,6 +41,7 @@ import org.asaman.engine.plan.ProjectPlan;
 import org.asaman.engine.plan.PublishedPlan;
 import org.asaman.engine.plan.RequirementsInput;
 import org.asaman.engine.plan.Systems;
+import org.asaman.engine.platform.PythonTarget;
 import org.asaman.engine.process.ValueOrProblem;
 import org.asaman.engine.project.ProjectSdist;
 import org.asaman.engine.python.Interpreter;
@@ -168,7 +169,7 @@ public final class BuildService implements AutoCloseable {
     EarlierWheels earlier = new EarlierWheels();
     for (BuildPlan plan : plans) {
       if (plans.size() > 1) {
-        listener.on(new Event.Note("for " + plan.python().executable() + ":"));
+        listener.on(new Event.Note("for " + plan.shown() + ":"));
       }
       Wiring wiring = new Wiring(host, plan, server, false, listener);
       WheelOutput output = wiring.output(earlier);
@@ -519,10 +520,16 @@ public final class BuildService implements AutoCloseable {
 
   private static BuildPlan onePlan(Planner planner, BuildRequest request) {
     List<BuildPlan> plans = planner.toBuild(onePython(request));
+    PythonTarget first = plans.getFirst().python().target();
     refuseIf(
         plans.size() > 1,
-        "the lock has several Pythons, and this takes one",
-        "name it, as in --python " + plans.getFirst().python().minorVersion());
+        "the lock has several Pythons or platforms, and this takes one",
+        "name it, as in --python "
+            + first.python()
+            + (plans.stream()
+                    .allMatch(plan -> plan.python().target().platform() == first.platform())
+                ? ""
+                : " --platform " + first.platform()));
     return plans.getFirst();
   }
 

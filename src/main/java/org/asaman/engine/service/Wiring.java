@@ -114,7 +114,7 @@ final class Wiring {
     store = host.store();
     system = plan.system();
     settings = plan.request().settings();
-    Interpreter python = plan.python();
+    Interpreter python = system.toolPython();
     Optional<String> offline = plan.request().offline();
 
     indexes = Indexes.of(plan, host, listener);
@@ -127,7 +127,7 @@ final class Wiring {
         indexes.tools().equals(indexes.sdists())
             ? listedSdists
             : new PinnedFiles(store, indexes.tools(), listener);
-    published = new PublishedWheels(archives, listedSdists, python, listener);
+    published = new PublishedWheels(archives, listedSdists, plan.python(), listener);
 
     environments = new Environments(indexes.uv(), python);
     runner = new ActionRunner(system, server, archives, environments, listener);
@@ -137,7 +137,8 @@ final class Wiring {
             store,
             new Lazy<>(system::packageNames),
             settings.isolation(),
-            new Lazy<>(plan::projectsOfInputs));
+            new Lazy<>(plan::projectsOfInputs),
+            system.method());
     crates = new PackageCrates(store, this::crates, plan.request().packages().synced(), listener);
     frontend =
         new Frontend(
@@ -159,7 +160,7 @@ final class Wiring {
             resolver,
             archives,
             indexes.tools(),
-            published,
+            new PublishedWheels(archives, listedSdists, python, listener),
             listedSdists,
             listedTools,
             new ToolBuilder(),
@@ -191,12 +192,12 @@ final class Wiring {
   private final class ToolBuilder implements SourceTools.Builder {
     @Override
     public BuiltWheel build(PackagePlan tool) throws InterruptedException {
-      return builder.build(tool);
+      return builder.asTool(builder.build(tool));
     }
 
     @Override
     public BuiltWheel build(Path folder, InstallerConfig installer) throws InterruptedException {
-      return projects().asTool(folder, installer);
+      return builder.asTool(projects().asTool(folder, installer));
     }
   }
 
@@ -369,7 +370,7 @@ final class Wiring {
         indexes.tools(),
         offered,
         sourceTools,
-        plan.python());
+        system.toolPython());
   }
 
   BundleRun bundle() {

@@ -26,6 +26,7 @@ final class Hermetic implements TargetSystem {
   private final CondaForge channel;
   private final Store store;
   private final RootSystem sharedRoot;
+  private final Interpreter toolPython;
   private final Interpreter python;
   private final PinCheck check;
   private final Once<PackagePins, RootSystem> roots = new Once<>();
@@ -37,15 +38,21 @@ final class Hermetic implements TargetSystem {
     this.store = host.store();
     this.sharedRoot =
         RootSystem.startPinned(store, channel.root(shared), sandbox, host.environment());
-    this.python =
+    this.toolPython =
         Interpreter.probe(
             "python" + shared.spec().python(), host.environment(), sharedRoot, host.files());
+    this.python = shared.spec().method().target(toolPython);
     this.check = new PinCheck(store, channel, python.markers());
   }
 
   @Override
   public Interpreter python() {
     return python;
+  }
+
+  @Override
+  public Interpreter toolPython() {
+    return toolPython;
   }
 
   @Override
@@ -82,7 +89,7 @@ final class Hermetic implements TargetSystem {
   }
 
   @Override
-  public Map<String, Digest> downloads(PackagePins pins) {
+  public Map<Digest, String> downloads(PackagePins pins) {
     return channel.files(shared.with(pins));
   }
 

@@ -37,7 +37,7 @@ record PinnedCompilers(
   }
 
   @Override
-  public Map<String, Digest> downloads(PackagePins pins) {
+  public Map<Digest, String> downloads(PackagePins pins) {
     return channel.files(packages);
   }
 

@@ -7,6 +7,7 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
+import org.asaman.engine.cross.BuildMethod;
 import org.asaman.engine.event.Listener;
 import org.asaman.engine.exec.LocalExecutor;
 import org.asaman.engine.exec.RootFolder;
@@ -57,7 +58,17 @@ public sealed interface TargetSystem permits Host, Image, PinnedCompilers, Herme
             this, packages, channel, new PinCheck(host.store(), channel, python().markers()));
   }
 
+  /// The Python that the wheels are for.
   Interpreter python();
+
+  /// The Python that runs the build tools.
+  default Interpreter toolPython() {
+    return python();
+  }
+
+  default BuildMethod method() {
+    return toolchain().map(pinned -> pinned.spec().method()).orElse(BuildMethod.NATIVE);
+  }
 
   /// The packages of conda-forge that all builds get.
   default Optional<PinnedToolchain> toolchain() {
@@ -88,8 +99,8 @@ public sealed interface TargetSystem permits Host, Image, PinnedCompilers, Herme
     return false;
   }
 
-  /// The files of conda-forge that a bundle needs for a build with these pins, by name.
-  default Map<String, Digest> downloads(PackagePins pins) {
+  /// The files of conda-forge that a bundle needs for a build with these pins, and their names.
+  default Map<Digest, String> downloads(PackagePins pins) {
     return Map.of();
   }
 

@@ -19,8 +19,9 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.function.Supplier;
-import java.util.stream.Collectors;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
+import org.asaman.engine.cross.BuildMethod;
 import org.asaman.engine.event.Listener;
 import org.asaman.engine.exec.RootFolder;
 import org.asaman.engine.index.Once;
@@ -56,7 +57,7 @@ public final class CondaForge {
       Optional<String> offline,
       Supplier<Optional<Instant>> cutoff,
       Listener listener) {
-    if (!Platform.PINNED.isThisMachine()) {
+    if (!Platform.BUILDER.isThisMachine()) {
       throw new AsamanException(
           new Problem.Usage(
               "pinned toolchains and hermetic builds work on x86-64 Linux only",
@@ -94,12 +95,12 @@ public final class CondaForge {
 
   /// Chooses the packages, and downloads none. The cache keeps the choice.
   public PinnedToolchain resolve(ToolchainSpec spec) {
-    return solve(spec, withGlibc(spec), false);
+    return solve(spec, items -> items, false);
   }
 
   /// The same within the user's cutoff. With `refresh` it ignores an earlier choice.
   public PinnedToolchain resolve(ToolchainSpec spec, boolean refresh) {
-    return solve(spec, withCutoff(withGlibc(spec), List.of()), refresh);
+    return solve(spec, items -> withCutoff(items, List.of()), refresh);
   }
 
   /// What a lock already pins stays allowed, however new it is.
@@ -114,38 +115,73 @@ public final class CondaForge {
         .toList();
   }
 
-  private PinnedToolchain solve(ToolchainSpec spec, List<String> items, boolean refresh) {
-    return ask(
-        Rattler.Task.SOLVE,
-        items,
-        spec.isHermetic() ? today() : "",
-        refresh,
-        lines -> new PinnedToolchain(spec, lines.stream().map(CondaPackage::parse).toList()));
+  /// Each later platform gets the release of Python that the first one has.
+  private PinnedToolchain solve(
+      ToolchainSpec spec, UnaryOperator<List<String>> limit, boolean refresh) {
+    List<String> found = new ArrayList<>();
+    for (Platform side : spec.method().platforms()) {
+      Stream<String> python =
+          CondaPackage.parseAll(found).stream()
+              .filter(one -> one.name().equals("python"))
+              .map(one -> "python ==" + one.version().orElse(""));
+      Stream<String> own =
+          withGlibc(spec).stream().flatMap(one -> spec.method().requirements(side, one, true));
+      found.addAll(
+          ask(
+              Rattler.Task.SOLVE,
+              on(side, limit.apply(Stream.concat(own, python).toList())),
+              spec.isHermetic() ? today() : "",
+              refresh,
+              lines -> {
+                var _ = CondaPackage.parseAll(lines);
+                return lines;
+              }));
+    }
+    return usable(() -> new PinnedToolchain(spec, CondaPackage.parseAll(found)));
   }
 
   /// Chooses all packages of one hermetic build, with the Python and glibc that all builds share.
   /// Libraries get security fixes, so a choice holds for a day.
   public Solution resolve(
       PinnedToolchain shared, Collection<CondaRequest> requests, boolean refresh) {
-    Stream<String> exact =
-        shared.packages().stream()
-            .filter(one ->
-                shared.spec().shared().stream()
-                    .anyMatch(part -> part.packageName.equals(one.name())))
-            .map(CondaPackage::requirement);
-    return ask(
-        Rattler.Task.CHOOSE,
-        withCutoff(
-            Stream.concat(
-                    Stream.concat(withGlibc(shared.spec()).stream(), exact)
-                        .map(CondaRequest.Kind.SHARED::of),
-                    requests.stream())
-                .map(CondaRequest::toString)
-                .toList(),
-            shared.packages()),
-        today(),
-        refresh,
-        lines -> Solution.parse(shared.spec(), lines));
+    BuildMethod method = shared.spec().method();
+    List<String> found = new ArrayList<>();
+    for (Platform side : method.platforms()) {
+      List<CondaPackage> pinned =
+          shared.packages().stream().filter(one -> one.runsOn(side)).toList();
+      Stream<String> exact =
+          pinned.stream()
+              .filter(one -> one.name().matches("python|sysroot_.*"))
+              .map(CondaPackage::requirement);
+      Stream<String> own =
+          withGlibc(shared.spec()).stream().flatMap(one -> method.requirements(side, one, true));
+      List<String> items =
+          Stream.concat(
+                  Stream.concat(own, exact).map(CondaRequest.Kind.SHARED::of),
+                  requests.stream().flatMap(request -> request.on(side, method)))
+              .map(CondaRequest::toString)
+              .toList();
+      found.addAll(
+          ask(
+              Rattler.Task.CHOOSE,
+              on(side, withCutoff(items, pinned)),
+              today(),
+              refresh,
+              lines -> {
+                var _ = Solution.parse(lines);
+                return lines;
+              }));
+    }
+    Solution solution = Solution.parse(found);
+    var _ = usable(() -> new PinnedToolchain(shared.spec(), solution.packages()));
+    return solution;
+  }
+
+  /// Asks about the packages of a platform. `client.py` takes the builder's unless it is told.
+  private static List<String> on(Platform side, List<String> items) {
+    return side == Platform.BUILDER
+        ? items
+        : Stream.concat(items.stream(), Stream.of("@platform " + side.condaFolder())).toList();
   }
 
   private static List<String> withGlibc(ToolchainSpec spec) {
@@ -156,20 +192,21 @@ public final class CondaForge {
     return items;
   }
 
-  /// The libraries and pkg-config files of each package. It downloads those that it has never seen.
+  /// The libraries and pkg-config files of each package for the target. It downloads those that it
+  /// has never seen.
   public SequencedMap<CondaPackage, PackageContents> contents(PinnedToolchain toolchain) {
     Function<CondaPackage, Digest> key =
         one -> Digest.ofUtf8(String.join("\n", "conda contents 1", origin(), one.toString()));
     Map<CondaPackage, PackageContents> known = new HashMap<>();
     toolchain
-        .packages()
+        .ofTarget()
         .forEach(one ->
             CachedJson.find(store, key.apply(one), PackageContents.class)
                 .ifPresent(found -> known.put(one, found)));
     Map<CondaPackage, Digest> trees =
         supply.unpack(
             toolchain.spec(),
-            toolchain.packages().stream().filter(one -> !known.containsKey(one)).toList());
+            toolchain.ofTarget().stream().filter(one -> !known.containsKey(one)).toList());
     trees.forEach((one, tree) ->
         known.put(one, CachedJson.keep(store, key.apply(one), PackageContents.of(tree, store))));
     SequencedMap<CondaPackage, PackageContents> all =
@@ -199,22 +236,24 @@ public final class CondaForge {
   /// corrects the dependencies of published builds, so those of any build of a package count.
   public List<CondaPackage> unneeded(
       PinnedToolchain toolchain, Collection<String> requirements, boolean refresh) {
-    Map<String, List<String>> dependencies =
-        ask(
-            Rattler.Task.DEPENDENCIES,
-            toolchain.packages().stream().map(CondaPackage::name).toList(),
-            "",
-            refresh,
-            lines ->
-                lines.stream()
-                    .map(line -> line.split(" ", 2))
-                    .collect(
-                        Collectors.groupingBy(
-                            pair -> pair[0],
-                            Collectors.mapping(pair -> pair[1], Collectors.toList()))));
+    BuildMethod method = toolchain.spec().method();
+    List<String> wanted = new ArrayList<>(toolchain.spec().requirements());
+    wanted.addAll(requirements);
+    Map<String, List<String>> dependencies = new HashMap<>();
+    Deque<String> open = new ArrayDeque<>();
+    for (Platform side : method.platforms()) {
+      List<String> names =
+          toolchain.packages().stream()
+              .filter(one -> one.runsOn(side))
+              .map(CondaPackage::name)
+              .toList();
+      for (String line : ask(Rattler.Task.DEPENDENCIES, on(side, names), "", refresh, all -> all)) {
+        String[] pair = line.split(" ", 2);
+        dependencies.computeIfAbsent(pair[0], _ -> new ArrayList<>()).add(pair[1]);
+      }
+      wanted.forEach(one -> method.requirements(side, one, false).forEach(open::add));
+    }
     Set<String> needed = new HashSet<>();
-    Deque<String> open = new ArrayDeque<>(toolchain.spec().requirements());
-    open.addAll(requirements);
     while (!open.isEmpty()) {
       String name = PackageConfig.libraryName(open.remove());
       if (needed.add(name)) {
@@ -228,11 +267,11 @@ public final class CondaForge {
     return LocalDate.now(ZoneOffset.UTC).toString();
   }
 
-  /// The files that an offline build needs, by name.
-  public Map<String, Digest> files(PinnedToolchain toolchain) {
+  /// The files that an offline build needs, with their names.
+  public Map<Digest, String> files(PinnedToolchain toolchain) {
     supply.download(toolchain);
-    Map<String, Digest> files = new TreeMap<>(Map.of(Rattler.FILE, client.wheel()));
-    toolchain.packages().forEach(one -> files.put(one.fileName(), one.content()));
+    Map<Digest, String> files = new HashMap<>(Map.of(client.wheel(), Rattler.FILE));
+    toolchain.packages().forEach(one -> files.put(one.content(), one.fileName()));
     return files;
   }
 
@@ -282,7 +321,7 @@ public final class CondaForge {
         String.join(
             "\n",
             "pinned root 1",
-            RootLayout.additions(toolchain.spec().rules()),
+            RootLayout.additions(toolchain.spec()),
             origin(),
             toolchain.toString()));
   }
@@ -314,7 +353,7 @@ public final class CondaForge {
     supply.requireNetwork("the toolchain");
     try {
       List<String> lines = client.ask(task, items);
-      T answer = reader.apply(lines);
+      T answer = usable(() -> reader.apply(lines));
       store.cache(key, String.join("\n", lines).getBytes(StandardCharsets.UTF_8));
       return answer;
     } catch (AsamanException e) {
@@ -331,6 +370,12 @@ public final class CondaForge {
             e);
       }
       throw e;
+    }
+  }
+
+  private <T> T usable(Supplier<T> answer) {
+    try {
+      return answer.get();
     } catch (IllegalArgumentException e) {
       throw new AsamanException(
           new Problem.IndexFailed(

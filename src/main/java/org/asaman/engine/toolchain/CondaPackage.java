@@ -1,9 +1,14 @@
 package org.asaman.engine.toolchain;
 
 import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.asaman.engine.platform.Platform;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.requirements.ProjectName;
@@ -15,7 +20,9 @@ public record CondaPackage(String path, Digest content) {
   private static final Pattern LINE =
       Pattern.compile(
           "((?:"
-              + Platform.PINNED.condaFolder()
+              + Stream.of(Platform.values())
+                  .map(Platform::condaFolder)
+                  .collect(Collectors.joining("|"))
               + "|noarch)/\\w[\\w.+!-]{0,200}\\.(?:conda|tar\\.bz2)) ([0-9]{1,9}) sha256:([0-9a-f]{64})");
 
   /// `NAME-VERSION-BUILD.conda`
@@ -30,6 +37,28 @@ public record CondaPackage(String path, Digest content) {
     }
     return new CondaPackage(
         parts.group(1), new Digest(parts.group(3), Long.parseLong(parts.group(2))));
+  }
+
+  /// Reads the solver's answers for each platform of a root. Of a package for all platforms, the
+  /// last answer counts.
+  static List<CondaPackage> parseAll(List<String> lines) {
+    Map<String, CondaPackage> byName = new LinkedHashMap<>();
+    lines.stream().map(CondaPackage::parse).forEach(one -> byName.put(one.fullName(), one));
+    return List.copyOf(byName.values());
+  }
+
+  /// The channel's folder, such as `linux-64` or `noarch`.
+  String folder() {
+    return path.substring(0, path.indexOf('/'));
+  }
+
+  boolean runsOn(Platform platform) {
+    return folder().equals("noarch") || folder().equals(platform.condaFolder());
+  }
+
+  /// Its name, and its platform unless the builder runs it. A root has one package of each.
+  public String fullName() {
+    return name() + (runsOn(Platform.BUILDER) ? "" : ":" + folder());
   }
 
   public String fileName() {
@@ -53,7 +82,7 @@ public record CondaPackage(String path, Digest content) {
 
   /// Name and version, as they are shown.
   public String subject() {
-    return name() + version().map(text -> " " + text).orElse("");
+    return fullName() + version().map(text -> " " + text).orElse("");
   }
 
   public boolean isAmong(Collection<ProjectName> names) {

@@ -2,6 +2,8 @@ package org.asaman.engine.toolchain;
 
 import java.util.Locale;
 import java.util.stream.Stream;
+import org.asaman.engine.cross.BuildMethod;
+import org.asaman.engine.platform.Platform;
 import org.asaman.formats.config.PackageConfig;
 
 /// A requirement for conda's solver, and how firm it is.
@@ -31,6 +33,12 @@ public record CondaRequest(Kind kind, String requirement) {
   public Stream<String> names() {
     return (kind == Kind.GUESSED ? Stream.of(requirement.split("\\|")) : Stream.of(requirement))
         .map(PackageConfig::libraryName);
+  }
+
+  /// What stands for it among the packages of one platform of a root.
+  Stream<CondaRequest> on(Platform side, BuildMethod method) {
+    boolean isTool = kind == Kind.SHARED || kind == Kind.TOOL;
+    return method.requirements(side, requirement, isTool).map(kind::of);
   }
 
   @Override

@@ -23,8 +23,19 @@ public record PinnedToolchain(ToolchainSpec spec, List<CondaPackage> packages) {
           "the toolchain has more than " + (MOST_BYTES >> 30) + " GiB");
     }
     if (spec.isHermetic()
-        && packages.stream().map(CondaPackage::name).distinct().count() < packages.size()) {
+        && (packages.stream().map(CondaPackage::fullName).distinct().count() < packages.size()
+            || packages.stream()
+                    .filter(one -> one.name().equals("python"))
+                    .map(CondaPackage::version)
+                    .distinct()
+                    .count()
+                > 1)) {
       throw new IllegalArgumentException("the toolchain has two versions of one package");
+    }
+    for (CondaPackage one : packages) {
+      if (spec.method().platforms().stream().noneMatch(one::runsOn)) {
+        throw new IllegalArgumentException(one.path() + " is for another platform");
+      }
     }
     for (ToolchainSpec.Component wanted : spec.shared()) {
       String version = spec.versions().getOrDefault(wanted, "");
@@ -38,11 +49,11 @@ public record PinnedToolchain(ToolchainSpec spec, List<CondaPackage> packages) {
   /// The packages of one hermetic build. Its own replace those of the same names.
   public PinnedToolchain with(PackagePins own) {
     Set<String> replaced =
-        own.packages().stream().map(CondaPackage::name).collect(Collectors.toSet());
+        own.packages().stream().map(CondaPackage::fullName).collect(Collectors.toSet());
     return new PinnedToolchain(
         spec,
         Stream.concat(
-                packages.stream().filter(one -> !replaced.contains(one.name())),
+                packages.stream().filter(one -> !replaced.contains(one.fullName())),
                 own.packages().stream())
             .toList());
   }
@@ -50,6 +61,11 @@ public record PinnedToolchain(ToolchainSpec spec, List<CondaPackage> packages) {
   public PinnedToolchain without(List<CondaPackage> others) {
     return new PinnedToolchain(
         spec, packages.stream().filter(one -> !others.contains(one)).toList());
+  }
+
+  /// The packages that its wheels can take files from.
+  public List<CondaPackage> ofTarget() {
+    return packages.stream().filter(one -> one.runsOn(spec.platform())).toList();
   }
 
   public static PinnedToolchain parse(String spec, List<String> lines) {

@@ -258,7 +258,7 @@ public final class Rattler {
         "-c",
         Resource.text(Rattler.class, "client.py"),
         library.path().toString(),
-        Platform.PINNED.condaFolder());
+        Platform.BUILDER.condaFolder());
   }
 
   /// The Python of a root never runs the client: other builds use what it unpacks.

@@ -3,11 +3,14 @@ package org.asaman.engine.toolchain;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.SequencedMap;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import org.asaman.engine.cross.BuildMethod;
 import org.asaman.engine.exec.Directory;
 import org.asaman.engine.exec.Directory.Node;
 import org.asaman.engine.exec.Folders;
@@ -22,15 +25,14 @@ import org.asaman.formats.problem.AsamanException;
 /// Makes a Linux system of conda's packages: they lie in `/usr`, and glibc comes from the sysroot.
 /// A change here can change the bytes of hermetic wheels.
 record RootLayout(Store store) {
-  private static final String TARGET = ToolchainLayout.TARGET;
-  private static final String SYSROOT = TARGET + "/sysroot";
+  private static final String SYSROOT = Platform.BUILDER.sysroot();
 
   /// Links by their paths. All are relative, so they also work where the root is only a folder.
   private static final Map<String, String> LINKS =
       Map.ofEntries(
           Map.entry("bin", "usr/bin"),
           Map.entry("lib", "usr/lib"),
-          Map.entry(Platform.PINNED.loaderFolder(), "usr/" + SYSROOT + "/lib64"),
+          Map.entry(Platform.BUILDER.loaderFolder(), "usr/" + SYSROOT + "/lib64"),
           Map.entry("etc/pki/tls/cert.pem", "../../../usr/ssl/cacert.pem"),
           Map.entry("etc/ssl/certs/ca-certificates.crt", "../../../usr/ssl/cacert.pem"),
           Map.entry("usr/bin/sh", "bash"),
@@ -38,65 +40,81 @@ record RootLayout(Store store) {
           Map.entry("usr/bin/ldd", "../" + SYSROOT + "/usr/bin/ldd"),
           Map.entry("usr/lib64", "lib"),
           Map.entry("usr/lib/gconv", "../" + SYSROOT + "/usr/lib64/gconv"),
-          Map.entry("usr/lib/locale", "../" + SYSROOT + "/usr/lib64/locale"),
-          // GCC and the linker look only in the sysroot.
-          Map.entry("usr/" + SYSROOT + "/usr/local/include", "../../../../include"),
-          Map.entry("usr/" + SYSROOT + "/usr/local/lib", "../../../../lib"));
+          Map.entry("usr/lib/locale", "../" + SYSROOT + "/usr/lib64/locale"));
 
   /// Changes with each file that asaman adds to a root.
-  static String additions(BuildRules rules) {
-    return RootFolder.listings()
-        + (rules.configuresCompilers() ? text("hardening.specs") + text("rustc.sh") : "");
+  static String additions(ToolchainSpec spec) {
+    return siteCustomize(spec)
+        + (spec.rules().configuresCompilers()
+            ? text(spec, "hardening.specs") + text(spec, "rustc.sh")
+            : "")
+        + spec.method().additions();
   }
 
-  private static String text(String name) {
-    return Resource.text(RootLayout.class, name);
+  private static String siteCustomize(ToolchainSpec spec) {
+    return spec.method().rootFile("sitecustomize.py", RootFolder.listings());
+  }
+
+  private static String text(ToolchainSpec spec, String name) {
+    return spec.method().rootFile(name, Resource.text(RootLayout.class, name));
   }
 
   /// @param unpacked the files of each package, in the order in which they cover each other
   Digest of(SequencedMap<CondaPackage, Digest> unpacked, ToolchainSpec spec) {
     Folders folders = new Folders(store);
     Tree added = new Tree();
-    SequencedMap<CondaPackage, Digest> packages = new LinkedHashMap<>();
+    String triple = spec.platform().triple("conda");
+    List<BuildMethod.Unpacked> packages = new ArrayList<>();
+    SequencedMap<CondaPackage, Digest> ofTarget = new LinkedHashMap<>();
     unpacked.forEach((one, files) -> {
       SortedMap<String, Node> top = folders.read(files);
-      if (top.remove("info") instanceof Node.Folder(Digest info) && spec.rules().shipsFiles()) {
-        added.directory("usr/conda-info/" + one.name(), info);
+      Node info = top.remove("info");
+      Digest rest = store.put(new Directory(top).toBytes());
+      packages.add(new BuildMethod.Unpacked(one.folder(), rest));
+      if (one.runsOn(spec.platform())) {
+        ofTarget.put(one, rest);
+        if (info instanceof Node.Folder(Digest folder) && spec.rules().shipsFiles()) {
+          added.directory("usr/conda-info/" + one.name(), folder);
+        }
       }
-      packages.put(one, store.put(new Directory(top).toBytes()));
     });
-    Digest merged = packages.values().stream().reduce(folders::merge).orElseThrow();
+    Digest merged = spec.method().prefix(folders, packages, spec.python());
     Tree names = new Tree();
     if (folders.read(merged).get("bin") instanceof Node.Folder(Digest bin)) {
       folders.read(bin).keySet().stream()
-          .filter(name -> name.matches(TARGET + "-\\w.*"))
-          .forEach(name -> names.symlink("bin/" + name.substring(TARGET.length() + 1), name));
+          .filter(name -> name.matches(triple + "-\\w.*"))
+          .forEach(name -> names.symlink("bin/" + name.substring(triple.length() + 1), name));
     }
     Tree root = new Tree();
     root.directory("usr", folders.merge(names.store(store), merged));
     if (spec.rules().configuresCompilers()) {
-      configureCompilers(merged, added);
+      configureCompilers(merged, spec, added);
     }
     LINKS.forEach(added::symlink);
+    // GCC and the linker look only in the sysroot.
+    for (String folder : List.of("include", "lib")) {
+      added.symlink(
+          "usr/" + spec.platform().sysroot() + "/usr/local/" + folder, "../../../../" + folder);
+    }
     added.file(
-        "usr/lib/python" + spec.python() + "/sitecustomize.py", put(RootFolder.listings()), false);
-    added.file(RootFolder.LIBRARIES, put(libraries(packages)), false);
+        "usr/lib/python" + spec.python() + "/sitecustomize.py", put(siteCustomize(spec)), false);
+    added.file(RootFolder.LIBRARIES, put(libraries(ofTarget)), false);
     return folders.merge(root.store(store), added.store(store));
   }
 
   /// Builds often ignore CFLAGS, so the compilers themselves get the hardening and the fixed
   /// processor.
-  private void configureCompilers(Digest usr, Tree added) {
+  private void configureCompilers(Digest usr, ToolchainSpec spec, Tree added) {
     Folders folders = new Folders(store);
     for (String path : folders.files(usr, "lib/gcc")) {
-      if (path.endsWith("/specs")) {
+      if (path.startsWith(spec.platform().machine()) && path.endsWith("/specs")) {
         String specs =
             new String(
                 store.read(folders.file(usr, "lib/gcc/" + path).orElseThrow()),
                 StandardCharsets.UTF_8);
         added.file(
             "usr/lib/gcc/" + path,
-            put(specs.stripTrailing() + "\n\n" + text("hardening.specs")),
+            put(specs.stripTrailing() + "\n\n" + text(spec, "hardening.specs")),
             false);
       }
     }
@@ -104,7 +122,7 @@ record RootLayout(Store store) {
         .file(usr, "bin/rustc")
         .ifPresent(rustc -> {
           added.file("usr/bin/rustc.real", rustc, true);
-          added.file("usr/bin/rustc", put(text("rustc.sh")), true);
+          added.file("usr/bin/rustc", put(text(spec, "rustc.sh")), true);
         });
   }
 

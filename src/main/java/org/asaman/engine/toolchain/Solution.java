@@ -8,7 +8,7 @@ import java.util.function.Function;
 /// @param relaxed the requirements whose version bounds it dropped
 /// @param dropped those that it left out
 public record Solution(
-    PinnedToolchain toolchain,
+    List<CondaPackage> packages,
     List<String> relaxed,
     List<String> dropped,
     List<HeldBack> heldBack) {
@@ -19,7 +19,7 @@ public record Solution(
   public record HeldBack(String name, String newest, String holder, String requirement) {}
 
   /// Each line of `client.py` starts with its kind.
-  static Solution parse(ToolchainSpec spec, List<String> lines) {
+  static Solution parse(List<String> lines) {
     Function<String, List<String>> of =
         kind ->
             lines.stream()
@@ -27,7 +27,7 @@ public record Solution(
                 .map(line -> line.substring(kind.length()))
                 .toList();
     return new Solution(
-        new PinnedToolchain(spec, of.apply("package ").stream().map(CondaPackage::parse).toList()),
+        CondaPackage.parseAll(of.apply("package ")),
         of.apply("relaxed "),
         of.apply("dropped "),
         of.apply("behind ").stream()

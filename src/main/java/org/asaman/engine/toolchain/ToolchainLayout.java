@@ -15,9 +15,9 @@ record ToolchainLayout(Store store) {
   /// The folder that builds have on their PATH.
   static final String PROGRAMS = "path";
 
-  static final String TARGET = Platform.PINNED.triple("conda");
+  static final String TARGET = Platform.BUILDER.triple("conda");
   private static final List<String> PREFIXES =
-      List.of("", Platform.PINNED.multiarch() + "-", Platform.PINNED.triple("pc") + "-");
+      List.of("", Platform.BUILDER.multiarch() + "-", Platform.BUILDER.triple("pc") + "-");
   private static final List<String> COMPILERS = List.of("cc", "gcc", "c++", "g++");
   private static final List<String> RUST = List.of("cargo", "rustc", "rustdoc");
 
@@ -39,15 +39,15 @@ record ToolchainLayout(Store store) {
     Digest script =
         put(
             Resource.text(ToolchainLayout.class, "compiler.sh")
-                .replace("@TRIPLE@", Platform.PINNED.triple("conda"))
-                .replace("@MULTIARCH@", Platform.PINNED.multiarch()));
+                .replace("@TRIPLE@", Platform.BUILDER.triple("conda"))
+                .replace("@MULTIARCH@", Platform.BUILDER.multiarch()));
     PREFIXES.forEach(prefix ->
         COMPILERS.forEach(name -> added.file(PROGRAMS + "/" + prefix + name, script, true)));
     // Debian keeps one of Python's headers among those of the system, where this compiler does not
     // look.
     for (int minor = 8; minor < 30; minor++) {
       String header =
-          "/usr/include/" + Platform.PINNED.multiarch() + "/python3." + minor + "/pyconfig.h";
+          "/usr/include/" + Platform.BUILDER.multiarch() + "/python3." + minor + "/pyconfig.h";
       added.file(TARGET + "/sysroot" + header, put("#include \"" + header + "\"\n"), false);
     }
     return folders.merge(merged, added.store(store));

@@ -9,19 +9,28 @@ import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.asaman.engine.cross.BuildMethod;
 import org.asaman.engine.platform.Platform;
+import org.asaman.engine.platform.PythonTarget;
 
 /// The compilers that a user asks for, such as `gcc=14.2,rust=1.89`.
 ///
 /// Every toolchain has GCC for C and C++, a linker and a sysroot. A version is a prefix: `14`
 /// allows 14.2.0. With a Python it is hermetic: builds then see its packages and nothing else.
-public record ToolchainSpec(SortedMap<Component, String> versions, BuildRules rules) {
+///
+/// @param platform the one that its wheels are for
+public record ToolchainSpec(
+    SortedMap<Component, String> versions, Platform platform, BuildRules rules) {
   private static final Pattern VERSION = Pattern.compile("[0-9]{1,4}(\\.[0-9]{1,4}){0,2}");
 
   private static final String RULES = ",rules=";
+
+  /// A build on that platform itself would give other bytes, so the text names the builder too.
+  private static final Pattern PLATFORMS = Pattern.compile("(.*),platform=([^,]*),builder=([^,]*)");
 
   /// What sandboxes and `asaman stress` need in a root, and what scripts take for granted.
   private static final List<String> SHELL =
@@ -30,14 +39,15 @@ public record ToolchainSpec(SortedMap<Component, String> versions, BuildRules ru
   public static final ToolchainSpec DEFAULT =
       new ToolchainSpec(
           new TreeMap<>(Map.of(Component.GCC, "14.2", Component.SYSROOT, "2.28")),
+          Platform.BUILDER,
           BuildRules.FIRST);
 
   /// A part of a toolchain whose version can be chosen.
   public enum Component {
-    GCC(Platform.PINNED.condaPackage("gxx_impl")),
-    BINUTILS(Platform.PINNED.condaPackage("binutils_impl")),
+    GCC(Platform.BUILDER.condaPackage("gxx_impl")),
+    BINUTILS(Platform.BUILDER.condaPackage("binutils_impl")),
     /// The headers and libraries of glibc.
-    SYSROOT(Platform.PINNED.condaPackage("sysroot")),
+    SYSROOT(Platform.BUILDER.condaPackage("sysroot")),
     RUST("rust"),
     /// It takes GCC's place as the compiler, and uses its libraries and start-up files.
     CLANG("clang"),
@@ -57,8 +67,9 @@ public record ToolchainSpec(SortedMap<Component, String> versions, BuildRules ru
   /// @throws IllegalArgumentException if a version is malformed
   public ToolchainSpec {
     versions = Collections.unmodifiableSortedMap(new TreeMap<>(versions));
-    if (rules.isNamed() && !versions.containsKey(Component.PYTHON)) {
-      throw new IllegalArgumentException("only hermetic builds have build rules");
+    if ((rules.isNamed() || platform != Platform.BUILDER)
+        && !versions.containsKey(Component.PYTHON)) {
+      throw new IllegalArgumentException("only hermetic builds have build rules or a platform");
     }
     versions.forEach((component, version) -> {
       if (!isVersion(version)) {
@@ -86,6 +97,14 @@ public record ToolchainSpec(SortedMap<Component, String> versions, BuildRules ru
     if (revision.length == 2) {
       return parse(revision[0]).with(BuildRules.parse(revision[1]));
     }
+    Matcher platforms = PLATFORMS.matcher(text);
+    if (platforms.matches()) {
+      if (!platforms.group(3).equals(Platform.BUILDER.toString())) {
+        throw new IllegalArgumentException(
+            "this asaman builds on " + Platform.BUILDER + ", not on " + platforms.group(3));
+      }
+      return parse(platforms.group(1)).with(Platform.parse(platforms.group(2)));
+    }
     ToolchainSpec spec = DEFAULT;
     Set<Component> named = new HashSet<>();
     for (String item : text.split(",", -1)) {
@@ -110,11 +129,24 @@ public record ToolchainSpec(SortedMap<Component, String> versions, BuildRules ru
   public ToolchainSpec with(Component component, String version) {
     SortedMap<Component, String> all = new TreeMap<>(versions);
     all.put(component, version);
-    return new ToolchainSpec(all, rules);
+    return new ToolchainSpec(all, platform, rules);
   }
 
   public ToolchainSpec with(BuildRules other) {
-    return new ToolchainSpec(versions, other);
+    return new ToolchainSpec(versions, platform, other);
+  }
+
+  public ToolchainSpec with(Platform other) {
+    return new ToolchainSpec(versions, other, rules);
+  }
+
+  public BuildMethod method() {
+    return BuildMethod.of(platform);
+  }
+
+  /// What a hermetic toolchain builds for.
+  public PythonTarget target() {
+    return new PythonTarget(python(), platform);
   }
 
   public boolean hasRust() {
@@ -134,7 +166,7 @@ public record ToolchainSpec(SortedMap<Component, String> versions, BuildRules ru
   public ToolchainSpec withoutPython() {
     SortedMap<Component, String> all = new TreeMap<>(versions);
     all.remove(Component.PYTHON);
-    return new ToolchainSpec(all, BuildRules.FIRST);
+    return new ToolchainSpec(all, Platform.BUILDER, BuildRules.FIRST);
   }
 
   /// What every build gets. In a hermetic toolchain, only some packages get compilers.
@@ -167,6 +199,9 @@ public record ToolchainSpec(SortedMap<Component, String> versions, BuildRules ru
     return versions.entrySet().stream()
             .map(one -> one.getKey() + "=" + one.getValue())
             .collect(Collectors.joining(","))
+        + (platform == Platform.BUILDER
+            ? ""
+            : ",platform=" + platform + ",builder=" + Platform.BUILDER)
         + (rules.isNamed() ? RULES + rules : "");
   }
 }

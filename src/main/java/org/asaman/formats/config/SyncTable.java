@@ -7,7 +7,6 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Function;
 import org.asaman.formats.otherlocks.Selection;
-import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.toml.Table;
 
 /// What a project has chosen for one lock or requirements file, in `[tool.asaman.sync."FILE"]`.
@@ -22,8 +21,9 @@ public record SyncTable(
     String name,
     Path input,
     Selection selection,
-    Set<ProjectName> onlyBinary,
+    Set<OnlyBinary> onlyBinary,
     List<String> pythons,
+    List<String> platforms,
     boolean hermetic,
     long buildRules,
     List<String> keys,
@@ -43,7 +43,7 @@ public record SyncTable(
           "write a path such as \"requirements/prod.txt\"");
     }
     table.allowOnly(
-        "python groups extras all-groups all-extras only-binary hermetic build-rules output wheels-from no-hash build-deps source-date-epoch repair plat strip",
+        "python platform groups extras all-groups all-extras only-binary hermetic build-rules output wheels-from no-hash build-deps source-date-epoch repair plat strip",
         name.contains(".") ? "" : "put the file's name in quotes, as in sync.\"uv.lock\"");
     Optional<Path> _ = table.parsedIfAny("output", Path::of);
     return new SyncTable(
@@ -55,11 +55,12 @@ public record SyncTable(
             new TreeSet<>(table.texts("extras")),
             table.isTrue("all-groups"),
             table.isTrue("all-extras")),
-        new TreeSet<>(table.parsedAll("only-binary", ProjectName::of)),
+        new TreeSet<>(table.parsedAll("only-binary", OnlyBinary::parse)),
         table.textOrTexts("python").stream()
             .map(text -> table.parse("python", text, SyncTable::python))
             .distinct()
             .toList(),
+        table.textOrTexts("platform"),
         !table.has("hermetic") || table.isTrue("hermetic"),
         table.numberIfAny("build-rules").orElse(USUAL_RULES),
         table.keys(),

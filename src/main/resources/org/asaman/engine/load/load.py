@@ -82,17 +82,25 @@ def install(wheel: Path, site: Path) -> dict[Path, str]:
     return files
 
 
+def start(words: list[str], variables: dict[str, str], **options: Any) -> subprocess.CompletedProcess[bytes]:
+    """Runs a program for the wheel's processor. An emulator only passes the variables on, as they would change it too."""
+    if REQUEST["emulator"]:
+        passed = (word for name, value in variables.items() for word in ("-E", f"{name}={value}"))
+        words, variables = [*REQUEST["emulator"], *passed, *words], {}
+    return subprocess.run(words, env={**os.environ, **variables}, **options)
+
+
 def is_of_system(library: str) -> bool:
     return any(fnmatch.fnmatchcase(library, pattern) for pattern in REQUEST["system-libraries"])
 
 
 def check_links(file: Path, name: str, code: Elf, loader: str, installed: list[Path]) -> None:
     """Asks the loader, as `ldd -r` does. A library may use what any installed file has, as its package can load that one first."""
-    variables = {**os.environ, "LD_TRACE_LOADED_OBJECTS": "1", "LD_WARN": "1", "LD_BIND_NOW": "1"}
+    variables = {"LD_TRACE_LOADED_OBJECTS": "1", "LD_WARN": "1", "LD_BIND_NOW": "1"}
     folders = {other.name.partition(".so")[0]: str(other.parent) for other in installed if other.name.startswith("lib") and ".so" in other.name}
     if not code.loader:
         variables["LD_LIBRARY_PATH"] = ":".join(filter(None, [*sorted(set(folders.values())), os.environ.get("LD_LIBRARY_PATH")]))
-    text = subprocess.run([loader, str(file)], env=variables, stdout=subprocess.PIPE, stderr=subprocess.STDOUT).stdout.decode(errors="replace")
+    text = start([loader, str(file)], variables, stdout=subprocess.PIPE, stderr=subprocess.STDOUT).stdout.decode(errors="replace")
     libraries = dict(re.findall(r"(?m)^\t(\S+) => (not found|\S+)", text))
     missing = [library for library, path in libraries.items() if path == "not found"]
     embedded = [library for library in libraries if library.startswith("libpython3")] + sorted({"Py_Initialize"} & code.defined)
@@ -132,7 +140,7 @@ def run_imports(modules: list[str]) -> tuple[int | None, list[Any]]:
     events.write_text("")
     words = [str(ENVIRONMENT / "bin/python"), "-I", "-B", str(WORK / "imports.py"), *modules]
     try:
-        code = subprocess.run(words, cwd=os.environ["HOME"], stdin=subprocess.DEVNULL, timeout=REQUEST["seconds"]).returncode
+        code = start(words, {}, cwd=os.environ["HOME"], stdin=subprocess.DEVNULL, timeout=REQUEST["seconds"]).returncode
     except subprocess.TimeoutExpired:
         code = None
     return code, [json.loads(line) for line in events.read_text().splitlines()]
@@ -197,12 +205,14 @@ def top_modules(own: list[Path], extensions: list[str], site: Path) -> list[str]
 def main() -> None:
     for folder in (os.environ["HOME"], WORK / "tmp", WORK / "out"):
         os.makedirs(folder, exist_ok=True)
+    if REQUEST["python"]:
+        vars(sys).update(_base_executable=REQUEST["python"])
     venv.create(ENVIRONMENT, symlinks=True)
     site = next(ENVIRONMENT.glob("lib/*/site-packages"))
     installed = [file for wheel in sorted(WORK.glob("dependencies/*")) for file in install(wheel, site)]
     own = install(WORK / "own.whl", site)
     (WORK / "tmp/own.json").write_text(json.dumps(list(map(str, own))))
-    python, extensions = Elf(Path(sys.executable)), []
+    python, extensions = Elf(ENVIRONMENT / "bin/python"), []
     for file, name in own.items():
         code = elf(file)
         # Bundled libraries are checked with their users. What an sdist brings ready-made may be for other systems.

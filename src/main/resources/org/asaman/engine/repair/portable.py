@@ -18,6 +18,8 @@ policies: Any = importlib.import_module("auditwheel.policy")
 repair: Any = importlib.import_module("auditwheel.repair")
 elffile: Any = importlib.import_module("elftools.elf.elffile")
 
+MACHINE = os.uname().machine
+ELF_MACHINE = "EM_" + MACHINE.upper()
 USUAL_TAG = "manylinux_2_28"
 # auditwheel expects these on every system. GCC's are bundled only if the tag promises too old ones. Each has its kinds of symbols.
 OF_GCC = {"libstdc++.so.6": ("GLIBCXX", "CXXABI"), "libgcc_s.so.1": ("GCC",)}
@@ -46,7 +48,7 @@ def prepare(wheel: str, platform: str) -> "str | None":
         archive.extractall(folder / "files")
         members = archive.infolist()
     modules = [file for file, elf in elfutils.elf_file_filter(sorted(folder / "files" / member.filename for member in members if not member.is_dir()))
-               if elf["e_machine"] == "EM_X86_64" and elf["e_type"] != "ET_REL"]
+               if elf["e_machine"] == ELF_MACHINE and elf["e_type"] != "ET_REL"]
     if not modules:
         return None
     for module in modules:
@@ -93,9 +95,9 @@ def bundle(modules: "list[Path]", libraries: "dict[str, Path]", platform: str, f
     """Takes the libraries that the wheel must bring out of auditwheel's policies."""
     glibc = policies.Libc.GLIBC
     every = json.loads(policies._POLICY_JSON_MAP[glibc].read_text())
-    wanted = platform.removesuffix("_x86_64")
+    wanted = platform.removesuffix("_" + MACHINE)
     by_name = {name: policy for policy in every for name in (policy["name"], *policy["aliases"])}
-    promised = by_name.get(wanted, by_name[USUAL_TAG])["symbol_versions"]["x86_64"]
+    promised = by_name.get(wanted, by_name[USUAL_TAG])["symbol_versions"][MACHINE]
     bundled: dict[str, tuple[str, ...]] = dict(ALWAYS)
     for name, kinds in OF_GCC.items():
         users = [*modules, *(library for other, library in libraries.items() if other in bundled or other not in OF_GCC)]

@@ -37,7 +37,7 @@ DEBIAN_CERTIFICATES = b"/etc/ssl/certs/ca-certificates.crt\0"
 # `certificates.c` has a replacement for each.
 READ_CERTIFICATES = ("X509_STORE_load_file", "fopen")
 plain_look, plain_repair, plain_check, refuse_planted = base.look, base.repair, base.check, base.refuse_planted
-keep_relative_paths = portable.keep_relative_paths
+keep_relative_paths, plain_is_strippable = portable.keep_relative_paths, base.is_strippable
 
 
 @functools.cache
@@ -64,7 +64,7 @@ def files_in(path: Path) -> list[Path]:
 
 def machine_code(folder: Path) -> list[Path]:
     found = portable.elfutils.elf_file_filter(files_in(folder))
-    return [file for file, elf in found if elf["e_machine"] == "EM_X86_64" and elf["e_type"] != "ET_REL"]
+    return [file for file, elf in found if elf["e_machine"] == portable.ELF_MACHINE and elf["e_type"] != "ET_REL"]
 
 
 @contextlib.contextmanager
@@ -109,8 +109,8 @@ def tag_for_platform(wheel: Path) -> Path:
         python = abi = f"cp3{sys.version_info.minor}"
     (file,) = Path().glob("*.dist-info/WHEEL")
     kept = re.sub(r"(?im)^(Tag|Root-Is-Purelib):.*\n?", "", file.read_text()).rstrip()
-    file.write_text(f"{kept}\nRoot-Is-Purelib: false\n" + "".join(f"Tag: {one}-{abi}-linux_x86_64\n" for one in python.split(".")))
-    return wheel.with_name(f"{start}-{python}-{abi}-linux_x86_64.whl")
+    file.write_text(f"{kept}\nRoot-Is-Purelib: false\n" + "".join(f"Tag: {one}-{abi}-linux_{portable.MACHINE}\n" for one in python.split(".")))
+    return wheel.with_name(f"{start}-{python}-{abi}-linux_{portable.MACHINE}.whl")
 
 
 def find_own_libraries(module: Path) -> None:
@@ -212,6 +212,12 @@ def bill_of_materials(wheel: str, packages: list[str]) -> str:
     return json.dumps(bill)
 
 
+def is_strippable(start: bytes, _: bytes) -> bool:
+    """Compares a file with a library of the root, as this Python may be for another processor than the wheel."""
+    with open(PREFIX / "lib/libz.so.1", "rb") as library:
+        return bool(plain_is_strippable(start, library.read(20)))
+
+
 def look(request: Any) -> Any:
     stage(request)
     return plain_look(request)
@@ -242,6 +248,6 @@ def repair(request: Any, out: str) -> Any:
 
 
 if __name__ == "__main__":
-    vars(base).update(look=look, repair=repair, check=check, prepared=portable.prepare)
+    vars(base).update(look=look, repair=repair, check=check, is_strippable=is_strippable, prepared=portable.prepare)
     portable.keep_relative_paths = find_own_libraries
     base.main()

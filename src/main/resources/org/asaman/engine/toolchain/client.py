@@ -16,7 +16,6 @@ from datetime import datetime, timezone
 from typing import Any
 
 ADDRESS = os.environ.get("CHANNEL", "")
-PLATFORMS = [sys.argv[2], "noarch"]
 # The oldest system that asaman builds on. The answer must not depend on this machine.
 SYSTEM = {"__glibc": "2.17", "__linux": "4.18", "__unix": "0"}
 NOT_BUNDLED = re.compile(r"_.*|.*_linux-.*|cmake|perl|python|swig|tk")
@@ -26,7 +25,7 @@ sys.path.insert(0, sys.argv[1])
 rattler: Any = importlib.import_module("rattler")
 errors: Any = importlib.import_module("rattler.exceptions")
 archives: Any = importlib.import_module("rattler.package_streaming")
-known_dependencies: dict[str, set[str]] = {}
+known_dependencies: dict[str, dict[str, set[str]]] = {}
 
 
 class Withdrawn(Exception):
@@ -37,6 +36,7 @@ class Withdrawn(Exception):
 class Channel:
     """The channel as one request sees it: without what is newer than the cutoff, unless it is already pinned."""
 
+    platform: str
     cutoff: datetime | None
     pinned: list[Any]
 
@@ -64,7 +64,7 @@ def line(one: Any) -> str:
 
 
 async def builds(channel: Channel, *names: str) -> list[Any]:
-    parts = await gateway().query([ADDRESS], PLATFORMS, list(names), recursive=False) if names else []
+    parts = await gateway().query([ADDRESS], [channel.platform, "noarch"], list(names), recursive=False) if names else []
     return [one for part in parts for one in part if channel.allows(one)]
 
 
@@ -74,9 +74,10 @@ async def versions(channel: Channel, names: list[str]) -> set[str]:
 
 async def dependencies(channel: Channel, names: list[str]) -> set[str]:
     """Pairs of a package and one of the others that any build of it depends on."""
-    for one in await builds(channel, *(name for name in names if name not in known_dependencies)):
-        known_dependencies.setdefault(one.name.normalized, set()).update(map(name_in, one.depends))
-    return {f"{name} {needed}" for name in names for needed in known_dependencies.get(name, ()) if needed in names}
+    known = known_dependencies.setdefault(channel.platform, {})
+    for one in await builds(channel, *(name for name in names if name not in known)):
+        known.setdefault(one.name.normalized, set()).update(map(name_in, one.depends))
+    return {f"{name} {needed}" for name in names for needed in known.get(name, ()) if needed in names}
 
 
 async def libraries(channel: Channel, release: list[str]) -> set[str]:
@@ -113,7 +114,7 @@ async def solution(channel: Channel, specs: list[str]) -> dict[str, Any]:
         rattler.GenericVirtualPackage(rattler.PackageName(name), rattler.Version(version), rattler.BuildString("0"))
         for name, version in (SYSTEM | stated).items()
     ]
-    found = await rattler.solve([ADDRESS], specs, gateway=gateway(), platforms=PLATFORMS, virtual_packages=system,
+    found = await rattler.solve([ADDRESS], specs, gateway=gateway(), platforms=[channel.platform, "noarch"], virtual_packages=system,
                                 exclude_newer=channel.cutoff, timestamp_policy="allow-missing", locked_packages=channel.pinned)
     return {one.name.normalized: one for one in found}
 
@@ -190,9 +191,10 @@ async def answer(task: str, items: list[str]) -> set[str]:
         return set()
     if task == "address":
         return {rattler.Channel(*items).base_url}
-    cutoffs, pins = ([text.removeprefix(kind) for text in items if text.startswith(kind)] for kind in ("@before ", "@pinned "))
-    channel = Channel(datetime.fromtimestamp(int(cutoffs[0]), timezone.utc) if cutoffs else None, [])
-    for one in await builds(Channel(None, []), *pins):
+    kinds = "@before ", "@pinned ", "@platform "
+    cutoffs, pins, platforms = ([text.removeprefix(kind) for text in items if text.startswith(kind)] for kind in kinds)
+    channel = Channel(platforms[0] if platforms else sys.argv[2], datetime.fromtimestamp(int(cutoffs[0]), timezone.utc) if cutoffs else None, [])
+    for one in await builds(Channel(channel.platform, None, []), *pins):
         if not channel.allows(one):
             one.timestamp = one.indexed_timestamp = None  # the solver applies the cutoff to locked packages too
             channel.pinned.append(one)

@@ -41,7 +41,7 @@ final class PlannerTest {
       "tiny==1.0 --hash=sha256:e88c649ad85bbd553313d3abec939fba2aa542aa9d232cbb9b3755382b8fd582\n";
   private static final Interpreter PYTHON = Interpreter.probe("python3", System.getenv());
   private static final ToolchainOptions HERMETIC =
-      new ToolchainOptions(Optional.empty(), Optional.empty(), true);
+      new ToolchainOptions(Optional.empty(), Optional.empty(), true, List.of());
 
   @TempDir Path folder;
   private Planner planner;

@@ -260,7 +260,11 @@ public final class CommonOptions {
             what.buildDeps,
             layout,
             repair,
-            new ToolchainOptions(what.toolchain.spec, toolchainMirror, what.toolchain.hermetic)),
+            new ToolchainOptions(
+                what.toolchain.spec,
+                toolchainMirror,
+                what.toolchain.hermetic || !what.toolchain.platforms.isEmpty(),
+                what.toolchain.platforms)),
         pythons,
         sandbox,
         root,

@@ -13,6 +13,8 @@ import org.asaman.engine.lockfile.BuildLock;
 import org.asaman.engine.lockfile.GraphFormat;
 import org.asaman.engine.lockfile.LockFile;
 import org.asaman.engine.lockfile.LockTargets;
+import org.asaman.engine.platform.Platform;
+import org.asaman.engine.platform.PythonTarget;
 import org.asaman.engine.request.BuildDeps;
 import org.asaman.engine.request.BuildRequest;
 import org.asaman.engine.request.LockChoice;
@@ -155,7 +157,7 @@ public final class LockCommand extends ProgramCommand {
         start
             + lock.all().stream()
                 .map(one ->
-                    counts(one) + (lock.all().size() > 1 ? " for Python " + one.python() : ""))
+                    counts(one) + (lock.all().size() > 1 ? " for Python " + one.target() : ""))
                 .collect(Collectors.joining("; ")));
   }
 
@@ -176,7 +178,11 @@ public final class LockCommand extends ProgramCommand {
         (named.project().isPresent()
                 ? LockFile.readProject(requirement)
                 : LockFile.read(requirement))
-            .map(all -> all.nearest(common.pythons.stream().findFirst().orElse("")))
+            .map(all ->
+                all.nearest(
+                    new PythonTarget(
+                        common.pythons.stream().findFirst().orElse(""),
+                        toolchain.platforms.stream().findFirst().orElse(Platform.BUILDER))))
             .orElseThrow(() ->
                 AsamanException.badFile(
                     file, "not found", "make it with asaman lock " + requirement));

@@ -6,7 +6,10 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import org.asaman.engine.lockfile.PackageChoice;
-import org.asaman.formats.requirements.ProjectName;
+import org.asaman.engine.platform.Platform;
+import org.asaman.formats.config.OnlyBinary;
+import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.Problem;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
@@ -20,7 +23,7 @@ final class PackageOptions {
       split = ",",
       hideParamSyntax = true,
       description =
-          "Take the published wheel of this package, checked by its hash. May be repeated.")
+          "Take the published wheel of this package, checked by its hash. NAME:PLATFORM takes it for one platform. May be repeated.")
   List<String> onlyBinary = List.of();
 
   /// Set by `asaman sync`, which also takes over the choice of `asaman lock`.
@@ -31,11 +34,21 @@ final class PackageOptions {
     PackageChoice before =
         stored.orElseGet(
             () -> files.size() == 1 ? PackageChoice.of(files.getFirst()) : PackageChoice.DEFAULT);
-    Set<ProjectName> published =
-        new TreeSet<>(CommonOptions.projects(SelectionOptions.names(onlyBinary)));
+    Set<OnlyBinary> published = new TreeSet<>();
+    SelectionOptions.names(onlyBinary).forEach(text -> published.add(parse(text)));
     if (!onlyBinary.contains(SelectionOptions.NONE)) {
       published.addAll(before.onlyBinary());
     }
     return before.with(selection.over(before.selection(), files), published);
+  }
+
+  private static OnlyBinary parse(String text) {
+    try {
+      OnlyBinary taken = OnlyBinary.parse(text);
+      Optional<Platform> _ = taken.platform().map(Platform::parse);
+      return taken;
+    } catch (IllegalArgumentException e) {
+      throw new AsamanException(new Problem.Usage("--only-binary: " + e.getMessage(), ""), e);
+    }
   }
 }

@@ -1,7 +1,9 @@
 package org.asaman.apps.cli.commands;
 
+import java.util.List;
 import java.util.Optional;
 import org.asaman.apps.cli.terminal.Help;
+import org.asaman.engine.platform.Platform;
 import org.asaman.engine.toolchain.ToolchainSpec;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.Option;
@@ -23,6 +25,25 @@ final class ToolchainOption {
       description =
           "Take Python, compilers and libraries from conda-forge, so that every x86-64 Linux builds the same wheels.")
   boolean hermetic;
+
+  @Option(
+      names = "--platform",
+      paramLabel = "NAME",
+      converter = PlatformConverter.class,
+      order = Help.BUILD,
+      description = "Build hermetic wheels for linux-x86_64 or linux-aarch64. May be repeated.")
+  List<Platform> platforms = List.of();
+
+  static final class PlatformConverter implements ITypeConverter<Platform> {
+    @Override
+    public Platform convert(String text) {
+      try {
+        return Platform.parse(text);
+      } catch (IllegalArgumentException e) {
+        throw new TypeConversionException(String.valueOf(e.getMessage()));
+      }
+    }
+  }
 
   static final class Converter implements ITypeConverter<ToolchainSpec> {
     @Override

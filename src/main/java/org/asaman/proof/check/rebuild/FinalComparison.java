@@ -117,7 +117,7 @@ record FinalComparison(
       return judged;
     }
     remarks.add("the hermetic lock of its source is for another Python or platform");
-    if (!Platform.PINNED.isThisMachine()) {
+    if (!Platform.BUILDER.isThisMachine()) {
       return judged;
     }
     WheelName built = WheelName.parse(judged.made().fileName());

@@ -36,12 +36,12 @@ final class HermeticRelease {
       BuildLock lock, WheelName wheel, boolean hasMachineCode, Optional<Long> time) {
     PackagePins own = lock.project().pins();
     PinnedToolchain pinned = lock.hermetic().map(shared -> shared.with(own)).orElse(null);
-    if (pinned == null || !Platform.PINNED.isThisMachine()) {
+    if (pinned == null || !Platform.BUILDER.isThisMachine()) {
       return List.of();
     }
     // uv ignores a sign and zeros before a number.
     String abis = "none|abi3|cp3\\+?0*" + pinned.spec().python().substring("3.".length());
-    String platforms = Platform.PINNED.tags() + (hasMachineCode ? "|any" : "");
+    String platforms = pinned.spec().platform().tags() + (hasMachineCode ? "|any" : "");
     if (wheel.tags().stream()
         .noneMatch(tag -> tag.abi().matches(abis) && tag.platform().matches(platforms))) {
       return List.of();

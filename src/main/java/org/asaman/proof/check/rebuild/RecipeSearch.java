@@ -164,7 +164,7 @@ record RecipeSearch(
       // This machine may have no compiler, or one that is too old.
       if (!machineCode
           || !(e.problem() instanceof Problem.BuildFailed)
-          || !Platform.PINNED.isThisMachine()) {
+          || !Platform.BUILDER.isThisMachine()) {
         throw e;
       }
       PublisherCompiler publisher = PublisherCompiler.of(wheel);

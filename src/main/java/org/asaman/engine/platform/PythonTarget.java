@@ -1,0 +1,16 @@
+package org.asaman.engine.platform;
+
+/// A Python on a platform. A hermetic lock has pins for each such target.
+///
+/// @param python the minor version
+public record PythonTarget(String python, Platform platform) {
+  /// A platform without hermetic builds counts as the builder's, as its lock has only one target.
+  public static PythonTarget of(String python, String platform) {
+    return new PythonTarget(python, Platform.find(platform).orElse(Platform.BUILDER));
+  }
+
+  @Override
+  public String toString() {
+    return python + (platform == Platform.BUILDER ? "" : " on " + platform);
+  }
+}

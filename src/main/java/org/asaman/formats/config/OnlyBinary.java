@@ -1,0 +1,33 @@
+package org.asaman.formats.config;
+
+import java.util.Optional;
+import org.asaman.formats.requirements.ProjectName;
+
+/// A package whose published wheel is taken: `NAME`, or `NAME:PLATFORM` for one platform alone.
+public record OnlyBinary(ProjectName name, Optional<String> platform)
+    implements Comparable<OnlyBinary> {
+  public static OnlyBinary of(ProjectName name) {
+    return new OnlyBinary(name, Optional.empty());
+  }
+
+  /// @throws IllegalArgumentException if it starts with no name of a project
+  public static OnlyBinary parse(String text) {
+    String[] parts = text.split("(?<=.):(?=[\\w-]+$)", 2);
+    return new OnlyBinary(
+        ProjectName.of(parts[0]), parts.length == 2 ? Optional.of(parts[1]) : Optional.empty());
+  }
+
+  public boolean covers(ProjectName project, String onPlatform) {
+    return name.equals(project) && platform.map(onPlatform::equals).orElse(true);
+  }
+
+  @Override
+  public int compareTo(OnlyBinary other) {
+    return toString().compareTo(other.toString());
+  }
+
+  @Override
+  public String toString() {
+    return name + platform.map(":"::concat).orElse("");
+  }
+}
