@@ -1,6 +1,6 @@
 """Does one real thing with each package of hermetic.txt. hermetic.py runs it with the wheels installed.
 
-Usage: hermetic_uses.py PORT CERTIFICATE, of a PostgreSQL on this machine that speaks TLS.
+Usage: hermetic_uses.py PORT CERTIFICATE [NAME...]. The first two are those of a PostgreSQL on this machine that speaks TLS. Names choose some packages.
 """
 
 import importlib
@@ -101,5 +101,5 @@ def numpy() -> bool:
 
 
 uses = (cffi, cryptography, lxml, pillow, psycopg2, mysqlclient, python_ldap, pyyaml, pyzmq, pynacl, charset_normalizer, markupsafe, numpy)
-failed = [use.__name__ for use in uses if not use()]
+failed = [use.__name__ for use in uses if use.__name__ in (sys.argv[3:] or [use.__name__]) and not use()]
 sys.exit(f"wrong results: {failed}" if failed else 0)

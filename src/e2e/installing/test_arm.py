@@ -4,6 +4,7 @@ import shutil
 
 import pytest
 from emulation import NETWORK, WEB_APP, check_report_of_web_app, collect_wheels, unpack_debian
+from harness.cross_projects import ON_ARM, team
 from harness.project import Project
 
 pytestmark = [pytest.mark.mmdebstrap, pytest.mark.x86_64, pytest.mark.heavy]
@@ -47,3 +48,16 @@ def test_sync_sends_a_team_to_its_own_tool_and_to_ci(arm, project):
     project.run('cp -r "$CHECKOUT"/src/test/released/dfaa0efc/synced/. .; rm wheels/web*')
     said = arm.run([*ASAMAN, "sync", project], "use uv sync here, and let CI build the wheels", code=2)
     assert said.count("error: ") == 1 and not (project / ".venv").exists()
+
+
+def test_sync_installs_and_checks_the_wheels_that_x86_64_has_built(arm, project, shared):
+    project.run(f"cp -r {team(shared)}/. .; mv wheels ../place")
+    arm.run([*ASAMAN, "sync", project], "let CI build the wheels", code=2)
+    arm.run([*ASAMAN, "sync", project, "--locked", "--wheels-from", project / "../place"], "4 fetched; checked in")
+    arm.run([project / ".venv/bin/python", "-c", "import armonly, fast, plain; print(fast.text)"], ON_ARM)
+
+
+def test_pip_takes_the_arm_wheels_by_the_one_verified_file(arm, project, shared, workspace):
+    pip = ["python3", next(workspace.path.glob("tools/lib/*/site-packages/pip")), "--isolated", "install", "--target", project]
+    arm.run([*pip, "--no-index", "--find-links", team(shared) / "wheels", "--require-hashes", "-r", team(shared) / "verified-requirements.txt"])
+    arm.at(PYTHONPATH=project).run(["python3", "-c", "import armonly, fast, plain; print(fast.text)"], ON_ARM)

@@ -144,7 +144,9 @@ public record PinChooser(
       throw e.problem() instanceof Problem.NotFound missing
           ? new AsamanException(
               new Problem.NotFound(
-                  source.subject() + ": its compilers and libraries",
+                  source.subject()
+                      + ": "
+                      + shared.spec().method().failure("its compilers and libraries"),
                   missing.where(),
                   correction(source)),
               e)

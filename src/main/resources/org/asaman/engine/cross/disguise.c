@@ -14,6 +14,7 @@
 #include <unistd.h>
 
 #define EMULATOR "/usr/libexec/asaman/emulator.sh"
+#define PYTHON "/usr/bin/python-of-target"
 
 typedef char *const Words[];
 typedef int Exec(const char *, Words, Words);
@@ -58,6 +59,15 @@ static int is_for_arm(const char *name, int search, char path[PATH_MAX]) {
   return whole && memcmp(header.e_ident, ELFMAG, SELFMAG) == 0 && header.e_machine == EM_AARCH64;
 }
 
+/* With the option -S, Python would drop its disguise, and it needs no build tool. So the one for Arm takes its place. */
+static int is_python_without_site(const char *name, Words words, char path[PATH_MAX]) {
+  strcpy(path, PYTHON);
+  if (strncmp(basename(name), "python", 6) != 0) return 0;
+  for (words++; *words && words[0][0] == '-' && words[0][1 + strspn(*words + 1, "bBEIOPqsSu")] == 0; words++)
+    if (strchr(*words, 'S')) return 1;
+  return 0;
+}
+
 static int count(Words words) {
   int found = 0;
   while (words[found]) found++;
@@ -65,16 +75,16 @@ static int count(Words words) {
 }
 
 /* Replaces `name` and `words` with the emulator's command, if the program needs that. It allocates nothing, because of vfork. */
-#define EMULATE(search)                                     \
-  char path[PATH_MAX], *emulated[count(words) + 4];         \
-  if (words[0] && is_for_arm(name, search, path)) {         \
-    memcpy(emulated + 3, words, sizeof emulated - 3 * sizeof(char *)); \
-    emulated[0] = EMULATOR;                                 \
-    emulated[1] = "-0";                                     \
-    emulated[2] = words[0];                                 \
-    emulated[3] = path;                                     \
-    name = EMULATOR;                                        \
-    words = emulated;                                       \
+#define EMULATE(search)                                                                            \
+  char path[PATH_MAX], *emulated[count(words) + 4];                                                \
+  if (words[0] && (is_for_arm(name, search, path) || is_python_without_site(name, words, path))) { \
+    memcpy(emulated + 3, words, sizeof emulated - 3 * sizeof(char *));                             \
+    emulated[0] = EMULATOR;                                                                        \
+    emulated[1] = "-0";                                                                            \
+    emulated[2] = words[0];                                                                        \
+    emulated[3] = path;                                                                            \
+    name = EMULATOR;                                                                               \
+    words = emulated;                                                                              \
   }
 
 int execve(const char *name, Words words, Words variables) {

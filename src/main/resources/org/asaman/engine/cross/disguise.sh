@@ -5,7 +5,8 @@ export HOSTTYPE=aarch64 MACHTYPE=aarch64-conda-linux-gnu
 export _PYTHON_SYSCONFIGDATA_NAME=_sysconfigdata__linux_aarch64-linux-gnu
 
 # Rust knows that it runs on x86-64, so it cross-builds in the usual way.
-export CARGO_BUILD_TARGET=aarch64-unknown-linux-gnu PKG_CONFIG_ALLOW_CROSS=1 PYO3_CROSS_LIB_DIR=/usr/lib
+export CARGO_BUILD_TARGET=aarch64-unknown-linux-gnu PKG_CONFIG_ALLOW_CROSS=1
+for folder in /usr/lib/python3.??; do export PYO3_CROSS_LIB_DIR="$folder"; done
 export CARGO_TARGET_AARCH64_UNKNOWN_LINUX_GNU_LINKER=gcc CARGO_TARGET_X86_64_UNKNOWN_LINUX_GNU_LINKER=$native-gcc
 export TARGET_CC="${TARGET_CC:-${CC:-gcc}}" TARGET_CXX="${TARGET_CXX:-${CXX:-g++}}" TARGET_AR=ar TARGET_RANLIB=ranlib
 export HOST_CC=$native-gcc HOST_AR=$native-ar

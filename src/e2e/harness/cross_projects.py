@@ -1,0 +1,56 @@
+"""A team with wheels for x86-64 and for Arm. It is synced once in a run."""
+
+import hashlib
+
+from harness.packages import sdist, tiny
+
+BOTH = "--platform linux-x86_64 --platform linux-aarch64"
+# Like many builds, this one asks for the processor, runs a test program, and imports its own module in a script.
+SETUP = r"""import os, platform, subprocess, sys, sysconfig
+from setuptools import Extension, setup
+from setuptools.command.build_ext import build_ext
+
+class Build(build_ext):
+    def run(self):
+        open("probe.c", "w").write("int main(void) { return (char) -1 < 0; }")
+        subprocess.run("cc probe.c -o probe", shell=True, check=True)
+        facts = [platform.machine(), subprocess.getoutput("uname -m"), sysconfig.get_platform(), subprocess.call("./probe"), os.system("./probe") >> 8]
+        self.extensions[0].define_macros.append(("SEEN", '"%s"' % " ".join(map(str, facts))))
+        super().run()
+        for options in [], ["-IS"]:
+            subprocess.run([sys.executable, *options, "-c", f"import sys; sys.path.append('{self.build_lib}'); import fast"], check=True)
+
+setup(cmdclass={"build_ext": Build}, ext_modules=[Extension("fast", ["fast.c"], libraries=["yaml"], extra_compile_args=["-march=native"])])
+"""
+MODULE = """#include <Python.h>
+#include <yaml.h>
+static PyModuleDef module = {PyModuleDef_HEAD_INIT, "fast"};
+PyMODINIT_FUNC PyInit_fast(void) {
+  char text[200];
+  sprintf(text, "%s, libyaml %s", SEEN, yaml_get_version_string());
+  PyObject *made = PyModule_Create(&module);
+  PyModule_AddStringConstant(made, "text", text);
+  return made;
+}
+"""
+ON_ARM = "aarch64 aarch64 linux-aarch64 0 0, libyaml 0."
+
+
+def files(name, setup=SETUP):
+    project = f'[project]\nname = "{name}"\nversion = "1.0"\n[external]\nhost-requires = ["dep:generic/libyaml"]\n'
+    return {"pyproject.toml": '[build-system]\nrequires = ["setuptools==80.9.0"]\n' + project, "setup.py": setup, "fast.c": MODULE}
+
+
+def lines(archives, marker=""):
+    return "".join(f"./{name} {marker} --hash=sha256:{hashlib.sha256(content).hexdigest()}\n" for name, content in archives.items())
+
+
+def team(shared):
+    """`fast` has a library, `plain` is pure, and only Arm gets `armonly`. The file `said` has what its first sync printed."""
+
+    def make(folder):
+        everywhere, on_arm = sdist("fast", "1.0", files("fast")) | tiny("plain"), tiny("armonly")
+        folder.write(everywhere | on_arm | {"requirements.txt": lines(everywhere) + lines(on_arm, "; platform_machine == 'aarch64'")})
+        folder.at(XDG_CACHE_HOME=shared.conda_cache).run(f"asaman sync {BOTH} --python 3.11 --no-install > said 2>&1 || {{ cat said; false; }}")
+
+    return shared.once("cross-team", make)

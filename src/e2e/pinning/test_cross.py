@@ -1,0 +1,102 @@
+"""Hermetic wheels for Arm are built and proved on x86-64."""
+
+import json
+import re
+
+import pytest
+from harness.cross_projects import BOTH, ON_ARM, files, lines, team
+from harness.packages import hashes, members, pack_wheel, sdist, sha256, wheel
+
+pytestmark = [pytest.mark.x86_64, pytest.mark.slow, pytest.mark.conda]
+ARM_WHEEL = "wheels/fast-*aarch64.whl"
+
+
+@pytest.fixture
+def synced(project, shared):
+    project.run(f"cp -r {team(shared)}/. .")
+
+
+def test_each_platform_gets_its_machine_code_and_a_pure_wheel_is_built_once(synced, project, asaman):
+    assert "4 wheels for Python 3.11 on linux-x86_64 and linux-aarch64: 4 built" in project.read("said")
+    assert 'platform = ["linux-x86_64", "linux-aarch64"]' in project.read("asaman.toml")
+    assert "platform=linux-aarch64,builder=linux-x86_64" in project.read("requirements.build.toml")
+    asaman("sync --locked", "4 kept; checked in .venv")
+    project.run(".venv/bin/python -c 'import fast, plain; print(fast.text); import armonly'", "x86_64 x86_64 linux-x86_64 1 1,", "armonly", code=1)
+
+
+def test_the_arm_wheel_is_repaired_and_hardened_and_its_build_saw_arm(synced, project):
+    installed = project.at("../installed").write(members(project.one(ARM_WHEEL)))
+    assert b"aarch64 aarch64 linux-aarch64 0 0\0" in installed.one("fast.cpython-311-aarch64-linux-gnu.so").read_bytes()
+    assert installed.one("fast-1.0.dist-info/licenses/bundled/yaml/*").stat().st_size
+    installed.run("readelf -W --dyn-syms fast.*.so", "__stack_chk_fail", "__sprintf_chk")
+    # Some Arm kernels have pages of 64 KiB.
+    assert set(re.findall(r"LOAD .* (0x\w+)\n", installed.run("readelf -hlW fast.*.so fast.libs/libyaml*", "AArch64"))) == {"0x10000"}
+
+
+@pytest.mark.heavy
+def test_the_x86_64_wheel_is_that_of_a_lock_without_arm(synced, project, asaman):
+    before = hashes(project / "wheels", "fast*x86_64.whl")
+    project.run("rm -r wheels requirements.build.toml verified-requirements.txt")
+    asaman("sync --platform linux-x86_64 --no-install", "2 wheels for Python 3.11: ")
+    assert hashes(project / "wheels", "fast*.whl") == before
+    asaman(f"sync {BOTH} --no-install", "platform linux-x86_64 -> linux-x86_64, linux-aarch64", "2 kept")
+
+
+@pytest.mark.heavy
+def test_a_changed_arm_wheel_fails_though_its_hash_is_listed(synced, project, asaman):
+    asaman("verify wheels", "4 of 4 wheels match")
+    file = project.one(ARM_WHEEL)
+    old, content = sha256(file), members(file)
+    file.write_bytes(pack_wheel(content | {"marker.py": "print('marker')\n"}))
+    for name in "verified-requirements.txt", f"wheels/{file.name}.build.json":
+        project.write({name: project.read(name).replace(old, sha256(file))})
+    asaman("verify wheels", "marker.py", code=1)
+
+
+@pytest.mark.heavy
+def test_landlock_and_an_offline_bundle_give_the_same_arm_wheel(synced, project, asaman):
+    asaman("bundle --platform linux-aarch64")
+    asaman("build --platform linux-aarch64 --bundle bundle.tar --sandbox landlock --cache-dir ../empty -o other --json report.json")
+    assert hashes(project / "other", "fast*.whl") == hashes(project / "wheels", "fast*aarch64.whl")
+    assert json.loads(project.read("report.json"))["wheels"][0]["load"] == {"status": "loads", "reason": "", "imported": ["fast"]}
+
+
+@pytest.mark.heavy
+@pytest.mark.parametrize(("setup", "cause"), [
+    ("import os; os.environ.update(CC='x86_64-conda-linux-gnu-gcc', LDSHARED='x86_64-conda-linux-gnu-gcc -shared')\n"
+     "open('fast.c', 'w').write('int value;')", "is x86-64 code"),
+    ("open('fast.c', 'a').write('int absent(void); int use(void) { return absent(); }')", "has the undefined symbol absent"),
+    ("open('fast.c', 'a').write('#include <immintrin.h>')", "the build failed"),
+], ids=["x86-code", "no-load", "x86-source"])
+def test_a_package_that_cannot_be_cross_built_gives_no_wheel(project, asaman, setup, cause):
+    setup += "\nfrom setuptools import Extension, setup\nsetup(ext_modules=[Extension('fast', ['fast.c'], define_macros=[('SEEN', '\"\"')], libraries=LIBRARIES)])"
+    source = sdist("fast", "1.0", files("fast", setup.replace("LIBRARIES", "[]" if "x86_64" in setup else "['yaml']")))
+    project.write(source | {"requirements.txt": lines(source)})
+    asaman("sync --platform linux-aarch64 --python 3.11 --no-install", "cannot be cross-built for linux-aarch64", cause, code=1)
+    assert not list(project.path.glob("wheels/*.whl"))
+
+
+@pytest.mark.heavy
+def test_the_printed_command_takes_a_published_wheel_for_arm_alone(project, asaman):
+    setup = "import platform, setuptools\nassert platform.machine() == 'x86_64'\nsetuptools.setup(py_modules=['picky'], has_ext_modules=lambda: True)"
+    links = project.at("links").write(sdist("picky", "1.0", files("picky", setup) | {"picky.py": ""}))
+    plain = project.at("../plain").write(wheel("picky", "1.0", {"picky.py": ""})).one("*.whl")
+    tagged = {path: text.replace(b"none-any", b"none-manylinux_2_17_aarch64") for path, text in members(plain).items()}
+    links.write({"picky-1.0-py3-none-manylinux_2_17_aarch64.whl": pack_wheel(tagged)})
+    project.write({"requirements.txt": "-f links\npicky==1.0" + "".join(f" --hash=sha256:{digest}" for digest in hashes(links, "*").values())})
+
+    command = asaman(f"sync {BOTH} --python 3.11", "--only-binary picky:linux-aarch64", code=1).splitlines()[-1]
+    project.run(command, "1 downloaded", "as published: picky")
+    assert 'only-binary = ["picky:linux-aarch64"]' in project.read("asaman.toml")
+    assert json.loads(project.read("wheels/*x86_64.whl.build.json"))["inputs"]["name"] == "picky"
+    asaman("verify wheels")
+
+
+@pytest.mark.heavy
+def test_a_release_for_both_platforms_matches_without_its_records(project, asaman):
+    project.at("fast").write(files("asaman-cross-demo") | {"MANIFEST.in": "include fast.c\n"}).commit()
+    asaman(f"build fast --release {BOTH} --python 3.11 -o dist")
+    project.run("mkdir published; cp dist/*.whl dist/*.tar.gz published")
+    asaman("verify dist --require match", "2 of 2 wheels match")
+    asaman("verify published/*aarch64.whl --find-links published --require match --strict")
+    assert ON_ARM.partition(",")[0].encode() in b"".join(members(project.one("dist/*aarch64.whl")).values())
