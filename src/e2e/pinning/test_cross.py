@@ -54,6 +54,21 @@ def test_a_changed_arm_wheel_fails_though_its_hash_is_listed(synced, project, as
 
 
 @pytest.mark.heavy
+def test_a_tool_of_the_builder_explains_no_library_for_arm(synced, project, asaman):
+    lock = project.read("requirements.build.toml")
+    start, _, end = lock.rpartition('    "linux-aarch64/yaml-')
+    extra = re.search(r'    "linux-64/gmp-.*\n', lock)[0].replace("linux-64", "linux-aarch64")
+    project.write({"requirements.build.toml": f'{start}{extra}    "linux-aarch64/yaml-{end}'})
+    asaman("build --platform linux-aarch64 -o other", "leads to conda-forge's gmp:linux-aarch64", code=1)
+
+
+@pytest.mark.heavy
+def test_a_program_of_the_builder_cannot_be_included(synced, project, asaman):
+    project.write({"asaman.toml": project.read("asaman.toml") + '[packages.fast]\ninclude = { "bin/bzip2" = "fast_tools/bzip2" }\n'})
+    asaman("sync --platform linux-aarch64 --no-install", "fast_tools/bzip2 is x86 code", code=1)
+
+
+@pytest.mark.heavy
 def test_landlock_and_an_offline_bundle_give_the_same_arm_wheel(synced, project, asaman):
     asaman("bundle --platform linux-aarch64")
     asaman("build --platform linux-aarch64 --bundle bundle.tar --sandbox landlock --cache-dir ../empty -o other --json report.json")
@@ -64,8 +79,8 @@ def test_landlock_and_an_offline_bundle_give_the_same_arm_wheel(synced, project,
 @pytest.mark.heavy
 @pytest.mark.parametrize(("setup", "cause"), [
     ("import os; os.environ.update(CC='x86_64-conda-linux-gnu-gcc', LDSHARED='x86_64-conda-linux-gnu-gcc -shared')\n"
-     "open('fast.c', 'w').write('int value;')", "is x86-64 code"),
-    ("open('fast.c', 'a').write('int absent(void); int use(void) { return absent(); }')", "has the undefined symbol absent"),
+     "open('fast.c', 'w').write('int value;')", "is x86 code"),
+    ("open('fast.c', 'w').write('int absent(void); int PyInit_fast(void) { return absent(); }')", "has the undefined symbol absent"),
     ("open('fast.c', 'a').write('#include <immintrin.h>')", "the build failed"),
 ], ids=["x86-code", "no-load", "x86-source"])
 def test_a_package_that_cannot_be_cross_built_gives_no_wheel(project, asaman, setup, cause):
@@ -89,7 +104,7 @@ def test_the_printed_command_takes_a_published_wheel_for_arm_alone(project, asam
     project.run(command, "1 downloaded", "as published: picky")
     assert 'only-binary = ["picky:linux-aarch64"]' in project.read("asaman.toml")
     assert json.loads(project.read("wheels/*x86_64.whl.build.json"))["inputs"]["name"] == "picky"
-    asaman("verify wheels")
+    asaman("verify wheels", "1 of 1 wheel matches", "as published: 1 of 1 wheel traced")
 
 
 @pytest.mark.heavy

@@ -58,6 +58,7 @@ class SystemPathsTest {
               Map.entry(
                   "toolchain.Relocation",
                   "files of a root, and of the system that runs its libraries"),
+              Map.entry("cross.CrossBuild", "files of a root"),
               Map.entry("toolchain.RootLayout", "files of a root"),
               Map.entry("toolchain.Rattler", "where Linux has its own Python"),
               Map.entry("toolchain.ToolchainLayout", "where Debian has a header of Python"),

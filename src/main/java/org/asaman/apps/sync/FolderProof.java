@@ -4,6 +4,7 @@ import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -25,6 +26,7 @@ import org.asaman.engine.plan.InputFiles;
 import org.asaman.engine.plan.LockStatus;
 import org.asaman.engine.plan.OutputInputs;
 import org.asaman.engine.plan.Planner;
+import org.asaman.engine.platform.Platform;
 import org.asaman.engine.python.Interpreter;
 import org.asaman.engine.records.ExpectedInputs;
 import org.asaman.engine.records.RecordedBuild;
@@ -43,6 +45,7 @@ import org.asaman.formats.requirements.Hash;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.RequirementLine;
 import org.asaman.formats.requirements.Target;
+import org.asaman.formats.wheel.Tag;
 import org.asaman.proof.input.Baseline;
 import org.asaman.proof.input.SyncedWheels;
 import org.asaman.proof.input.VerifyTargets;
@@ -74,6 +77,7 @@ public final class FolderProof {
   private final Set<String> planned = new HashSet<>();
   private final List<RequirementLine> lines = new ArrayList<>();
   private final Set<String> pythons = new LinkedHashSet<>();
+  private final Set<Platform> platforms = EnumSet.noneOf(Platform.class);
   private final Set<Coverage.LeftOut> unchanged = new LinkedHashSet<>();
 
   public FolderProof(
@@ -114,7 +118,7 @@ public final class FolderProof {
       checkStrays();
       targets.ofSynced =
           new Coverage(
-                  Optional.of(String.join(", ", pythons)),
+                  Optional.of(String.join(", ", pythons) + Platform.on(platforms)),
                   List.copyOf(unchanged),
                   List.of(),
                   planned.isEmpty())
@@ -263,7 +267,8 @@ public final class FolderProof {
       }
     }
     targets.synced.add(wheels);
-    request.kind().targets().forEach(target -> pythons.add(target.toString()));
+    pythons.addAll(request.kind().minors());
+    platforms.addAll(request.kind().platforms());
     lines.addAll(state.planner().files().buildable(request.input()));
     plan.files().stream()
         .filter(wheel -> request.wheels().equals(synced.folder()))
@@ -316,9 +321,13 @@ public final class FolderProof {
     boolean named =
         project.basis() == SyncProject.Basis.SETTINGS
             || project.settings().onlyBinary().contains(release.name());
+    boolean rebuilds =
+        one.target().lock().hermetic().isEmpty()
+            || one.target().key().platform() == Platform.BUILDER
+            || wheel.name().tags().stream().anyMatch(Tag::isAnyPlatform);
     return Optional.of(
         new SyncedWheels.Published(
-            one.line(), wheel.file(), wheel.name(), wheel.digest().hash(), named));
+            one.line(), wheel.file(), wheel.name(), wheel.digest().hash(), named, rebuilds));
   }
 
   /// Two inputs may get one wheel from the same source and settings, with other build tools. Its

@@ -130,7 +130,9 @@ record LockStep(BuildService service, SyncState state, Set<ProjectName> skipped,
   private void requireKnownSelection(SyncRequest request, RequirementsInput input) {
     List<String> unexplained =
         state.before().stream()
-            .flatMap(lock -> lock.first().releases().stream())
+            .flatMap(lock -> lock.all().stream())
+            .flatMap(lock -> lock.releases().stream())
+            .distinct()
             .filter(input.omissions()::has)
             .map(Release::subject)
             .toList();

@@ -1,5 +1,7 @@
 package org.asaman.apps.sync;
 
+import static org.asaman.formats.problem.AsamanException.refuseIf;
+
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -57,6 +59,22 @@ final class Offers {
                         .anyMatch(one.target().python()::installs));
   }
 
+  /// The same for every platform, if the published wheels of this one fit all. Installers would
+  /// take them there too.
+  OnlyBinary widened(OnlyBinary name) {
+    List<WheelName> fitting =
+        planned(name).stream()
+            .flatMap(one ->
+                of(one.line()).orElse(List.of()).stream().filter(one.target().python()::installs))
+            .toList();
+    boolean pure =
+        !fitting.isEmpty()
+            && fitting.stream()
+                .flatMap(wheel -> wheel.tags().stream())
+                .allMatch(Tag::isAnyPlatform);
+    return pure ? OnlyBinary.of(name.name()) : name;
+  }
+
   /// Whether the published wheels of a package are known, and a Python has none among them.
   boolean lacksWheel(OnlyBinary name) {
     return planned(name).stream()
@@ -71,6 +89,10 @@ final class Offers {
     Set<OnlyBinary> fresh = new TreeSet<>(plan.request().build().packages().onlyBinary());
     fresh.removeAll(plan.request().source().stored().onlyBinary());
     for (OnlyBinary name : fresh) {
+      refuseIf(
+          name.platform().isPresent() && !widened(name).equals(name),
+          "the published wheel of " + name.name() + " fits every platform",
+          "take it for all of them with --only-binary " + name.name());
       for (PlannedWheel one : planned(name)) {
         if (one.step() == PlannedWheel.Step.PUBLISHED
             && of(one.line())

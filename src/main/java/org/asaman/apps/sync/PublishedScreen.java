@@ -40,7 +40,7 @@ record PublishedScreen(BuildService service, SyncState state, Listener log) {
               fresh.put(
                   wheel.file(),
                   new SyncedWheels.Published(
-                      one.line(), wheel.file(), wheel.name(), wheel.digest().hash(), true)));
+                      one.line(), wheel.file(), wheel.name(), wheel.digest().hash(), true, false)));
     }
     if (fresh.isEmpty()) {
       return;

@@ -261,7 +261,8 @@ public record Sync(
             .collect(Collectors.joining(", "));
     return Wording.count(wheels.size(), "wheel")
         + " for Python "
-        + kind.targetsText(", ")
+        + String.join(", ", kind.minors())
+        + Platform.on(kind.platforms())
         + (counts.isEmpty() ? "" : ": " + counts)
         + (published.isEmpty() ? "" : " (as published: " + published + ")");
   }

@@ -95,6 +95,8 @@ record SyncChoices(SyncRequest request, Planner planner, SyncPythons pythons) {
             .collect(Collectors.toSet());
     Set<OnlyBinary> names = new TreeSet<>(request.build().packages().onlyBinary());
     names.removeIf(name -> settings.onlyBinary().contains(name.name()) && !stated.contains(name));
+    Set<OnlyBinary> all = Set.copyOf(names);
+    names.removeIf(name -> name.platform().isPresent() && all.contains(OnlyBinary.of(name.name())));
     names.stream()
         .filter(name -> !known.contains(name.name()))
         .forEach(name ->

@@ -108,9 +108,9 @@ record SyncPlan(
         throw new AsamanException(
             new Problem.Usage(
                 "the published " + name.get().fileName() + " also fits " + other.key().platform(),
-                "take it on every platform with --only-binary "
+                "write "
                     + name.get().name()
-                    + ", or on none"));
+                    + " without a platform in only-binary, or take it out there"));
       }
     }
   }

@@ -207,7 +207,7 @@ public record SyncProject(Path input, Config settings, Config ofRoot, Basis basi
             : files
                 .lockOf(input)
                 .readable()
-                .filter(lock -> !lock.first().published().isEmpty())
+                .filter(lock -> lock.all().stream().anyMatch(one -> !one.published().isEmpty()))
                 .map(lock -> recorded.withPublishedOf(lock.all(), files.parsed(input).all()))
                 .orElse(recorded);
       }

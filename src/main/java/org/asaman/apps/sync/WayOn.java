@@ -42,6 +42,7 @@ record WayOn(SyncRequest request, Offers offers, Map<ProjectName, Platform> fail
               .filter(_ -> advice.isEmpty() && isOfSource(failed.problem()))
               .map(name ->
                   BuildMethod.of(failedOn.getOrDefault(name, Platform.BUILDER)).onlyBinary(name))
+              .map(offers::widened)
               .filter(offers::isBuilt);
       Optional<OnlyBinary> taken = unbuildable.filter(offers::fit);
       taken.ifPresent(published::add);

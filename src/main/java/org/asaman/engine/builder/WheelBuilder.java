@@ -79,14 +79,7 @@ public record WheelBuilder(
     if (OperatingSystem.isWindows() && !form.pure()) {
       throw BuildLogs.nativeCode(source);
     }
-    Optional<String> fault =
-        system
-            .method()
-            .fault(
-                WheelName.parse(form.fileName()), host.store().path(form.digest()), form.copied());
-    if (fault.isPresent()) {
-      throw logs.wrongPlatform(source, fault.get());
-    }
+    requireTarget(source, form.wheel(), form);
     Action action = frontend.remember(attempt, form.pure());
     Finished finished = finish(source, built, form, repair, BuildVariant.NONE, false);
 
@@ -140,12 +133,29 @@ public record WheelBuilder(
         repairs.ifNeeded(source, plain, !form.compiled().isEmpty(), repair, variant, fresh);
     Optional<CanonicalForms.Form> last = repaired.map(done -> forms.of(source, done.wheel()));
     Backend.Built wheel = last.map(CanonicalForms.Form::wheel).orElse(plain);
+    last.ifPresent(done -> requireTarget(source, done.wheel(), form));
 
     return new Finished(
         wheel,
         system.bundlesLibraries() ? wheel : plain,
         repaired,
         last.filter(_ -> system.rules().shipsFiles()).orElse(form));
+  }
+
+  /// Refuses a wheel for another platform than that of the build.
+  ///
+  /// @param built tells which machine code comes from the sdist
+  private void requireTarget(SourcePackage source, Backend.Built wheel, CanonicalForms.Form built) {
+    Optional<String> fault =
+        system
+            .method()
+            .fault(
+                WheelName.parse(wheel.fileName()),
+                host.store().path(wheel.wheel()),
+                built.copied());
+    if (fault.isPresent()) {
+      throw logs.wrongPlatform(source, fault.get());
+    }
   }
 
   public BuildRecord record(BuiltWheel wheel) {

@@ -15,7 +15,7 @@ import org.asaman.formats.archive.ZipMember;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Printable;
 
-/// Finds x86-64 code in a wheel for Arm.
+/// Finds x86 code in a wheel for Arm.
 final class BuilderCode {
   private static final String ELF = "\177ELF";
   private static final String ARCHIVE = "!<arch>\n";
@@ -24,8 +24,8 @@ final class BuilderCode {
 
   private enum Code {
     NONE,
-    X86_64,
-    OTHER
+    X86,
+    ARM
   }
 
   private BuilderCode() {}
@@ -36,13 +36,13 @@ final class BuilderCode {
   /// @param copied the machine code that its sdist already has
   static Optional<String> in(Path wheel, Collection<String> copied, boolean forAnyPlatform) {
     List<String> ofBuilder = new ArrayList<>();
-    boolean hasOther = false;
+    boolean hasArm = false;
     try (ZipArchive archive = ZipArchive.open(wheel, Limits.DEFAULT)) {
       for (ZipMember member : archive.members()) {
         try (InputStream content = archive.read(member)) {
           switch (code(content)) {
-            case X86_64 -> ofBuilder.add(member.name());
-            case OTHER -> hasOther = true;
+            case X86 -> ofBuilder.add(member.name());
+            case ARM -> hasArm = true;
             case NONE -> {}
           }
         }
@@ -50,10 +50,10 @@ final class BuilderCode {
     } catch (IOException e) {
       throw AsamanException.unreadable(wheel, e);
     }
-    if (hasOther || forAnyPlatform) {
+    if (hasArm || forAnyPlatform) {
       ofBuilder.removeAll(copied);
     }
-    return ofBuilder.stream().findFirst().map(name -> Printable.of(name) + " is x86-64 code");
+    return ofBuilder.stream().findFirst().map(name -> Printable.of(name) + " is x86 code");
   }
 
   /// In a static library, the first object file counts.
@@ -78,9 +78,15 @@ final class BuilderCode {
   }
 
   private static Code code(String header) {
-    return !header.startsWith(ELF) || header.length() < ELF_HEADER
-        ? Code.NONE
-        : header.endsWith("\076\0") ? Code.X86_64 : Code.OTHER;
+    if (!header.startsWith(ELF) || header.length() < ELF_HEADER) {
+      return Code.NONE;
+    }
+    // These bytes end with the number of the processor.
+    return switch (header.charAt(ELF_HEADER - 2) | (header.charAt(ELF_HEADER - 1) << 8)) {
+      case 3, 62 -> Code.X86;
+      case 183 -> Code.ARM;
+      default -> Code.NONE;
+    };
   }
 
   private static String read(InputStream file, int bytes) throws IOException {

@@ -1,13 +1,11 @@
 package org.asaman.engine.hermetic;
 
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Function;
-import java.util.stream.Stream;
 import org.asaman.engine.event.Event;
 import org.asaman.engine.event.Listener;
 import org.asaman.engine.fetch.SourcePackage;
@@ -85,25 +83,26 @@ public final class PinCheck {
   private List<CondaPackage> unneeded(
       PinFile file, CondaRequirements wanted, PinnedToolchain pinned, boolean refresh) {
     // A record does not say whether its sdist came from a project folder.
-    Set<String> all =
+    Set<CondaRequest> all =
         new HashSet<>(
-            file.kind() == PinFile.Kind.RECORD_OR_RECIPE && pinned.spec().isHermetic()
-                ? List.of("git")
-                : wanted.git());
+            tools(
+                file.kind() == PinFile.Kind.RECORD_OR_RECIPE && pinned.spec().isHermetic()
+                    ? List.of("git")
+                    : wanted.git()));
     List<CondaPackage> left = channel.unneeded(pinned, all, refresh);
     if (left.isEmpty() || !pinned.spec().isHermetic()) {
       return left;
     }
-    all.addAll(wanted.compilers(pinned.spec()));
+    all.addAll(tools(wanted.compilers(pinned.spec())));
     List<CondaRequest> libraries = new ArrayList<>(wanted.added());
-    all.addAll(names(libraries));
+    all.addAll(libraries);
     if (!channel.unneeded(pinned, all, false).isEmpty()) {
       Function<Release, List<String>> ofChannel =
           release -> channel.librariesOfAnyRelease(release.name(), refresh);
       libraries.addAll(wanted.found(ofChannel, true));
-      all.addAll(names(libraries));
+      all.addAll(libraries);
       if (pinned.spec().rules().allowsUnmappedLibraries()) {
-        all.addAll(names(wanted.unmapped(ofChannel)));
+        all.addAll(wanted.unmapped(ofChannel));
       }
     }
     // Only the pkg-config files of explained packages count, or a package could ask for itself.
@@ -111,18 +110,12 @@ public final class PinCheck {
       left = channel.unneeded(pinned, all, false);
     } while (!left.isEmpty()
         && all.addAll(
-            names(
-                wanted.providers(
-                    new PinnedLibraries(channel.contents(pinned.without(left)))
-                        .required(libraries)))));
+            wanted.providers(
+                new PinnedLibraries(channel.contents(pinned.without(left))).required(libraries))));
     return left;
   }
 
-  /// The packages that these requests can bring, with those of their headers.
-  static List<String> names(Collection<CondaRequest> requests) {
-    return requests.stream()
-        .flatMap(CondaRequest::names)
-        .flatMap(name -> Stream.of(name, name + "-devel"))
-        .toList();
+  static List<CondaRequest> tools(List<String> requirements) {
+    return requirements.stream().map(CondaRequest.Kind.TOOL::of).toList();
   }
 }

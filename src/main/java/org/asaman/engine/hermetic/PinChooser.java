@@ -91,8 +91,7 @@ public record PinChooser(
   private PinnedToolchain choose(
       CondaRequirements wanted, List<String> tools, List<CondaRequest> libraries) {
     SourcePackage source = wanted.source();
-    Set<CondaRequest> requests =
-        new LinkedHashSet<>(tools.stream().map(CondaRequest.Kind.TOOL::of).toList());
+    Set<CondaRequest> requests = new LinkedHashSet<>(PinCheck.tools(tools));
     requests.addAll(libraries);
     for (int round = 0; round < MOST_ROUNDS; round++) {
       Solution solution = solve(source, requests);
@@ -125,15 +124,15 @@ public record PinChooser(
   /// Leaves out an old package that only another package asks for, if its library has moved to a
   /// newer one: `sqlite` beside `libsqlite`.
   private PinnedToolchain withoutReplaced(PinnedToolchain pinned, Set<CondaRequest> requests) {
-    List<String> names = PinCheck.names(requests);
+    List<String> names = requests.stream().flatMap(CondaRequest::namesWithHeaders).toList();
     return new PinnedLibraries(channel.contents(pinned))
         .clash()
         .filter(clash ->
             clash.newer().name().equals("lib" + clash.older().name())
                 && !names.contains(clash.older().name()))
         .map(clash -> pinned.without(List.of(clash.older())))
-        .map(
-            rest -> withoutReplaced(rest.without(channel.unneeded(rest, names, refresh)), requests))
+        .map(rest ->
+            withoutReplaced(rest.without(channel.unneeded(rest, requests, refresh)), requests))
         .orElse(pinned);
   }
 

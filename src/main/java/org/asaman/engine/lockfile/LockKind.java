@@ -4,12 +4,12 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.asaman.engine.platform.Platform;
 import org.asaman.engine.platform.PythonTarget;
 import org.asaman.engine.toolchain.BuildRules;
 import org.asaman.formats.config.Config;
+import org.asaman.formats.config.OnlyBinary;
 import org.asaman.formats.config.SyncTable;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.requirements.Version;
@@ -65,6 +65,9 @@ public record LockKind(
       if (Set.copyOf(kind.minors()).size() < kind.pythons.size()) {
         throw new IllegalArgumentException("it names two releases of one Python");
       }
+      for (OnlyBinary taken : table.onlyBinary()) {
+        Optional<Platform> _ = taken.platform().map(Platform::parse);
+      }
       if (!table.hermetic() && !table.platforms().isEmpty()) {
         throw new IllegalArgumentException("only hermetic builds have a choice of 'platform'");
       }
@@ -104,17 +107,6 @@ public record LockKind(
         .toList();
   }
 
-  /// Such as `3.12, 3.13 on linux-x86_64 and linux-aarch64`. The builder's platform alone is not
-  /// named.
-  public String targetsText(String between) {
-    return String.join(between, minors())
-        + (platforms.equals(PLAIN.platforms)
-            ? ""
-            : platforms.stream()
-                .map(Platform::toString)
-                .collect(Collectors.joining(" and ", " on ", "")));
-  }
-
   /// The same for these minor versions. New ones come last, so that they change no wheel. The
   /// oldest comes first among them, as its `abi3` wheels fit the others.
   public LockKind forMinors(List<String> wanted) {
@@ -130,7 +122,8 @@ public record LockKind(
   @Override
   public String toString() {
     return "Python "
-        + targetsText(" and ")
+        + String.join(" and ", minors())
+        + Platform.on(platforms)
         + (hermetic ? ", hermetic with build rules " + rules : ", not hermetic")
         + (fromSource ? ", with build tools from source" : "");
   }

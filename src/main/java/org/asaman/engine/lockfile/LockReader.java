@@ -104,7 +104,8 @@ public record LockReader(Path folder, boolean ofProject, boolean partial) {
     }
     List<Table> tables = root.tables("targets");
     if (tables.isEmpty() || tables.size() > LockTargets.MOST * Platform.values().length) {
-      throw root.refuse("targets", "a lock is for 1 to " + LockTargets.MOST + " Pythons", HINT);
+      throw root.refuse(
+          "targets", "a lock is for 1 to " + LockTargets.MOST + " Pythons on each platform", HINT);
     }
     Map<PythonTarget, BuildLock> targets = new LinkedHashMap<>();
     for (Table table : tables) {

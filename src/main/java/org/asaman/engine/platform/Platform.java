@@ -1,7 +1,9 @@
 package org.asaman.engine.platform;
 
 import java.util.Arrays;
+import java.util.Collection;
 import java.util.Optional;
+import java.util.stream.Collectors;
 import org.asaman.engine.process.OperatingSystem;
 
 /// A platform that hermetic wheels can be built for, as each tool names it.
@@ -47,6 +49,15 @@ public enum Platform {
             new IllegalArgumentException(
                 "'%s' is no platform of asaman; write %s or %s"
                     .formatted(name, LINUX_X86_64, LINUX_AARCH64)));
+  }
+
+  /// What follows the Pythons in a message. The builder's platform alone is not named.
+  public static String on(Collection<Platform> platforms) {
+    return platforms.stream().allMatch(BUILDER::equals)
+        ? ""
+        : platforms.stream()
+            .map(Platform::toString)
+            .collect(Collectors.joining(" and ", " on ", ""));
   }
 
   public boolean isThisMachine() {

@@ -1,8 +1,11 @@
 package org.asaman.engine.platform;
 
+import java.util.List;
+
 /// A Python on a platform. A hermetic lock has pins for each such target.
 ///
 /// @param python the minor version
+
 public record PythonTarget(String python, Platform platform) {
   /// A platform without hermetic builds counts as the builder's, as its lock has only one target.
   public static PythonTarget of(String python, String platform) {
@@ -11,6 +14,6 @@ public record PythonTarget(String python, Platform platform) {
 
   @Override
   public String toString() {
-    return python + (platform == Platform.BUILDER ? "" : " on " + platform);
+    return python + Platform.on(List.of(platform));
   }
 }

@@ -11,10 +11,8 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
-import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
-import org.asaman.engine.index.Lazy;
 import org.asaman.engine.store.Resource;
 
 /// The names that a distribution gives to the packages that have what builds ask the system for.
@@ -29,8 +27,10 @@ public record SystemPackages(Optional<Distribution> distribution) {
   private static final Pattern ID =
       Pattern.compile("^(?:ID|ID_LIKE)=[\"']?([^\"'\n]*)", Pattern.MULTILINE);
 
-  private static final Supplier<Map<String, List<String>>> ROWS =
-      new Lazy<>(SystemPackages::byName);
+  /// Reads the table when a hint first needs it.
+  private static final class Rows {
+    static final Map<String, List<String>> BY_NAME = byName();
+  }
 
   /// The names for hermetic builds.
   public static final SystemPackages CONDA_FORGE =
@@ -165,7 +165,7 @@ public record SystemPackages(Optional<Distribution> distribution) {
   /// The package that has it; of a header below several folders, the innermost that is listed.
   private static Optional<String> find(Distribution system, Kind kind, String name) {
     Optional<String> found =
-        Optional.ofNullable(ROWS.get().get(kind.key(name)))
+        Optional.ofNullable(Rows.BY_NAME.get(kind.key(name)))
             .map(row -> row.get(system.column))
             .filter(listed -> !listed.equals("-"));
     int slash = name.lastIndexOf('/', name.length() - 2);

@@ -17,9 +17,11 @@ import java.util.Optional;
 import java.util.SequencedMap;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.asaman.engine.cross.BuildMethod;
 import org.asaman.engine.event.Listener;
@@ -124,18 +126,14 @@ public final class CondaForge {
           CondaPackage.parseAll(found).stream()
               .filter(one -> one.name().equals("python"))
               .map(one -> "python ==" + one.version().orElse(""));
-      Stream<String> own =
-          withGlibc(spec).stream().flatMap(one -> spec.method().requirements(side, one, true));
+      List<String> items = Stream.concat(shared(spec, side), python).toList();
       found.addAll(
           ask(
               Rattler.Task.SOLVE,
-              on(side, limit.apply(Stream.concat(own, python).toList())),
+              on(side, limit.apply(items)),
               spec.isHermetic() ? today() : "",
               refresh,
-              lines -> {
-                var _ = CondaPackage.parseAll(lines);
-                return lines;
-              }));
+              checkedBy(CondaPackage::parseAll)));
     }
     return usable(() -> new PinnedToolchain(spec, CondaPackage.parseAll(found)));
   }
@@ -147,34 +145,35 @@ public final class CondaForge {
     BuildMethod method = shared.spec().method();
     List<String> found = new ArrayList<>();
     for (Platform side : method.platforms()) {
-      List<CondaPackage> pinned =
-          shared.packages().stream().filter(one -> one.runsOn(side)).toList();
       Stream<String> exact =
-          pinned.stream()
+          shared.on(side).stream()
               .filter(one -> one.name().matches("python|sysroot_.*"))
               .map(CondaPackage::requirement);
-      Stream<String> own =
-          withGlibc(shared.spec()).stream().flatMap(one -> method.requirements(side, one, true));
       List<String> items =
           Stream.concat(
-                  Stream.concat(own, exact).map(CondaRequest.Kind.SHARED::of),
+                  Stream.concat(shared(shared.spec(), side), exact)
+                      .map(CondaRequest.Kind.SHARED::of),
                   requests.stream().flatMap(request -> request.on(side, method)))
               .map(CondaRequest::toString)
               .toList();
       found.addAll(
           ask(
               Rattler.Task.CHOOSE,
-              on(side, withCutoff(items, pinned)),
+              on(side, withCutoff(items, shared.on(side))),
               today(),
               refresh,
-              lines -> {
-                var _ = Solution.parse(lines);
-                return lines;
-              }));
+              checkedBy(Solution::parse)));
     }
     Solution solution = Solution.parse(found);
-    var _ = usable(() -> new PinnedToolchain(shared.spec(), solution.packages()));
+    PinnedToolchain _ = usable(() -> new PinnedToolchain(shared.spec(), solution.packages()));
     return solution;
+  }
+
+  private static UnaryOperator<List<String>> checkedBy(Consumer<List<String>> reader) {
+    return lines -> {
+      reader.accept(lines);
+      return lines;
+    };
   }
 
   /// Asks about the packages of a platform. `client.py` takes the builder's unless it is told.
@@ -184,12 +183,13 @@ public final class CondaForge {
         : Stream.concat(items.stream(), Stream.of("@platform " + side.condaFolder())).toList();
   }
 
-  private static List<String> withGlibc(ToolchainSpec spec) {
+  /// What every build gets of one platform, with the glibc that the solver may count on.
+  private static Stream<String> shared(ToolchainSpec spec, Platform side) {
     List<String> items = new ArrayList<>(spec.requirements());
     if (spec.isHermetic()) {
       items.add("__glibc " + spec.versions().get(ToolchainSpec.Component.SYSROOT));
     }
-    return items;
+    return items.stream().flatMap(one -> spec.method().requirements(side, one, true));
   }
 
   /// The libraries and pkg-config files of each package for the target. It downloads those that it
@@ -199,14 +199,16 @@ public final class CondaForge {
         one -> Digest.ofUtf8(String.join("\n", "conda contents 1", origin(), one.toString()));
     Map<CondaPackage, PackageContents> known = new HashMap<>();
     toolchain
-        .ofTarget()
+        .on(toolchain.spec().platform())
         .forEach(one ->
             CachedJson.find(store, key.apply(one), PackageContents.class)
                 .ifPresent(found -> known.put(one, found)));
     Map<CondaPackage, Digest> trees =
         supply.unpack(
             toolchain.spec(),
-            toolchain.ofTarget().stream().filter(one -> !known.containsKey(one)).toList());
+            toolchain.on(toolchain.spec().platform()).stream()
+                .filter(one -> !known.containsKey(one))
+                .toList());
     trees.forEach((one, tree) ->
         known.put(one, CachedJson.keep(store, key.apply(one), PackageContents.of(tree, store))));
     SequencedMap<CondaPackage, PackageContents> all =
@@ -232,35 +234,49 @@ public final class CondaForge {
     return ask(Rattler.Task.LIBRARIES, List.of(project.value()), "", refresh, lines -> lines);
   }
 
-  /// The packages of a toolchain that neither its spec nor these requirements lead to. conda-forge
+  /// The packages of a toolchain that neither its spec nor these requests lead to. conda-forge
   /// corrects the dependencies of published builds, so those of any build of a package count.
   public List<CondaPackage> unneeded(
-      PinnedToolchain toolchain, Collection<String> requirements, boolean refresh) {
-    BuildMethod method = toolchain.spec().method();
-    List<String> wanted = new ArrayList<>(toolchain.spec().requirements());
-    wanted.addAll(requirements);
-    Map<String, List<String>> dependencies = new HashMap<>();
-    Deque<String> open = new ArrayDeque<>();
-    for (Platform side : method.platforms()) {
-      List<String> names =
-          toolchain.packages().stream()
-              .filter(one -> one.runsOn(side))
-              .map(CondaPackage::name)
-              .toList();
-      for (String line : ask(Rattler.Task.DEPENDENCIES, on(side, names), "", refresh, all -> all)) {
-        String[] pair = line.split(" ", 2);
-        dependencies.computeIfAbsent(pair[0], _ -> new ArrayList<>()).add(pair[1]);
-      }
-      wanted.forEach(one -> method.requirements(side, one, false).forEach(open::add));
+      PinnedToolchain toolchain, Collection<CondaRequest> requests, boolean refresh) {
+    List<CondaPackage> left = new ArrayList<>(toolchain.packages());
+    for (Platform side : toolchain.spec().method().platforms()) {
+      Set<String> needed = needed(toolchain, side, requests, refresh);
+      left.removeIf(one -> one.runsOn(side) && needed.contains(one.name()));
     }
+    return left;
+  }
+
+  private Set<String> needed(
+      PinnedToolchain toolchain,
+      Platform side,
+      Collection<CondaRequest> requests,
+      boolean refresh) {
+    Map<String, List<String>> dependencies =
+        ask(
+            Rattler.Task.DEPENDENCIES,
+            on(side, toolchain.on(side).stream().map(CondaPackage::name).toList()),
+            "",
+            refresh,
+            lines ->
+                lines.stream()
+                    .map(line -> line.split(" ", 2))
+                    .collect(
+                        Collectors.groupingBy(
+                            pair -> pair[0],
+                            Collectors.mapping(pair -> pair[1], Collectors.toList()))));
     Set<String> needed = new HashSet<>();
+    Deque<String> open = new ArrayDeque<>(shared(toolchain.spec(), side).toList());
+    requests.stream()
+        .flatMap(request -> request.on(side, toolchain.spec().method()))
+        .flatMap(CondaRequest::namesWithHeaders)
+        .forEach(open::add);
     while (!open.isEmpty()) {
       String name = PackageConfig.libraryName(open.remove());
       if (needed.add(name)) {
         open.addAll(dependencies.getOrDefault(name, List.of()));
       }
     }
-    return toolchain.packages().stream().filter(one -> !needed.contains(one.name())).toList();
+    return needed;
   }
 
   private static String today() {

@@ -37,8 +37,16 @@ public record CondaRequest(Kind kind, String requirement) {
 
   /// What stands for it among the packages of one platform of a root.
   Stream<CondaRequest> on(Platform side, BuildMethod method) {
-    boolean isTool = kind == Kind.SHARED || kind == Kind.TOOL;
-    return method.requirements(side, requirement, isTool).map(kind::of);
+    return method.requirements(side, requirement, isTool()).map(kind::of);
+  }
+
+  /// The packages that it can bring: a library comes with that of its headers.
+  public Stream<String> namesWithHeaders() {
+    return names().flatMap(name -> isTool() ? Stream.of(name) : Stream.of(name, name + "-devel"));
+  }
+
+  private boolean isTool() {
+    return kind == Kind.SHARED || kind == Kind.TOOL;
   }
 
   @Override

@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.asaman.engine.platform.Platform;
 
 /// A toolchain with the hash of every package.
 public record PinnedToolchain(ToolchainSpec spec, List<CondaPackage> packages) {
@@ -39,9 +40,17 @@ public record PinnedToolchain(ToolchainSpec spec, List<CondaPackage> packages) {
     }
     for (ToolchainSpec.Component wanted : spec.shared()) {
       String version = spec.versions().getOrDefault(wanted, "");
-      if (packages.stream().noneMatch(one -> one.is(wanted.packageName, version))) {
-        throw new IllegalArgumentException(
-            "the toolchain has no package for " + wanted + " " + version);
+      for (Platform side : spec.method().platforms()) {
+        String name =
+            wanted.packageName.replace(Platform.BUILDER.condaFolder(), side.condaFolder());
+        if (packages.stream().noneMatch(one -> one.runsOn(side) && one.is(name, version))) {
+          throw new IllegalArgumentException(
+              "the toolchain has no package for "
+                  + wanted
+                  + " "
+                  + version
+                  + Platform.on(List.of(side)));
+        }
       }
     }
   }
@@ -63,9 +72,9 @@ public record PinnedToolchain(ToolchainSpec spec, List<CondaPackage> packages) {
         spec, packages.stream().filter(one -> !others.contains(one)).toList());
   }
 
-  /// The packages that its wheels can take files from.
-  public List<CondaPackage> ofTarget() {
-    return packages.stream().filter(one -> one.runsOn(spec.platform())).toList();
+  /// Its packages for one platform, with those for all.
+  List<CondaPackage> on(Platform platform) {
+    return packages.stream().filter(one -> one.runsOn(platform)).toList();
   }
 
   public static PinnedToolchain parse(String spec, List<String> lines) {

@@ -107,7 +107,9 @@ record RootLayout(Store store) {
   private void configureCompilers(Digest usr, ToolchainSpec spec, Tree added) {
     Folders folders = new Folders(store);
     for (String path : folders.files(usr, "lib/gcc")) {
-      if (path.startsWith(spec.platform().machine()) && path.endsWith("/specs")) {
+      boolean forTarget =
+          spec.platform() == Platform.BUILDER || path.startsWith(spec.platform().machine());
+      if (forTarget && path.endsWith("/specs")) {
         String specs =
             new String(
                 store.read(folders.file(usr, "lib/gcc/" + path).orElseThrow()),

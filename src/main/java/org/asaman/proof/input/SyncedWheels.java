@@ -20,6 +20,13 @@ public record SyncedWheels(
   /// A wheel that `only-binary` takes.
   ///
   /// @param stated whether the settings name it, and not asaman's lock alone
+  /// @param rebuilds false if it is compiled for another processor than the builder's. Then only
+  ///   its files are compared
   public record Published(
-      RequirementLine line, Path file, WheelName name, String sha256, boolean stated) {}
+      RequirementLine line,
+      Path file,
+      WheelName name,
+      String sha256,
+      boolean stated,
+      boolean rebuilds) {}
 }

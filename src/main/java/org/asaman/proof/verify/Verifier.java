@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -140,8 +141,17 @@ public record Verifier(BuildService service, VerifyOptions options, Listener lis
       List<VerificationResult> settled =
           plans.stream().flatMap(plan -> plan.settled().stream()).toList();
       plans.removeIf(plan -> !plan.settled().isEmpty());
-      return Stream.concat(
-              checks(builds).run(plans, _ -> Depth.REBUILD, listener).stream(), settled.stream())
+      Set<String> screened =
+          wheels.published().stream()
+              .filter(wheel -> !wheel.rebuilds())
+              .map(wheel -> wheel.name().fileName())
+              .collect(Collectors.toSet());
+      Function<Original, Depth> depth =
+          wheel ->
+              wheel instanceof Original.Published one && screened.contains(one.filename())
+                  ? Depth.SCREEN
+                  : Depth.REBUILD;
+      return Stream.concat(checks(builds).run(plans, depth, listener).stream(), settled.stream())
           .map(result ->
               taken.contains(result.artifact().project())
                   ? TakenWheel.marked(result, InputsUsed.Kind.PUBLISHED)

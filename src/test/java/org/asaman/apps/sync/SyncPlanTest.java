@@ -129,6 +129,20 @@ final class SyncPlanTest {
     assertNothingToDo();
   }
 
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          build-rules = 2 | platform = ["linux-arm64"]                       | is no platform
+          ["closed"]      | ["closed:linux-arm64"]                           | is no platform
+          build-rules = 2 | platform = "linux-aarch64"~hermetic = false      | only hermetic builds
+          """)
+  void aPlatformThatCannotBeBuiltIsRefused(String from, String to, String why) throws Exception {
+    edit(SETTINGS, from, to.replace('~', '\n'));
+    assertThatThrownBy(this::plan).hasMessageContaining(why);
+  }
+
   @Test
   void aLockWhoseTableIsGoneChoosesNothing() throws Exception {
     edit(SETTINGS, TABLE, "");
@@ -148,6 +162,8 @@ final class SyncPlanTest {
           ["closed"]               | ["closed", "web"]     | lacks the published wheel of web
           ["3.11", "3.12"]         | ["3.12"]              | you chose Python 3.12,
           ["3.11", "3.12"]         | ["3.12", "3.11"]      | you chose Python 3.12 and 3.11
+          build-rules = 2          | platform = "linux-aarch64" | you chose Python 3.11 and 3.12 on linux-aarch64
+          only-binary = ["closed"] | only-binary = ["closed:linux-aarch64"] | it takes the published closed
           build-rules = 2          | build-rules = 1       | build rules 1
           build-rules = 2          | build-deps = "source" | with build tools from source
           """)

@@ -34,6 +34,51 @@ class LockTargetsTest {
         .replace("OPENSSL", openssl);
   }
 
+  private static String onArm(String python) {
+    return target(python, "3.5-0")
+        .replace("linux-x86_64", "linux-aarch64")
+        .replace(
+            "\"python=" + python,
+            "\"python=" + python + ",platform=linux-aarch64,builder=linux-x86_64")
+        .replace(
+            "packages = [",
+            "packages = [\"linux-aarch64/python-%s.1-0.conda @\", \"noarch/sysroot_linux-aarch64-2.28-0.conda @\", "
+                .formatted(python));
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "py3-none-any, 3.11",
+    "cp311-cp311-manylinux_2_17_x86_64, 3.11",
+    "cp311-cp311-manylinux_2_17_aarch64, 3.11 on linux-aarch64"
+  })
+  void aWheelBelongsToItsPlatform(String tag, String target) throws IOException {
+    LockTargets lock = read(target("3.11", "3.5-0") + onArm("3.11"));
+    assertThat(lock.nearest(WheelName.parse("a-1-" + tag + ".whl")).target()).hasToString(target);
+  }
+
+  @Test
+  void aMergeKeepsThePlatformThatOneSideAdded() throws IOException {
+    LockTargets lock = read(target("3.11", "3.5-0") + conflict("", onArm("3.11")));
+    assertThat(lock.targets()).hasToString("[3.11, 3.11 on linux-aarch64]");
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          sysroot_linux-aarch64-2.28    | sysroot_linux-aarch64-2.34  | no package for sysroot 2.28 on linux-aarch64
+          linux-aarch64/python-3.11.1   | linux-aarch64/python-3.11.2 | two versions
+          linux-aarch64/python-         | linux-aarch64/other-        | no package for python 3.11 on linux-aarch64
+          builder=linux-x86_64          | builder=linux-aarch64       | this asaman builds on linux-x86_64
+          platform=linux-aarch64        | platform=linux-x86_64       | is for another platform
+          platform = "linux-aarch64"    | platform = "linux-x86_64"   | not that of its toolchain
+          """)
+  void pinsForArmMustFitTogether(String from, String to, String why) {
+    assertThatThrownBy(() -> read(onArm("3.11").replace(from, to))).hasMessageContaining(why);
+  }
+
   private static String entry(String name, String version, String library) {
     return """
     [[targets.packages]]
