@@ -24,6 +24,13 @@ def test_each_platform_gets_its_machine_code_and_a_pure_wheel_is_built_once(sync
     project.run(".venv/bin/python -c 'import fast, plain; print(fast.text); import armonly'", "x86_64 x86_64 linux-x86_64 1 1,", "armonly", code=1)
 
 
+def test_wheels_for_arm_alone_are_not_installed_here_and_nothing_changes(synced, project, asaman):
+    before = project.read("asaman.toml"), hashes(project / "wheels")
+    asaman("sync --platform linux-aarch64", "add --no-install, or name both", code=2)
+    asaman("sync --only-binary plain:linux-arm64", "is no platform", code=2)
+    assert (project.read("asaman.toml"), hashes(project / "wheels")) == before
+
+
 def test_the_arm_wheel_is_repaired_and_hardened_and_its_build_saw_arm(synced, project):
     installed = project.at("../installed").write(members(project.one(ARM_WHEEL)))
     assert b"aarch64 aarch64 linux-aarch64 0 0\0" in installed.one("fast.cpython-311-aarch64-linux-gnu.so").read_bytes()

@@ -1,5 +1,7 @@
 package org.asaman.apps.sync;
 
+import static org.asaman.formats.problem.AsamanException.refuseIf;
+
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -7,6 +9,7 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import org.asaman.engine.event.Event;
 import org.asaman.engine.plan.Planner;
+import org.asaman.engine.platform.Platform;
 import org.asaman.engine.python.Interpreter;
 import org.asaman.formats.otherlocks.InputReader;
 import org.asaman.formats.otherlocks.InstallPart;
@@ -36,6 +39,14 @@ record InstallTarget(
     Interpreter python =
         new SyncPythons(request, planner)
             .toInstall(environment, plan.targets().stream().map(SyncTarget::python).toList());
+    List<Platform> platforms = request.kind().platforms();
+    refuseIf(
+        Platform.BUILDER.isThisMachine() && !platforms.contains(Platform.BUILDER),
+        "this machine cannot install wheels for " + platforms.getFirst(),
+        "add --no-install, or name both with --platform "
+            + Platform.BUILDER
+            + " --platform "
+            + platforms.getFirst());
     List<RequirementLine> lines =
         part.lines(input, request.build().packages().selection(), python.markers());
     OwnFolders own = OwnFolders.of(request, part, lines);

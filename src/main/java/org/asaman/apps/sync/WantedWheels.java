@@ -114,15 +114,12 @@ record WantedWheels(Map<ProjectName, Wanted> all) {
   }
 
   private static String onOtherPlatform(BuildLock lock, Interpreter python, Installer tool) {
-    Optional<Platform> here = Platform.find(python.platform());
-    if (lock.hermetic().isEmpty() || here.isEmpty()) {
-      return elsewhere(tool);
-    }
-    String add =
-        "run asaman sync --platform " + lock.target().platform() + " --platform " + here.get();
-    return here.get() == Platform.BUILDER
-        ? "add --no-install, or " + add
-        : "use " + tool.installCommand() + " here, or " + add + " on x86-64 Linux";
+    return Platform.find(python.platform())
+        .filter(_ -> lock.hermetic().isPresent())
+        .map(here ->
+            "use %s here, or run asaman sync --platform %s --platform %s on x86-64 Linux"
+                .formatted(tool.installCommand(), lock.target().platform(), here))
+        .orElseGet(() -> elsewhere(tool));
   }
 
   /// The advice for a system that the team has no wheels for.
