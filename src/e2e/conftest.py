@@ -71,7 +71,7 @@ def shared():
     made = Shared(Project(Path(os.environ[RUN], "shared"), env))
     share_jdk(made)
     made.place.run([CHECKOUT / "asaman", "--version"])
-    links = made.once("bin", 'ln -s "$CHECKOUT"/{asaman,asaman-generate,".tools/$(sed -n 2p "$CHECKOUT/.tools/current")/uv"} .')
+    links = made.once("bin", 'ln -s "$CHECKOUT"/{asaman,asaman-generate,".tools/$(sed -n 2p "$CHECKOUT/.tools/current")"/uv{,x}} .')
     made.place.env["PATH"] = f"{links}:{env['PATH']}"
     return made
 

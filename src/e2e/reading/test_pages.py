@@ -18,7 +18,8 @@ from harness import CHECKOUT
 from harness.project import as_user
 
 pytestmark = [pytest.mark.faketime, pytest.mark.slow]
-GUIDE = [f"docs/{name}.md" for name in ("quick-start", "results", "accept", "ci", "release")]
+OWN_WHEELS = [f"docs/{name}.md" for name in ("first-sync", "ci", "deploy")]
+PUBLISHED = [f"docs/{name}.md" for name in ("check-published-wheels", "check-in-ci", "release")]
 ELLIPSIS = "…"
 RESULT = re.compile(
     r"\b(match|matches|repacked|equivalent|compiled|differs?|unknown|traced|unexplained|verified|equal|reproducible|different|unbuildable|failed)"
@@ -113,9 +114,17 @@ def walk(pages, project, home, subtests):
             place = place.at(home.read("folder").rstrip("\n"))
 
 
-@pytest.mark.parametrize("pages", [["README.md"], ["docs/build.md"], GUIDE], ids=["readme", "build", "guide"])
+@pytest.mark.parametrize("pages", [["README.md"], OWN_WHEELS[:2], PUBLISHED], ids=["readme", "own", "published"])
 def test_the_commands_print_what_the_pages_show(workspace, project, subtests, pages):
     walk(pages, project, workspace.at("home"), subtests)
+
+
+@pytest.mark.heavy
+@pytest.mark.parametrize("pages", [["README.md"], OWN_WHEELS + PUBLISHED], ids=["readme", "guide"])
+def test_the_installed_wheel_prints_the_same(shared, workspace, project, subtests, pages):
+    tool = project.at("../tool")
+    tool.run(f"/usr/bin/python3 -m venv .; bin/pip install -q {shared.wheel_with_java()}; mkdir path; ln -s ../bin/{{asaman,uv,uvx}} path")
+    walk(pages, project.at(PATH=f"{tool}/path:{project.env['PATH']}"), workspace.at("other-home"), subtests)
 
 
 @pytest.mark.skipif(sys.version_info[:2] != (3, 11), reason="the page shows what Python 3.11 locks")

@@ -96,7 +96,7 @@ def test_machine_code_from_any_other_folder_is_proven_with_the_compiler_of_the_i
 
 
 def test_a_twin_with_a_marker_is_not_proven_and_gets_a_way_forward(project, asaman, published, image):
-    asaman(f"verify {published}/marked/*.whl --root {image} --machine-code --json result.json", "asaman build --hermetic")
+    asaman(f"verify {published}/marked/*.whl --root {image} --machine-code --json result.json", "yourself with asaman sync")
     assert '"not-proven"' in project.read("result.json")
 
 

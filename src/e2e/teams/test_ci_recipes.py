@@ -1,4 +1,4 @@
-"""The workflow of docs/ci-details.md, with a real index and a plain file server."""
+"""The workflow of docs/ci.md, with a real index and a plain file server."""
 
 import itertools
 import re
@@ -17,7 +17,7 @@ class Workflow:
     """Runs each job in a folder of its own. Clones of `../origin` stand in for actions/checkout, and folders for artifacts."""
 
     def __init__(self, shared, project, index):
-        text = re.search(r"```yaml\n(.*?)```", (CHECKOUT / "docs/ci-details.md").read_text(), re.DOTALL)[1]
+        text = re.search(r"```yaml\n(.*?)```", (CHECKOUT / "docs/ci.md").read_text(), re.DOTALL)[1]
         self.jobs, self.project, self.index, self.numbers = yaml(shared, text)["jobs"], project, index, itertools.count()
         self.action = Action(shared, project).install(mode="sync")
 
@@ -86,7 +86,7 @@ def run_a_week(shared, project, update, rebuilt):
         assert "unchanged" not in ci.job("prove", "main")
 
         project.run(FETCH, " fetched", "checked in .venv")
-        dockerfile = re.findall(r"```dockerfile\n(.*?)```", (CHECKOUT / "docs/application.md").read_text(), re.DOTALL)[1]
+        dockerfile = re.findall(r"```dockerfile\n(.*?)```", (CHECKOUT / "docs/deploy.md").read_text(), re.DOTALL)[1]
         project.at(INDEX=index).run("\n".join(re.findall(r"(?m)^RUN (.*)", dockerfile)).replace("/opt/venv", "../image"))
         project.run(f"grep -q patched ../image/lib/*/site-packages/{rebuilt}/__init__.py")
 

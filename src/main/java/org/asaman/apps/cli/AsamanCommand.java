@@ -16,10 +16,11 @@ import picocli.CommandLine.Command;
     exitCodeList = "0:all is well",
     footer = {
       "asaman sync                  build the wheels of your lock, and install them",
-      "asaman verify wheels         rebuild them, and compare",
+      "asaman verify wheels         rebuild your wheels, and compare",
       "asaman verify --quick        compare published wheels with their source",
-      "asaman verify --repository   rebuild those, and check their repositories too",
-      "asaman stress .              does your project build the same everywhere?"
+      "asaman verify --repository   rebuild published wheels, and check their commits",
+      "asaman stress .              does your project build the same everywhere?",
+      "asaman-generate              after asaman build, list the hashes for pip"
     })
 final class AsamanCommand extends ProgramCommand {
   @Override

@@ -34,9 +34,6 @@ public record VerifiedFile(
   static final Comparator<Line> ORDER =
       Comparator.comparing(Line::release).thenComparing(Line::toText);
 
-  private static final String HEADER =
-      InputReader.GENERATED + ": the hashes are those of wheels that were built from source.\n";
-
   /// A requirement pinned to one version with its wheels.
   ///
   /// @param published whether a wheel of it was not built by asaman
@@ -127,7 +124,9 @@ public record VerifiedFile(
   }
 
   private String header() {
-    return HEADER
+    return InputReader.GENERATED
+        + (notes.isPresent() ? " sync" : "-generate")
+        + ": the hashes are those of wheels that were built from source.\n"
         + VerifiedNotes.of(selection)
         + published().stream().map(VerifiedFile::comment).collect(Collectors.joining());
   }

@@ -36,7 +36,7 @@ public record VerifiedFileCheck(Path file, OutputFormat format, String command) 
     }
     if (!Files.isRegularFile(file) || file.toFile().length() > MOST_BYTES) {
       throw AsamanException.badFile(
-          file, "was not written by asaman-generate", "remove it, then run " + command);
+          file, "was not written by asaman", "remove it, then run " + command);
     }
   }
 

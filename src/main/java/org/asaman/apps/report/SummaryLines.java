@@ -134,7 +134,7 @@ record SummaryLines(Verification run, Counts counts, List<String> lines) {
                   withSource.size() == 1 ? "s" : "",
                   packages(withSource.stream())));
       lines.add(
-          "  check it with asaman verify --machine-code, or build your own wheels with asaman build --hermetic");
+          "  check it with asaman verify --machine-code, or build your own wheels with asaman sync");
     }
     String without =
         packages(
@@ -169,7 +169,7 @@ record SummaryLines(Verification run, Counts counts, List<String> lines) {
                                 wheel.subject(), image, wheel.subject().replace(" ", "==")))));
     if (all().anyMatch(wheel -> wheel.has(Cause.NOT_PROVEN))) {
       lines.add(
-          "to do without unproven machine code, build those wheels yourself with asaman build --hermetic");
+          "to do without unproven machine code, build those wheels yourself with asaman sync");
     }
   }
 

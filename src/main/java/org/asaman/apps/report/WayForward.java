@@ -27,7 +27,7 @@ public final class WayForward {
       return "its files are not the published ones; download or install it again, and check the hashes in your lock";
     }
     if (wheel.has(Cause.OTHER_INPUTS)) {
-      return "it was not built from your inputs; build it again with asaman build";
+      return "it was not built from your inputs; build it again with asaman sync or asaman build";
     }
     if (wheel.has(Cause.QUARANTINED)) {
       return "the index has quarantined it; remove it from your dependencies";

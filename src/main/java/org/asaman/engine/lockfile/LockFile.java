@@ -4,7 +4,6 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
@@ -108,7 +107,8 @@ public final class LockFile {
         .read(file.toString(), LockWriter.text(lock, choice, folder));
   }
 
-  /// Writes a lock as a whole or not at all; a file with the very same text is left alone.
+  /// Writes a lock as a whole or not at all; a file with the same text below its first comment is
+  /// left alone.
   ///
   /// @return whether anything changed
   public static boolean write(LockTargets lock, PackageChoice choice, Path file) {
@@ -123,8 +123,8 @@ public final class LockFile {
     }
     try {
       if (Files.isRegularFile(file)
-          && Files.size(file) == text.length
-          && Arrays.equals(Files.readAllBytes(file), text)) {
+          && Files.size(file) <= Table.LOCK_LIMIT
+          && withoutHeader(Files.readAllBytes(file)).equals(withoutHeader(text))) {
         return false;
       }
       WholeFile.write(file, out -> out.write(text));
@@ -132,5 +132,9 @@ public final class LockFile {
     } catch (IOException e) {
       throw AsamanException.badFile(file, "cannot be written", e, "name another folder");
     }
+  }
+
+  private static String withoutHeader(byte[] lock) {
+    return new String(lock, StandardCharsets.ISO_8859_1).replaceFirst("\\A(#.*\n){1,2}", "");
   }
 }

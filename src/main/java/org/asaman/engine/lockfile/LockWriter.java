@@ -31,6 +31,9 @@ public final class LockWriter {
       # asaman lock --upgrade renews it.
       """;
 
+  private static final String SYNC_HEADER =
+      "# Written by asaman sync: every input of the builds. asaman sync --upgrade renews it.\n";
+
   private static final String PROJECT_HEADER =
       "# The build tools of this project. To renew them, run asaman lock . --upgrade\n";
 
@@ -69,7 +72,7 @@ public final class LockWriter {
     text.append(
         lock.packages().values().stream().anyMatch(one -> one.source().isEmpty())
             ? PROJECT_HEADER
-            : HEADER);
+            : choice.synced() ? SYNC_HEADER : HEADER);
     string("lock-version", hasTargets ? WITH_TARGETS : FORMAT);
     string("created-by", choice.author());
     string("build-deps", lock.fromSource() ? "source" : "binary");

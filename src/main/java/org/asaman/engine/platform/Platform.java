@@ -16,7 +16,7 @@ public enum Platform {
 
   /// The advice for a machine that cannot run hermetic builds.
   public static final String ELSEWHERE =
-      "let CI build the wheels: see docs/ci-details.md#complete-a-pull-request";
+      "let CI build the wheels: see docs/ci.md#complete-a-pull-request";
 
   /// Why such a machine cannot.
   public static final String NOT_HERE =

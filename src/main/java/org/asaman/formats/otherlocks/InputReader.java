@@ -32,8 +32,8 @@ import org.asaman.formats.requirements.Target;
 /// @param markers the variables of environment markers; asked only if they must be known
 public record InputReader(
     Map<String, String> environment, Supplier<Map<String, String>> markers, Selection selection) {
-  /// How a file begins that `asaman-generate` wrote.
-  public static final String GENERATED = "# Written by asaman-generate";
+  /// How a file begins that `asaman sync` or `asaman-generate` wrote.
+  public static final String GENERATED = "# Written by asaman";
 
   /// What is selected of a file, and what is not.
   ///

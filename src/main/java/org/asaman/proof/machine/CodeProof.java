@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// The rebuilt file gives the structure: it must keep its symbols and be linked with
 /// `--emit-relocs`. Each step explains bytes of the published file, and only padding may be left.
-/// docs/verify-internals.md says what this covers.
+/// docs/machine-code.md says what this covers.
 public final class CodeProof {
   private static final int MAX_LISTINGS = 50;
   private static final int MAX_NAMES = 10_000;

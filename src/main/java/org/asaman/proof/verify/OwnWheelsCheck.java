@@ -156,7 +156,7 @@ final class OwnWheelsCheck {
         Result.DIFFERS,
         pins.isEmpty()
             ? "is installed, but is not in " + files + "; uninstall it, or add it there"
-            : "is installed, but is locked at %s in %s; install again with the command that asaman build prints"
+            : "is installed, but is locked at %s in %s; run asaman sync, or install again as asaman build says"
                 .formatted(Wording.some(pins, 3), files));
   }
 
@@ -186,7 +186,7 @@ final class OwnWheelsCheck {
           what
               + ", not the one in "
               + folder.place()
-              + "; install again with the command that asaman build prints");
+              + "; run asaman sync, or install again as asaman build says");
     } else {
       results.put(release, equal(ours.get()));
     }

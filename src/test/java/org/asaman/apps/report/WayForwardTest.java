@@ -84,7 +84,7 @@ final class WayForwardTest {
               case NO_ANSWER -> ".*run again";
               case QUARANTINED -> ".*remove it.*";
               case NOT_IN_INDEX -> ".*configure its index.*";
-              case OTHER_INPUTS -> ".*build it again with asaman build";
+              case OTHER_INPUTS -> ".*build it again with asaman sync or asaman build";
               case CHANGED, NOT_IN_PLAN -> ".*find out who changed it.*";
               case OLD_PYTHON -> ".*older Python.*";
               case UNREADABLE -> ".*package = \"tool==1.0\", result = \"unknown\".*";

@@ -58,7 +58,7 @@ final class ChangedBytesTest {
     if (given) {
       System.out.println(survivors);
     }
-    String manual = Files.readString(Path.of("docs/verify-internals.md"));
+    String manual = Files.readString(Path.of("docs/machine-code.md"));
     assertThat(survivors.keySet().stream().filter(field -> !manual.contains("\n| " + field + " |")))
         .as("seed %d", SEED)
         .isEmpty();
