@@ -42,6 +42,8 @@ public enum Platform {
     return Arrays.stream(values()).filter(one -> one.toString().equals(name)).findFirst();
   }
 
+  /// The same for a name that a user wrote.
+  ///
   /// @throws IllegalArgumentException for any other name
   public static Platform parse(String name) {
     return find(name)

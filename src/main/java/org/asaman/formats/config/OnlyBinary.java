@@ -10,6 +10,8 @@ public record OnlyBinary(ProjectName name, Optional<String> platform)
     return new OnlyBinary(name, Optional.empty());
   }
 
+  /// Reads what [#toString] gives.
+  ///
   /// @throws IllegalArgumentException if it starts with no name of a project
   public static OnlyBinary parse(String text) {
     String[] parts = text.split("(?<=.):(?=[\\w-]+$)", 2);
