@@ -31,9 +31,20 @@ FOR_ARM = "--python /usr/bin/python3 --python-version 3.11 --python-platform aar
 SUITES = {
     "cffi": ["src/c/test_c.py", *(f"testing/cffi0/test_{name}.py" for name in ("function", "ffi_backend", "parsing", "model"))],
     "markupsafe": ["tests"],
-    "numpy": ["--pyargs", "-m", "not slow", "numpy.fft", "numpy.linalg.tests.test_regression", "numpy._core.tests.test_half", "numpy._core.tests.test_longdouble"],
+    "numpy": ["--pyargs", "-m", "not slow", "numpy.fft", "numpy.linalg.tests.test_regression",
+              *(f"numpy._core.tests.test_{name}" for name in ("half", "longdouble", "umath_complex"))],
 }
 TIMED = ["markupsafe==3.0.4", "cffi==2.1.1", "pyyaml==6.0.5"]
+
+
+def lacking(wheel: Any) -> str:
+    return ", ".join(wheel.get("lacks", ["not compared"])) or "none"
+
+
+def results(report: Path) -> dict[tuple[str, str], str]:
+    """The outcome of each test in a JUnit file, without the folder of its installation."""
+    cases = ElementTree.parse(report).iter("testcase")
+    return {(case.attrib["classname"].removeprefix(report.stem), case.attrib["name"]): next((end.tag for end in case), "passed") for case in cases}
 
 
 class ArmBench:
@@ -77,7 +88,7 @@ class ArmBench:
             hashes = (hashlib.sha256((side / "wheels" / wheel["filename"]).read_bytes()).hexdigest()[:12] for side in (first, second))
             site = self.install(first / "site", *first.glob("wheels/*.whl"), *(["pycparser"] if name == "cffi" else []))
             job = self.python(site, HERE / "hermetic_uses.py", "", "", name.replace("-", "_")).strip() or "works"
-            print(f"| {release} | {' | '.join(hashes)} | {', '.join(wheel.get('lacks', ['not compared'])) or 'none'} | {job} |", flush=True)
+            print(f"| {release} | {' | '.join(hashes)} | {lacking(wheel)} | {job} |", flush=True)
 
     def suites(self) -> None:
         print("| release | own wheel | published wheel | tests with another result |\n| --- | --- | --- | --- |")
@@ -85,14 +96,11 @@ class ArmBench:
             (wheel,) = (self.folder / "bwrap" / name).glob("wheels/*.whl")
             release, work = "==".join(wheel.name.split("-")[:2]), project(self.folder / "suites" / name, "")
             source = work if name == "numpy" else self.source(wheel, work)
-            results = []
             for side, wanted in ("own", str(wheel)), ("published", release):
                 site = self.install(work / side, "--only-binary", ":all:", wanted, "pytest", "hypothesis", "setuptools")
                 self.python(site, "-m", "pytest", "-q", "-p", "no:cacheprovider", f"--junitxml={work / side}.xml", *words, cwd=source)
-                cases = ElementTree.parse(f"{work / side}.xml").iter("testcase")
-                results.append({(re.sub(r"^(own|published)\.", "", case.attrib["classname"]), case.attrib["name"]): next((end.tag for end in case), "passed") for case in cases})
-            own, published = results
-            counts = (", ".join(f"{count} {kind}" for kind, count in sorted(Counter(side.values()).items())) for side in results)
+            own, published = results(work / "own.xml"), results(work / "published.xml")
+            counts = (", ".join(f"{count} {kind}" for kind, count in sorted(Counter(side.values()).items())) for side in (own, published))
             others = sorted(test[1] for test in own | published if own.get(test) != published.get(test))
             print(f"| {release} | {' | '.join(counts)} | {', '.join(others) or 'none'} |", flush=True)
 
@@ -115,7 +123,7 @@ class ArmBench:
                 continue
             printed = self.python(self.install(own / "site", "--no-deps", *own.glob("wheels/*.whl")), "-c", entry["job"] + "\nprint('works')")
             load = " ".join(wheel.get("load", {}).get(key, "") for key in ("status", "reason")).strip()
-            print(f"| {release} | {load} | {', '.join(wheel.get('lacks', ['not compared'])) or 'none'} | {(printed.splitlines() or ['crashes'])[-1]} |", flush=True)
+            print(f"| {release} | {load} | {lacking(wheel)} | {(printed.splitlines() or ['crashes'])[-1]} |", flush=True)
 
     def speed(self) -> None:
         """Another SOURCE_DATE_EPOCH makes each run build, repair and load again."""

@@ -1,6 +1,7 @@
 """Does one real thing with each package of hermetic.txt. hermetic.py runs it with the wheels installed.
 
-Usage: hermetic_uses.py PORT CERTIFICATE [NAME...]. The first two are those of a PostgreSQL on this machine that speaks TLS. Names choose some packages.
+Usage: hermetic_uses.py PORT CERTIFICATE [NAME...]
+The first two are those of a PostgreSQL on this machine that speaks TLS. Names choose some packages.
 """
 
 import importlib

@@ -14,7 +14,8 @@ class Build(build_ext):
     def run(self):
         open("probe.c", "w").write("int main(void) { return (char) -1 < 0; }")
         subprocess.run("cc probe.c -o probe", shell=True, check=True)
-        facts = [platform.machine(), subprocess.getoutput("uname -m"), sysconfig.get_platform(), subprocess.call("./probe"), os.system("./probe") >> 8]
+        facts = [platform.machine(), subprocess.getoutput("uname -m"), sysconfig.get_platform()]
+        facts += [subprocess.call("./probe"), os.system("./probe") >> 8]
         self.extensions[0].define_macros.append(("SEEN", '"%s"' % " ".join(map(str, facts))))
         super().run()
         for options in [], ["-IS"]:

@@ -91,8 +91,8 @@ def test_landlock_and_an_offline_bundle_give_the_same_arm_wheel(synced, project,
     ("open('fast.c', 'a').write('#include <immintrin.h>')", "the build failed"),
 ], ids=["x86-code", "no-load", "x86-source"])
 def test_a_package_that_cannot_be_cross_built_gives_no_wheel(project, asaman, setup, cause):
-    setup += "\nfrom setuptools import Extension, setup\nsetup(ext_modules=[Extension('fast', ['fast.c'], define_macros=[('SEEN', '\"\"')], libraries=LIBRARIES)])"
-    source = sdist("fast", "1.0", files("fast", setup.replace("LIBRARIES", "[]" if "x86_64" in setup else "['yaml']")))
+    setup += "\nfrom setuptools import Extension, setup\nsetup(ext_modules=[Extension('fast', ['fast.c'], define_macros=[('SEEN', '0')])])"
+    source = sdist("fast", "1.0", files("fast", setup))
     project.write(source | {"requirements.txt": lines(source)})
     asaman("sync --platform linux-aarch64 --python 3.11 --no-install", "cannot be cross-built for linux-aarch64", cause, code=1)
     assert not list(project.path.glob("wheels/*.whl"))

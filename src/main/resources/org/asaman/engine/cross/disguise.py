@@ -3,6 +3,7 @@
 import importlib.machinery
 import os
 import sys
+from collections.abc import Sequence
 
 EMULATOR, PYTHON = "/usr/libexec/asaman/emulator.sh", "/usr/bin/python-of-target"
 
@@ -11,7 +12,7 @@ class ArmModules:
     """A build may start a script that imports what it has compiled. Such a script starts again, in the Python for Arm."""
 
     @staticmethod
-    def find_spec(name: str, path: "list[str] | None" = None, target: object = None) -> None:
+    def find_spec(name: str, path: "Sequence[str] | None" = None, target: object = None) -> None:
         for folder in sys.path if path is None else path:
             for suffix in importlib.machinery.EXTENSION_SUFFIXES:
                 if is_for_arm(os.path.join(folder, name.rpartition(".")[2] + suffix)):
