@@ -27,7 +27,7 @@ from measure import Figures, in_turn, table
 
 ARM = "--platform linux-aarch64 --python 3.11 --no-hash".split()
 FOR_ARM = "--python /usr/bin/python3 --python-version 3.11 --python-platform aarch64-manylinux_2_36 --native-tls".split()
-# The tests that need no compiler. Those of numpy are in its wheel.
+# Most other tests of cffi need a compiler on Arm. Those of numpy are in its wheel.
 SUITES = {
     "cffi": ["src/c/test_c.py", *(f"testing/cffi0/test_{name}.py" for name in ("function", "ffi_backend", "parsing", "model"))],
     "markupsafe": ["tests"],
@@ -61,7 +61,8 @@ class ArmBench:
     def python(self, site: Path, *words: str | Path, cwd: Path | None = None) -> str:
         """Runs Debian's Python for Arm, with these packages."""
         qemu, root = self.debian("amd64", "qemu-user-static") / "usr/bin/qemu-aarch64-static", self.debian("arm64", "python3,libstdc++6")
-        return run(qemu, "-cpu", "neoverse-n1", "-L", root, "-E", f"PYTHONPATH={site}", root / "usr/bin/python3", *words, cwd=cwd, check=False)
+        variables = ["-E", f"PYTHONPATH={site}", "-E", f"TMPDIR={site}"]  # qemu would list the root's /tmp, and write to the machine's.
+        return run(qemu, "-cpu", "neoverse-n1", "-L", root, *variables, root / "usr/bin/python3", *words, cwd=cwd, check=False)
 
     def install(self, site: Path, *words: str | Path) -> Path:
         run(self.uv, "pip", "install", *FOR_ARM, "--reinstall", "--target", site, *words)
