@@ -100,7 +100,8 @@ def test_a_package_that_cannot_be_cross_built_gives_no_wheel(project, asaman, se
 
 @pytest.mark.heavy
 def test_the_printed_command_takes_a_published_wheel_for_arm_alone(project, asaman):
-    setup = "import platform, setuptools\nassert platform.machine() == 'x86_64'\nsetuptools.setup(py_modules=['picky'], has_ext_modules=lambda: True)"
+    setup = "import platform, setuptools, subprocess\nassert 'x86_64' in (platform.machine(), subprocess.getoutput('uname -m'))\n"
+    setup += "setuptools.setup(py_modules=['picky'], has_ext_modules=lambda: True)"
     links = project.at("links").write(sdist("picky", "1.0", files("picky", setup) | {"picky.py": ""}))
     plain = project.at("../plain").write(wheel("picky", "1.0", {"picky.py": ""})).one("*.whl")
     tagged = {path: text.replace(b"none-any", b"none-manylinux_2_17_aarch64") for path, text in members(plain).items()}

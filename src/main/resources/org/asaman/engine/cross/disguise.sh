@@ -11,9 +11,13 @@ export CARGO_TARGET_AARCH64_UNKNOWN_LINUX_GNU_LINKER=gcc CARGO_TARGET_X86_64_UNK
 export TARGET_CC="${TARGET_CC:-${CC:-gcc}}" TARGET_CXX="${TARGET_CXX:-${CXX:-g++}}" TARGET_AR=ar TARGET_RANLIB=ranlib
 export HOST_CC=$native-gcc HOST_AR=$native-ar
 
-# A build without compilers makes no program for Arm.
 if [ -e /usr/bin/$native-gcc ]; then
   TMPDIR=/tmp /usr/bin/$native-gcc -shared -fPIC -o /tmp/disguise.so /usr/libexec/asaman/disguise.c -ldl || exit
   export LD_PRELOAD="/tmp/disguise.so${LD_PRELOAD:+:$LD_PRELOAD}"
+else
+  # A build without compilers makes no program for Arm, but it may ask uname.
+  mkdir -p /tmp/disguise && printf '#!/bin/sh\n/usr/bin/uname "$@" | sed s/x86_64/aarch64/g\n' > /tmp/disguise/uname || exit
+  chmod +x /tmp/disguise/uname
+  PATH=/tmp/disguise:$PATH
 fi
 exec "$@"
