@@ -72,7 +72,7 @@ public record Generator(
       }
     }
     AsamanException.throwIfAny(problems.stream().distinct().toList());
-    return new VerifiedFile(options, lines, Selection.TO_BUILD, Optional.empty());
+    return new VerifiedFile(options, lines, Selection.TO_BUILD, Optional.empty(), false);
   }
 
   /// An option line as it is written, if it is kept. `--no-binary` goes, because pip would pass

@@ -26,11 +26,15 @@ import org.asaman.formats.toml.TomlText;
 /// What a generated file says: options first, then the requirements in their order.
 ///
 /// @param notes by file name; present if it has the [VerifiedNotes] that `asaman sync` needs
+/// @param bySync whether its first line names `asaman sync`, and not `asaman-generate`
 public record VerifiedFile(
     List<String> options,
     SortedSet<Line> lines,
     Selection selection,
-    Optional<Map<String, WheelNote>> notes) {
+    Optional<Map<String, WheelNote>> notes,
+    boolean bySync) {
+  private static final String BY_SYNC = InputReader.GENERATED + " sync";
+
   static final Comparator<Line> ORDER =
       Comparator.comparing(Line::release).thenComparing(Line::toText);
 
@@ -99,18 +103,28 @@ public record VerifiedFile(
           new Line(
               line.release(), line.extras(), Optional.of(marker), line.wheels(), line.published()));
     }
-    return new VerifiedFile(files.getFirst().options, lines, selection, Optional.empty());
+    return new VerifiedFile(files.getFirst().options, lines, selection, Optional.empty(), false);
   }
 
+  /// As `asaman sync` writes it.
   public VerifiedFile with(List<WheelNote> known) {
+    return with(known, true);
+  }
+
+  /// With the notes and the first line of the file that it replaces.
+  public VerifiedFile replacing(String text) {
+    return with(VerifiedNotes.wheels(text), text.startsWith(BY_SYNC));
+  }
+
+  private VerifiedFile with(List<WheelNote> known, boolean bySync) {
     return new VerifiedFile(
         options,
         lines,
         selection,
         Optional.of(
             known.stream()
-                .collect(
-                    Collectors.toMap(WheelNote::fileName, note -> note, (first, _) -> first))));
+                .collect(Collectors.toMap(WheelNote::fileName, note -> note, (first, _) -> first))),
+        bySync);
   }
 
   public List<Release> published() {
@@ -124,8 +138,7 @@ public record VerifiedFile(
   }
 
   private String header() {
-    return InputReader.GENERATED
-        + (notes.isPresent() ? " sync" : "-generate")
+    return (bySync ? BY_SYNC : InputReader.GENERATED + "-generate")
         + ": the hashes are those of wheels that were built from source.\n"
         + VerifiedNotes.of(selection)
         + published().stream().map(VerifiedFile::comment).collect(Collectors.joining());

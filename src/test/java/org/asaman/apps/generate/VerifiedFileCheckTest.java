@@ -147,10 +147,10 @@ class VerifiedFileCheckTest {
   @Test
   void whatIsNoRegularFileIsRefusedAtOnce() throws Exception {
     assertThat(new ProcessBuilder("mkfifo", target().toString()).start().waitFor()).isZero();
-    assertThatThrownBy(this::there).hasMessageContaining("was not written by asaman-generate");
+    assertThatThrownBy(this::there).hasMessageContaining("was not written by asaman;");
     Files.delete(target());
     Files.createSymbolicLink(target(), Path.of("/dev/zero"));
-    assertThatThrownBy(this::there).hasMessageContaining("was not written by asaman-generate");
+    assertThatThrownBy(this::there).hasMessageContaining("was not written by asaman;");
   }
 
   private Path target() {

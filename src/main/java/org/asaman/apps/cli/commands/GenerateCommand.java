@@ -153,8 +153,7 @@ public final class GenerateCommand extends ProgramCommand {
 
     format.write(
         synced(requirement).isPresent()
-            ? verified.with(
-                VerifiedNotes.wheels(ProjectFiles.start(target, (int) Table.LOCK_LIMIT)))
+            ? verified.replacing(ProjectFiles.start(target, (int) Table.LOCK_LIMIT))
             : verified,
         target);
     report(target, verified, "");
