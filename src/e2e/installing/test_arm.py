@@ -24,7 +24,7 @@ def arm(workspace, shared):
     def emulate(path, options=""):
         """The kernel starts no program for Arm, so a script takes its place."""
         program = path.rename(path.with_suffix(".arm")).resolve()
-        path.write_text(f'#!/bin/sh\nexec {qemu} -cpu cortex-a72 -L {root} -0 {path} {program} {options} "$@"\n')
+        path.write_text(f'#!/bin/sh\nexec {qemu} -cpu cortex-a72 -L {root} -0 "$0" {program} {options} "$@"\n')
         path.chmod(0o755)
 
     emulate(root / "usr/bin/python3")
