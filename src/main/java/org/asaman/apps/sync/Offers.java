@@ -15,7 +15,6 @@ import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.problem.SetupException;
 import org.asaman.formats.requirements.RequirementLine;
-import org.asaman.formats.wheel.Tag;
 import org.asaman.formats.wheel.WheelName;
 
 /// The published wheels of the packages that are to be built. The index is asked only where the
@@ -67,11 +66,7 @@ final class Offers {
             .flatMap(one ->
                 of(one.line()).orElse(List.of()).stream().filter(one.target().python()::installs))
             .toList();
-    boolean pure =
-        !fitting.isEmpty()
-            && fitting.stream()
-                .flatMap(wheel -> wheel.tags().stream())
-                .allMatch(Tag::isAnyPlatform);
+    boolean pure = !fitting.isEmpty() && fitting.stream().allMatch(WheelName::isForAnyPlatform);
     return pure ? OnlyBinary.of(name.name()) : name;
   }
 
@@ -114,8 +109,7 @@ final class Offers {
       return wheel.entry().get().pins().packages().stream()
           .anyMatch(one -> one.name().startsWith("gcc"));
     }
-    return of(wheel.line()).orElse(List.of()).stream()
-        .anyMatch(name -> !name.tags().stream().allMatch(Tag::isAnyPlatform));
+    return of(wheel.line()).orElse(List.of()).stream().anyMatch(name -> !name.isForAnyPlatform());
   }
 
   /// Empty if the index does not answer. The build then reports that, and nothing else here waits

@@ -12,7 +12,6 @@ import org.asaman.engine.python.Interpreter;
 import org.asaman.formats.config.OnlyBinary;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.requirements.ProjectName;
-import org.asaman.formats.wheel.Tag;
 import org.asaman.formats.wheel.WheelName;
 
 /// Builds for Arm on x86-64, in a root that calls itself Arm. So a package needs no support for
@@ -93,16 +92,12 @@ record CrossBuild(Platform platform) implements BuildMethod {
         .filter(tag -> !tag.isAnyPlatform() && !tag.platform().matches(platform.tags()))
         .findFirst()
         .map(tag -> "its wheel has the tag " + tag.platform())
-        .or(() -> BuilderCode.in(wheel, copied, isForAnyPlatform(name)));
+        .or(() -> BuilderCode.in(wheel, copied, name.isForAnyPlatform()));
   }
 
   @Override
   public Optional<String> faultAsTool(WheelName name) {
     return Optional.of("it has machine code, and another build needs it as a tool on x86-64")
-        .filter(_ -> !isForAnyPlatform(name));
-  }
-
-  private static boolean isForAnyPlatform(WheelName name) {
-    return name.tags().stream().allMatch(Tag::isAnyPlatform);
+        .filter(_ -> !name.isForAnyPlatform());
   }
 }

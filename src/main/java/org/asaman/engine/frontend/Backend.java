@@ -12,7 +12,6 @@ import org.asaman.formats.problem.Problem;
 import org.asaman.formats.problem.Wording;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.Requirement;
-import org.asaman.formats.wheel.Tag;
 import org.asaman.formats.wheel.WheelName;
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
@@ -53,7 +52,7 @@ public sealed interface Backend {
 
     public boolean isForAnyPlatform() {
       try {
-        return WheelName.parse(fileName).tags().stream().allMatch(Tag::isAnyPlatform);
+        return WheelName.parse(fileName).isForAnyPlatform();
       } catch (IllegalArgumentException _) {
         return false; // what is no wheel's name is not handed on by platform
       }

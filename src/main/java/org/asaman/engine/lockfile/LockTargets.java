@@ -51,13 +51,14 @@ public record LockTargets(List<BuildLock> all) {
 
   /// The same, where a record may name another of these Pythons, as `asaman build --python` can.
   public BuildLock nearest(WheelName wheel, Optional<BuildRecord> record) {
+    BuildLock byName = nearest(wheel);
     return record
         .flatMap(claim ->
             find(
                 new PythonTarget(
                     LockedInterpreter.minor(claim.inputs().python().version()),
-                    nearest(wheel).target().platform())))
+                    byName.target().platform())))
         .filter(one -> one.interpreter().mayInstall(wheel))
-        .orElse(nearest(wheel));
+        .orElse(byName);
   }
 }

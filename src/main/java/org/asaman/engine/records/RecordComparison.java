@@ -39,7 +39,6 @@ import org.asaman.formats.requirements.Requirement;
 import org.asaman.formats.requirements.RequirementLine;
 import org.asaman.formats.requirements.Target;
 import org.asaman.formats.requirements.Version;
-import org.asaman.formats.wheel.Tag;
 
 /// Compares the inputs in a build record with those that the user's files give. It leaves out what
 /// describes the builder's machine, such as the compiler of a build that is not hermetic.
@@ -259,7 +258,7 @@ public final class RecordComparison {
             .anyMatch(tool -> tool.from().equals(ToolWheel.Origin.INDEX.toString()))) {
       compare("build-deps", BuildDeps.BINARY, BuildDeps.SOURCE);
     }
-    if (!expected.wheel().tags().stream().allMatch(Tag::isAnyPlatform)) {
+    if (!expected.wheel().isForAnyPlatform()) {
       config
           .option("--repair")
           .ifPresent(_ ->

@@ -176,7 +176,7 @@ public final class CondaForge {
     };
   }
 
-  /// Asks about the packages of a platform. `client.py` takes the builder's unless it is told.
+  /// Adds the platform to a request. Without one, `client.py` searches the builder's packages.
   private static List<String> on(Platform side, List<String> items) {
     return side == Platform.BUILDER
         ? items

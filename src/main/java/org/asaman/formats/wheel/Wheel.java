@@ -265,7 +265,7 @@ public final class Wheel implements AutoCloseable {
   }
 
   private boolean callsItselfPure() {
-    return rootIsPurelib && name.tags().stream().allMatch(Tag::isAnyPlatform);
+    return rootIsPurelib && name.isForAnyPlatform();
   }
 
   /// The files with machine code, by their names or their first bytes.

@@ -69,6 +69,10 @@ public record WheelName(
     return new Release(name, version);
   }
 
+  public boolean isForAnyPlatform() {
+    return tags().stream().allMatch(Tag::isAnyPlatform);
+  }
+
   @Override
   public String toString() {
     return fileName;

@@ -7,7 +7,6 @@ import java.util.stream.IntStream;
 import org.asaman.engine.process.Parallel;
 import org.asaman.engine.store.Store;
 import org.asaman.formats.digest.Digest;
-import org.asaman.formats.wheel.Tag;
 import org.asaman.proof.input.Original;
 
 /// Starts the releases that take longest first, so that none of them runs alone at the end.
@@ -39,7 +38,7 @@ final class LongestFirst {
     long bytes = 0;
     for (Original original : plan.wheels()) {
       if (original instanceof Original.Published wheel) {
-        compiles |= !wheel.name().tags().stream().allMatch(Tag::isAnyPlatform);
+        compiles |= !wheel.name().isForAnyPlatform();
         bytes += wheel.source().flatMap(store::named).map(Digest::size).orElse(0L);
       }
     }

@@ -152,10 +152,7 @@ record Guesses(
 
   /// A pure wheel beside others with machine code was built without it: compiling is in vain.
   private boolean isBuiltWithoutExtensions() {
-    return alsoNative
-        && usesSetuptools()
-        && !wheel.hasMachineCode()
-        && name.tags().stream().allMatch(Tag::isAnyPlatform);
+    return alsoNative && usesSetuptools() && !wheel.hasMachineCode() && name.isForAnyPlatform();
   }
 
   /// What may be meant if this one gave no wheel.

@@ -28,7 +28,6 @@ import org.asaman.formats.config.InstallerSettings;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.wheel.CanonicalWheel;
-import org.asaman.formats.wheel.Tag;
 import org.asaman.proof.check.rebuild.Guesses.Guess;
 import org.asaman.proof.input.HostedWheels;
 import org.asaman.proof.input.Original;
@@ -316,7 +315,7 @@ record RecipeSearch(
           state.olderPython =
               pythons
                   .missingAt(guesses.date().moment())
-                  .filter(_ -> guesses.name().tags().stream().allMatch(Tag::isAnyPlatform));
+                  .filter(_ -> guesses.name().isForAnyPlatform());
           open.addAll(guesses.after(guess, e.problem()));
         }
       }

@@ -15,7 +15,6 @@ import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Wording;
 import org.asaman.formats.requirements.Release;
-import org.asaman.formats.wheel.Tag;
 import org.asaman.proof.input.HostedWheels;
 import org.asaman.proof.input.Original;
 import org.asaman.proof.model.Fact;
@@ -88,7 +87,7 @@ public record UpdateCheck(HostedWheels hosted) {
   }
 
   private static boolean isPure(Original.Published wheel) {
-    return wheel.name().tags().stream().allMatch(Tag::isAnyPlatform);
+    return wheel.name().isForAnyPlatform();
   }
 
   private Abilities abilities(Original.Published wheel) {
