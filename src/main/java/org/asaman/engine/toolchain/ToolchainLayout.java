@@ -48,7 +48,7 @@ record ToolchainLayout(Store store) {
     for (int minor = 8; minor < 30; minor++) {
       String header =
           "/usr/include/" + Platform.BUILDER.multiarch() + "/python3." + minor + "/pyconfig.h";
-      added.file(TARGET + "/sysroot" + header, put("#include \"" + header + "\"\n"), false);
+      added.file(Platform.BUILDER.sysroot() + header, put("#include \"" + header + "\"\n"), false);
     }
     return folders.merge(merged, added.store(store));
   }
