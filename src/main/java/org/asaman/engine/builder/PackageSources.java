@@ -1,11 +1,14 @@
 package org.asaman.engine.builder;
 
+import java.nio.file.Path;
+import java.util.List;
 import java.util.Optional;
 import org.asaman.engine.event.Listener;
 import org.asaman.engine.fetch.SdistRequest;
 import org.asaman.engine.fetch.SourcePackage;
 import org.asaman.engine.fetch.Sources;
 import org.asaman.engine.hermetic.MesonWraps;
+import org.asaman.engine.index.Hashes;
 import org.asaman.engine.index.PinnedFiles;
 import org.asaman.engine.index.SdistFinder;
 import org.asaman.engine.lockfile.LockedPackage;
@@ -55,7 +58,28 @@ public record PackageSources(
                 && line.line().target() instanceof Target.Git git
             ? commits.source(line, git, plan.installer())
             : sources.get(plan.wanted());
-    return source.with(plan.settings(source.name()));
+    InstallerSettings settings = plan.settings(source.name());
+    if (plan.wanted() instanceof SdistRequest.ForBuild) {
+      requireAllowed(source, settings);
+    }
+    return source.with(settings);
+  }
+
+  /// Build constraints limit the sdist of a build tool as they limit its wheels.
+  private void requireAllowed(SourcePackage tool, InstallerSettings settings) {
+    Path sdist = sources.store().path(tool.sdist().digest());
+    for (InstallerSettings.Constraint limit : settings.constraints(system.toolPython().markers())) {
+      if (!limit.allows(tool.release(), hashes -> Hashes.hasAny(sdist, hashes))) {
+        throw new AsamanException(
+            new Problem.Unresolved(
+                tool.subject(),
+                List.of(
+                    tool.sdist().fileName()
+                        + " does not meet your build constraint "
+                        + limit.requirement()),
+                "find out who pinned it, and run asaman lock --upgrade " + tool.name()));
+      }
+    }
   }
 
   public SourcePackage withPins(PackagePlan plan, SourcePackage source) {

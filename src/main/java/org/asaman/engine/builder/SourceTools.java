@@ -140,8 +140,11 @@ public final class SourceTools {
     SortedMap<ProjectName, ToolWheel> built = new TreeMap<>();
     Predicate<ProjectName> elsewhere =
         name -> !built.containsKey(name) && isElsewhere(name, installer);
-    Predicate<ProjectName> notAsWheel =
-        elsewhere.or(name -> !built.containsKey(name) && user.installer().isNoBinary(name));
+    Predicate<Release> notAsWheel =
+        tool ->
+            elsewhere.test(tool.name())
+                || (!built.containsKey(tool.name())
+                    && installer.needsSource(tool, user.installer(), fromSource));
     for (Requirement tool : asked) {
       if (from.buildsTools() && elsewhere.test(tool.name()) && tool.appliesTo(markers, Set.of())) {
         built.put(tool.name(), fromElsewhere(user, tool.name(), installer, Optional.empty()));
@@ -159,17 +162,17 @@ public final class SourceTools {
         BuildRequirements resolved =
             resolver.resolve(user.subject(), asked, from.choices(), limits);
         Optional<Release> other =
-            resolved.pins().stream()
-                .map(BuildPin::release)
-                .filter(tool -> notAsWheel.test(tool.name()))
-                .findFirst();
+            resolved.pins().stream().map(BuildPin::release).filter(notAsWheel).findFirst();
         if (other.isEmpty()) {
           return resolved;
         }
         lack =
             new Lack(
                 Requirement.parse(other.get().toString()),
-                refuse(user, other.get().subject() + " has no sdist", "take it out of no-binary"));
+                refuse(
+                    user,
+                    other.get().subject() + " has no sdist",
+                    "take it out of no-binary, and remove any patch for it"));
       } catch (AsamanException e) {
         lack = new Lack(lacking(e.problem(), installer, elsewhere).orElseThrow(() -> e), e);
       }
@@ -233,6 +236,10 @@ public final class SourceTools {
         throw pins.stale();
       }
       return own;
+    }
+    if (!tool.isSource()
+        && installer.needsSource(pin.release(), user.installer(), pins.lock().fromSource())) {
+      throw pins.stale();
     }
     // With --build-deps=source, the chain builds it.
     if (!tool.isSource() || fromSource) {

@@ -160,8 +160,8 @@ public record Crates(
     return Digest.ofUtf8(String.join("\n", "fetched crate 1", fileName, sha256));
   }
 
-  /// PackagePlanner for the manifests of a source that has none; they are remembered, so that every
-  /// build with this store has the same ones.
+  /// Locks for the manifests of a source that has none; they are remembered, so that every build
+  /// with this store has the same ones.
   private SortedMap<String, Digest> makeLocks(Order order) throws InterruptedException {
     SortedMap<String, Digest> locks = new TreeMap<>();
     Optional<ActionResult> made = Optional.empty();
@@ -198,14 +198,28 @@ public record Crates(
       SortedMap<String, Digest> madeLocks)
       throws InterruptedException {
     if (!crates.stream().allMatch(crate -> file(order, crate).isPresent())) {
-      Digest source = order.source();
-      for (var lock : madeLocks.entrySet()) {
-        source = new Folders(store).with(source, lock.getKey(), lock.getValue());
-      }
-      List<String> manifests =
-          locks.stream().map(p -> p.replaceAll("Cargo\\.lock$", "Cargo.toml")).toList();
-      ActionResult _ = fetched(order, source, manifests, List.of());
+      fetch(order, locks, madeLocks);
     }
+  }
+
+  /// Has Cargo fetch the crates that only asaman's lock pins, whatever the cache has. That fails if
+  /// the registry has deleted one.
+  public void fetchAgain(Order order) throws InterruptedException {
+    if (!order.madeLocks().isEmpty()) {
+      checkMadeLocks(order);
+      fetch(order, order.madeLocks().keySet(), order.madeLocks());
+    }
+  }
+
+  private void fetch(Order order, Collection<String> locks, SortedMap<String, Digest> madeLocks)
+      throws InterruptedException {
+    Digest source = order.source();
+    for (var lock : madeLocks.entrySet()) {
+      source = new Folders(store).with(source, lock.getKey(), lock.getValue());
+    }
+    List<String> manifests =
+        locks.stream().map(p -> p.replaceAll("Cargo\\.lock$", "Cargo.toml")).toList();
+    ActionResult _ = fetched(order, source, manifests, List.of());
   }
 
   /// Runs Cargo; every crate that it brought is known afterwards by the hash that it really has.

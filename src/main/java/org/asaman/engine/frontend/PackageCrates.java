@@ -102,6 +102,12 @@ public final class PackageCrates {
 
   private Vendored vendored(SourcePackage source, LockedCrates locked, PinFile lock)
       throws InterruptedException {
+    Crates.Order order = order(source, locked.madeLocks(), WantedCrates.NEWEST);
+    if (lock.strict()
+        && lock.kind() == PinFile.Kind.REQUIREMENTS_LOCK
+        && !vendored.containsKey(order)) {
+      crates.apply(source).fetchAgain(order);
+    }
     Vendored found = vendored(source, locked.madeLocks(), WantedCrates.NEWEST);
     if (!found.crates().equals(locked.crates())) {
       throw new AsamanException(

@@ -1,7 +1,6 @@
 package org.asaman.engine.frontend;
 
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import org.asaman.engine.environment.ToolGraph;
@@ -12,7 +11,6 @@ import org.asaman.engine.index.Once;
 import org.asaman.engine.store.Store;
 import org.asaman.formats.config.InstallerSettings;
 import org.asaman.formats.digest.Digest;
-import org.asaman.formats.requirements.Hash;
 import org.asaman.formats.requirements.Requirement;
 
 /// Checks the build tools that a lock, a record or a recipe pins for a package. Each must be one
@@ -85,16 +83,13 @@ public final class PinnedTools {
     }
   }
 
+  /// The sdist of a tool that asaman built was checked when it was fetched.
   private boolean forbids(InstallerSettings.Constraint limit, ToolWheel tool) {
-    return tool.name().equals(limit.requirement().name())
-        && (!limit.requirement().specifier().contains(tool.version())
-            || (tool.origin() == ToolWheel.Origin.INDEX
-                && !limit.hashes().isEmpty()
-                && Collections.disjoint(
-                    limit.hashes(),
-                    Hashes.of(
-                        store.path(tool.digest()),
-                        limit.hashes().stream().map(Hash::algorithm).toList()))));
+    return !limit.allows(
+        tool.pin().release(),
+        hashes ->
+            tool.origin() == ToolWheel.Origin.SOURCE
+                || Hashes.hasAny(store.path(tool.digest()), hashes));
   }
 
   private List<Requirement> dependencies(ToolWheel tool) {

@@ -17,7 +17,8 @@ import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
 
 /// Checks that a pinned file is one of its release on the user's index. An address and a hash alone
-/// could name any file. The cache remembers each file that the index has confirmed.
+/// could name any file. For builds, the cache remembers each file that the index has confirmed. A
+/// verification asks the index again, as the file may have been deleted since.
 public final class PinnedFiles {
   private static final String REMEDY =
       "name the index or folder that has it with --index-url or --find-links";
@@ -76,7 +77,8 @@ public final class PinnedFiles {
         store
             .cachedDigest(key(pin, index.places()))
             .or(() ->
-                index.isOffline() ? store.cachedDigest(key(pin, ANY_INDEX)) : Optional.empty());
+                index.isOffline() ? store.cachedDigest(key(pin, ANY_INDEX)) : Optional.empty())
+            .filter(_ -> !pin.from().strict());
     if (confirmed.equals(Optional.of(pin.content()))) {
       return;
     }

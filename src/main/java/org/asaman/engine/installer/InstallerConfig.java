@@ -11,6 +11,7 @@ import org.asaman.formats.config.Config;
 import org.asaman.formats.config.InstallerSettings;
 import org.asaman.formats.config.InstallerSettings.Setting;
 import org.asaman.formats.requirements.ProjectName;
+import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.RequirementLine;
 import org.asaman.formats.requirements.Target;
 import org.asaman.formats.toml.Table;
@@ -47,6 +48,19 @@ public record InstallerConfig(
 
   public Optional<RequirementLine> line(ProjectName name) {
     return lines.stream().filter(line -> line.project().equals(Optional.of(name))).findFirst();
+  }
+
+  /// Whether a build tool must be built from its sdist: `no-binary` names it, or the settings patch
+  /// it. Resolving obeys this rule, and so must every lock.
+  ///
+  /// A patch for one of the project's dependencies is not meant for a tool of the same name.
+  ///
+  /// @param fromSource whether all tools are built from source, so that every patch applies anyway
+  public boolean needsSource(Release tool, InstallerSettings settings, boolean fromSource) {
+    return settings.isNoBinary(tool.name())
+        || (!fromSource
+            && line(tool.name()).isEmpty()
+            && !config.of(tool.name(), tool.version()).patches().isEmpty());
   }
 
   /// A text that changes whenever a setting does.

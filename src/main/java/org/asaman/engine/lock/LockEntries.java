@@ -21,6 +21,7 @@ import org.asaman.engine.index.PackageIndex;
 import org.asaman.engine.lockfile.LockedRequirement;
 import org.asaman.engine.python.Interpreter;
 import org.asaman.engine.store.Store;
+import org.asaman.formats.config.InstallerSettings;
 import org.asaman.formats.requirements.Hash;
 import org.asaman.formats.requirements.RequirementLine;
 import org.asaman.formats.requirements.Target;
@@ -61,11 +62,8 @@ public record LockEntries(
   /// A build tool as a lock describes it: by its sdist alone if it was built here, or else by the
   /// files that the build constraints allow.
   LockedRequirement requirement(SourcePackage user, BuildPin pin) {
-    List<Hash> allowed =
-        user.installer().constraints(interpreter.markers()).stream()
-            .filter(one -> one.requirement().name().equals(pin.name()))
-            .flatMap(one -> one.hashes().stream())
-            .toList();
+    List<InstallerSettings.Constraint> constraints =
+        user.installer().constraints(interpreter.markers());
     return new LockedRequirement(
         pin.release(),
         sourceTools
@@ -74,7 +72,9 @@ public record LockEntries(
                 tool.sdist().map(source -> sdist(source, Optional.empty())).stream().toList())
             .orElseGet(() ->
                 files(buildIndex, pin, offered.of(user.subject(), pin)).stream()
-                    .filter(file -> file.has(allowed))
+                    .filter(file ->
+                        constraints.stream()
+                            .allMatch(limit -> limit.allows(pin.release(), file::has)))
                     .toList()),
         Optional.empty());
   }

@@ -80,7 +80,8 @@ public record LockPlan(
             !one.has(LockStatus.Reason.PYTHON) && one.lock().holdsWith(plan.system().toolchain()));
     Config named = input.config().with(choice.seeds(), choice.binaries());
     Config config =
-        old.map(lock ->
+        old.filter(_ -> !input.hasTable())
+            .map(lock ->
                 named.with(
                     lock.binaries(ToolWheel.Origin.SEED), lock.binaries(ToolWheel.Origin.ALLOWED)))
             .orElse(named);

@@ -12,6 +12,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.asaman.engine.environment.ToolWheel;
 import org.asaman.engine.index.DistributionFile;
 import org.asaman.engine.installer.InstallerConfig;
 import org.asaman.engine.lockfile.BuildLock;
@@ -26,6 +27,7 @@ import org.asaman.engine.platform.Platform;
 import org.asaman.engine.python.Interpreter;
 import org.asaman.engine.request.BuildRequest;
 import org.asaman.engine.request.Settings;
+import org.asaman.formats.config.Config;
 import org.asaman.formats.config.InstallerSettings;
 import org.asaman.formats.config.PackageConfig;
 import org.asaman.formats.problem.AsamanException;
@@ -64,7 +66,7 @@ public record LockStatus(
     INSTALLER_SETTINGS,
     /// The date of the build tools.
     DATE,
-    /// The project takes a build tool from another place.
+    /// The project takes a build tool from elsewhere, or builds it from source.
     TOOL_SOURCE
   }
 
@@ -223,6 +225,24 @@ public record LockStatus(
               + LockedSettings.difference(entry.settings(), now));
     }
     compareTools(entry, input.installer(), input.installer().of(release.name()), settings);
+    if (input.hasTable()) {
+      entry
+          .buildRequirements()
+          .forEach(tool -> compareBinary(entry, lock.requirement(tool), input.config()));
+    }
+  }
+
+  /// With `build-deps = "source"`, only the settings can let a build tool be a published wheel.
+  private void compareBinary(LockedPackage entry, LockedRequirement tool, Config config) {
+    boolean seed = tool.binary().equals(Optional.of(ToolWheel.Origin.SEED));
+    if (tool.binary().isPresent()
+        && !(seed ? config.seeds() : config.binaries()).contains(tool.release().name())) {
+      add(
+          Reason.TOOL_SOURCE,
+          entry,
+          "it takes the wheel of the build tool %s, which '%s' in your settings does not name"
+              .formatted(tool.release().subject(), seed ? "seed" : "allow-binary"));
+    }
   }
 
   private void compareTools(
@@ -240,6 +260,17 @@ public record LockStatus(
         && !settings.asOf().equals(entry.asOf())) {
       add(Reason.DATE, entry, "its build tools are of another date");
     }
+    entry.buildRequirements().stream()
+        .filter(tool ->
+            !lock.requirement(tool).isSource()
+                && installer.needsSource(tool, entry.installer(), lock.fromSource()))
+        .forEach(tool ->
+            add(
+                Reason.TOOL_SOURCE,
+                entry,
+                "it takes the wheel of the build tool "
+                    + tool.subject()
+                    + ", which your settings build from source"));
     entry.buildRequirements().stream()
         .filter(tool -> hasMoved(lock.requirement(tool), installer))
         .forEach(tool ->

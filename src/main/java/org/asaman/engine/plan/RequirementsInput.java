@@ -29,6 +29,11 @@ public record RequirementsInput(
     Omissions omissions,
     InstallerConfig installer) {
 
+  /// Whether the settings have a table of `asaman sync` for it. Then a lock makes no choices.
+  boolean hasTable() {
+    return config.tableOf(path).isPresent();
+  }
+
   /// Whether the published wheel of a line is taken. No patch can apply to that.
   public boolean takesPublished(RequirementLine line, PackageChoice choice, Platform platform) {
     if (!choice.isBinary(line, config, platform)) {

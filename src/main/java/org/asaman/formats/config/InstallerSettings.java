@@ -5,10 +5,12 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.asaman.formats.requirements.Hash;
 import org.asaman.formats.requirements.ProjectName;
+import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.Requirement;
 
 /// The settings of uv or pip that apply to the build of one package. Locks and build records list
@@ -98,6 +100,15 @@ public record InstallerSettings(List<Setting> all) {
       String[] parts = text.split(HASH, -1);
       return new Constraint(
           Requirement.parse(parts[0]), Stream.of(parts).skip(1).map(Hash::parse).toList());
+    }
+
+    /// Whether it permits a file of a build tool.
+    ///
+    /// @param hasAny tells whether that file has one of the given hashes
+    public boolean allows(Release tool, Predicate<List<Hash>> hasAny) {
+      return !tool.name().equals(requirement.name())
+          || (requirement.specifier().contains(tool.version())
+              && (hashes.isEmpty() || hasAny.test(hashes)));
     }
 
     @Override
