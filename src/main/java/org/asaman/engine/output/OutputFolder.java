@@ -155,8 +155,7 @@ public final class OutputFolder {
   /// Removes what runs left that were killed long ago. No file is opened: it may be anyone's, and a
   /// pipe would never answer. Nothing goes but by its name, wherever a swapped link may lead.
   private static void sweep(Path folder, Instant old) throws IOException {
-    try (DirectoryStream<Path> entries =
-        Files.newDirectoryStream(folder, WholeFile.TEMPORARY + "*")) {
+    try (DirectoryStream<Path> entries = Files.newDirectoryStream(folder, WholeFile::isTemporary)) {
       for (Path entry : entries) {
         sweepEntry(entry, old);
       }

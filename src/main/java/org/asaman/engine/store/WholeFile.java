@@ -19,6 +19,7 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Objects;
 import java.util.Set;
 import java.util.UUID;
+import java.util.regex.Pattern;
 
 /// A file that is written as a whole or not at all: beside its place, then renamed.
 ///
@@ -26,10 +27,19 @@ import java.util.UUID;
 /// neither opened nor followed. Until it is whole it lies in a folder that nobody else can look
 /// into. Both folders are opened once, and what others put in their places is not looked at.
 public final class WholeFile {
-  /// How the names of files begin that are being written.
-  public static final String TEMPORARY = ".asaman-";
+  /// The prefix of temporary files.
+  static final String TEMPORARY = ".asaman-";
+
+  private static final Pattern TEMPORARY_NAME =
+      Pattern.compile(
+          Pattern.quote(TEMPORARY) + "\\p{XDigit}{8}(-\\p{XDigit}{4}){3}-\\p{XDigit}{12}");
 
   private WholeFile() {}
+
+  /// Whether a name has the exact form of this class's temporary files.
+  public static boolean isTemporary(Path file) {
+    return TEMPORARY_NAME.matcher(String.valueOf(file.getFileName())).matches();
+  }
 
   public interface Content {
     void writeTo(OutputStream out) throws IOException;

@@ -15,6 +15,7 @@ import java.nio.file.attribute.FileTime;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.UUID;
 import org.asaman.engine.store.Store;
 import org.asaman.formats.digest.Digest;
 import org.junit.jupiter.api.AfterEach;
@@ -65,7 +66,7 @@ class OutputFolderTest {
 
   @Test
   void aPipeKeepsNoRunWaiting() throws Exception {
-    Path pipe = wheels.resolve(".asaman-x");
+    Path pipe = wheels.resolve(temporary(0));
     int exitCode = new ProcessBuilder("mkfifo", pipe.toString()).start().waitFor();
     assertThat(exitCode).isZero();
     OutputFolder output =
@@ -75,18 +76,31 @@ class OutputFolderTest {
 
   @Test
   void whatAKilledRunLeftIsRemovedADayLater() throws IOException {
-    Path old = Files.writeString(wheels.resolve(".asaman-old"), "whe");
-    Path link = Files.createSymbolicLink(wheels.resolve(".asaman-link"), folder);
-    Path full = Files.createDirectories(wheels.resolve(".asaman-folder/full")).getParent();
-    Path young = Files.writeString(wheels.resolve(".asaman-young"), "whe");
+    Path old = Files.writeString(wheels.resolve(temporary(1)), "whe");
+    Path link = Files.createSymbolicLink(wheels.resolve(temporary(2)), folder);
+    Path full = Files.createDirectories(wheels.resolve(temporary(3) + "/full")).getParent();
+    Path young = Files.writeString(wheels.resolve(temporary(4)), "whe");
     FileTime before = FileTime.from(Instant.now().minus(Duration.ofDays(2)));
     Files.setLastModifiedTime(old, before);
     Files.setLastModifiedTime(full, before);
-    Path closed = Files.createDirectory(wheels.resolve(".asaman-closed"));
-    Files.setLastModifiedTime(Files.createFile(closed.resolve(".asaman-half")), before);
+    Path closed = Files.createDirectory(wheels.resolve(temporary(5)));
+    Files.setLastModifiedTime(Files.createFile(closed.resolve(temporary(6))), before);
     Files.setLastModifiedTime(closed, before);
     OutputFolder _ = new OutputFolder(wheels, store);
     assertThat(wheels).isDirectoryNotContaining(file -> file.equals(old));
     assertThat(Files.list(wheels)).containsExactlyInAnyOrder(link, full, young);
+  }
+
+  @Test
+  void aFileOfTheUserWithASimilarNameStays() throws IOException {
+    Path notes =
+        Files.writeString(Files.createDirectories(wheels).resolve(".asaman-notes.md"), "mine");
+    Files.setLastModifiedTime(notes, FileTime.fromMillis(0));
+    var _ = new OutputFolder(wheels, store);
+    assertThat(notes).hasContent("mine");
+  }
+
+  private static String temporary(int number) {
+    return ".asaman-" + new UUID(0, number);
   }
 }
