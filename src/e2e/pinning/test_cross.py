@@ -20,7 +20,7 @@ def test_each_platform_gets_its_machine_code_and_a_pure_wheel_is_built_once(sync
     assert "4 wheels for Python 3.11 on linux-x86_64 and linux-aarch64: 4 built" in project.read("said")
     assert 'platform = ["linux-x86_64", "linux-aarch64"]' in project.read("asaman.toml")
     assert "platform=linux-aarch64,builder=linux-x86_64" in project.read("requirements.build.toml")
-    asaman("sync --locked", "4 kept; checked in .venv")
+    asaman("sync --locked", "4 kept; installed and verified in .venv")
     project.run(".venv/bin/python -c 'import fast, plain; print(fast.text); import armonly'", "x86_64 x86_64 linux-x86_64 1 1,", "armonly", code=1)
 
 

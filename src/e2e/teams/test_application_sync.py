@@ -21,7 +21,7 @@ def test_sync_follows_the_lock(app, asaman):
     declare(app, ["web"], more)
     app.run("uv sync; asaman lock --extra more")
     site = app.at(app.one(SITE))
-    asaman("sync", " ~ web==1", " + helper==1", "unchecked: tool", "checked in .venv")
+    asaman("sync", " ~ web==1", " + helper==1", "unchecked: tool", "installed and verified in .venv")
     assert asaman("sync").count("\n") == 1
     app.run(f"uv run {ORIGIN}; asaman-generate --check", "ours")
 
@@ -112,4 +112,4 @@ def test_sync_serves_a_project_that_moves_from_tool_to_tool(app, index):
     app.run(f"rm pdm.lock*; uv venv --clear; pipenv lock; asaman lock; asaman sync; pipenv run {ORIGIN}", " + web==1", "ours")
     app.run("rm Pipfile*; uv pip compile - --generate-hashes -o requirements.txt", input="web\n-e .")
     app.run("uv venv ../shared; uv pip install --python ../shared tool")
-    app.run("asaman lock; VIRTUAL_ENV=../shared asaman sync", " + app==1", "checked in ../shared; unchecked: tool")
+    app.run("asaman lock; VIRTUAL_ENV=../shared asaman sync", " + app==1", "installed and verified in ../shared; unchecked: tool")

@@ -76,7 +76,7 @@ def run_a_week(shared, project, update, rebuilt):
         assert "Uploading" in ci.merge()
 
         said = ci.propose(update)
-        assert "[dependabot skip]" in said and " unchanged" in said and "checked in .venv" in said
+        assert "[dependabot skip]" in said and " unchanged" in said and "installed and verified in .venv" in said
         assert ci.merge().count("Uploading") == 1
 
         assert "a new wheel has the name of an old one" in ci.propose(changed_setting(rebuilt))
@@ -85,7 +85,7 @@ def run_a_week(shared, project, update, rebuilt):
         ci.merge()
         assert "unchanged" not in ci.job("prove", "main")
 
-        project.run(FETCH, " fetched", "checked in .venv")
+        project.run(FETCH, " fetched", "installed and verified in .venv")
         dockerfile = re.findall(r"```dockerfile\n(.*?)```", (CHECKOUT / "docs/deploy.md").read_text(), re.DOTALL)[1]
         project.at(INDEX=index).run("\n".join(re.findall(r"(?m)^RUN (.*)", dockerfile)).replace("/opt/venv", "../image"))
         project.run(f"grep -q patched ../image/lib/*/site-packages/{rebuilt}/__init__.py")

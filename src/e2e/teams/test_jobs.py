@@ -12,7 +12,7 @@ pytestmark = [pytest.mark.main, pytest.mark.conda]
 @pytest.fixture(scope="module")
 def synced(workspace):
     app = workspace.at("synced").write({"requirements.txt": example("markupsafe")})
-    app.run("asaman sync", "1 wheel for Python", "checked in .venv")
+    app.run("asaman sync", "1 wheel for Python", "installed and verified in .venv")
     return app
 
 

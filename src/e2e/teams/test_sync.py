@@ -137,7 +137,7 @@ def test_poetry_decides_where_and_is_asked_for_only_if_it_is_needed(shared, proj
     app.write({"pyproject.toml": tables, "poetry.toml": "[virtualenvs]\nin-project = false\n"}).run("uv venv --no-project; poetry lock")
     without = app.at(PATH=app.env["PATH"].partition(":")[2])
     assert "built" not in without.run("asaman sync", "only Poetry can install your project", code=2)
-    without.run("asaman sync --no-install-project; asaman verify .venv --wheels wheels", "checked in .venv")
+    without.run("asaman sync --no-install-project; asaman verify .venv --wheels wheels", "installed and verified in .venv")
     asaman("sync", " + app==1", " + web==2")
     assert installed(app, "poetry run python") == ours("app-1", "common-1", "web-2")
 

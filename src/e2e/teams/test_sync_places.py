@@ -61,7 +61,7 @@ def test_a_place_gets_its_login_and_nothing_is_built(app, index):
         app.run(fetch, f"base==1, web==1: no answer from {nobody}", f"base==1, web==1: no login for {server.root}/place", code=1)
         app.write({"../netrc": "machine 127.0.0.1 login team password secret\n"})
         index.asked.clear()
-        app.at(NETRC=app / "../netrc").run(fetch, "2 fetched; checked in .venv")
+        app.at(NETRC=app / "../netrc").run(fetch, "2 fetched; installed and verified in .venv")
     assert installed(app) == dict.fromkeys(["app-1", "web-1", "base-1"], "ours")
     assert not [path for path in index.asked if path.endswith(".tar.gz")]
     app.run("rm wheels/web*; asaman sync", "1 cached, 1 kept")

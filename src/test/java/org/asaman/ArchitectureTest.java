@@ -13,6 +13,7 @@ import com.tngtech.archunit.core.domain.JavaAccess;
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -29,6 +30,8 @@ import org.asaman.apps.cli.Main;
 import org.asaman.engine.lockfile.LockFile;
 import org.asaman.engine.plan.InputFiles;
 import org.asaman.engine.plan.Planner;
+import org.asaman.engine.service.BuildService;
+import org.asaman.engine.store.Store;
 import org.asaman.engine.system.TargetSystem;
 import org.asaman.formats.config.ResultWord;
 import org.asaman.formats.config.VerifyConfig;
@@ -41,8 +44,8 @@ import org.asaman.proof.policy.Policy;
 import org.junit.jupiter.api.Test;
 import tools.jackson.databind.JsonNode;
 
-/// Holds the program to the four parts of ARCHITECTURE.md, and to the rules of CONTRIBUTING.md that
-/// can be seen in class files.
+/// Checks the program against the five layers of ARCHITECTURE.md, and to the rules of
+/// CONTRIBUTING.md that can be seen in class files.
 class ArchitectureTest {
   private static final String ROOT = "org.asaman";
 
@@ -71,7 +74,7 @@ class ArchitectureTest {
   void theRulesLookAtTheWholeProgram() {
     assertThat(CLASSES.size()).isGreaterThan(350);
     assertThat(CLASSES.stream().map(ArchitectureTest::part).collect(Collectors.toSet()))
-        .containsExactlyInAnyOrder("formats", "engine", "proof", "apps");
+        .containsExactlyInAnyOrder("formats", "engine", "proof", "sync", "apps");
   }
 
   @Test
@@ -84,14 +87,18 @@ class ArchitectureTest {
         .definedBy(ROOT + ".engine..")
         .layer("proof")
         .definedBy(ROOT + ".proof..")
+        .layer("sync")
+        .definedBy(ROOT + ".sync..")
         .layer("apps")
         .definedBy(ROOT + ".apps..")
         .whereLayer("apps")
         .mayNotBeAccessedByAnyLayer()
-        .whereLayer("proof")
+        .whereLayer("sync")
         .mayOnlyBeAccessedByLayers("apps")
+        .whereLayer("proof")
+        .mayOnlyBeAccessedByLayers("sync", "apps")
         .whereLayer("engine")
-        .mayOnlyBeAccessedByLayers("proof", "apps")
+        .mayOnlyBeAccessedByLayers("proof", "sync", "apps")
         .check(CLASSES);
   }
 
@@ -154,6 +161,28 @@ class ArchitectureTest {
         .orShould()
         .callMethod(LockFile.class, "readProject", Path.class)
         .check(CLASSES);
+  }
+
+  @Test
+  void syncPlansAndRendersWithoutTheEngineOrTheDisk() {
+    noClasses()
+        .that()
+        .haveNameMatching(
+            ".*\\.sync\\.(plan\\.(SyncPlan|PlannedWheel|WheelMatcher)|render\\.GeneratedFiles)")
+        .should()
+        .dependOnClassesThat()
+        .belongToAnyOf(Files.class, BuildService.class, Planner.class, Store.class)
+        .check(CLASSES);
+  }
+
+  @Test
+  void onlyTheReaderKnowsTheProjectsOfOlderReleases() {
+    assertThat(
+            CLASSES
+                .get(ROOT + ".sync.read.ProjectLayout$ChoiceSource")
+                .getDirectDependenciesToSelf())
+        .isNotEmpty()
+        .allMatch(use -> use.getOriginClass().getPackageName().endsWith(".sync.read"));
   }
 
   @Test

@@ -42,6 +42,7 @@ import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Nearest;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.problem.SetupException;
+import org.asaman.formats.snapshot.FileSnapshot;
 import picocli.CommandLine;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
@@ -147,7 +148,9 @@ public final class Program implements CurrentProgram {
     int exitCode = ExitCode.OK;
     for (List<String> line : generates ? List.of(words) : Legacy.translate(words, console)) {
       if (exitCode <= ExitCode.FAILED) {
-        exitCode = Math.max(exitCode, execute(new ArrayList<>(line), generates));
+        exitCode =
+            Math.max(
+                exitCode, FileSnapshot.during(() -> execute(new ArrayList<>(line), generates)));
       }
     }
     return exitCode;

@@ -28,6 +28,20 @@ public record Revision(Git git, String commit) {
   /// The commit at which the work in a folder's repository left a revision: their merge base. If a
   /// shallow clone lacks that, it is the revision itself. `A...B` names both sides.
   public static Revision find(Path folder, String name, Map<String, String> environment) {
+    Revision base = tip(folder, name, environment);
+    Git git = base.git();
+    String[] sides = name.split("\\.\\.\\.", 2);
+    Optional<String> own =
+        sides.length == 1 || sides[1].isEmpty()
+            ? commit(git, "HEAD")
+            : Optional.of(commit(git, sides[1]).orElseThrow(() -> unknown(git, sides[1])));
+    return new Revision(
+        git,
+        own.flatMap(head -> git.find("merge-base", base.commit(), head)).orElse(base.commit()));
+  }
+
+  /// The commit that a revision names. Of `A...B` that is `A`.
+  public static Revision tip(Path folder, String name, Map<String, String> environment) {
     // Git would name another drive than Java does, where one stands for a folder or a share.
     Path top =
         RealPath.of(folder)
@@ -35,13 +49,8 @@ public record Revision(Git git, String commit) {
                 new Git(folder, environment, TIME, MOST_BYTES).text("rev-parse", "--show-cdup"))
             .normalize();
     Git git = new Git(top, environment, TIME, MOST_BYTES);
-    String[] sides = name.split("\\.\\.\\.", 2);
-    String base = commit(git, sides[0]).orElseThrow(() -> unknown(git, sides[0]));
-    Optional<String> own =
-        sides.length == 1 || sides[1].isEmpty()
-            ? commit(git, "HEAD")
-            : Optional.of(commit(git, sides[1]).orElseThrow(() -> unknown(git, sides[1])));
-    return new Revision(git, own.flatMap(head -> git.find("merge-base", base, head)).orElse(base));
+    String base = name.split("\\.\\.\\.", 2)[0];
+    return new Revision(git, commit(git, base).orElseThrow(() -> unknown(git, base)));
   }
 
   private static Optional<String> commit(Git git, String name) {

@@ -18,6 +18,7 @@ import org.asaman.formats.problem.Problem;
 import org.asaman.formats.project.InlineScript;
 import org.asaman.formats.requirements.Marker;
 import org.asaman.formats.requirements.OwnSecrets;
+import org.asaman.formats.snapshot.FileSnapshot;
 import org.asaman.formats.toml.Table;
 
 /// The files and variables in which a project's installer finds its settings.
@@ -69,7 +70,8 @@ public record ToolSettings(
   }
 
   public static Optional<Table> file(Path path) {
-    return Files.isRegularFile(path) || (Files.isSymbolicLink(path) && Files.notExists(path))
+    return Files.isRegularFile(FileSnapshot.track(path))
+            || (Files.isSymbolicLink(path) && Files.notExists(path))
         ? Optional.of(Table.readSettings(path, MOST_BYTES))
         : Optional.empty();
   }

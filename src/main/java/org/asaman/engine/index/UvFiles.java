@@ -10,6 +10,7 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import org.asaman.engine.process.OperatingSystem;
 import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.snapshot.FileSnapshot;
 import org.asaman.formats.toml.Table;
 
 /// Finds the files that hold the settings of uv, and the projects of a workspace.
@@ -71,7 +72,7 @@ public record UvFiles(ToolSettings settings) {
   /// The nearest folder that has settings.
   public Path nearest() {
     for (Path folder = settings.folder(); folder != null; folder = folder.getParent()) {
-      if (Files.exists(folder.resolve("uv.toml"))
+      if (Files.exists(FileSnapshot.track(folder.resolve("uv.toml")))
           || Files.exists(folder.resolve("pyproject.toml"))) {
         return folder;
       }

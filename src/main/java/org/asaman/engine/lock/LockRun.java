@@ -27,12 +27,10 @@ import org.asaman.engine.plan.Pins;
 import org.asaman.engine.plan.PublishedPlan;
 import org.asaman.engine.process.Parallel;
 import org.asaman.engine.process.ValueOrProblem;
-import org.asaman.engine.run.Outcome;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.requirements.Hash;
 import org.asaman.formats.requirements.Release;
-import org.asaman.formats.wheel.WheelName;
 
 /// Makes the lock of a requirements file: asks every backend, and if the chain is wanted that of
 /// every build requirement, of theirs, and so on.
@@ -48,85 +46,55 @@ public final class LockRun {
     this.publishedWheels = publishedWheels;
   }
 
-  /// What a run gave.
-  ///
-  /// @param lock empty if a package could not be pinned
-  /// @param outcomes each wheel, and each failure
-  public record Result(Optional<BuildLock> lock, List<Outcome> outcomes) {
-    /// Throws with every problem of every package.
-    public BuildLock orThrow() {
-      AsamanException.throwIfAny(
-          Outcome.failures(outcomes).stream().map(Outcome.Failed::problem).toList());
-      return lock.orElseThrow();
-    }
-  }
-
-  /// Pins the packages. Without `builds`, it builds only tools that have no wheel.
-  public Result run(Optional<PackagePinner.Builds> builds, int atOnce) throws InterruptedException {
+  /// Pins the packages, and builds the wanted wheels on the way.
+  public TargetResult run(PackagePinner.Builds builds, int jobs) throws InterruptedException {
     for (PackagePlan kept : plan.requested()) {
       LockedPackage entry = kept.locked().orElseThrow().entry();
       packages.put(entry.release(), entry.withRequested(true));
     }
     List<PackagePlan> wanted = new ArrayList<>(plan.unlocked().packages());
-    builds.ifPresent(some ->
-        plan.requested().stream().filter(one -> isBuiltNow(one, some)).forEach(wanted::add));
+    plan.requested().stream().filter(builds::wants).forEach(wanted::add);
     List<PublishedPlan> taken = plan.unlocked().published();
     List<ValueOrProblem<DistributionFile>> published = new ArrayList<>();
     List<PackagePinner.Pinned> pinned = new ArrayList<>();
     Parallel.together(
         () -> published.addAll(publishedWheels.fetchEach(taken)),
-        () -> pinned.addAll(pin(wanted, builds, atOnce)));
-
-    for (List<PackagePlan> chain = missing();
-        isComplete(pinned) && !chain.isEmpty();
-        chain = missing()) {
-      pinned.addAll(pin(chain, Optional.empty(), atOnce));
+        () -> pinned.addAll(pin(wanted, builds, jobs)));
+    for (List<PackagePlan> tools = missing();
+        isComplete(pinned) && !tools.isEmpty();
+        tools = missing()) {
+      pinned.addAll(pin(tools, builds, jobs));
     }
 
     List<WheelOutput.Pending> pending = new ArrayList<>();
-    pinned.forEach(one -> one.outcome().ifPresent(pending::add));
+    pinned.forEach(result -> result.outcome().ifPresent(pending::add));
     List<PublishedPlan> fetched = new ArrayList<>();
     for (int i = 0; i < taken.size(); i++) {
-      PublishedPlan one = taken.get(i);
+      PublishedPlan wheel = taken.get(i);
+      Optional<DistributionFile> file = published.get(i).value();
       published
           .get(i)
           .problem()
-          .ifPresent(problem -> pending.add(() -> WheelOutput.failure(one, problem)));
-      published
-          .get(i)
-          .value()
-          .filter(file ->
-              builds
-                  .filter(some -> some.wants(WheelName.parse(file.filename()).release()))
-                  .isPresent())
-          .ifPresent(
-              file -> fetched.add(new PublishedPlan(one.line(), Optional.of(file), one.lock())));
+          .ifPresent(problem -> pending.add(() -> WheelOutput.failure(wheel, problem)));
+      if (file.isPresent() && builds.wheels().published().contains(wheel)) {
+        fetched.add(new PublishedPlan(wheel.line(), file, wheel.lock()));
+      }
     }
-    List<DistributionFile> files = published.stream().flatMap(one -> one.value().stream()).toList();
-    return new Result(
+    List<DistributionFile> files =
+        published.stream().flatMap(result -> result.value().stream()).toList();
+    return new TargetResult(
         isComplete(pinned) && files.size() == taken.size()
             ? Optional.of(make(files))
             : Optional.empty(),
-        builds.isPresent()
-            ? builds.get().output().finish(pending, fetched, atOnce)
-            : Parallel.fetch(pending, WheelOutput.Pending::finish));
+        builds.output().finish(pending, fetched, jobs));
   }
 
   private static boolean isComplete(List<PackagePinner.Pinned> pinned) {
     return pinned.stream().allMatch(one -> one.entry().isPresent());
   }
 
-  /// A tool that is built from source may get new pins in this run. So its users wait for the new
-  /// lock.
-  private static boolean isBuiltNow(PackagePlan kept, PackagePinner.Builds builds) {
-    Pins.Locked pins = kept.locked().orElseThrow();
-    return builds.wants(pins.entry().release())
-        && pins.entry().buildRequirements().stream()
-            .noneMatch(tool -> pins.lock().requirement(tool).isSource());
-  }
-
   private List<PackagePinner.Pinned> pin(
-      List<PackagePlan> wanted, Optional<PackagePinner.Builds> builds, int atOnce)
+      List<PackagePlan> wanted, PackagePinner.Builds builds, int atOnce)
       throws InterruptedException {
     List<PackagePinner.Pinned> pinned =
         pinner.pin(

@@ -28,10 +28,10 @@ import org.asaman.engine.frontend.RequirementSource;
 import org.asaman.engine.lockfile.LockedPackage;
 import org.asaman.engine.lockfile.LockedRequirement;
 import org.asaman.engine.output.WheelOutput;
+import org.asaman.engine.plan.BuildPlan;
 import org.asaman.engine.plan.PackagePlan;
 import org.asaman.engine.plan.Pins;
 import org.asaman.engine.process.ValueOrProblem;
-import org.asaman.engine.run.NotBuilt;
 import org.asaman.engine.run.Outcome;
 import org.asaman.engine.run.Pipeline;
 import org.asaman.engine.run.Preparation;
@@ -74,10 +74,10 @@ public final class PackagePinner {
     return requirements;
   }
 
-  /// Where wheels go that are built on the way.
-  public record Builds(WheelOutput output, NotBuilt leftOut, Repair repair) {
-    boolean wants(Release release) {
-      return !leftOut.has(release);
+  /// The wheels that are built while packages are pinned, and where they go.
+  public record Builds(BuildPlan wheels, WheelOutput output) {
+    boolean wants(PackagePlan plan) {
+      return wheels.packages().contains(plan);
     }
   }
 
@@ -90,8 +90,7 @@ public final class PackagePinner {
   /// Gives the results in the order of the plans. A plan that has its pins is only built.
   ///
   /// @param newestKept the newest upload time of the lock's other packages
-  List<Pinned> pin(
-      List<PackagePlan> plans, Optional<Builds> builds, Optional<Instant> newestKept, int atOnce)
+  List<Pinned> pin(List<PackagePlan> plans, Builds builds, Optional<Instant> newestKept, int atOnce)
       throws InterruptedException {
     Pass pass = new Pass(plans, builds, newestKept);
     new Pipeline(sources, plans, Collections.nCopies(plans.size(), Set.of()), pass, listener)
@@ -103,10 +102,10 @@ public final class PackagePinner {
     private final Map<Integer, LockedPackage> found = new ConcurrentHashMap<>();
     private final Map<Integer, WheelOutput.Pending> outcomes = new ConcurrentHashMap<>();
     private final List<PackagePlan> plans;
-    private final Optional<Builds> builds;
+    private final Builds builds;
     private final Optional<Instant> newestKept;
 
-    Pass(List<PackagePlan> plans, Optional<Builds> builds, Optional<Instant> newestKept) {
+    Pass(List<PackagePlan> plans, Builds builds, Optional<Instant> newestKept) {
       this.plans = plans;
       this.builds = builds;
       this.newestKept = newestKept;
@@ -124,9 +123,9 @@ public final class PackagePinner {
 
     @Override
     public boolean prepare(int task, SourcePackage source) {
-      builds
-          .filter(some -> some.wants(source.release()))
-          .ifPresent(some -> preparation.begin(() -> some.output().expect(source)));
+      if (builds.wants(plans.get(task))) {
+        preparation.begin(() -> builds.output().expect(source));
+      }
       preparation.begin(plans.get(task), source);
       return true;
     }
@@ -144,9 +143,9 @@ public final class PackagePinner {
                       .max(Comparator.naturalOrder()),
               tools.wheels(plan),
               true);
-      if (builds.isPresent() && builds.get().wants(source.release())) {
-        outcomes.put(
-            task, builds.get().output().wheel(build(task, source, from, builds.get().repair())));
+      if (builds.wants(plan)) {
+        Repair repair = builds.wheels().request().settings().repair();
+        outcomes.put(task, builds.output().wheel(build(task, source, from, repair)));
       } else {
         keep(task, source, frontend.ask(source, from));
         listener.on(new Event.Finished(source.subject(), Event.Outcome.LOCKED, ""));
@@ -185,7 +184,7 @@ public final class PackagePinner {
 
     @Override
     public boolean locates(int task) {
-      return builds.isEmpty();
+      return builds.wheels().packages().isEmpty();
     }
 
     @Override

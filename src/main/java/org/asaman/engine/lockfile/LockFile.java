@@ -14,6 +14,7 @@ import org.asaman.engine.store.WholeFile;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.project.MergeConflict;
 import org.asaman.formats.project.ProjectFiles;
+import org.asaman.formats.snapshot.FileSnapshot;
 import org.asaman.formats.toml.Table;
 
 /// Where the lock of a requirements file lies: `requirements.build.toml` beside `requirements.txt`,
@@ -64,10 +65,15 @@ public final class LockFile {
   ///
   /// @param toRenew whether to take only what still holds after a merge
   public static Optional<LockTargets> read(Path file, Path input, boolean toRenew) {
-    if (!Files.exists(file)) {
+    if (!Files.exists(FileSnapshot.track(file))) {
       return Optional.empty();
     }
     Owners.require(file, input);
+    return FileSnapshot.parse(
+        file, List.of(LockTargets.class, toRenew), () -> parse(file, input, toRenew));
+  }
+
+  private static Optional<LockTargets> parse(Path file, Path input, boolean toRenew) {
     String text = Table.text(file, Table.LOCK_LIMIT, LockReader.HINT);
     LockReader reader =
         new LockReader(file.toAbsolutePath().resolveSibling(""), Files.isDirectory(input), toRenew);
@@ -81,7 +87,8 @@ public final class LockFile {
   /// The options that a lock was made with.
   public static PackageChoice choice(Path file) {
     return Files.exists(file)
-        ? LockSummary.recorded(file.toString(), text(file))
+        ? FileSnapshot.parse(
+            file, PackageChoice.class, () -> LockSummary.recorded(file.toString(), text(file)))
         : PackageChoice.DEFAULT;
   }
 
@@ -102,9 +109,20 @@ public final class LockFile {
 
   /// The lock of a requirements file as it would be read from its file.
   public static LockTargets asWritten(LockTargets lock, PackageChoice choice, Path file) {
-    Path folder = file.toAbsolutePath().resolveSibling("");
-    return new LockReader(folder, false, false)
-        .read(file.toString(), LockWriter.text(lock, choice, folder));
+    return new LockReader(file.toAbsolutePath().resolveSibling(""), false, false)
+        .read(file.toString(), render(lock, choice, file));
+  }
+
+  /// The text of a lock that will lie at `file`.
+  public static String render(LockTargets lock, PackageChoice choice, Path file) {
+    String text = LockWriter.text(lock, choice, file.toAbsolutePath().resolveSibling(""));
+    if (text.getBytes(StandardCharsets.UTF_8).length > Table.LOCK_LIMIT) {
+      throw AsamanException.badFile(
+          file,
+          "would be larger than " + (Table.LOCK_LIMIT >> 20) + " MiB",
+          "lock fewer Pythons or groups");
+    }
+    return text;
   }
 
   /// Writes a lock as a whole or not at all; a file with the same text below its first comment is
@@ -112,15 +130,7 @@ public final class LockFile {
   ///
   /// @return whether anything changed
   public static boolean write(LockTargets lock, PackageChoice choice, Path file) {
-    byte[] text =
-        LockWriter.text(lock, choice, file.toAbsolutePath().resolveSibling(""))
-            .getBytes(StandardCharsets.UTF_8);
-    if (text.length > Table.LOCK_LIMIT) {
-      throw AsamanException.badFile(
-          file,
-          "would be larger than " + (Table.LOCK_LIMIT >> 20) + " MiB",
-          "lock fewer Pythons or groups");
-    }
+    byte[] text = render(lock, choice, file).getBytes(StandardCharsets.UTF_8);
     try {
       if (Files.isRegularFile(file)
           && Files.size(file) <= Table.LOCK_LIMIT

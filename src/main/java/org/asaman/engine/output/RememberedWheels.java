@@ -2,25 +2,78 @@ package org.asaman.engine.output;
 
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.LocalDate;
+import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.asaman.engine.event.Event;
+import org.asaman.engine.event.Listener;
+import org.asaman.engine.index.IndexOptions;
+import org.asaman.engine.installer.InstallerConfig;
 import org.asaman.engine.load.LoadResult;
+import org.asaman.engine.plan.BuildPlan;
+import org.asaman.engine.plan.PackagePlan;
+import org.asaman.engine.plan.RequirementsInput;
+import org.asaman.engine.request.BuildRequest;
+import org.asaman.engine.request.OutputLayout;
+import org.asaman.engine.request.Settings;
 import org.asaman.engine.run.Outcome;
 import org.asaman.engine.run.WheelChecks;
 import org.asaman.engine.store.Store;
 import org.asaman.formats.digest.Digest;
+import org.asaman.formats.requirements.RequirementLine;
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
 /// The wheels of a build, as the answer in a [RunMemory].
-///
-/// @param unchanged whether the inputs are still those that the memory was asked for
-public record RememberedWheels(
-    RunMemory memory, Store store, Path output, BooleanSupplier unchanged) {
+public record RememberedWheels(RunMemory memory, Store store, Path output) {
+  /// The memory for a plan. It is empty if an input could change unnoticed.
+  ///
+  /// @param conditions describes the machine: its Python, compilers and indexes
+  public static Optional<RememberedWheels> of(
+      BuildPlan plan, Supplier<String> conditions, Store store, Listener listener) {
+    BuildRequest request = plan.request();
+    Settings settings = request.settings();
+    List<RequirementLine> lines =
+        plan.inputs().stream().flatMap(input -> input.lines().stream()).toList();
+    List<Path> folders =
+        plan.index().findLinks().stream()
+            .flatMap(link -> IndexOptions.folder(link).stream())
+            .toList();
+    if (plan.system().root().isPresent()
+        || request.bundle().isPresent()
+        || !request.projects().isEmpty()
+        || !settings.isolation()
+        || settings.layout() != OutputLayout.WHEELS
+        || !settings.toolchain().options().isEmpty()
+        || !settings.repair().isNone()
+        || !lines.stream().allMatch(RequirementLine::isFixed)
+        || folders.size() < plan.index().findLinks().size()) {
+      return Optional.empty();
+    }
+    // Variables can change lines and installer settings. Some answers of an index hold for a day.
+    List<?> key =
+        List.of(
+            request,
+            conditions.get(),
+            LocalDate.now(ZoneOffset.UTC),
+            lines.stream()
+                .map(line -> line.target() + " " + line.hashes() + line.configSettings())
+                .toList(),
+            Stream.concat(
+                    plan.inputs().stream().map(RequirementsInput::installer),
+                    plan.packages().stream().map(PackagePlan::installer))
+                .map(InstallerConfig::state)
+                .toList());
+    RunMemory memory = new RunMemory(store, key, listener);
+    request.sources().forEach(memory::watch);
+    folders.forEach(memory::watch);
+    return Optional.of(new RememberedWheels(memory, store, settings.output()));
+  }
 
   private record Wheel(
       String name,
@@ -81,9 +134,8 @@ public record RememberedWheels(
               wheel.record(),
               wheel.checks()));
     }
-    if (unchanged.getAsBoolean()) {
-      memory.keep(JsonMapper.shared().writeValueAsString(wheels));
-    }
+    memory.watchFilesRead();
+    memory.keep(JsonMapper.shared().writeValueAsString(wheels));
   }
 
   private static WheelChecks checks(JsonNode node) {

@@ -19,29 +19,42 @@ import org.asaman.engine.event.Listener;
 import org.asaman.engine.store.HostFiles;
 import org.asaman.engine.store.Store;
 import org.asaman.formats.digest.Digest;
+import org.asaman.formats.snapshot.FileSnapshot;
 
-/// Remembers the answer of a whole run, for as long as its request and its files stay the same. It
-/// hears the notes and warnings of the run, to repeat them.
+/// The "nothing changed" shortcut. It remembers the answer of a whole run, for as long as its
+/// request and its files stay the same. It records the notes and warnings of the run, to repeat
+/// them.
 public final class RunMemory implements Listener {
   private static final String END = "\0";
 
   private final Store store;
   private final Digest key;
-  private final Listener shown;
+  private final Listener listener;
   private final Map<Path, Optional<Digest>> states = new LinkedHashMap<>();
-  private final List<String> said = new CopyOnWriteArrayList<>();
+  private final List<String> messages = new CopyOnWriteArrayList<>();
   private volatile boolean provisional;
 
   /// @param request all that decides the answer, apart from the files that are watched
-  public RunMemory(Store store, List<?> request, Listener shown) {
+  public RunMemory(Store store, List<?> request, Listener listener) {
     this.store = store;
-    this.key = Digest.ofUtf8("run 7\n" + Path.of("").toAbsolutePath() + "\n" + request);
-    this.shown = shown;
+    this.key = Digest.ofUtf8("run 8\n" + Path.of("").toAbsolutePath() + "\n" + request);
+    this.listener = listener;
   }
 
   /// Call it before a file or folder is read.
   public void watch(Path path) {
     states.computeIfAbsent(path.toAbsolutePath().normalize(), HostFiles::stateOfTree);
+  }
+
+  /// Adds every file that the command has read. Call it just before [#keep].
+  public void watchFilesRead() {
+    List<Path> watched =
+        Stream.concat(states.keySet().stream(), Stream.of(store.root().toAbsolutePath())).toList();
+    for (Path file : FileSnapshot.files()) {
+      if (watched.stream().noneMatch(file.normalize()::startsWith)) {
+        states.put(file, HostFiles.stateOfTree(file).filter(_ -> !FileSnapshot.hasChanged(file)));
+      }
+    }
   }
 
   /// Call it after this run has changed one.
@@ -51,16 +64,16 @@ public final class RunMemory implements Listener {
 
   @Override
   public void on(Event event) {
-    hear(event);
-    shown.on(event);
+    note(event);
+    listener.on(event);
   }
 
-  private void hear(Event event) {
+  private void note(Event event) {
     switch (event) {
-      case Event.Note(String text) -> said.add("N" + text);
-      case Event.Remark(Event message) -> hear(message);
-      case Event.Warning(String text) -> said.add("W" + text);
-      case Event.Detail(String text) -> said.add("D" + text);
+      case Event.Note(String text) -> messages.add("N" + text);
+      case Event.Remark(Event message) -> note(message);
+      case Event.Warning(String text) -> messages.add("W" + text);
+      case Event.Detail(String text) -> messages.add("D" + text);
       case Event.Provisional _ -> provisional = true;
       default -> {}
     }
@@ -81,7 +94,7 @@ public final class RunMemory implements Listener {
           .lines()
           .map(line -> URLDecoder.decode(line, UTF_8))
           .map(RunMemory::event)
-          .forEach(shown::on);
+          .forEach(listener::on);
     }
     return answer;
   }
@@ -89,14 +102,14 @@ public final class RunMemory implements Listener {
   /// Keeps nothing if a change could go unnoticed.
   public void keep(String answer) {
     if (!provisional && !states.containsValue(Optional.<Digest>empty())) {
-      String messages =
-          said.stream()
+      String encoded =
+          messages.stream()
               .map(line -> URLEncoder.encode(line, UTF_8))
               .collect(Collectors.joining("\n"));
       store.cache(
           key,
           Stream.concat(
-                  Stream.of(digest(states.values()), answer, messages),
+                  Stream.of(digest(states.values()), answer, encoded),
                   states.keySet().stream().map(Path::toString))
               .collect(Collectors.joining(END))
               .getBytes(UTF_8));

@@ -11,6 +11,7 @@ import java.util.Locale;
 import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.BiPredicate;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -40,21 +41,17 @@ public record WheelFolder(
     NavigableMap<Release, List<Supplier<Checked>>> byRelease,
     List<String> passedOver,
     Predicate<Path> fetched) {
-  /// A wheel that was found to be what its name says.
+  /// A wheel whose content agrees with its name.
   ///
-  /// @param foreign whether it has no build record, though others there have one
-  public record Checked(Path file, long size, Hash hash, boolean foreign) {
-    /// Whether the wheel is there, and not only listed in a generated file.
-    public boolean exists() {
-      return size > 0;
-    }
-
-    public Optional<BuildRecord> buildRecord() {
-      return Optional.of(file)
-          .filter(WheelFolder::hasRecord)
-          .map(wheel -> BuildRecord.read(record(wheel)));
-    }
-  }
+  /// @param foreign whether it has no build record, though other wheels of its folder have one
+  /// @param readable false if only its facts are known, as from a verified file or a plan
+  public record Checked(
+      Path file,
+      long size,
+      Hash hash,
+      boolean foreign,
+      Optional<BuildRecord> buildRecord,
+      boolean readable) {}
 
   public WheelFolder(Path place, String hint) {
     this(place, hint, new TreeMap<>(), new ArrayList<>(), _ -> false);
@@ -112,6 +109,18 @@ public record WheelFolder(
     return name.replaceFirst("^([^-]*-[^-]*)-.*", "$1");
   }
 
+  /// The same folder with only some wheels of each release.
+  public WheelFolder only(BiPredicate<Release, Checked> wanted) {
+    WheelFolder part = new WheelFolder(place, hint, new TreeMap<>(), passedOver, fetched);
+    byRelease
+        .keySet()
+        .forEach(release ->
+            of(release).stream()
+                .filter(wheel -> wanted.test(release, wheel))
+                .forEach(wheel -> part.add(release, () -> wheel)));
+    return part;
+  }
+
   public void add(Release release, Supplier<Checked> wheel) {
     byRelease.computeIfAbsent(release, _ -> new ArrayList<>()).add(wheel);
   }
@@ -135,14 +144,19 @@ public record WheelFolder(
     try (Wheel wheel = Wheel.open(file, Limits.DEFAULT)) {
       wheel.checkRequested(release.name(), release.version());
       Digest digest = Digest.ofFile(file);
-      if (hasRecord(file)
-          && !BuildRecord.read(record(file)).wheel().sha256().equals(digest.hash())) {
+      Optional<BuildRecord> record =
+          Optional.of(file)
+              .filter(WheelFolder::hasRecord)
+              .map(WheelFolder::record)
+              .map(BuildRecord::read);
+      if (record.filter(claim -> !claim.wheel().sha256().equals(digest.hash())).isPresent()) {
         throw AsamanException.badFile(
             file,
             "is not the wheel that asaman built (its build record differs)",
             "build it again");
       }
-      return new Checked(file, digest.size(), new Hash("sha256", digest.hash()), foreign);
+      return new Checked(
+          file, digest.size(), new Hash("sha256", digest.hash()), foreign, record, true);
     } catch (IOException _) {
       throw AsamanException.badFile(file, "cannot be read", "check who may read it");
     }

@@ -3,7 +3,6 @@ package org.asaman.engine.plan;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.function.Predicate;
 import org.asaman.engine.index.IndexOptions;
 import org.asaman.engine.python.Interpreter;
 import org.asaman.engine.request.BuildRequest;
@@ -11,11 +10,9 @@ import org.asaman.engine.request.Settings;
 import org.asaman.engine.system.TargetSystem;
 import org.asaman.formats.config.Config;
 import org.asaman.formats.requirements.ProjectName;
-import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.Requirement;
 import org.asaman.formats.requirements.SpecifierSet;
 import org.asaman.formats.requirements.Target;
-import org.asaman.formats.wheel.WheelName;
 
 /// All that a run does for one Python, decided before the first build.
 ///
@@ -94,22 +91,6 @@ public record BuildPlan(
         inputs,
         packages,
         published,
-        projects);
-  }
-
-  /// The same without some releases of its lock.
-  public BuildPlan without(Predicate<Release> releases) {
-    return withPackages(
-        packages.stream()
-            .filter(
-                one -> one.locked().filter(pins -> releases.test(pins.entry().release())).isEmpty())
-            .toList(),
-        published.stream()
-            .filter(one ->
-                one.locked()
-                    .filter(wheel -> releases.test(WheelName.parse(wheel.filename()).release()))
-                    .isEmpty())
-            .toList(),
         projects);
   }
 

@@ -36,6 +36,7 @@ import org.asaman.formats.requirements.Requirement;
 import org.asaman.formats.requirements.RequirementLine;
 import org.asaman.formats.requirements.RequirementsFile;
 import org.asaman.formats.requirements.Target;
+import org.asaman.formats.snapshot.FileSnapshot;
 
 /// The requirements files, locks and settings of one run. Each is parsed once, however many plans
 /// use it.
@@ -114,14 +115,6 @@ public final class InputFiles {
   public boolean write(LockTargets lock, PackageChoice choice, Path file) {
     locks.remove(file);
     return LockFile.write(lock, choice, file);
-  }
-
-  /// Lets later plans read this lock of a requirements file, though it is not written.
-  public void stage(LockTargets lock, PackageChoice choice, Path requirements) {
-    PinFile file = lockOf(requirements).file();
-    Optional<LockTargets> read = Optional.of(LockFile.asWritten(lock, choice, file.path()));
-    locks.put(
-        file.path(), new Lock(file, () -> LockSummary.of(choice, lock), () -> read, () -> read));
   }
 
   public List<Lock> locks(BuildRequest request) {
@@ -208,6 +201,12 @@ public final class InputFiles {
         if (!selection.installed()) {
           problems.addAll(unbuildable(path, lines, !noHash || file.options().requireHashes()));
         }
+        // The build reads these archives later, on other threads.
+        lines.forEach(line -> {
+          if (line.target() instanceof Target.ArchivePath archive) {
+            FileSnapshot.track(archive.path());
+          }
+        });
         Config config = settings(path);
         InstallerConfig installer =
             selection.installed()

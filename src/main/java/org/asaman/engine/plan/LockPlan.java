@@ -8,6 +8,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.asaman.engine.environment.ToolWheel;
 import org.asaman.engine.fetch.SdistRequest;
 import org.asaman.engine.installer.InstallerConfig;
@@ -30,6 +32,7 @@ import org.asaman.formats.requirements.RequirementLine;
 /// @param requested the other lines, each with its entry of the old lock
 /// @param kept all entries of the old lock that still hold
 /// @param old the files of their build tools
+/// @param refresh whether indexes are asked again for what the cache has resolved
 public record LockPlan(
     BuildPlan unlocked,
     PinFile file,
@@ -37,7 +40,30 @@ public record LockPlan(
     Config config,
     List<PackagePlan> requested,
     SortedMap<Release, LockedPackage> kept,
-    SortedMap<Release, LockedRequirement> old) {
+    SortedMap<Release, LockedRequirement> old,
+    boolean refresh) {
+  /// The wheels of the `wanted` lines that can be built while the lock is made.
+  ///
+  /// A build tool that is built from source may get new pins, so its users wait for the new lock.
+  public BuildPlan wheels(Predicate<RequirementLine> wanted) {
+    Stream<PackagePlan> ready =
+        requested.stream()
+            .filter(plan -> {
+              Pins.Locked pins = plan.locked().orElseThrow();
+              return pins.entry().buildRequirements().stream()
+                  .noneMatch(tool -> pins.lock().requirement(tool).isSource());
+            });
+    return unlocked.withPackages(
+        Stream.concat(unlocked.packages().stream(), ready)
+            .filter(plan ->
+                !fromSource
+                    && plan.wanted() instanceof SdistRequest.Line source
+                    && wanted.test(source.line()))
+            .toList(),
+        unlocked.published().stream().filter(wheel -> wanted.test(wheel.line())).toList(),
+        List.of());
+  }
+
   static LockPlan ofProject(
       BuildPlan plan,
       Path folder,
@@ -64,7 +90,8 @@ public record LockPlan(
         Config.NONE,
         List.of(),
         new TreeMap<>(),
-        new TreeMap<>());
+        new TreeMap<>(),
+        true);
   }
 
   static LockPlan ofRequirements(
@@ -135,6 +162,7 @@ public record LockPlan(
         kept,
         old.filter(lock -> !lock.rules().hasLockTargets() || lock.isFor(plan.python()))
             .map(BuildLock::requirements)
-            .orElseGet(TreeMap::new));
+            .orElseGet(TreeMap::new),
+        choice.isUpgrade());
   }
 }

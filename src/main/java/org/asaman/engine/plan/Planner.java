@@ -142,7 +142,28 @@ public record Planner(BuildHost host, InputFiles files, Systems systems, Listene
     return LockPlan.ofRequirements(plan, before, choice, kindToLock(request, choice).fromSource());
   }
 
-  /// For `verify` of the user's own wheels, whose packages are already planned.
+  /// For `sync` and `verify wheels`, which have planned the packages of one target themselves.
+  ///
+  /// @param lock the target's pins, which choose the system
+  public BuildPlan toSync(
+      BuildRequest request,
+      RequirementsInput input,
+      BuildLock lock,
+      List<PackagePlan> packages,
+      List<PublishedPlan> published) {
+    Optional<Wanted> toolchain = lock.toolchain().map(Wanted::exactly);
+    BuildPlan plan =
+        lock.hermetic().isPresent()
+            ? plan(request, hermetic(request, toolchain.orElseThrow(), false), List.of(input))
+            : with(
+                plan(request, systems.unpinned(request).getFirst(), List.of(input)),
+                toolchain,
+                false);
+    nameWhatIsLeftOut(plan);
+    return plan.withPackages(packages, published, List.of());
+  }
+
+  /// For `verify` of wheels with build records, whose packages are already planned.
   ///
   /// @param inputs name the indexes
   /// @param ofProject their lock, if these are wheels of the user's project. Its folder then stands

@@ -1,11 +1,9 @@
 package org.asaman.engine.plan;
 
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import org.asaman.engine.installer.InstallerConfig;
-import org.asaman.engine.lockfile.LockFile;
 import org.asaman.engine.lockfile.PackageChoice;
 import org.asaman.engine.platform.Platform;
 import org.asaman.formats.config.Config;
@@ -59,31 +57,6 @@ public record RequirementsInput(
             line.project().equals(Optional.of(entry.name()))
                 && !entry.settings().patches().isEmpty()
                 && version.map(entry.versions()::contains).orElse(true));
-  }
-
-  /// Every file that has a say in what is built, whether it is there or not.
-  public List<Path> read() {
-    List<Path> read = new ArrayList<>(file.files());
-    read.add(LockFile.of(path));
-    read.addAll(files(config));
-    for (RequirementLine line : lines) {
-      if (line.target() instanceof Target.ArchivePath archive) {
-        read.add(archive.path());
-      }
-    }
-    return read;
-  }
-
-  /// The file of the settings, and the patches that it names.
-  public static List<Path> files(Config config) {
-    List<Path> read = new ArrayList<>();
-    config
-        .entries()
-        .forEach(entry -> entry.settings().patches().forEach(patch -> read.add(patch.file())));
-    if (!config.file().isEmpty()) {
-      read.add(Path.of(config.file()));
-    }
-    return read;
   }
 
   RequirementsInput withSourcesOf(List<RequirementsInput> all) {

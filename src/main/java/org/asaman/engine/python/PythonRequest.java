@@ -1,9 +1,5 @@
 package org.asaman.engine.python;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
-import java.io.IOException;
-import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
@@ -14,7 +10,7 @@ import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
-import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.project.ProjectFiles;
 
 /// The Python that a file of a project asks for. Such files are untrusted: they give a version, and
 /// never a program to run.
@@ -87,16 +83,9 @@ public record PythonRequest(
   }
 
   private static Stream<String> lines(Path file) {
-    if (!Files.isRegularFile(file)) {
-      return Stream.empty();
-    }
-    try (InputStream in = Files.newInputStream(file)) {
-      return new String(in.readNBytes(LIMIT), UTF_8)
-          .lines()
-          .map(String::strip)
-          .filter(line -> !line.isEmpty() && !line.startsWith("#"));
-    } catch (IOException e) {
-      throw AsamanException.unreadable(file, e);
-    }
+    return ProjectFiles.start(file, LIMIT)
+        .lines()
+        .map(String::strip)
+        .filter(line -> !line.isEmpty() && !line.startsWith("#"));
   }
 }

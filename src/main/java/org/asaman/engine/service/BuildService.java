@@ -18,7 +18,7 @@ import org.asaman.engine.bundle.Bundle;
 import org.asaman.engine.event.Event;
 import org.asaman.engine.event.Listener;
 import org.asaman.engine.index.PackageIndex;
-import org.asaman.engine.lock.LockRun;
+import org.asaman.engine.lock.TargetResult;
 import org.asaman.engine.lockfile.BuildLock;
 import org.asaman.engine.lockfile.LockChanges;
 import org.asaman.engine.lockfile.LockTargets;
@@ -27,14 +27,11 @@ import org.asaman.engine.output.BuildResult;
 import org.asaman.engine.output.EarlierWheels;
 import org.asaman.engine.output.MissingDependencies;
 import org.asaman.engine.output.RememberedWheels;
-import org.asaman.engine.output.RunInputs;
-import org.asaman.engine.output.RunMemory;
 import org.asaman.engine.output.WheelOutput;
 import org.asaman.engine.plan.BuildPlan;
 import org.asaman.engine.plan.Indexes;
 import org.asaman.engine.plan.InputFiles;
 import org.asaman.engine.plan.LockPlan;
-import org.asaman.engine.plan.PackagePlan;
 import org.asaman.engine.plan.Pins;
 import org.asaman.engine.plan.Planner;
 import org.asaman.engine.plan.ProjectPlan;
@@ -42,22 +39,18 @@ import org.asaman.engine.plan.PublishedPlan;
 import org.asaman.engine.plan.RequirementsInput;
 import org.asaman.engine.plan.Systems;
 import org.asaman.engine.platform.PythonTarget;
-import org.asaman.engine.process.ValueOrProblem;
 import org.asaman.engine.project.ProjectSdist;
 import org.asaman.engine.python.Interpreter;
 import org.asaman.engine.rebuild.Rebuilds;
 import org.asaman.engine.rebuild.RecipeBuilds;
-import org.asaman.engine.rebuild.Recorder;
 import org.asaman.engine.records.ExpectedInputs;
 import org.asaman.engine.records.RecordedBuild;
-import org.asaman.engine.records.RecordedWheel;
 import org.asaman.engine.records.UserLocks;
 import org.asaman.engine.remote.Cluster;
 import org.asaman.engine.request.BuildRequest;
 import org.asaman.engine.request.LockChoice;
 import org.asaman.engine.request.OutputLayout;
 import org.asaman.engine.request.ServerChoice;
-import org.asaman.engine.run.NotBuilt;
 import org.asaman.engine.run.Outcome;
 import org.asaman.engine.run.WheelHandler;
 import org.asaman.engine.store.Store;
@@ -66,22 +59,22 @@ import org.asaman.formats.digest.Digest;
 import org.asaman.formats.otherlocks.Selection;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
-import org.asaman.formats.requirements.Hash;
 import org.asaman.formats.requirements.Release;
+import org.asaman.formats.snapshot.FileSnapshot;
 
-/// Builds wheels from source: the one way into the engine.
+/// The engine's entry point. It builds wheels from source.
 ///
-/// Several runs may use a service at the same time. An interrupted run ends all that it started.
+/// Several runs may use a service at the same time. An interrupted run stops its builds.
 public final class BuildService implements AutoCloseable {
   private final BuildHost host;
-  private final AtomicBoolean told = new AtomicBoolean();
+  private final AtomicBoolean cacheChecked = new AtomicBoolean();
 
-  /// @param store the folder that remembers what was built; it is made where it is not there
+  /// @param store the cache folder, which is created if it is missing
   public BuildService(Path store, String program, Path uv, Map<String, String> environment) {
     this.host = new BuildHost(program, uv, Store.open(store), environment);
   }
 
-  /// What is remembered between runs.
+  /// The cache.
   public Store store() {
     return host.store();
   }
@@ -102,61 +95,83 @@ public final class BuildService implements AutoCloseable {
 
   /// Fails if this machine cannot make the sandbox that the request needs.
   ///
-  /// Runs that will build call it first. A run that may get by with the results of others does not:
-  /// it stops with the same error at its first build.
+  /// A run that may need no build skips this check, and gets the same error at its first build.
   public void requireSandbox(BuildRequest request) {
     host.sandbox().require(request.sandbox(), request.root().isPresent());
   }
 
-  /// Builds all that is asked for, and brings the wheels with their records into the output folder.
-  public BuildResult run(BuildRequest request, Listener shown) throws InterruptedException {
-    Listener said = once(shown);
-    Planner planner = planner(request, said);
-    writeMissingLocks(planner, request, said);
-    List<BuildPlan> plans =
-        planner.drafts(request).stream().filter(plan -> hasWork(plan, "build", said)).toList();
-    List<RequirementsInput> inputs =
-        plans.stream().flatMap(plan -> plan.inputs().stream()).toList();
-    if (plans.isEmpty()) {
-      return new BuildResult(List.of(), inputs);
+  /// Pins and builds the planned packages of one target. `sync`, `lock`, `build` and `verify
+  /// wheels` all come here.
+  public TargetResult build(TargetPlan target, Listener listener) throws InterruptedException {
+    BuildPlan plan = target.lock().map(LockPlan::unlocked).orElse(target.wheels());
+    boolean local =
+        target.destination() instanceof TargetPlan.ToVerifier
+            || (target.lock().isPresent() && !plan.projects().isEmpty());
+    Optional<ServerChoice.Server> server = local ? Optional.empty() : server(plan);
+    if (server.isEmpty() && (target.lock().isEmpty() || !plan.isLocked())) {
+      requireSandbox(plan.request());
     }
-    Optional<ServerChoice.Server> server = server(plans.getFirst());
-    Optional<RememberedWheels> memory =
-        plans.size() == 1 && server.isEmpty() ? memory(plans.getFirst(), said) : Optional.empty();
-    Optional<List<Outcome>> known = memory.flatMap(RememberedWheels::find);
-    if (known.isPresent()) {
-      return new BuildResult(
-          List.of(new BuildResult.Python(plans.getFirst().python(), known.get())), inputs);
-    }
-    if (server.isEmpty()) {
-      requireSandbox(request);
-    }
-    Listener listener = memory.<Listener>map(RememberedWheels::memory).orElse(said);
-    int atOnce = atOnce(request, server);
+    int jobs =
+        server
+            .filter(ServerChoice.Server::executes)
+            .map(ServerChoice.Server::jobs)
+            .orElse(plan.request().settings().jobs());
+    boolean refresh = target.lock().filter(LockPlan::refresh).isPresent();
     try (Servers servers = Servers.open(server.stream().toList(), false, host, listener)) {
-      // The memory repeats what is said from here on.
-      Planner remembered = new Planner(host, planner.files(), planner.systems(), listener);
-      BuildResult result =
-          new BuildResult(
-              build(
-                  plans.stream().map(remembered::complete).toList(),
-                  servers.one(),
-                  atOnce,
-                  listener),
-              inputs);
-      if (!inputs.isEmpty()
-          && result.outcomes().stream().noneMatch(Outcome.Failed.class::isInstance)) {
-        result.pythons().stream()
-            .flatMap(MissingDependencies::of)
-            .forEach(text -> listener.on(new Event.Warning(text)));
-      }
-      memory.ifPresent(kept -> kept.keep(result.outcomes()));
+      TargetResult result =
+          new Wiring(host, plan, servers.one(), refresh, listener).build(target, jobs);
+      result
+          .lock()
+          .ifPresent(lock ->
+              new LockedSettings(store(), target.lock().orElseThrow().file()).remember(lock));
       return result;
     }
   }
 
-  private List<BuildResult.Python> build(
-      List<BuildPlan> plans, Optional<Cluster> server, int atOnce, Listener listener)
+  /// `asaman build`: builds all that is requested, and writes the wheels and their records to the
+  /// output folder.
+  public BuildResult run(BuildRequest request, Listener listener) throws InterruptedException {
+    return FileSnapshot.during(() -> run(planner(request, once(listener)), request));
+  }
+
+  private BuildResult run(Planner planner, BuildRequest request) throws InterruptedException {
+    writeMissingLocks(planner, request);
+    List<BuildPlan> drafts =
+        planner.drafts(request).stream()
+            .filter(plan -> hasWork(plan, "build", planner.listener()))
+            .toList();
+    List<RequirementsInput> inputs =
+        drafts.stream().flatMap(plan -> plan.inputs().stream()).toList();
+    Optional<RememberedWheels> memory =
+        drafts.size() == 1 && server(drafts.getFirst()).isEmpty()
+            ? RememberedWheels.of(
+                drafts.getFirst(),
+                () -> here(drafts.getFirst(), _ -> {}).conditions(),
+                store(),
+                planner.listener())
+            : Optional.empty();
+    Optional<List<Outcome>> known = memory.flatMap(RememberedWheels::find);
+    if (known.isPresent()) {
+      return new BuildResult(
+          List.of(new BuildResult.Python(drafts.getFirst().python(), known.get())), inputs);
+    }
+    // The memory records the messages from here on, to repeat them.
+    Listener listener = memory.<Listener>map(RememberedWheels::memory).orElse(planner.listener());
+    Planner recording = new Planner(host, planner.files(), planner.systems(), listener);
+    BuildResult result =
+        new BuildResult(
+            buildEach(drafts.stream().map(recording::complete).toList(), listener), inputs);
+    if (!inputs.isEmpty()
+        && result.outcomes().stream().noneMatch(Outcome.Failed.class::isInstance)) {
+      result.pythons().stream()
+          .flatMap(MissingDependencies::of)
+          .forEach(text -> listener.on(new Event.Warning(text)));
+    }
+    memory.ifPresent(wheels -> wheels.keep(result.outcomes()));
+    return result;
+  }
+
+  private List<BuildResult.Python> buildEach(List<BuildPlan> plans, Listener listener)
       throws InterruptedException {
     List<List<ProjectSdist>> sdists = new ArrayList<>();
     for (BuildPlan plan : plans) {
@@ -171,37 +186,12 @@ public final class BuildService implements AutoCloseable {
       if (plans.size() > 1) {
         listener.on(new Event.Note("for " + plan.shown() + ":"));
       }
-      Wiring wiring = new Wiring(host, plan, server, false, listener);
-      WheelOutput output = wiring.output(earlier);
-      List<WheelOutput.Pending> pending = wiring.run(sdists.get(results.size()), atOnce, output);
-      List<Outcome> outcomes = output.finish(pending, plan.published(), atOnce);
-      results.add(new BuildResult.Python(plan.python(), outcomes));
+      TargetPlan target =
+          new TargetPlan(
+              plan, Optional.empty(), new TargetPlan.ToOutput(sdists.get(results.size()), earlier));
+      results.add(new BuildResult.Python(plan.python(), build(target, listener).outcomes()));
     }
     return results;
-  }
-
-  /// Builds a part of a locked requirements file for one Python, into a folder of the cache.
-  public List<Outcome> runWithout(Planner planner, BuildRequest request, NotBuilt leftOut)
-      throws InterruptedException {
-    BuildPlan plan = onePlan(planner, request).without(leftOut::has);
-    Optional<ServerChoice.Server> server = server(plan);
-    if (server.isEmpty()) {
-      requireSandbox(request);
-    }
-    try (Servers servers =
-        Servers.open(server.stream().toList(), false, host, planner.listener())) {
-      Wiring wiring = new Wiring(host, plan, servers.one(), false, planner.listener());
-      WheelOutput output = wiring.output(leftOut);
-      int atOnce = atOnce(request, server);
-      return output.finish(wiring.run(List.of(), atOnce, output), plan.published(), atOnce);
-    }
-  }
-
-  private static int atOnce(BuildRequest request, Optional<ServerChoice.Server> server) {
-    return server
-        .filter(ServerChoice.Server::executes)
-        .map(ServerChoice.Server::jobs)
-        .orElse(request.settings().jobs());
   }
 
   /// Makes the sdists of a plan's projects, always on this machine.
@@ -217,48 +207,34 @@ public final class BuildService implements AutoCloseable {
     return made;
   }
 
-  /// What such a plan gave before; empty where it may give something else each time.
-  private Optional<RememberedWheels> memory(BuildPlan plan, Listener listener) {
-    RunInputs read = new RunInputs(plan, host.files());
-    Optional<String> before = read.state();
-    return before.map(state ->
-        new RememberedWheels(
-            new RunMemory(
-                store(),
-                List.of(plan.request(), here(plan, _ -> {}).conditions(), state),
-                listener),
-            store(),
-            plan.request().settings().output(),
-            () -> read.state().equals(before)));
-  }
-
-  /// Builds, and gives each wheel to be built again.
+  /// `asaman stress` and `build --check`: builds each wheel, and gives it to a handler that
+  /// rebuilds it.
   ///
-  /// @param place whether the wheels are also brought into the output folder
-  /// @param finish makes what takes the wheels; it gets the servers to build them on again
-  /// @return what it made of each; nothing where no line applies
+  /// @param toOutput whether the wheels are also written to the output folder
+  /// @param newHandler creates the handler, which gets the servers to rebuild on
+  /// @return the handler's result for each package
   public <T> List<T> rebuild(
       BuildRequest request,
-      boolean place,
+      boolean toOutput,
       boolean fresh,
-      BiFunction<Rebuilds, List<Cluster>, WheelHandler<T>> finish,
-      Listener shown)
+      BiFunction<Rebuilds, List<Cluster>, WheelHandler<T>> newHandler,
+      Listener progress)
       throws InterruptedException {
-    Listener listener = once(shown);
+    Listener listener = once(progress);
     Planner planner = planner(request, listener);
-    if (place) {
-      writeMissingLocks(planner, request, listener);
+    if (toOutput) {
+      writeMissingLocks(planner, request);
     }
     BuildPlan plan = onePlan(planner, request);
     if (!hasWork(plan, "verify", listener)) {
       return List.of();
     }
     refuseIf(
-        place && server(plan).isPresent(),
+        toOutput && server(plan).isPresent(),
         "--check cannot be combined with a build server",
         "leave it out, or run asaman stress --remote");
     List<ServerChoice.Server> machines =
-        place ? List.of() : request.servers().machines(request, plan.system());
+        toOutput ? List.of() : request.servers().machines(request, plan.system());
     if (machines.size() < 2) {
       requireSandbox(request);
     }
@@ -269,9 +245,9 @@ public final class BuildService implements AutoCloseable {
       }
       Wiring wiring =
           new Wiring(host, plan, servers.one().filter(_ -> machines.size() > 1), false, listener);
-      WheelHandler<T> handler = finish.apply(wiring.rebuilds(sdists, fresh), servers.all());
+      WheelHandler<T> handler = newHandler.apply(wiring.rebuilds(sdists, fresh), servers.all());
       int jobs = request.settings().jobs();
-      if (!place) {
+      if (!toOutput) {
         return wiring.run(sdists, jobs, handler);
       }
       WheelOutput output = wiring.output(new EarlierWheels());
@@ -286,9 +262,9 @@ public final class BuildService implements AutoCloseable {
     }
   }
 
-  /// The same for wheels of one [RecordedBuild.Batch]. Their results come first, in their order.
+  /// Rebuilds the wheels of one [RecordedBuild.Batch]. Their results come first, in their order.
   public <T> List<T> rebuild(
-      List<RecordedBuild> batch, Function<Rebuilds, WheelHandler<T>> finish, Listener listener)
+      List<RecordedBuild> batch, Function<Rebuilds, WheelHandler<T>> newHandler, Listener listener)
       throws InterruptedException {
     BuildRequest request = batch.getFirst().request();
     requireSandbox(request);
@@ -304,30 +280,7 @@ public final class BuildService implements AutoCloseable {
     return wiring.run(
         sdists(plan, List.of(), listener),
         request.settings().jobs(),
-        finish.apply(wiring.rebuilds(List.of(), false)));
-  }
-
-  /// Builds locked packages for a verification that lacks their records. The results have their
-  /// order.
-  ///
-  /// @param listed see [Recorder]
-  public List<ValueOrProblem<RecordedWheel>> record(
-      BuildRequest request,
-      RequirementsInput input,
-      List<PackagePlan> packages,
-      Set<Hash> listed,
-      Listener listener)
-      throws InterruptedException {
-    requireSandbox(request);
-    Wiring wiring =
-        here(
-            planner(request, listener)
-                .toRebuild(request, List.of(input), packages, Optional.empty()),
-            listener);
-    return wiring.run(
-        List.of(),
-        request.settings().jobs(),
-        new Recorder(wiring.rebuilds(List.of(), false), listed));
+        newHandler.apply(wiring.rebuilds(List.of(), false)));
   }
 
   /// A lock that was just made.
@@ -335,10 +288,10 @@ public final class BuildService implements AutoCloseable {
   /// @param written whether its file changed
   public record Locked(LockTargets lock, LockChanges changes, boolean written) {}
 
-  /// Writes the lock of a requirements file or a project, and builds no wheel of theirs.
-  public Locked lock(BuildRequest request, LockChoice choice, Listener shown)
+  /// `asaman lock`: pins the build tools of a requirements file or a project, and writes the lock.
+  public Locked lock(BuildRequest request, LockChoice choice, Listener progress)
       throws InterruptedException {
-    return lock(planner(request, once(shown)), request, choice);
+    return lock(planner(request, once(progress)), request, choice);
   }
 
   private Locked lock(Planner planner, BuildRequest request, LockChoice choice)
@@ -346,7 +299,8 @@ public final class BuildService implements AutoCloseable {
     InputFiles.Lock before = planner.files().locks(request).getFirst();
     List<BuildLock> targets = new ArrayList<>();
     for (LockPlan plan : planner.toLock(request, choice)) {
-      targets.add(lock(plan, choice, Optional.empty(), planner.listener()).orThrow());
+      targets.add(
+          build(TargetPlan.toLock(plan, _ -> false, Map.of()), planner.listener()).lockOrThrow());
     }
     LockTargets lock = new LockTargets(targets);
     planner.warnOfUnusedNames(request, choice, lock);
@@ -356,36 +310,12 @@ public final class BuildService implements AutoCloseable {
         planner.files().write(lock, request.packages(), before.file().path()));
   }
 
-  /// Pins the packages for one Python, and writes no lock. With `leftOut`, the same pass builds all
-  /// other wheels, into a folder of the cache.
-  public LockRun.Result lock(
-      LockPlan plan, LockChoice choice, Optional<NotBuilt> leftOut, Listener listener)
-      throws InterruptedException {
-    BuildRequest request = plan.unlocked().request();
-    boolean ofProject = !request.projects().isEmpty();
-    Optional<ServerChoice.Server> server = ofProject ? Optional.empty() : server(plan.unlocked());
-    if (!plan.unlocked().isLocked() && server.isEmpty()) {
-      requireSandbox(request);
-    }
-    try (Servers servers = Servers.open(server.stream().toList(), false, host, listener)) {
-      Wiring wiring =
-          new Wiring(
-              host, plan.unlocked(), servers.one(), ofProject || choice.isUpgrade(), listener);
-      LockRun.Result result =
-          ofProject
-              ? new LockRun.Result(Optional.of(wiring.lockProject(plan)), List.of())
-              : wiring.lock(plan, leftOut, atOnce(request, server));
-      result.lock().ifPresent(new LockedSettings(store(), plan.file())::remember);
-      return result;
-    }
-  }
-
-  /// Fetches all that a locked requirements file needs to be built, and writes it into one file.
+  /// `asaman bundle`: downloads every input of a locked requirements file into one archive.
   ///
-  /// @return what is in it, by name
-  public SortedMap<String, Digest> bundle(BuildRequest request, Path output, Listener shown)
+  /// @return the archive's files, by name
+  public SortedMap<String, Digest> bundle(BuildRequest request, Path output, Listener progress)
       throws InterruptedException {
-    Listener listener = once(shown);
+    Listener listener = once(progress);
     BuildPlan plan = onePlan(planner(request, listener), request);
     List<Pins.Locked> entries =
         plan.packages().stream().flatMap(one -> one.locked().stream()).toList();
@@ -411,10 +341,10 @@ public final class BuildService implements AutoCloseable {
         .sdists();
   }
 
-  /// What hosted wheels are made again with.
+  /// The builders and the index that rebuild published wheels.
   ///
   /// @param inputs the requirements files, as far as they apply to the first interpreter
-  /// @param builds for each interpreter, the first one first
+  /// @param builds one for each interpreter, starting with the default
   public record HostedBuilds(
       List<RequirementsInput> inputs,
       List<RecipeBuilds> builds,
@@ -427,8 +357,8 @@ public final class BuildService implements AutoCloseable {
     }
   }
 
-  /// Prepares to make hosted wheels again: with the interpreters that are named or, if none is,
-  /// with all that this machine has. A server is used only if the caller names one.
+  /// Prepares to rebuild published wheels with the requested interpreters, or else with all that
+  /// this machine has. A build server is used only if the caller names one.
   ///
   /// @param allPythons false to find only the interpreter that the wheels are for
   public HostedBuilds hosted(
@@ -439,7 +369,7 @@ public final class BuildService implements AutoCloseable {
     return hosted(planner, planner.toVerify(request, allPythons));
   }
 
-  /// The same with the indexes of an input that is already read.
+  /// Prepares to rebuild published wheels with the indexes of an input that is already read.
   public HostedBuilds hosted(BuildRequest request, RequirementsInput input, Listener listener)
       throws InterruptedException {
     Planner planner = planner(request, once(listener));
@@ -449,7 +379,7 @@ public final class BuildService implements AutoCloseable {
   private HostedBuilds hosted(Planner planner, List<BuildPlan> plans) throws InterruptedException {
     BuildPlan first = plans.getFirst();
     BuildRequest request = first.request();
-    Listener once = planner.listener();
+    Listener listener = planner.listener();
     Servers servers =
         Servers.open(
             request.servers().equals(ServerChoice.NONE)
@@ -457,14 +387,14 @@ public final class BuildService implements AutoCloseable {
                 : server(first).stream().toList(),
             false,
             host,
-            once);
+            listener);
     return new HostedBuilds(
         first.inputs(),
         plans.stream()
             .map(plan ->
-                new Wiring(host, plan, servers.one(), false, once).recipes(planner.systems()))
+                new Wiring(host, plan, servers.one(), false, listener).recipes(planner.systems()))
             .toList(),
-        Indexes.of(first, host, once).sdists(),
+        Indexes.of(first, host, listener).sdists(),
         servers);
   }
 
@@ -481,10 +411,10 @@ public final class BuildService implements AutoCloseable {
     };
   }
 
-  /// What every run says first.
+  /// Warns of an unsafe cache folder or a missing sandbox.
   private void begin(BuildRequest request, Listener listener) {
-    // Jobs run in folders of any mode, and nobody else is there.
-    if (!told.getAndSet(true) && !host.environment().containsKey("CI")) {
+    // A CI job has its machine to itself, whatever the permissions of its folders are.
+    if (!cacheChecked.getAndSet(true) && !host.environment().containsKey("CI")) {
       host.store()
           .exposed()
           .ifPresent(folder ->
@@ -500,6 +430,11 @@ public final class BuildService implements AutoCloseable {
   public Planner planner(BuildRequest request, Listener listener) {
     begin(request, listener);
     return new Planner(host, request.packages().selection(), listener);
+  }
+
+  /// A planner for files that are already read.
+  public Planner planner(InputFiles files, Listener listener) {
+    return new Planner(host, files, new Systems(host, listener), listener);
   }
 
   private Wiring here(BuildPlan plan, Listener listener) {
@@ -541,8 +476,9 @@ public final class BuildService implements AutoCloseable {
     return request;
   }
 
-  private void writeMissingLocks(Planner planner, BuildRequest request, Listener listener)
+  private void writeMissingLocks(Planner planner, BuildRequest request)
       throws InterruptedException {
+    Listener listener = planner.listener();
     for (var lock : planner.missingLocks(request).entrySet()) {
       try {
         Locked _ = lock(planner, lock.getValue(), LockChoice.USUAL);
@@ -569,7 +505,7 @@ public final class BuildService implements AutoCloseable {
             && several.problems().stream().allMatch(BuildService::isOfPackages));
   }
 
-  /// Reads the files that decide on the user's own wheels.
+  /// Reads the locks that the user's own wheels must be built from.
   public UserLocks userLocks(BuildRequest request, Listener listener) {
     return new UserLocks(
         request,

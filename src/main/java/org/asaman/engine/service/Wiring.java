@@ -42,6 +42,7 @@ import org.asaman.engine.lock.LockEntries;
 import org.asaman.engine.lock.LockRun;
 import org.asaman.engine.lock.PackagePinner;
 import org.asaman.engine.lock.ProjectLock;
+import org.asaman.engine.lock.TargetResult;
 import org.asaman.engine.lockfile.BuildLock;
 import org.asaman.engine.output.EarlierWheels;
 import org.asaman.engine.output.OutputFolder;
@@ -65,7 +66,6 @@ import org.asaman.engine.repair.RepairTools;
 import org.asaman.engine.repair.Repairs;
 import org.asaman.engine.request.Settings;
 import org.asaman.engine.run.BuildRun;
-import org.asaman.engine.run.NotBuilt;
 import org.asaman.engine.run.Preparation;
 import org.asaman.engine.run.WheelHandler;
 import org.asaman.engine.store.HostFiles;
@@ -265,18 +265,36 @@ final class Wiring {
         tools, frontend, environments, server.isEmpty() && settings.isolation() && atOnce > 1);
   }
 
-  WheelOutput output(EarlierWheels earlier) {
-    return output(settings.output(), earlier, plan.isLocked());
+  /// Pins and builds what a target asks for.
+  TargetResult build(TargetPlan target, int jobs) throws InterruptedException {
+    List<ProjectSdist> projects = List.of();
+    WheelOutput output;
+    switch (target.destination()) {
+      case TargetPlan.ToVerifier verifier -> {
+        return new TargetResult(
+            Optional.empty(),
+            run(projects, jobs, verifier.handler().apply(rebuilds(projects, false))));
+      }
+      case TargetPlan.ToOutput folder -> {
+        projects = folder.projects();
+        output = output(folder.earlier());
+      }
+      case TargetPlan.ToCache cache -> {
+        output = output(store.temporaryFolder("wheels"), new EarlierWheels(), true);
+        cache
+            .existing()
+            .forEach((release, wheel) ->
+                output.wheels().add(release, HostFiles.put(RealPath.of(wheel), store)));
+      }
+    }
+    return target.lock().isPresent()
+        ? lock(target.lock().get(), new PackagePinner.Builds(target.wheels(), output), jobs)
+        : new TargetResult(
+            Optional.empty(), output.finish(run(projects, jobs, output), plan.published(), jobs));
   }
 
-  /// For wheels that have pins, or get them now. They go into a folder of the cache.
-  WheelOutput output(NotBuilt leftOut) {
-    WheelOutput output = output(store.temporaryFolder("wheels"), new EarlierWheels(), true);
-    leftOut
-        .given()
-        .forEach((release, wheel) ->
-            output.wheels().add(release, HostFiles.put(RealPath.of(wheel), store)));
-    return output;
+  WheelOutput output(EarlierWheels earlier) {
+    return output(settings.output(), earlier, plan.isLocked());
   }
 
   private WheelOutput output(Path folder, EarlierWheels earlier, boolean locked) {
@@ -334,20 +352,19 @@ final class Wiring {
         other -> new Wiring(host, other, server, false, listener).recipes(systems));
   }
 
-  /// Pins the packages of a requirements file. With `leftOut`, it also builds all others.
-  LockRun.Result lock(LockPlan wanted, Optional<NotBuilt> leftOut, int atOnce)
+  private TargetResult lock(LockPlan wanted, PackagePinner.Builds builds, int jobs)
       throws InterruptedException {
-    try (Preparation preparation = preparation(atOnce)) {
+    if (!plan.projects().isEmpty()) {
+      return new TargetResult(Optional.of(lockProject(wanted)), List.of());
+    }
+    try (Preparation preparation = preparation(jobs)) {
       PackagePinner pinner =
           new PackagePinner(builder, preparation, entries(wanted), wanted.file(), listener);
-      return new LockRun(wanted, pinner, published)
-          .run(
-              leftOut.map(some -> new PackagePinner.Builds(output(some), some, settings.repair())),
-              atOnce);
+      return new LockRun(wanted, pinner, published).run(builds, jobs);
     }
   }
 
-  BuildLock lockProject(LockPlan wanted) throws InterruptedException {
+  private BuildLock lockProject(LockPlan wanted) throws InterruptedException {
     return new ProjectLock(
             system,
             settings,

@@ -3,7 +3,6 @@ package org.asaman.formats.config;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import java.io.IOException;
-import java.io.InputStream;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
@@ -31,6 +30,7 @@ import org.asaman.formats.project.ProjectRoot;
 import org.asaman.formats.requirements.Hash;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Requirement;
+import org.asaman.formats.snapshot.FileSnapshot;
 import org.asaman.formats.toml.Table;
 
 /// Reads the settings beside a requirements file: `asaman.toml`, or `[tool.asaman]` of a
@@ -116,7 +116,7 @@ public record ConfigReader(Path folder) {
                 .flatMap(t -> t.tableIfAny("asaman"))
                 .filter(table -> table.keys().isEmpty() || !BACKEND_KEYS.containsAll(table.keys()))
             : Optional.empty();
-    if (!Files.exists(own, LinkOption.NOFOLLOW_LINKS)) {
+    if (!Files.exists(FileSnapshot.track(own), LinkOption.NOFOLLOW_LINKS)) {
       return tool.map(table -> new ConfigReader(folder).read(table, PYPROJECT_KEYS))
           .orElseGet(() -> Config.empty(pyproject.toString()));
     }
@@ -145,13 +145,14 @@ public record ConfigReader(Path folder) {
 
   /// A stranger's file is not parsed, and no matter if it says nothing of asaman.
   private static boolean mayHoldSettings(Path pyproject, Consumer<Path> trust) {
-    if (!Files.isRegularFile(pyproject)) {
+    if (!Files.isRegularFile(FileSnapshot.track(pyproject))) {
       return Files.isSymbolicLink(pyproject);
     }
-    try (InputStream in = Files.newInputStream(pyproject)) {
+    try {
+      byte[] bytes = FileSnapshot.read(pyproject, (int) LIMIT + 1);
       // Without its zeros, a file in UTF-16 shows the word too.
-      if (!new String(in.readNBytes((int) LIMIT), ISO_8859_1).replace("\0", "").contains("asaman")
-          && in.read() < 0) {
+      if (bytes.length <= LIMIT
+          && !new String(bytes, ISO_8859_1).replace("\0", "").contains("asaman")) {
         return false;
       }
     } catch (IOException e) {

@@ -1,11 +1,15 @@
 package org.asaman.formats.config;
 
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 import org.asaman.formats.requirements.ProjectName;
 
 /// A package whose published wheel is taken: `NAME`, or `NAME:PLATFORM` for one platform alone.
 public record OnlyBinary(ProjectName name, Optional<String> platform)
     implements Comparable<OnlyBinary> {
+  private static final int LONGEST_OPTION = 72;
+
   public static OnlyBinary of(ProjectName name) {
     return new OnlyBinary(name, Optional.empty());
   }
@@ -17,6 +21,20 @@ public record OnlyBinary(ProjectName name, Optional<String> platform)
     String[] parts = text.split("(?<=.):(?=[\\w-]+$)", 2);
     return new OnlyBinary(
         ProjectName.of(parts[0]), parts.length == 2 ? Optional.of(parts[1]) : Optional.empty());
+  }
+
+  /// The `--only-binary` options for these packages, each short enough for one line.
+  public static List<String> options(List<OnlyBinary> names) {
+    List<String> options = new ArrayList<>();
+    for (OnlyBinary name : names) {
+      if (options.isEmpty()
+          || options.getLast().length() + name.toString().length() > LONGEST_OPTION) {
+        options.add("--only-binary " + name);
+      } else {
+        options.add(options.removeLast() + "," + name);
+      }
+    }
+    return options;
   }
 
   public boolean covers(ProjectName project, String onPlatform) {

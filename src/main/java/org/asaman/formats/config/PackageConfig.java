@@ -4,7 +4,6 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import java.io.IOException;
 import java.net.URI;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -20,6 +19,7 @@ import org.asaman.formats.digest.Digest;
 import org.asaman.formats.requirements.Hash;
 import org.asaman.formats.requirements.RequirementLine;
 import org.asaman.formats.requirements.Target;
+import org.asaman.formats.snapshot.FileSnapshot;
 import org.asaman.formats.toml.TomlText;
 
 /// What the user's settings change in the build of one package; [#facts] lists all of it that can
@@ -52,7 +52,7 @@ public record PackageConfig(
   public record Patch(String name, Path file, Digest digest) {
     /// On Windows, git gives a patch CRLF, which then fits no source. Its headers show that.
     public static byte[] read(Path file) throws IOException {
-      String text = Files.readString(file, ISO_8859_1);
+      String text = new String(FileSnapshot.read(file, Integer.MAX_VALUE), ISO_8859_1);
       boolean converted =
           file.getFileSystem().getSeparator().equals("\\")
               && Pattern.compile("\n\\+\\+\\+ [^\n]*\r\n").matcher(text).find();

@@ -1,9 +1,5 @@
 package org.asaman.formats.otherlocks;
 
-import static java.nio.charset.StandardCharsets.ISO_8859_1;
-
-import java.io.IOException;
-import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -197,16 +193,9 @@ public record InputReader(
         .toList();
   }
 
-  /// Whether it is what `asaman-generate` writes.
+  /// Whether it is a verified file, which `asaman sync` or `asaman-generate` wrote.
   public static boolean isGenerated(Path file) {
-    if (!Files.isRegularFile(file)) {
-      return false;
-    }
-    try (InputStream in = Files.newInputStream(file)) {
-      return new String(in.readNBytes(GENERATED.length()), ISO_8859_1).equals(GENERATED);
-    } catch (IOException _) {
-      return false; // its reader says so
-    }
+    return Files.isReadable(file) && ProjectFiles.start(file, GENERATED.length()).equals(GENERATED);
   }
 
   private RequirementsFile requirements(Path file, Path here, List<Problem> problems) {

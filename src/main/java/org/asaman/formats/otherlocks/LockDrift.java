@@ -14,6 +14,7 @@ import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.RequirementLine;
 import org.asaman.formats.requirements.Target;
+import org.asaman.formats.snapshot.FileSnapshot;
 import org.asaman.formats.toml.Table;
 
 /// Compares the lock of uv, Poetry, PDM or Pipenv with what its project declares. It runs none of
@@ -61,7 +62,8 @@ public final class LockDrift {
                     lock.entries(),
                     entry -> DependencyEdge.parseAll(entry, "dependencies"));
               });
-      case PipfileLock _ when Files.isRegularFile(file.resolveSibling("Pipfile")) ->
+      case PipfileLock _
+          when Files.isRegularFile(FileSnapshot.track(file.resolveSibling("Pipfile"))) ->
           compare(
               Table.readSettings(file.resolveSibling("Pipfile"), Table.LOCK_LIMIT)
                   .tableOrEmpty("packages"));

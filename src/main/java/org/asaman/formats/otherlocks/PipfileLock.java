@@ -28,6 +28,7 @@ import org.asaman.formats.requirements.SpecifierSet;
 import org.asaman.formats.requirements.Target;
 import org.asaman.formats.requirements.Version;
 import org.asaman.formats.requirements.Whence;
+import org.asaman.formats.snapshot.FileSnapshot;
 import org.asaman.formats.toml.Table;
 import tools.jackson.core.JacksonException;
 import tools.jackson.core.JsonParser;
@@ -100,7 +101,7 @@ final class PipfileLock implements LockContents {
 
   static PipfileLock read(Path file) {
     Optional<String> piped = PipedInput.text(file);
-    if (piped.isEmpty() && !Files.isRegularFile(file)) {
+    if (piped.isEmpty() && !Files.isRegularFile(FileSnapshot.track(file))) {
       throw AsamanException.badFile(file, Files.exists(file) ? "is not a file" : "not found", "");
     }
     PipfileLock lock = new PipfileLock(file);

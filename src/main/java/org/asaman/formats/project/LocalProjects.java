@@ -13,6 +13,7 @@ import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Target;
 import org.asaman.formats.requirements.Version;
 import org.asaman.formats.requirements.Whence;
+import org.asaman.formats.snapshot.FileSnapshot;
 import org.asaman.formats.toml.Table;
 
 /// Recognises the user's own projects among dependencies from folders and repositories.
@@ -152,7 +153,7 @@ public final class LocalProjects {
   private static <T> Optional<T> fromPyproject(Path folder, Function<Table, Optional<T>> reader) {
     Path file = folder.resolve("pyproject.toml");
     try {
-      return Files.isRegularFile(file)
+      return Files.isRegularFile(FileSnapshot.track(file))
           ? reader.apply(Table.readSettings(file, LIMIT))
           : Optional.empty();
     } catch (AsamanException | IllegalArgumentException _) {

@@ -3,7 +3,6 @@ package org.asaman.formats.project;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.io.IOException;
-import java.io.InputStream;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -13,6 +12,7 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.snapshot.FileSnapshot;
 
 /// Finds the files that say what a project installs.
 public final class ProjectFiles {
@@ -116,11 +116,11 @@ public final class ProjectFiles {
 
   /// The first bytes of a file as text; empty if it is no regular file.
   public static String start(Path file, int most) {
-    if (!Files.isRegularFile(file)) {
+    if (!Files.isRegularFile(FileSnapshot.track(file))) {
       return "";
     }
-    try (InputStream in = Files.newInputStream(file)) {
-      return new String(in.readNBytes(most), UTF_8).replaceFirst("^\uFEFF", "");
+    try {
+      return new String(FileSnapshot.read(file, most), UTF_8).replaceFirst("^\uFEFF", "");
     } catch (IOException e) {
       throw AsamanException.unreadable(file, e);
     }

@@ -4,6 +4,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
+import org.asaman.formats.snapshot.FileSnapshot;
 
 /// Finds the folder that holds a project's settings, wheels and environment.
 public final class ProjectRoot {
@@ -27,8 +29,10 @@ public final class ProjectRoot {
   }
 
   public static boolean hasSettings(Path folder) {
-    return Files.exists(folder.resolve("pyproject.toml"))
-        || Files.exists(folder.resolve("asaman.toml"));
+    return Stream.of("pyproject.toml", "asaman.toml")
+        .map(folder::resolve)
+        .map(FileSnapshot::track)
+        .anyMatch(Files::exists);
   }
 
   /// A folder and those above it, up to the top of its repository.

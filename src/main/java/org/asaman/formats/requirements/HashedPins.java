@@ -14,6 +14,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
 import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.snapshot.FileSnapshot;
 
 /// What a verified file tells an installer. Comments, white space and the order of requirements are
 /// no part of it.
@@ -38,7 +39,7 @@ public record HashedPins(List<String> options, Set<List<?>> pins) {
         throw AsamanException.badFile(
             file, "is no file of at most " + (PipedInput.LARGEST >> 20) + " MiB", hint);
       }
-      return FileText.decode(Files.readAllBytes(file), _ -> UTF_8);
+      return FileText.decode(FileSnapshot.read(file, PipedInput.LARGEST), _ -> UTF_8);
     } catch (IOException e) {
       throw AsamanException.unreadable(file, e);
     } catch (IllegalArgumentException e) {

@@ -10,6 +10,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.snapshot.FileSnapshot;
 
 /// Lets standard input and pipes stand in for requirements and lock files.
 ///
@@ -74,11 +75,6 @@ public final class PipedInput {
   /// The content of a captured pipe or a file, up to one byte over the limit.
   static byte[] read(Path path) throws IOException {
     byte[] kept = CONTENT.get(path);
-    if (kept != null) {
-      return kept;
-    }
-    try (InputStream in = Files.newInputStream(path)) {
-      return in.readNBytes(LARGEST + 1);
-    }
+    return kept != null ? kept : FileSnapshot.read(path, LARGEST + 1);
   }
 }

@@ -1,7 +1,10 @@
 package org.asaman.formats.toml;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import java.io.IOException;
 import java.net.URI;
+import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -29,6 +32,7 @@ import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Nearest;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.requirements.Hash;
+import org.asaman.formats.snapshot.FileSnapshot;
 import org.tomlj.Toml;
 import org.tomlj.TomlArray;
 import org.tomlj.TomlParseError;
@@ -60,7 +64,9 @@ public final class Table {
   ///
   /// @param hint what to do if it cannot be read
   public static Table read(Path file, long limit, String hint) {
-    return parse(file.toString(), text(file, limit, hint), hint);
+    String text = text(file, limit, hint);
+    Table root = FileSnapshot.parse(file, Table.class, () -> parse(file.toString(), text, hint));
+    return new Table(file.toString(), root.table, root.position);
   }
 
   /// The text of such a file.
@@ -73,7 +79,10 @@ public final class Table {
       if (Files.size(file) > limit) {
         throw AsamanException.badFile(file, "is larger than " + (limit >> 20) + " MiB", hint);
       }
-      return Files.readString(file);
+      return UTF_8
+          .newDecoder()
+          .decode(ByteBuffer.wrap(FileSnapshot.read(file, (int) limit)))
+          .toString();
     } catch (CharacterCodingException _) {
       throw AsamanException.badFile(file, "is not UTF-8", hint);
     } catch (IOException e) {

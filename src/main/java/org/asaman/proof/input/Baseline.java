@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Function;
 import org.asaman.engine.git.Revision;
 import org.asaman.engine.store.Owners;
 import org.asaman.formats.config.AcceptedFile;
@@ -102,9 +103,18 @@ public record Baseline(String reference, Map<String, String> environment) {
   /// @param input its folder is a real path
   /// @param scratch an empty folder
   public Earlier of(Path input, Path scratch) throws IOException {
+    return of(input, scratch, folder -> Revision.find(folder, reference, environment));
+  }
+
+  /// The file as the revision itself has it, and not as its merge base with `HEAD` does.
+  public Earlier atTip(Path input, Path scratch) throws IOException {
+    return of(input, scratch, folder -> Revision.tip(folder, reference, environment));
+  }
+
+  private Earlier of(Path input, Path scratch, Function<Path, Revision> finder) throws IOException {
     Revision revision;
     try {
-      revision = Revision.find(input.resolveSibling(""), reference, environment);
+      revision = finder.apply(input.resolveSibling(""));
     } catch (AsamanException e) {
       if (Files.isRegularFile(Path.of(reference))) {
         return ofFile(Path.of(reference), input, scratch);

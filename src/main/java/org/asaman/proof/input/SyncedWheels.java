@@ -2,20 +2,23 @@ package org.asaman.proof.input;
 
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import org.asaman.engine.plan.RequirementsInput;
 import org.asaman.engine.records.RecordedBuild;
 import org.asaman.engine.request.BuildRequest;
 import org.asaman.formats.requirements.RequirementLine;
 import org.asaman.formats.wheel.WheelName;
+import org.asaman.proof.stress.Verdict;
 
 /// The wheels that the plan of a synced project has for one input file.
 ///
 /// @param input names the indexes
 public record SyncedWheels(
-    BuildRequest request,
-    RequirementsInput input,
-    List<RecordedBuild> built,
-    List<Published> published) {
+    BuildRequest request, RequirementsInput input, List<Own> built, List<Published> published) {
+  /// A wheel that the project builds.
+  ///
+  /// @param verdict how it compares with its rebuild; empty if none has run yet
+  public record Own(RecordedBuild build, Optional<Verdict> verdict) {}
 
   /// A wheel that `only-binary` takes.
   ///

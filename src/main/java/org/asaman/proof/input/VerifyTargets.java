@@ -24,7 +24,6 @@ import org.asaman.engine.installer.Installer;
 import org.asaman.engine.lockfile.LockedInterpreter;
 import org.asaman.engine.plan.RequirementsInput;
 import org.asaman.engine.rebuild.RecipeBuilds;
-import org.asaman.engine.records.RecordedBuild;
 import org.asaman.engine.records.RecordedWheel;
 import org.asaman.engine.records.UserLocks;
 import org.asaman.engine.service.BuildService;
@@ -80,12 +79,6 @@ public final class VerifyTargets {
 
   /// Wheels with their build records.
   public final List<RecordedWheel> recorded = new ArrayList<>();
-
-  /// The planned wheels of synced projects.
-  public final List<SyncedWheels> synced = new ArrayList<>();
-
-  /// Their Pythons, and what `--since` left out of them.
-  public Coverage ofSynced = Coverage.NONE;
 
   public final List<VirtualEnvironment> environments = new ArrayList<>();
 
@@ -494,10 +487,12 @@ public final class VerifyTargets {
   }
 
   /// All wheels that asaman built.
-  public List<RecordedWheel> ownWheels() {
+  public List<RecordedWheel> ownWheels(SyncedResults synced) {
     return Stream.concat(
             recorded.stream(),
-            synced.stream().flatMap(one -> one.built().stream()).map(RecordedBuild::wheel))
+            synced.wheels().stream()
+                .flatMap(wheels -> wheels.built().stream())
+                .map(own -> own.build().wheel()))
         .toList();
   }
 }

@@ -18,7 +18,6 @@ import org.asaman.engine.remote.Cluster;
 import org.asaman.engine.run.Outcome;
 import org.asaman.engine.run.WheelHandler;
 import org.asaman.engine.store.Store;
-import org.asaman.formats.problem.Problem;
 import org.asaman.formats.requirements.Release;
 import org.asaman.proof.compare.Influence;
 import org.asaman.proof.compare.InputDifference;
@@ -47,23 +46,7 @@ public record Rebuilder(
 
   @Override
   public List<Verdict> failed(Outcome.Failed why) {
-    if (why.problem() instanceof Problem.Bug bug) {
-      throw bug.cause(); // a mistake of this program is no verdict on a package
-    }
-    String[] subject = why.subject().split(" ", 2);
-    return List.of(
-        new Verdict(
-            subject[0],
-            subject.length < 2 ? "" : subject[1],
-            "",
-            "",
-            List.of(),
-            List.of(),
-            Optional.empty(),
-            List.of(),
-            Optional.empty(),
-            Optional.of(why.problem()),
-            why.time()));
+    return List.of(Verdict.of(why));
   }
 
   @Override

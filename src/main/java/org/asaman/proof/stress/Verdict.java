@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import org.asaman.engine.run.Outcome;
 import org.asaman.formats.buildrecord.BuildRecord;
 import org.asaman.formats.problem.Problem;
 
@@ -30,6 +31,25 @@ public record Verdict(
     Optional<BuildRecord> record,
     Optional<Problem> problem,
     Duration time) {
+  /// The verdict on a package whose build failed. A bug of asaman is thrown instead.
+  public static Verdict of(Outcome.Failed failure) {
+    if (failure.problem() instanceof Problem.Bug bug) {
+      throw bug.cause();
+    }
+    String[] subject = failure.subject().split(" ", 2);
+    return new Verdict(
+        subject[0],
+        subject.length < 2 ? "" : subject[1],
+        "",
+        "",
+        List.of(),
+        List.of(),
+        Optional.empty(),
+        List.of(),
+        Optional.empty(),
+        Optional.of(failure.problem()),
+        failure.time());
+  }
 
   /// One rebuild and what came out of it.
   ///

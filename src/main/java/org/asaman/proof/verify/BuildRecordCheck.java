@@ -48,11 +48,14 @@ import org.asaman.proof.stress.Verdict;
 
 /// Verifies wheels that asaman built. The user's files decide what each is rebuilt from, and its
 /// record must agree with them.
+///
+/// @param finished the verdicts of rebuilds that have already run
 record BuildRecordCheck(
     BuildService service,
     PackageIndex index,
     Optional<Witnesses> witnesses,
     RebuildMode rebuild,
+    IdentityHashMap<RecordedBuild, Verdict> finished,
     Listener progress) {
   private static final String NO_SOURCE =
       "the index lacks the source distribution that its build record names; pass the folder that"
@@ -73,26 +76,33 @@ record BuildRecordCheck(
       if (settled.isEmpty() && witnesses.isPresent() && wheel.hasRecordedHash()) {
         Votes said = witnesses.get().ask(Witnesses.Question.of(wheel.record(), build.expected()));
         votes.put(build, said);
-        settled = signed(build, said);
+        settled = finished.containsKey(build) ? settled : signed(build, said);
       }
-      settled.ifPresentOrElse(
-          result -> results.put(build, result),
-          () -> batches.computeIfAbsent(build.batch(), _ -> new ArrayList<>()).add(build));
+      settled
+          .or(() ->
+              Optional.ofNullable(finished.get(build))
+                  .map(verdict -> withVotes(build, verdict, votes)))
+          .ifPresentOrElse(
+              result -> results.put(build, result),
+              () -> batches.computeIfAbsent(build.batch(), _ -> new ArrayList<>()).add(build));
     }
     for (List<RecordedBuild> batch : batches.values()) {
       Iterator<List<Verdict>> verdicts = verdicts(batch).iterator();
       for (RecordedBuild build : batch) {
-        VerificationResult result = rebuilt(build, verdicts.next().getFirst());
-        Votes said = votes.get(build);
-        results.put(
-            build,
-            said == null
-                ? result
-                : compared(result.countedWith(said), said, build.wheel().wheel()));
+        results.put(build, withVotes(build, verdicts.next().getFirst(), votes));
       }
     }
     witnesses.filter(_ -> !votes.isEmpty()).ifPresent(Witnesses::warnOfUseless);
     return results;
+  }
+
+  private VerificationResult withVotes(
+      RecordedBuild build, Verdict verdict, IdentityHashMap<RecordedBuild, Votes> all) {
+    VerificationResult result = rebuilt(build, verdict);
+    Votes votes = all.get(build);
+    return votes == null
+        ? result
+        : compared(result.countedWith(votes), votes, build.wheel().wheel());
   }
 
   /// The outcome of a wheel whose record or lock contradicts the user's files.

@@ -5,6 +5,7 @@ import static org.asaman.formats.problem.AsamanException.refuseIf;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.IdentityHashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -21,6 +22,7 @@ import org.asaman.engine.output.WheelFolder;
 import org.asaman.engine.process.Parallel;
 import org.asaman.engine.python.Interpreter;
 import org.asaman.engine.rebuild.RecipeBuilds;
+import org.asaman.engine.records.RecordedBuild;
 import org.asaman.engine.records.RecordedWheel;
 import org.asaman.engine.records.UserLocks;
 import org.asaman.engine.request.BuildRequest;
@@ -39,6 +41,7 @@ import org.asaman.proof.evidence.Witnesses;
 import org.asaman.proof.input.HostedWheels;
 import org.asaman.proof.input.LockDiff;
 import org.asaman.proof.input.Original;
+import org.asaman.proof.input.SyncedResults;
 import org.asaman.proof.input.SyncedWheels;
 import org.asaman.proof.input.VerifyTargets;
 import org.asaman.proof.input.WheelSelector;
@@ -52,6 +55,7 @@ import org.asaman.proof.model.Votes;
 import org.asaman.proof.policy.DecidedWheel;
 import org.asaman.proof.policy.Verification;
 import org.asaman.proof.recipe.InputsUsed;
+import org.asaman.proof.stress.Verdict;
 import org.asaman.proof.verify.CheckSequence.Depth;
 
 /// The one way to verify wheels, for `asaman verify`, `evidence` and `serve`.
@@ -59,10 +63,16 @@ public record Verifier(BuildService service, VerifyOptions options, Listener lis
 
   /// Checks all targets, and has the policy decide on each result.
   public Verification verify(VerifyTargets targets) throws InterruptedException {
+    return verify(targets, SyncedResults.NONE);
+  }
+
+  /// The same with the wheels and faults of synced projects.
+  public Verification verify(VerifyTargets targets, SyncedResults synced)
+      throws InterruptedException {
     refuseIf(
         options.quick()
             && (!targets.recorded.isEmpty()
-                || !targets.synced.isEmpty()
+                || !synced.wheels().isEmpty()
                 || targets.originals.stream().anyMatch(Original.ByRecipe.class::isInstance)),
         "recipes and wheels with a build record need a rebuild",
         "leave out --quick");
@@ -76,7 +86,7 @@ public record Verifier(BuildService service, VerifyOptions options, Listener lis
         "a virtual environment is for one platform",
         "leave out --all-platforms, or name a lock file");
     List<VerificationResult> results = new ArrayList<>();
-    Coverage coverage = targets.ofSynced;
+    Coverage coverage = synced.coverage();
     Lazy<UserLocks> locks = new Lazy<>(() -> service.userLocks(request, listener));
     List<UnrecordedWheel> unrecorded = unrecorded(targets, locks);
     unrecorded.forEach(one ->
@@ -111,12 +121,13 @@ public record Verifier(BuildService service, VerifyOptions options, Listener lis
     }
     unrecorded.forEach(one -> results.replaceAll(one::mark));
     results.addAll(0, targets.unknown);
+    results.addAll(0, synced.faults());
     if (!targets.recorded.isEmpty()) {
       results.addAll(
           new Verifier(service, options, BuildService.once(listener))
               .verifyRecorded(targets.recorded, locks.get()));
     }
-    for (SyncedWheels wheels : targets.synced) {
+    for (SyncedWheels wheels : synced.wheels()) {
       results.addAll(
           new Verifier(service, options, BuildService.once(listener)).verifySynced(wheels));
     }
@@ -127,8 +138,12 @@ public record Verifier(BuildService service, VerifyOptions options, Listener lis
     try (BuildService.HostedBuilds builds =
         service.hosted(wheels.request(), wheels.input(), listener)) {
       WheelSelector selector = selector(builds);
-      List<ReleasePlan> plans =
-          new ArrayList<>(wheels.built().stream().map(ReleasePlan::of).toList());
+      List<ReleasePlan> plans = new ArrayList<>();
+      IdentityHashMap<RecordedBuild, Verdict> verdicts = new IdentityHashMap<>();
+      for (SyncedWheels.Own wheel : wheels.built()) {
+        plans.add(ReleasePlan.of(wheel.build()));
+        wheel.verdict().ifPresent(verdict -> verdicts.put(wheel.build(), verdict));
+      }
       plans.addAll(
           Parallel.fetch(
               wheels.published(),
@@ -151,7 +166,8 @@ public record Verifier(BuildService service, VerifyOptions options, Listener lis
               wheel instanceof Original.Published one && screened.contains(one.filename())
                   ? Depth.SCREEN
                   : Depth.REBUILD;
-      return Stream.concat(checks(builds).run(plans, depth, listener).stream(), settled.stream())
+      return Stream.concat(
+              checks(builds, verdicts).run(plans, depth, listener).stream(), settled.stream())
           .map(result ->
               taken.contains(result.artifact().project())
                   ? TakenWheel.marked(result, InputsUsed.Kind.PUBLISHED)
@@ -303,13 +319,23 @@ public record Verifier(BuildService service, VerifyOptions options, Listener lis
   }
 
   private CheckSequence checks(BuildService.HostedBuilds builds) {
+    return checks(builds, new IdentityHashMap<>());
+  }
+
+  private CheckSequence checks(
+      BuildService.HostedBuilds builds, IdentityHashMap<RecordedBuild, Verdict> verdicts) {
     HostedWheels hosted = new HostedWheels(service.store(), builds.index());
     return new CheckSequence(
         hosted,
         new QuickCheck(hosted, options.program()),
         RebuildCheck.of(builds, hosted, options, witnesses(builds.index()), listener),
         new BuildRecordCheck(
-            service, builds.index(), witnesses(builds.index()), options.rebuild(), listener),
+            service,
+            builds.index(),
+            witnesses(builds.index()),
+            options.rebuild(),
+            verdicts,
+            listener),
         options.policy().requiresRepository()
             ? Optional.of(new SourceCheck(service, builds, options, listener))
             : Optional.empty(),

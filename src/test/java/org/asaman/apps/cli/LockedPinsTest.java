@@ -11,7 +11,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
 import org.asaman.apps.cli.TrustWorld.Delivery;
-import org.asaman.apps.generate.TestWheels;
+import org.asaman.sync.verified.TestWheels;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;

@@ -188,7 +188,7 @@ final class SharedWheelsTest {
     world.write(
         VERIFIED, world.read(VERIFIED).replace("demo-1.0-py3-none", "demo-1.0-py2.py3-none"));
 
-    ends(1, prove("--since", "HEAD"), "demo==1.0 has the note of another wheel");
+    ends(1, prove("--since", "HEAD"), "it has the line '# wheel: demo-1.0-py2.py3-none");
     ends(1, fetch("--locked"), "demo==1.0 has the note of another wheel");
     ends(0, fetch());
     assertNothingToCommit();
@@ -207,7 +207,7 @@ final class SharedWheelsTest {
 
   @Test
   void withoutABuildNothingStartsOne() {
-    ends(1, world.sync("--no-build", "--dry-run"), "name the place of your wheels");
+    ends(1, world.sync("--no-build", "--dry-run"), "name your wheelhouse");
     assertThat(ends(2, prove("--quick", "-v"), "leave out --quick")).doesNotContain("build  demo");
   }
 

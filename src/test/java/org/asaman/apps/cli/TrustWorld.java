@@ -11,7 +11,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.asaman.apps.cli.terminal.Console;
-import org.asaman.apps.generate.TestWheels;
+import org.asaman.sync.verified.TestWheels;
 import org.asaman.testing.Commands;
 import org.asaman.testing.SdistBuilder;
 import tools.jackson.databind.JsonNode;

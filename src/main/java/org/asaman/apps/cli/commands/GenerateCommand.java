@@ -6,46 +6,22 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
-import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.asaman.apps.cli.terminal.ExitCode;
 import org.asaman.apps.cli.terminal.Progress;
-import org.asaman.apps.generate.Generator;
-import org.asaman.apps.generate.OutputFormat;
-import org.asaman.apps.generate.RecordCheck;
-import org.asaman.apps.generate.VerifiedFile;
-import org.asaman.apps.generate.VerifiedFileCheck;
-import org.asaman.apps.generate.VerifiedNotes;
-import org.asaman.apps.sync.SyncProject;
 import org.asaman.engine.event.Event;
 import org.asaman.engine.event.Listener;
-import org.asaman.engine.index.Lazy;
-import org.asaman.engine.index.PackageIndex;
-import org.asaman.engine.lockfile.PackageChoice;
-import org.asaman.engine.output.WheelFolder;
-import org.asaman.engine.plan.InputFiles;
-import org.asaman.engine.python.Interpreter;
-import org.asaman.engine.request.BuildRequest;
 import org.asaman.engine.service.BuildService;
 import org.asaman.engine.store.Owners;
-import org.asaman.formats.config.TrustConfig;
-import org.asaman.formats.otherlocks.InputReader;
-import org.asaman.formats.otherlocks.Selection;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
-import org.asaman.formats.problem.Wording;
-import org.asaman.formats.project.ProjectFiles;
-import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
-import org.asaman.formats.requirements.RequirementsFile;
 import org.asaman.formats.requirements.ShellWords;
-import org.asaman.formats.toml.Table;
-import org.asaman.proof.evidence.Witnesses;
-import org.asaman.proof.model.Result;
+import org.asaman.sync.generate.Generate;
+import org.asaman.sync.verified.OutputFormat;
+import org.asaman.sync.verified.VerifiedFile;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -133,7 +109,7 @@ public final class GenerateCommand extends ProgramCommand {
   @Mixin private SelectionOptions selection = new SelectionOptions();
 
   @Override
-  public Integer call() {
+  public Integer call() throws InterruptedException {
     if (requirements.isEmpty()) {
       requirements = List.of(new OneRequirement().file());
     }
@@ -145,23 +121,14 @@ public final class GenerateCommand extends ProgramCommand {
         requirements.size() > 1,
         "asaman-generate takes one requirements file, except with --check",
         "name one of them");
-    Path requirement = requirements.getFirst();
-    Selection chosen = selection.over(synced(requirement).orElse(Selection.TO_BUILD), requirements);
-    List<Selected> all = read(requirement, chosen);
-    Path target = target(all.getFirst().file());
-    VerifiedFile verified = generate(all, chosen, target, wheels(requirement));
-
-    format.write(
-        synced(requirement).isPresent()
-            ? verified.replacing(ProjectFiles.start(target, (int) Table.LOCK_LIMIT))
-            : verified,
-        target);
-    report(target, verified, "");
+    report(
+        generate().write(requirements.getFirst(), stored -> selection.over(stored, requirements)),
+        "");
     return ExitCode.OK;
   }
 
-  /// Every file is looked at, whatever is wrong with those before it.
-  private void checkAll() {
+  /// Checks every file, and reports the problems of all at once.
+  private void checkAll() throws InterruptedException {
     List<Path> inputs = requirements.stream().map(OutputFormat::inputOf).distinct().toList();
     refuseIf(
         inputs.size() > 1 && output.isPresent(),
@@ -169,13 +136,13 @@ public final class GenerateCommand extends ProgramCommand {
         "leave it out");
     Path usual = Owners.settings(inputs.getFirst()).forInput(inputs.getFirst()).output();
     // A pylock.toml is of no use without the wheels that it names by their paths.
-    boolean unseen =
+    boolean withoutWheels =
         wheels.isEmpty() && format == OutputFormat.REQUIREMENTS && Files.notExists(usual);
     refuseIf(
-        unseen && quorum.isPresent(),
+        withoutWheels && quorum.isPresent(),
         "--quorum needs the wheels, and there are none in " + usual,
         "name their folder with -w");
-    if (unseen) {
+    if (withoutWheels) {
       listener.on(
           new Event.Warning(
               "hashes are not checked: there are no wheels in "
@@ -185,7 +152,14 @@ public final class GenerateCommand extends ProgramCommand {
     List<Problem> problems = new ArrayList<>();
     for (Path input : inputs) {
       try {
-        check(input, unseen);
+        report(
+            generate()
+                .check(
+                    input,
+                    stored -> selection.over(stored, requirements),
+                    withoutWheels,
+                    command(input)),
+            withoutWheels ? "up to date, hashes not checked: " : "up to date: ");
       } catch (AsamanException e) {
         problems.add(e.problem());
       }
@@ -193,120 +167,22 @@ public final class GenerateCommand extends ProgramCommand {
     AsamanException.throwIfAny(problems);
   }
 
-  private void check(Path requirement, boolean unseen) {
-    Selection chosen =
-        selection.over(
-            synced(requirement).orElseGet(() -> VerifiedNotes.selection(place(requirement))),
-            requirements);
-    List<Selected> all = read(requirement, chosen);
-    Path target = target(all.getFirst().file());
-    VerifiedFileCheck there = new VerifiedFileCheck(target, format, command(requirement));
-    Owners.require(target, requirement);
-    VerifiedFile expected =
-        generate(all, chosen, target, unseen ? there.listedWheels() : wheels(requirement));
-    there.check(expected);
-
-    report(target, expected, unseen ? "up to date, hashes not checked: " : "up to date: ");
-  }
-
-  /// A requirements file as one Python selects from it.
-  private record Selected(RequirementsFile file, Supplier<Map<String, String>> markers) {}
-
-  private List<Selected> read(Path requirement, Selection chosen) {
-    SyncProject.requireUsableLock(requirement, console.environment());
-    List<Selected> all = new ArrayList<>();
-    for (Supplier<Map<String, String>> markers : pythons(requirement)) {
-      List<Problem> problems = new ArrayList<>();
-      InputReader.Input input =
-          new InputReader(console.environment(), markers, chosen)
-              .readWithOmissions(requirement, problems);
-      AsamanException.throwIfAny(problems);
-      input.omissions().notes(requirement).forEach(text -> listener.on(new Event.Note(text)));
-      all.add(new Selected(input.file(), markers));
-    }
-    return all;
-  }
-
-  /// An interpreter is started only if a marker must be decided.
-  private List<Supplier<Map<String, String>>> pythons(Path requirement) {
-    Lazy<Interpreter> here =
-        new Lazy<>(() ->
-            Interpreter.probe(python.orElse(BuildRequest.DEFAULT_PYTHON), console.environment()));
-    InputFiles.Lock beside =
-        new InputFiles(console.environment(), Selection.TO_BUILD).lockOf(requirement);
-    return python.isPresent() || beside.hermetic().isEmpty()
-        ? List.of(() -> here.get().markers())
-        : beside.content().get().orElseThrow().all().stream()
-            .<Supplier<Map<String, String>>>map(
-                lock -> new Lazy<>(() -> lock.interpreter().markers(here)))
-            .toList();
-  }
-
-  /// What `asaman sync` chose for this file.
-  private static Optional<Selection> synced(Path requirement) {
-    return Optional.of(PackageChoice.of(requirement))
-        .filter(PackageChoice::synced)
-        .map(PackageChoice::selection);
-  }
-
-  private WheelFolder wheels(Path requirement) {
-    wheels
-        .filter(Files::notExists)
-        .ifPresent(folder -> {
-          throw AsamanException.badFile(folder, "not found", "name the folder of your wheels");
-        });
-    return WheelFolder.in(
-        wheels.orElseGet(() -> Owners.settings(requirement).forInput(requirement).output()),
-        requirement,
-        VerifiedNotes.noted(List.of(OutputFormat.REQUIREMENTS.beside(requirement))));
-  }
-
-  private VerifiedFile generate(
-      List<Selected> all, Selection chosen, Path target, WheelFolder known) {
-    Set<ProjectName> skipped = CommonOptions.projects(skip);
-    skipped.stream()
-        .filter(name ->
-            all.stream()
-                .flatMap(one -> one.file().lines().stream())
-                .noneMatch(line -> line.target().name().filter(name::equals).isPresent()))
-        .forEach(name ->
-            listener.on(new Event.Warning("--skip " + name + ": no line has this project")));
-    List<VerifiedFile> files = new ArrayList<>();
-    for (Selected one : all) {
-      files.add(
-          new Generator(known, skipped, one.markers(), listener).generate(one.file(), target));
-      new RecordCheck(one.file(), console.environment(), one.markers(), listener)
-          .require(files.getLast(), quorum.map(count -> builders(one.file().path(), count)));
-    }
-    return VerifiedFile.join(files, index -> all.get(index).markers().get(), chosen);
-  }
-
-  private Witnesses builders(Path requirement, int count) {
-    TrustConfig trust =
-        Owners.settings(requirement)
-            .trust()
-            .orElseThrow(() ->
-                CommonOptions.usage(
-                    "--quorum needs builders that you trust", "name them in [tool.asaman.trust]"));
-    refuseIf(
-        count < 1 || count > trust.builders().size(),
-        "--quorum "
-            + count
-            + " cannot be met: you trust "
-            + Wording.count(trust.builders().size(), "builder"),
-        "add others to [tool.asaman.trust]; a build here does not count");
-    return new Witnesses(
-        trust.withQuorum(count),
-        Result.MATCH,
-        PackageIndex.withoutIndex(
-            Path.of(python.orElse(BuildRequest.DEFAULT_PYTHON)), console.environment()),
-        _ -> {},
+  private Generate generate() {
+    return new Generate(
+        format,
+        output,
+        wheels,
+        CommonOptions.projects(skip),
+        python,
+        quorum,
+        console.environment(),
         listener);
   }
 
-  private void report(Path target, VerifiedFile file, String how) {
+  private void report(Generate.Generated generated, String how) {
+    VerifiedFile file = generated.content();
     console.line(
-        target
+        generated.path()
             + (": " + how + file.lines().size())
             + (file.lines().size() == 1 ? " requirement, " : " requirements, ")
             + (file.hashes() + (file.hashes() == 1 ? " wheel" : " wheels"))
@@ -332,26 +208,5 @@ public final class GenerateCommand extends ProgramCommand {
         .flatMap(words -> words)
         .map(ShellWords::quote)
         .collect(Collectors.joining(" "));
-  }
-
-  private Path place(Path requirement) {
-    return output.orElseGet(() -> format.beside(requirement));
-  }
-
-  /// The file that is made of what was read.
-  private Path target(RequirementsFile file) {
-    Path target = place(file.path());
-    String name = String.valueOf(target.getFileName());
-    // Installers know such a file by its name alone.
-    refuseIf(
-        format == OutputFormat.PYLOCK && !OutputFormat.PYLOCK_NAME.matcher(name).matches(),
-        "'" + name + "' is not the name of a pylock.toml",
-        "name it pylock.toml or pylock.NAME.toml");
-    Path absolute = target.toAbsolutePath().normalize();
-    refuseIf(
-        file.files().stream().anyMatch(f -> f.toAbsolutePath().normalize().equals(absolute)),
-        target + " is one of the files to be read",
-        "name another with -o");
-    return target;
   }
 }

@@ -7,8 +7,6 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 import org.asaman.apps.cli.terminal.ChangeText;
 import org.asaman.apps.cli.terminal.ExitCode;
-import org.asaman.apps.sync.Sync;
-import org.asaman.apps.sync.SyncChange;
 import org.asaman.engine.lockfile.BuildLock;
 import org.asaman.engine.lockfile.GraphFormat;
 import org.asaman.engine.lockfile.LockFile;
@@ -22,6 +20,10 @@ import org.asaman.engine.service.BuildService;
 import org.asaman.engine.system.Repair;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Wording;
+import org.asaman.sync.log.SyncChange;
+import org.asaman.sync.read.ProjectReader;
+import org.asaman.sync.read.SettingsUpdate;
+import org.asaman.sync.write.SettingsWriter;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -123,8 +125,12 @@ public final class LockCommand extends ProgramCommand {
             (service, progress) -> {
               BuildService.Locked made = service.lock(withStatedPython(request), choice, progress);
               if (request.packages().stated().isPresent()) {
-                new Sync(service, progress, changes::add, common.quiet)
-                    .record(request, made.lock());
+                SettingsUpdate update =
+                    ProjectReader.settingsFor(
+                        request, made.lock(), service.planner(request, _ -> {}));
+                if (!update.edits().isEmpty()) {
+                  changes.add(SettingsWriter.save(update.file(), update.edits()));
+                }
               }
               return made;
             });

@@ -6,8 +6,8 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
-import org.asaman.apps.sync.SyncProject;
 import org.asaman.formats.project.ProjectFiles;
+import org.asaman.sync.read.ProjectFinder;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -58,7 +58,7 @@ final class OneRequirement {
 
   /// The file of the current folder.
   private static Optional<Path> usual() {
-    return SyncProject.onlyInput()
+    return ProjectFinder.onlyInput()
         .or(() -> ProjectFiles.preferred(Path.of("")))
         .or(() -> ProjectFiles.otherLock(Path.of("")));
   }

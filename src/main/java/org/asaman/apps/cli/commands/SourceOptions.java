@@ -10,7 +10,6 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.asaman.apps.cli.terminal.Help;
-import org.asaman.apps.sync.SyncProject;
 import org.asaman.engine.request.BuildDeps;
 import org.asaman.engine.store.NamedFiles;
 import org.asaman.engine.store.Owners;
@@ -18,6 +17,7 @@ import org.asaman.formats.config.Config;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.project.ProjectFiles;
 import org.asaman.formats.requirements.PipedInput;
+import org.asaman.sync.read.ProjectFinder;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -129,7 +129,9 @@ public final class SourceOptions {
     int named = Stream.of(targets, requirements, sources, directories).mapToInt(List::size).sum();
     Path file =
         named == 0 && !project
-            ? SyncProject.onlyInput().or(() -> ProjectFiles.preferred(Path.of(""))).orElse(first())
+            ? ProjectFinder.onlyInput()
+                .or(() -> ProjectFiles.preferred(Path.of("")))
+                .orElse(first())
             : first();
     Config settings = Owners.settings(file);
     return (named > 1 ? settings : settings.forInput(file)).options();
@@ -151,7 +153,7 @@ public final class SourceOptions {
     if (Stream.of(requirements, sources, directories, projects).allMatch(List::isEmpty)) {
       Optional<Path> here = Optional.of(Path.of(".")).filter(SourceOptions::isProject);
       Path folder = Path.of("");
-      Optional<Path> file = SyncProject.onlyInput().or(() -> ProjectFiles.preferred(folder));
+      Optional<Path> file = ProjectFinder.onlyInput().or(() -> ProjectFiles.preferred(folder));
       add(
           (project ? here.or(() -> file) : file.or(() -> here))
               .or(() -> ProjectFiles.otherLock(folder))

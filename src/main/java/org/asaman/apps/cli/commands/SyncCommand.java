@@ -15,21 +15,23 @@ import org.asaman.apps.cli.terminal.ChangeText;
 import org.asaman.apps.cli.terminal.ExitCode;
 import org.asaman.apps.cli.terminal.Help;
 import org.asaman.apps.cli.terminal.Progress;
-import org.asaman.apps.sync.Sync;
-import org.asaman.apps.sync.SyncChange;
-import org.asaman.apps.sync.SyncPreview;
-import org.asaman.apps.sync.SyncProject;
-import org.asaman.apps.sync.SyncRequest;
-import org.asaman.apps.sync.WheelSupply;
 import org.asaman.engine.event.Event;
 import org.asaman.engine.index.IndexOptions;
 import org.asaman.engine.index.Lazy;
+import org.asaman.engine.lockfile.LockKind;
 import org.asaman.engine.request.BuildDeps;
 import org.asaman.engine.request.OutputLayout;
 import org.asaman.formats.otherlocks.InstallPart;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.requirements.ShellWords;
+import org.asaman.sync.Sync;
+import org.asaman.sync.SyncPreview;
+import org.asaman.sync.log.SyncChange;
+import org.asaman.sync.read.ProjectFinder;
+import org.asaman.sync.read.ProjectLayout;
+import org.asaman.sync.read.SyncRequest;
+import org.asaman.sync.read.WheelSources;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -70,10 +72,10 @@ public final class SyncCommand extends ProgramCommand {
 
   @Option(
       names = "--wheels-from",
-      paramLabel = "PLACE",
+      paramLabel = "WHEELHOUSE",
       description =
           "Fetch missing wheels from this index, folder or address, by the hashes in the verified file. May be repeated.")
-  List<String> places = List.of();
+  List<String> wheelhouses = List.of();
 
   @Option(names = "--no-build", description = "Fail instead of building a wheel.")
   boolean noBuild;
@@ -124,9 +126,9 @@ public final class SyncCommand extends ProgramCommand {
   @Mixin CommonOptions common = new CommonOptions();
   @Mixin RemoteOptions remote = new RemoteOptions();
 
-  private final Supplier<SyncProject> project = new Lazy<>(this::find);
+  private final Supplier<ProjectLayout> project = new Lazy<>(this::find);
 
-  /// The output folder comes from [SyncProject#output].
+  /// The output folder comes from [ProjectLayout#output].
   @Override
   public List<String> defaults() {
     return project.get().settings().options().stream()
@@ -164,11 +166,14 @@ public final class SyncCommand extends ProgramCommand {
           engine(
               common,
               (service, progress) ->
-                  new Sync(service, event -> show(event, progress), changes::add, common.quiet)
-                      .run(
-                          project.get(),
-                          spec.commandLine().getParseResult().originalArgs(),
-                          this::request));
+                  new Sync(
+                          service,
+                          event -> show(event, progress),
+                          changes::add,
+                          common.quiet,
+                          this::request,
+                          commandLine())
+                      .run(project.get(), spec.commandLine().getParseResult().originalArgs()));
     } finally {
       if (!common.quiet) {
         ChangeText.of(changes, !summary.isEmpty()).forEach(console::sentence);
@@ -189,54 +194,59 @@ public final class SyncCommand extends ProgramCommand {
     return new InstallPart(noDev, noProject, Set.copyOf(CommonOptions.projects(members)));
   }
 
-  private SyncProject find() {
+  private ProjectLayout find() {
     upgrade.moveFilesTo(named);
     Path given = named.isEmpty() ? Path.of("") : named.file().normalize();
     if (Files.isDirectory(given)) {
-      return SyncProject.find(given);
+      return ProjectFinder.find(given);
     }
     refuseIf(
         !Files.isRegularFile(given) || given.endsWith("pyproject.toml"),
         "'" + given + "' is no lock or requirements file",
         "name one");
-    return SyncProject.of(given);
+    return ProjectLayout.of(given);
   }
 
-  private SyncRequest request(SyncProject source) {
-    SourceOptions what = new SourceOptions();
-    what.requirements = List.of(source.input());
-    what.toolchain = toolchain;
-    what.packages = packages;
-    packages.stored = Optional.of(source.stored());
+  private SyncRequest request(ProjectLayout layout) {
+    SourceOptions sources = new SourceOptions();
+    sources.requirements = List.of(layout.input());
+    sources.toolchain = toolchain;
+    sources.packages = packages;
+    packages.stored = Optional.of(layout.storedChoice());
     return new SyncRequest(
-            source,
-            common.request(
-                what,
-                output.orElseGet(source::output),
-                false,
-                OutputLayout.WHEELS,
-                repair.repair(),
-                remote.choice(console.environment())),
-            upgrade.choice(buildDeps, List.of(), List.of()),
-            locked ? SyncRequest.Mode.LOCKED : fix ? SyncRequest.Mode.FIX : SyncRequest.Mode.USUAL,
-            noInstall ? Optional.empty() : Optional.of(part()),
-            Stream.concat(
-                    Stream.of("asaman"),
-                    spec.commandLine().getParseResult().originalArgs().stream()
-                        .filter(word -> !defaults().contains(word))
-                        .map(word -> ShellWords.quote(word.replaceFirst("://[^/]*@", "://LOGIN@"))))
-                .toList())
-        .with(new WheelSupply(places.stream().map(SyncCommand::place).toList(), !noBuild));
+        layout,
+        common.request(
+            sources,
+            output.orElseGet(layout::output),
+            false,
+            OutputLayout.WHEELS,
+            repair.repair(),
+            remote.choice(console.environment())),
+        upgrade.choice(buildDeps, List.of(), List.of()),
+        LockKind.PLAIN,
+        locked ? SyncRequest.Mode.LOCKED : fix ? SyncRequest.Mode.FIX : SyncRequest.Mode.DEFAULT,
+        noInstall ? Optional.empty() : Optional.of(part()),
+        new WheelSources(wheelhouses.stream().map(SyncCommand::wheelhouse).toList(), !noBuild));
   }
 
-  private static URI place(String text) {
+  /// The command as the user typed it, without logins.
+  private List<String> commandLine() {
+    return Stream.concat(
+            Stream.of("asaman"),
+            spec.commandLine().getParseResult().originalArgs().stream()
+                .filter(word -> !defaults().contains(word))
+                .map(word -> ShellWords.quote(word.replaceFirst("://[^/]*@", "://LOGIN@"))))
+        .toList();
+  }
+
+  private static URI wheelhouse(String text) {
     try {
-      URI place = IndexOptions.location(text);
+      URI address = IndexOptions.location(text);
       refuseIf(
-          place.getRawQuery() != null,
+          address.getRawQuery() != null,
           "--wheels-from takes no address with a query",
           "put a login into your netrc file");
-      return place;
+      return address;
     } catch (IllegalArgumentException e) {
       throw new AsamanException(
           new Problem.Usage(
@@ -245,7 +255,7 @@ public final class SyncCommand extends ProgramCommand {
     }
   }
 
-  /// The list of changes names each package, and new wheels do not lie in their place yet.
+  /// Hides the line of each finished wheel, as the list of changes names them at the end.
   private void show(Event event, Progress progress) {
     switch (event) {
       case Event.Finished done

@@ -20,11 +20,8 @@ import org.asaman.apps.cli.terminal.Help;
 import org.asaman.apps.cli.terminal.Progress;
 import org.asaman.apps.cli.terminal.ResultFiles;
 import org.asaman.apps.cli.terminal.Version;
-import org.asaman.apps.generate.VerifiedNotes;
 import org.asaman.apps.report.Report;
 import org.asaman.apps.report.WayForward;
-import org.asaman.apps.sync.FolderProof;
-import org.asaman.apps.sync.SyncedFolder;
 import org.asaman.engine.event.Event;
 import org.asaman.engine.index.Lazy;
 import org.asaman.engine.output.WheelFolder;
@@ -41,9 +38,11 @@ import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.project.ProjectFiles;
 import org.asaman.formats.project.RealPath;
 import org.asaman.formats.requirements.PipedInput;
+import org.asaman.formats.requirements.ShellWords;
 import org.asaman.proof.evidence.EvidenceFolder;
 import org.asaman.proof.input.Baseline;
 import org.asaman.proof.input.HostedWheels;
+import org.asaman.proof.input.SyncedResults;
 import org.asaman.proof.input.VerifyTargets;
 import org.asaman.proof.model.VerificationResult;
 import org.asaman.proof.policy.Policy;
@@ -55,6 +54,10 @@ import org.asaman.proof.verify.RebuildMode;
 import org.asaman.proof.verify.SignedResults;
 import org.asaman.proof.verify.Verifier;
 import org.asaman.proof.verify.VerifyOptions;
+import org.asaman.sync.read.ProjectFinder;
+import org.asaman.sync.verified.VerifiedNotes;
+import org.asaman.sync.verify.SyncedFolder;
+import org.asaman.sync.verify.VerifyWheels;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -379,16 +382,23 @@ public class VerifyCommand extends ProgramCommand {
               if (ours.isPresent()) {
                 return verifier.compare(named.environments.getFirst(), ours.get());
               }
-              for (SyncedFolder folder : generated()) {
-                new FolderProof(folder, service, named, !noRebuild && !quick, progress)
-                    .addTargets(options.request(), baseline);
+              if (targets.isEmpty()) {
+                ProjectFinder.withTables(Path.of("")).stream()
+                    .findFirst()
+                    .ifPresent(layout ->
+                        progress.on(
+                            new Event.Note(
+                                "this checks the published wheels; to check your own, run asaman verify "
+                                    + ShellWords.quote(layout.output()))));
               }
-              Verification done = projects.decide(verifier.verify(named));
+              SyncedResults synced =
+                  new VerifyWheels(service, options, baseline, progress).run(generated(), named);
+              Verification done = projects.decide(verifier.verify(named, synced));
               finish(
                   service,
                   progress,
                   done,
-                  new SignedResults(done.results(), named.ownWheels(), service.store()),
+                  new SignedResults(done.results(), named.ownWheels(synced), service.store()),
                   key);
               return done;
             });

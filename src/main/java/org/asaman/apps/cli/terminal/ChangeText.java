@@ -10,14 +10,14 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.asaman.apps.sync.SyncChange;
-import org.asaman.apps.sync.SyncPreview;
 import org.asaman.engine.lockfile.LockChanges;
 import org.asaman.formats.problem.Wording;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.toml.TomlEdit;
 import org.asaman.formats.wheel.WheelName;
+import org.asaman.sync.SyncPreview;
+import org.asaman.sync.log.SyncChange;
 
 /// Lists changes as uv does.
 public final class ChangeText {

@@ -11,7 +11,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.asaman.apps.generate.OutputFormat;
 import org.asaman.engine.installer.Installer;
 import org.asaman.engine.output.BuildResult;
 import org.asaman.engine.process.OperatingSystem;
@@ -25,6 +24,7 @@ import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.ShellWords;
 import org.asaman.formats.requirements.Target;
 import org.asaman.formats.wheel.WheelName;
+import org.asaman.sync.verified.OutputFormat;
 
 /// The commands that install the wheels of a run with the project's tool, in place of any published
 /// ones.

@@ -1,0 +1,188 @@
+package org.asaman.sync;
+
+import static org.asaman.formats.problem.AsamanException.refuseIf;
+
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.asaman.engine.event.Event;
+import org.asaman.engine.event.Listener;
+import org.asaman.engine.index.Lazy;
+import org.asaman.engine.installer.InstallerReader;
+import org.asaman.engine.lockfile.LockKind;
+import org.asaman.engine.lockfile.LockedInterpreter;
+import org.asaman.engine.output.RunMemory;
+import org.asaman.engine.plan.Planner;
+import org.asaman.engine.platform.Platform;
+import org.asaman.engine.platform.PythonTarget;
+import org.asaman.engine.service.BuildService;
+import org.asaman.engine.store.FolderLock;
+import org.asaman.formats.problem.Wording;
+import org.asaman.sync.build.FetchStep;
+import org.asaman.sync.build.SyncBuilder;
+import org.asaman.sync.install.InstallStep;
+import org.asaman.sync.install.InstallTarget;
+import org.asaman.sync.install.ProjectEnvironment;
+import org.asaman.sync.install.ProjectTool;
+import org.asaman.sync.install.WantedWheels;
+import org.asaman.sync.log.SyncChange;
+import org.asaman.sync.log.SyncLog;
+import org.asaman.sync.plan.PlanCheck;
+import org.asaman.sync.plan.SyncPlan;
+import org.asaman.sync.read.ProjectLayout;
+import org.asaman.sync.read.ProjectReader;
+import org.asaman.sync.read.SyncRequest;
+import org.asaman.sync.read.SyncTarget;
+import org.asaman.sync.read.WheelFile;
+import org.asaman.sync.render.GeneratedFiles;
+import org.asaman.sync.write.WriteStep;
+
+/// `asaman sync`: from the application's lock to an environment of the project's own wheels.
+///
+/// Each step does only what is left to do, so the next run finishes one that was stopped.
+///
+/// @param changes receives each change of a file or of the environment
+/// @param requests applies the command's options to a project
+/// @param command the command line, for hints that add an option to it
+public record Sync(
+    BuildService engine,
+    Listener listener,
+    Consumer<SyncChange> changes,
+    boolean quiet,
+    Function<ProjectLayout, SyncRequest> requests,
+    List<String> command) {
+  /// A whole sync: read, plan, build, render, write and install. It returns the summary line.
+  private String sync(ProjectLayout layout, SyncLog log) throws InterruptedException {
+    SyncPlan plan = plan(layout, log);
+    Optional<InstallTarget> target = InstallTarget.of(plan, engine, log);
+
+    plan =
+        new SyncBuilder(engine, log, command)
+            .build(plan, settings -> plan(new ProjectLayout(layout.input(), settings), log));
+    new WriteStep(engine, log).run(plan, GeneratedFiles.render(plan).verified());
+    String installed =
+        target.isEmpty()
+            ? ""
+            : new InstallStep(engine.planner(plan.project().files(), log), plan, target.get(), log)
+                .run()
+                .summary();
+
+    if (!plan.request().upgrade().isUpgrade()) {
+      log.remember(summary(plan, _ -> WheelFile.Origin.KEPT) + installed);
+    }
+    return summary(
+            plan,
+            wheel ->
+                wheel.origin() == WheelFile.Origin.CACHED && log.wasBuilt(wheel.release())
+                    ? WheelFile.Origin.BUILT
+                    : wheel.origin())
+        + installed;
+  }
+
+  /// Syncs a project, unless no file has changed since the last run. It returns the summary line.
+  ///
+  /// @param arguments the whole command line, with the defaults of the settings
+  public String run(ProjectLayout layout, List<String> arguments) throws InterruptedException {
+    listener.on(new Event.Stage("reading " + layout.input()));
+    RunMemory memory = memory(layout, arguments);
+    Optional<String> summary = memory.find(Optional::of);
+    if (summary.isPresent()) {
+      return summary.get();
+    }
+    try (FolderLock _ =
+        FolderLock.await(
+            layout.root(),
+            () -> listener.on(new Event.Note("waiting for another run in this project")))) {
+      // The other run may have changed the settings.
+      return sync(ProjectLayout.of(layout.input()), new SyncLog(memory, listener, changes, quiet));
+    }
+  }
+
+  /// Reads and plans the project, and fetches what its wheelhouses have.
+  private SyncPlan plan(ProjectLayout layout, SyncLog log) throws InterruptedException {
+    SyncRequest request = requests.apply(layout);
+    log.memory().watch(request.output());
+    SyncPlan plan = plan(request, engine, log);
+    // A build tool in a folder of the project can change without any file that the reader has seen.
+    for (SyncTarget target : plan.project().targets()) {
+      target.status().stream()
+          .flatMap(status -> status.lock().requirements().keySet().stream())
+          .flatMap(
+              tool -> Stream.ofNullable(target.input().installer().elsewhere().get(tool.name())))
+          .forEach(source -> source.folder().ifPresent(log.memory()::watch));
+    }
+    plan = new FetchStep(plan, engine.planner(plan.project().files(), log)).run();
+    refuseIf(
+        plan.request().kind().hermetic()
+            && !Platform.BUILDER.isThisMachine()
+            && (plan.project().needsNewLock() || !plan.hasAllWheels()),
+        Platform.NOT_HERE,
+        WantedWheels.elsewhere(request.installer()));
+    return plan;
+  }
+
+  /// Reads and plans a project, and throws if `--locked` or `--no-build` forbids the plan.
+  static SyncPlan plan(SyncRequest request, BuildService engine, Listener listener)
+      throws InterruptedException {
+    Planner planner = engine.planner(request.build(), listener);
+    SyncPlan plan =
+        SyncPlan.of(
+            ProjectReader.read(
+                request,
+                planner,
+                new Lazy<>(() -> ProjectEnvironment.find(request, planner.host()).place())));
+    PlanCheck.requireAllowed(plan);
+    return plan;
+  }
+
+  /// The shortcut's key has what no file of the project says: the options and the variables.
+  private RunMemory memory(ProjectLayout layout, List<String> arguments) {
+    // Variables and files outside the project can change the installer's settings. Any Python will
+    // do to read them.
+    Map<String, String> markers =
+        LockedInterpreter.hermetic(new PythonTarget("3.99", Platform.BUILDER)).linuxMarkers();
+    String installer =
+        InstallerReader.beside(layout.input(), engine.environment(), markers).state();
+    return new RunMemory(
+        engine.store(),
+        List.of(
+            engine.program(),
+            arguments,
+            layout.input(),
+            layout.output(),
+            ProjectTool.state(layout.root(), engine.environment()),
+            installer),
+        listener);
+  }
+
+  private static String summary(SyncPlan plan, Function<WheelFile, WheelFile.Origin> origin) {
+    List<WheelFile> wheels = plan.files();
+    String counts =
+        wheels.stream()
+            .collect(Collectors.groupingBy(origin, TreeMap::new, Collectors.counting()))
+            .entrySet()
+            .stream()
+            .map(entry -> entry.getValue() + " " + entry.getKey().name().toLowerCase(Locale.ROOT))
+            .collect(Collectors.joining(", "));
+    String published =
+        wheels.stream()
+            .filter(wheel -> !wheel.isOwn())
+            .map(wheel -> wheel.name().name().value())
+            .distinct()
+            .sorted()
+            .collect(Collectors.joining(", "));
+    LockKind kind = plan.request().kind();
+    return Wording.count(wheels.size(), "wheel")
+        + " for Python "
+        + String.join(", ", kind.minors())
+        + Platform.on(kind.platforms())
+        + (counts.isEmpty() ? "" : ": " + counts)
+        + (published.isEmpty() ? "" : " (as published: " + published + ")");
+  }
+}

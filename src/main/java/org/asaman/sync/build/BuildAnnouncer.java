@@ -1,0 +1,147 @@
+package org.asaman.sync.build;
+
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Collectors;
+import org.asaman.engine.event.Event;
+import org.asaman.engine.event.Listener;
+import org.asaman.engine.process.Parallel;
+import org.asaman.engine.run.Outcome;
+import org.asaman.engine.store.Resource;
+import org.asaman.engine.store.Store;
+import org.asaman.formats.config.OnlyBinary;
+import org.asaman.formats.digest.Digest;
+import org.asaman.formats.problem.Wording;
+import org.asaman.formats.requirements.ProjectName;
+import org.asaman.formats.requirements.Release;
+import org.asaman.sync.plan.PlannedWheel;
+import org.asaman.sync.plan.SyncPlan;
+import org.asaman.sync.read.WheelFile;
+
+/// Says what a run will do, and names its long compilations before they start.
+final class BuildAnnouncer implements Listener {
+  private static final Set<ProjectName> KNOWN_AS_LONG =
+      Resource.text(BuildAnnouncer.class, "long-builds.txt")
+          .lines()
+          .filter(line -> !line.startsWith("#"))
+          .map(ProjectName::of)
+          .collect(Collectors.toSet());
+
+  private final SyncPlan plan;
+  private final PublishedWheelFinder publishedWheels;
+  private final Store store;
+  private final Listener listener;
+  private final Set<ProjectName> announced = ConcurrentHashMap.newKeySet();
+
+  BuildAnnouncer(
+      SyncPlan plan, PublishedWheelFinder publishedWheels, Store store, Listener listener) {
+    this.plan = plan;
+    this.publishedWheels = publishedWheels;
+    this.store = store;
+    this.listener = listener;
+  }
+
+  /// Prints how many packages are kept, fetched and built, if any wheel is missing.
+  void announce() throws InterruptedException {
+    Map<String, PlannedWheel> packages = new TreeMap<>();
+    plan.wheels()
+        .forEach(wheel ->
+            packages.merge(
+                wheel.subject(), wheel, (first, second) -> first.isMissing() ? first : second));
+    if (packages.values().stream().noneMatch(PlannedWheel::isMissing)) {
+      return;
+    }
+    List<PlannedWheel> built =
+        packages.values().stream()
+            .filter(planned -> planned.action() == PlannedWheel.Action.BUILD)
+            .toList();
+    List<PlannedWheel> compiled =
+        Parallel.fetch(built, planned -> Optional.of(planned).filter(publishedWheels::compiles))
+            .stream()
+            .flatMap(Optional::stream)
+            .toList();
+    long published =
+        packages.values().stream()
+            .filter(planned -> planned.action() == PlannedWheel.Action.DOWNLOAD)
+            .count();
+    long fetched =
+        packages.values().stream()
+            .filter(planned ->
+                !planned.isMissing()
+                    && planned.wheel().orElseThrow().origin() != WheelFile.Origin.KEPT)
+            .count();
+    listener.on(
+        new Event.Overview(
+            "%s: keeping %d%s, building %d (%d compiled)%s"
+                .formatted(
+                    Wording.count(packages.size(), "package"),
+                    packages.size() - built.size() - published - fetched,
+                    fetched == 0 ? "" : ", fetched " + fetched,
+                    built.size(),
+                    compiled.size(),
+                    published == 0 ? "" : ", taking " + published + " as published")));
+    announceLong(
+        compiled.stream()
+            .filter(planned -> store.cached(finished(planned)).isEmpty())
+            .flatMap(planned -> planned.line().project().stream())
+            .filter(KNOWN_AS_LONG::contains)
+            .toList());
+  }
+
+  /// Records the long builds that a failed run has finished. The next run finds them in the cache,
+  /// and must not announce them.
+  void rememberFinished(List<Outcome> outcomes) {
+    Set<String> done =
+        outcomes.stream()
+            .filter(Outcome.Wheel.class::isInstance)
+            .map(outcome -> ((Outcome.Wheel) outcome).name())
+            .collect(Collectors.toSet());
+    plan.wheels(PlannedWheel.Action.BUILD).stream()
+        .filter(planned ->
+            planned
+                .line()
+                .project()
+                .filter(name -> announced.contains(name) && done.contains(name.value()))
+                .isPresent())
+        .forEach(planned -> store.cache(finished(planned), finished(planned)));
+  }
+
+  private static Digest finished(PlannedWheel wheel) {
+    return Digest.ofUtf8("long build 1\n" + wheel.subject() + "\n" + wheel.target().key());
+  }
+
+  /// Announces a build that the engine finds to be long when it starts.
+  @Override
+  public void on(Event event) {
+    if (event instanceof Event.LongBuild(Release release)) {
+      announceLong(List.of(release.name()));
+    }
+  }
+
+  private void announceLong(List<ProjectName> all) {
+    List<ProjectName> names = all.stream().filter(announced::add).toList();
+    if (names.isEmpty()) {
+      return;
+    }
+    // --locked cannot change the settings, so --only-binary would not help there.
+    List<String> option =
+        OnlyBinary.options(
+            names.stream()
+                .map(OnlyBinary::of)
+                .filter(name -> !plan.request().locked() && publishedWheels.fits(name))
+                .toList());
+    listener.on(
+        new Event.Note(
+            "compiling "
+                + names.stream().map(ProjectName::value).collect(Collectors.joining(", "))
+                + " may take minutes"
+                + (option.isEmpty()
+                    ? ""
+                    : "; to take published wheels instead, press Ctrl-C and add:")));
+    option.forEach(part -> listener.on(new Event.Detail(part)));
+  }
+}

@@ -1,0 +1,67 @@
+package org.asaman.sync.build;
+
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.asaman.engine.platform.Platform;
+import org.asaman.engine.platform.PythonTarget;
+import org.asaman.engine.run.Outcome;
+import org.asaman.engine.store.Store;
+import org.asaman.formats.buildrecord.BuildRecord;
+import org.asaman.formats.requirements.ProjectName;
+import org.asaman.formats.requirements.RequirementLine;
+import org.asaman.sync.plan.SyncPlan;
+import org.asaman.sync.read.WheelFile;
+
+/// The plan with the wheels that a run has built so far, and how each build ended.
+///
+/// @param failedOn the packages that have failed, each with the first platform on which it did.
+///   They are not built again for later targets
+public record BuildResults(
+    SyncPlan plan, List<Outcome> outcomes, Map<ProjectName, Platform> failedOn) {
+  public static BuildResults start(SyncPlan plan) {
+    return new BuildResults(plan, List.of(), Map.of());
+  }
+
+  public List<Outcome.Failed> failures() {
+    return Outcome.failures(outcomes);
+  }
+
+  boolean hasFailed(RequirementLine line) {
+    return line.project().filter(failedOn::containsKey).isPresent();
+  }
+
+  BuildResults with(SyncPlan newPlan) {
+    return new BuildResults(newPlan, outcomes, failedOn);
+  }
+
+  /// Adds what the engine returned for a target.
+  BuildResults with(PythonTarget target, List<Outcome> added, Store store) {
+    Map<ProjectName, Platform> failed = new HashMap<>(failedOn);
+    List<WheelFile> wheels = new ArrayList<>();
+    for (Outcome outcome : added) {
+      switch (outcome) {
+        case Outcome.Failed failure ->
+            failure.project().ifPresent(name -> failed.putIfAbsent(name, target.platform()));
+        case Outcome.Published wheel ->
+            wheels.add(
+                new WheelFile(
+                    wheel.file(), wheel.digest(), Optional.empty(), WheelFile.Origin.DOWNLOADED));
+        case Outcome.Wheel wheel ->
+            wheels.add(
+                new WheelFile(
+                    wheel.file(),
+                    wheel.digest(),
+                    Optional.of(BuildRecord.read(store.path(wheel.record()))),
+                    wheel.cached() ? WheelFile.Origin.CACHED : WheelFile.Origin.BUILT));
+      }
+    }
+    return new BuildResults(
+        plan.withBuilt(target, wheels),
+        Stream.concat(outcomes.stream(), added.stream()).toList(),
+        failed);
+  }
+}

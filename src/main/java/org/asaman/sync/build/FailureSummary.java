@@ -1,0 +1,106 @@
+package org.asaman.sync.build;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import org.asaman.engine.cross.BuildMethod;
+import org.asaman.engine.platform.Platform;
+import org.asaman.engine.run.Outcome;
+import org.asaman.formats.config.OnlyBinary;
+import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.BuildAdvice;
+import org.asaman.formats.problem.Printable;
+import org.asaman.formats.problem.Problem;
+import org.asaman.formats.problem.Wording;
+import org.asaman.formats.requirements.ProjectName;
+import org.asaman.sync.read.SyncRequest;
+
+/// The error of a failed sync: one line for each failure, and a suggested command.
+///
+/// @param failedOn the first platform on which each package failed
+record FailureSummary(
+    SyncRequest request,
+    List<String> commandLine,
+    PublishedWheelFinder publishedWheels,
+    Map<ProjectName, Platform> failedOn) {
+  private static final int LONGEST_CAUSE = 100;
+  private static final String FIX = "--fix";
+
+  AsamanException of(List<Outcome.Failed> all) {
+    Map<String, Outcome.Failed> failures = new TreeMap<>();
+    all.forEach(failed -> failures.putIfAbsent(failed.subject(), failed));
+    List<Problem> problems = all.stream().map(Outcome.Failed::problem).distinct().toList();
+    List<String> lines = new ArrayList<>();
+    Set<OnlyBinary> published = new TreeSet<>();
+    boolean fix = false;
+    boolean retry = false;
+    for (Outcome.Failed failed : failures.values()) {
+      Optional<BuildAdvice> advice =
+          FixSearch.adviceFor(failed).filter(_ -> request.mode() != SyncRequest.Mode.FIX);
+      Optional<OnlyBinary> unbuildable =
+          failed
+              .project()
+              .filter(_ -> advice.isEmpty() && isBuildProblem(failed.problem()))
+              .map(name ->
+                  BuildMethod.of(failedOn.getOrDefault(name, Platform.BUILDER)).onlyBinary(name))
+              .map(publishedWheels::widened)
+              .filter(publishedWheels::isBuilt);
+      Optional<OnlyBinary> taken = unbuildable.filter(publishedWheels::fits);
+      taken.ifPresent(published::add);
+      fix |= advice.isPresent();
+      retry |=
+          failed.problem().innermost() instanceof Problem.IndexFailed
+              || failed.problem().innermost() instanceof Problem.RemoteFailed;
+      lines.add(
+          failed.subject()
+              + ": "
+              + advice.map(BuildAdvice::reason).orElseGet(() -> cause(failed))
+              + (unbuildable.filter(publishedWheels::lacksWheel).isPresent()
+                  ? "; no published wheel fits"
+                  : ""));
+    }
+    List<String> command = new ArrayList<>(commandLine);
+    if (fix || !published.isEmpty()) {
+      command.removeAll(List.of("--locked", FIX));
+      List<String> added = new ArrayList<>(fix ? List.of(FIX) : List.of());
+      added.addAll(OnlyBinary.options(List.copyOf(published)));
+      command.addAll(command.contains("--") ? command.indexOf("--") : command.size(), added);
+    }
+
+    return new AsamanException(
+        new Problem.Unfinished(
+            problems, lines, fix || retry || !published.isEmpty() ? command : List.of()));
+  }
+
+  /// Whether taking the published wheel is a sound way to avoid a problem. It never is after a
+  /// wrong hash or a refused pin.
+  private static boolean isBuildProblem(Problem problem) {
+    return switch (problem.innermost()) {
+      case Problem.BuildFailed _ -> true;
+      // Only the package's own sdist is reported with its line, and not a missing build tool.
+      case Problem.NotFound _ -> problem instanceof Problem.Located;
+      // An example is a crate whose repository cannot be reached.
+      case Problem.BadFile _ -> problem instanceof Problem.ForBuild;
+      case Problem.Unresolved tools -> !tools.unreached();
+      default -> false;
+    };
+  }
+
+  private static String cause(Outcome.Failed failed) {
+    Problem problem = failed.problem().innermost();
+    String text =
+        switch (problem) {
+          case Problem.BuildFailed build when build.lines().isEmpty() -> build.what();
+          case Problem.BuildFailed build when build.hint().isEmpty() ->
+              build.what() + ": " + build.lines().getLast().strip();
+          case Problem.BuildFailed build -> build.hint().replaceFirst("(?s)[;\n].*", "");
+          case Problem.NotFound missing when missing.ofSdist() -> "no " + Problem.NotFound.SDIST;
+          default -> Wording.oneLine(problem).replaceFirst("; .*", "");
+        };
+    return Printable.cut(text.replace(failed.subject() + ": ", ""), LONGEST_CAUSE);
+  }
+}

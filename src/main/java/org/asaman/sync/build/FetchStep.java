@@ -1,0 +1,171 @@
+package org.asaman.sync.build;
+
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import org.asaman.engine.event.Event;
+import org.asaman.engine.event.Listener;
+import org.asaman.engine.index.DistributionFile;
+import org.asaman.engine.index.Lazy;
+import org.asaman.engine.index.Wheelhouse;
+import org.asaman.engine.plan.Indexes;
+import org.asaman.engine.plan.Planner;
+import org.asaman.engine.process.Parallel;
+import org.asaman.engine.process.ValueOrProblem;
+import org.asaman.engine.store.Store;
+import org.asaman.formats.digest.Digest;
+import org.asaman.formats.problem.Wording;
+import org.asaman.sync.plan.PlanCheck;
+import org.asaman.sync.plan.PlannedWheel;
+import org.asaman.sync.plan.SyncPlan;
+import org.asaman.sync.read.SyncRequest;
+import org.asaman.sync.read.WheelFile;
+
+/// Downloads the missing wheels that the verified file lists from the wheelhouses, into the cache.
+/// That needs no build record, compiler or sandbox.
+public final class FetchStep {
+  private final SyncPlan plan;
+  private final Store store;
+  private final Listener listener;
+  private final Lazy<Indexes> indexes;
+  private final List<Wheelhouse> wheelhouses;
+
+  public FetchStep(SyncPlan plan, Planner planner) {
+    this.plan = plan;
+    this.store = planner.host().store();
+    this.listener = planner.listener();
+    this.indexes = new Lazy<>(() -> plan.project().indexes(planner));
+    this.wheelhouses =
+        plan.request().sources().wheelhouses().stream()
+            .map(address ->
+                new Wheelhouse(
+                    address,
+                    () -> indexes.get().configuration().get(),
+                    planner.host().environment(),
+                    store,
+                    listener))
+            .toList();
+  }
+
+  /// Why a wheelhouse did not supply a wheel.
+  private record Miss(Wheelhouse wheelhouse, Wheelhouse.Miss cause) {}
+
+  private record Download(PlannedWheel planned, Optional<WheelFile> wheel, List<Miss> misses) {}
+
+  /// Returns the plan with the fetched wheels. With `--no-build`, it throws if any still needs a
+  /// build.
+  public SyncPlan run() throws InterruptedException {
+    SyncRequest request = plan.request();
+    if (wheelhouses.isEmpty() && request.sources().mayBuild()) {
+      return plan;
+    }
+    Map<Wheelhouse.Wanted, PlannedWheel> wanted = new LinkedHashMap<>();
+    plan.wheels()
+        .forEach(
+            planned -> plan.fetchable(planned).forEach(file -> wanted.putIfAbsent(file, planned)));
+    listener.on(new Event.Stage("fetching wheels"));
+    List<Download> downloads =
+        Parallel.fetch(
+            List.copyOf(wanted.entrySet()), entry -> fetch(entry.getValue(), entry.getKey()));
+    SyncPlan fetched =
+        plan.withFetched(
+            downloads.stream().flatMap(download -> download.wheel().stream()).toList(), _ -> true);
+
+    List<String> toBuild = fetched.subjects(PlannedWheel.Action.BUILD);
+    List<String> reasons =
+        reasons(
+            downloads.stream()
+                .filter(download -> toBuild.contains(download.planned().subject()))
+                .toList());
+    List<String> unlisted = new ArrayList<>(toBuild);
+    unlisted.removeAll(wanted.values().stream().map(PlannedWheel::subject).toList());
+    List<String> details = new ArrayList<>(reasons);
+    if (!unlisted.isEmpty() && !wheelhouses.isEmpty()) {
+      details.add(
+          Wording.some(unlisted, PlanCheck.MOST_NAMED)
+              + ": "
+              + request.verifiedFile()
+              + " has no hash for the present lock and settings");
+    }
+    PlanCheck.requireMayBuild(request, toBuild, details);
+    reasons.forEach(reason -> listener.on(new Event.Note("building " + reason)));
+    return fetched;
+  }
+
+  private Download fetch(PlannedWheel planned, Wheelhouse.Wanted wanted)
+      throws InterruptedException {
+    List<Miss> misses = new ArrayList<>();
+    for (Wheelhouse wheelhouse : wheelhouses) {
+      switch (wheelhouse.fetch(wanted)) {
+        case Wheelhouse.Miss cause -> misses.add(new Miss(wheelhouse, cause));
+        case Wheelhouse.Found(String fileName, Digest content) -> {
+          WheelFile wheel = WheelFile.inCache(store, fileName, content, WheelFile.Origin.FETCHED);
+          // Without a note, the wheelhouse chose the file name, and with it the Pythons that
+          // install the wheel.
+          if (wanted.fileName().isPresent() || wheel.hasOriginalTags()) {
+            return new Download(planned, Optional.of(wheel), List.of());
+          }
+          misses.add(new Miss(wheelhouse, Wheelhouse.Miss.ABSENT));
+        }
+      }
+    }
+    // If the index fails too, the build step tries again, and reports it with the other failures.
+    return new Download(
+        planned,
+        planned.published().isPresent() ? downloadPublished(planned).value() : Optional.empty(),
+        misses);
+  }
+
+  /// Downloads the published wheel of `only-binary` from its index.
+  public ValueOrProblem<WheelFile> downloadPublished(PlannedWheel planned)
+      throws InterruptedException {
+    DistributionFile file = planned.published().orElseThrow();
+    return ValueOrProblem.of(
+        planned.subject(),
+        _ -> {},
+        () ->
+            WheelFile.inCache(
+                store,
+                file.filename(),
+                indexes
+                    .get()
+                    .sdists()
+                    .downloadKnown(planned.release().orElseThrow().name(), file, store),
+                WheelFile.Origin.DOWNLOADED));
+  }
+
+  /// Returns one line for each wheelhouse and cause.
+  private static List<String> reasons(List<Download> downloads) {
+    Map<Miss, Set<String>> subjects = new LinkedHashMap<>();
+    for (Download download : downloads) {
+      download
+          .misses()
+          .forEach(miss ->
+              subjects
+                  .computeIfAbsent(miss, _ -> new TreeSet<>())
+                  .add(download.planned().subject()));
+    }
+    return subjects.entrySet().stream()
+        .map(entry ->
+            Wording.some(List.copyOf(entry.getValue()), PlanCheck.MOST_NAMED)
+                + ": "
+                + text(entry.getKey()))
+        .toList();
+  }
+
+  private static String text(Miss miss) {
+    String detail = miss.cause().detail();
+    return switch (miss.cause().reason()) {
+          case ABSENT -> "absent from ";
+          case OTHER_HASH -> "another hash in ";
+          case NO_LOGIN -> "no login for ";
+          case NO_ANSWER -> "no answer from ";
+        }
+        + miss.wheelhouse()
+        + (detail.isEmpty() ? "" : ": " + detail);
+  }
+}

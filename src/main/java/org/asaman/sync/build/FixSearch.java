@@ -1,0 +1,171 @@
+package org.asaman.sync.build;
+
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.asaman.engine.event.Event;
+import org.asaman.engine.load.LoadResult;
+import org.asaman.engine.platform.Platform;
+import org.asaman.engine.run.Outcome;
+import org.asaman.formats.config.Config;
+import org.asaman.formats.config.ConfigReader;
+import org.asaman.formats.config.SettingsFile;
+import org.asaman.formats.problem.BuildAdvice;
+import org.asaman.formats.problem.Problem;
+import org.asaman.formats.requirements.ProjectName;
+import org.asaman.formats.requirements.Release;
+import org.asaman.formats.toml.TomlEdit;
+import org.asaman.sync.log.SyncLog;
+import org.asaman.sync.plan.PlannedWheel;
+import org.asaman.sync.read.SettingsUpdate;
+import org.asaman.sync.write.SettingsWriter;
+
+/// `asaman sync --fix`: builds each failed package again with asaman's advice. It writes the advice
+/// to the settings only if the package then builds and loads.
+final class FixSearch {
+  /// The most builds that one package gets.
+  private static final int MOST_ATTEMPTS = 8;
+
+  private final Path file;
+  private final Attempts attempts;
+  private final SyncLog log;
+  private final Map<ProjectName, List<BuildAdvice>> tried = new TreeMap<>();
+  private final Map<ProjectName, Outcome.Failed> givenUp = new TreeMap<>();
+  private final Map<ProjectName, Platform> failedOn = new TreeMap<>();
+
+  /// Builds the project with other settings, and skips the packages of `failedOn`.
+  interface Attempts {
+    BuildResults run(Config settings, Map<ProjectName, Platform> failedOn)
+        throws InterruptedException;
+  }
+
+  FixSearch(Path file, Attempts attempts, SyncLog log) {
+    this.file = file;
+    this.attempts = attempts;
+    this.log = log;
+  }
+
+  static Optional<BuildAdvice> adviceFor(Outcome.Failed failed) {
+    return failed.problem().innermost() instanceof Problem.BuildFailed build
+            && failed.project().isPresent()
+        ? build.advice()
+        : Optional.empty();
+  }
+
+  /// Returns the last attempt, with the failures that remain.
+  BuildResults run(BuildResults first) throws InterruptedException {
+    BuildResults last = first;
+    List<BuildAdvice> used = List.of();
+    // The last attempt has exactly the advice that stays, so that its lock fits the settings.
+    for (follow(failures(last)); !used.equals(advice()); follow(failures(last))) {
+      used = advice();
+      Map<ProjectName, Platform> skipped = new HashMap<>();
+      givenUp
+          .keySet()
+          .forEach(name -> skipped.put(name, failedOn.getOrDefault(name, Platform.BUILDER)));
+      last = attempts.run(ConfigReader.parse(file, SettingsUpdate.edited(file, edits())), skipped);
+    }
+    if (!givenUp.isEmpty() || !last.failures().isEmpty()) {
+      // If the lock is incomplete, some advice may never have been tested by a build.
+      tried.keySet().retainAll(withWheels(last));
+    }
+    if (!tried.isEmpty()) {
+      SettingsWriter.save(file, edits(), log);
+    }
+    List<Outcome> outcomes = new ArrayList<>(givenUp.values());
+    last.outcomes().stream()
+        .filter(
+            outcome -> !(outcome instanceof Outcome.Failed failed && failed.project().isPresent()))
+        .forEach(outcomes::add);
+    return new BuildResults(last.plan(), outcomes, failedOn);
+  }
+
+  /// The failed builds, and the wheels that were built with advice but do not load. Outside a
+  /// hermetic build, the engine only warns of such a wheel.
+  private List<Outcome.Failed> failures(BuildResults attempt) {
+    failedOn.putAll(attempt.failedOn());
+    List<Outcome.Failed> all = new ArrayList<>(attempt.failures());
+    for (Outcome outcome : attempt.outcomes()) {
+      if (outcome instanceof Outcome.Wheel wheel
+          && tried.containsKey(ProjectName.of(wheel.name()))) {
+        wheel
+            .checks()
+            .load()
+            .filter(load -> load.status() == LoadResult.Status.FAILS)
+            .ifPresent(load ->
+                all.add(
+                    new Outcome.Failed(
+                        wheel.subject(),
+                        Optional.of(ProjectName.of(wheel.name())),
+                        new Problem.BuildFailed(
+                            wheel.subject(),
+                            "does not load: " + load.reason(),
+                            List.of(),
+                            "",
+                            "",
+                            load.advice()),
+                        wheel.time(),
+                        Optional.of(load))));
+      }
+    }
+    return all;
+  }
+
+  private static Set<ProjectName> withWheels(BuildResults attempt) {
+    return Stream.concat(
+            attempt.outcomes().stream()
+                .flatMap(outcome ->
+                    outcome instanceof Outcome.Wheel wheel
+                        ? Stream.of(ProjectName.of(wheel.name()))
+                        : Stream.empty()),
+            attempt.plan().wheels(PlannedWheel.Action.KEEP).stream()
+                .flatMap(planned -> planned.release().stream())
+                .map(Release::name))
+        .collect(Collectors.toSet());
+  }
+
+  /// Adds the new advice for each failure, and gives up the packages without any.
+  private void follow(List<Outcome.Failed> failures) {
+    Map<ProjectName, Outcome.Failed> pending = new TreeMap<>();
+    failures.forEach(failed ->
+        failed
+            .project()
+            .filter(name -> !givenUp.containsKey(name))
+            .ifPresent(name -> pending.putIfAbsent(name, failed)));
+    pending.forEach((name, failed) -> {
+      List<BuildAdvice> adviceSoFar = tried.computeIfAbsent(name, _ -> new ArrayList<>());
+      Optional<BuildAdvice> next =
+          adviceFor(failed)
+              .filter(
+                  advice -> !adviceSoFar.contains(advice) && adviceSoFar.size() < MOST_ATTEMPTS);
+      if (next.isPresent()) {
+        adviceSoFar.add(next.get());
+        log.on(new Event.Note(failed.subject() + ": trying again, as " + next.get().reason()));
+        return;
+      }
+      givenUp.put(name, failed);
+      tried.remove(name);
+      if (!adviceSoFar.isEmpty() && !failed.problem().mayPass()) {
+        log.on(
+            new Event.Note(
+                failed.subject() + ": that was not enough, so its settings stay as they are"));
+      }
+    });
+  }
+
+  /// All advice so far, without repeats: two packages may fail for the same build tool.
+  private List<BuildAdvice> advice() {
+    return tried.values().stream().flatMap(List::stream).distinct().toList();
+  }
+
+  private List<TomlEdit> edits() {
+    return advice().stream().map(new SettingsFile(file.toString(), true)::edit).toList();
+  }
+}

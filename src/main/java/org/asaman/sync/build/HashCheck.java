@@ -1,0 +1,73 @@
+package org.asaman.sync.build;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.asaman.engine.run.Outcome;
+import org.asaman.formats.problem.Problem;
+import org.asaman.formats.requirements.Release;
+import org.asaman.sync.plan.PlannedWheel;
+import org.asaman.sync.plan.SyncPlan;
+import org.asaman.sync.read.ListedWheels;
+import org.asaman.sync.read.SyncProject;
+import org.asaman.sync.read.WheelFile;
+
+/// Fails a new wheel if the verified file lists another hash for the same build inputs. Either the
+/// build is not reproducible, or somebody changed that file.
+final class HashCheck {
+  private HashCheck() {}
+
+  static List<Outcome.Failed> failures(SyncPlan plan) {
+    List<Outcome.Failed> failures = new ArrayList<>();
+    for (PlannedWheel planned : plan.wheels(PlannedWheel.Action.KEEP)) {
+      WheelFile wheel = planned.wheel().orElseThrow();
+      ListedWheels listed = plan.project().listed();
+      if (wheel.record().isPresent()
+          && !listed.has(wheel)
+          && listed.has(wheel.release())
+          && !planned.usesOwnTool()
+          && hasSameInputs(plan.project(), planned, wheel)) {
+        Release release = planned.release().orElseThrow();
+        Problem problem =
+            new Problem.BadWheel(
+                wheel.fileName(),
+                "",
+                "has the hash %s here, and %s lists another for the same inputs; see who changed that file, or look for the cause with asaman stress %s; to take this wheel, delete the lines of %s there"
+                    .formatted(
+                        wheel.hash(),
+                        plan.request().verifiedFile(),
+                        plan.request().input(),
+                        release.name()));
+        failures.add(
+            new Outcome.Failed(
+                release.subject(),
+                Optional.of(release.name()),
+                problem,
+                Duration.ZERO,
+                Optional.empty()));
+      }
+    }
+    return failures;
+  }
+
+  /// The verified file or the old wheel's record gives the old inputs. Without either, the pins of
+  /// the old lock are compared.
+  private static boolean hasSameInputs(SyncProject project, PlannedWheel planned, WheelFile wheel) {
+    List<String> oldInputs =
+        Stream.concat(
+                project.listed().inputsOf(wheel.release()).stream(),
+                project.wheelsOf(wheel.release()).stream()
+                    .filter(project.listed()::has)
+                    .flatMap(old -> old.inputs().stream()))
+            .toList();
+    return oldInputs.isEmpty()
+        ? project
+            .committedLock()
+            .flatMap(lock -> lock.find(planned.target().key()))
+            .filter(old -> old.pinsAlike(planned.release().orElseThrow(), planned.target().lock()))
+            .isPresent()
+        : oldInputs.contains(wheel.inputs().orElseThrow());
+  }
+}

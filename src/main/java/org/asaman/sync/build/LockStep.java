@@ -1,0 +1,106 @@
+package org.asaman.sync.build;
+
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.asaman.engine.event.Event;
+import org.asaman.engine.lock.TargetResult;
+import org.asaman.engine.lockfile.BuildLock;
+import org.asaman.engine.lockfile.LockTargets;
+import org.asaman.engine.lockfile.LockedInterpreter;
+import org.asaman.engine.plan.LockPlan;
+import org.asaman.engine.plan.Planner;
+import org.asaman.engine.request.LockChoice;
+import org.asaman.engine.service.BuildService;
+import org.asaman.engine.service.TargetPlan;
+import org.asaman.formats.requirements.Release;
+import org.asaman.formats.wheel.WheelName;
+import org.asaman.sync.log.SyncLog;
+import org.asaman.sync.plan.SyncPlan;
+import org.asaman.sync.read.ProjectReader;
+import org.asaman.sync.read.PythonFinder;
+import org.asaman.sync.read.SyncProject;
+import org.asaman.sync.read.SyncRequest;
+import org.asaman.sync.read.SyncTarget;
+import org.asaman.sync.read.WheelFile;
+import org.asaman.sync.write.SettingsWriter;
+
+/// Renews asaman's lock in memory. A backend that is asked for its build requirements also builds
+/// its wheel, so that it starts only once.
+record LockStep(BuildService engine, Planner planner, SyncLog log) {
+  /// Returns the results with the new lock, or with the old one if a package could not be pinned.
+  BuildResults run(BuildResults before) throws InterruptedException {
+    SyncProject project = before.plan().project();
+    LockChoice upgrade = project.request().upgrade();
+    PythonFinder pythons = new PythonFinder(project.request(), planner);
+    log.on(new Event.Stage("getting Python"));
+    List<LockPlan> plans =
+        planner.toLock(
+            pythons.buildRequest(project.targets().stream().map(SyncTarget::python).toList()),
+            upgrade);
+    SyncRequest request =
+        pythons.withFullVersions(
+            plans.stream().map(plan -> LockedInterpreter.of(plan.unlocked().python())).toList());
+    SettingsWriter.savePending(project, request, log);
+
+    BuildResults results = before;
+    List<BuildLock> locks = new ArrayList<>();
+    for (LockPlan plan : plans) {
+      LockedInterpreter python = LockedInterpreter.of(plan.unlocked().python());
+      log.on(new Event.Stage("building for Python " + python.target()));
+      TargetResult result = engine.build(target(plan, python, results), log);
+      result.lock().ifPresent(locks::add);
+      results = results.with(python.target(), result.outcomes(), engine.store());
+    }
+    if (locks.size() < plans.size()) {
+      return results;
+    }
+    LockTargets lock = new LockTargets(locks);
+    planner.warnOfUnusedNames(request.build(), upgrade, lock);
+    return results.with(
+        results
+            .plan()
+            .with(ProjectReader.withLock(project, new PythonFinder(request, planner), lock)));
+  }
+
+  /// Only the new lock shows whether an existing wheel can stay. So its package is pinned, but not
+  /// built, unless the old lock already rules that wheel out.
+  private static TargetPlan target(LockPlan lock, LockedInterpreter python, BuildResults results) {
+    SyncPlan plan = results.plan();
+    Set<Path> outdated =
+        plan.wheels().stream()
+            .filter(
+                planned -> planned.isMissing() && planned.target().key().equals(python.target()))
+            .flatMap(planned -> planned.wheel().stream())
+            .map(WheelFile::file)
+            .collect(Collectors.toSet());
+    Map<Release, Path> existing = new HashMap<>();
+    Stream.concat(
+            Stream.concat(plan.project().allWheels().stream(), plan.fetched().stream())
+                .filter(plan.project().listed()::has)
+                .map(WheelFile::file)
+                .filter(file -> !outdated.contains(file)),
+            results.outcomes().stream().flatMap(outcome -> outcome.placed().stream()))
+        .forEach(file -> {
+          WheelName name = WheelName.parse(String.valueOf(file.getFileName()));
+          if (python.installs(name)) {
+            existing.put(name.release(), file);
+          }
+        });
+    return TargetPlan.toLock(
+        lock,
+        line ->
+            !results.hasFailed(line)
+                && existing.keySet().stream()
+                    .noneMatch(release ->
+                        line.project().equals(Optional.of(release.name()))
+                            && line.target().allows(release.version())),
+        existing);
+  }
+}

@@ -1,0 +1,99 @@
+package org.asaman.sync.build;
+
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import org.asaman.engine.event.Event;
+import org.asaman.engine.event.Listener;
+import org.asaman.engine.request.BuildRequest;
+import org.asaman.engine.service.BuildService;
+import org.asaman.engine.store.Owners;
+import org.asaman.formats.config.ResultWord;
+import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.Wording;
+import org.asaman.formats.project.ProjectFiles;
+import org.asaman.formats.requirements.ShellWords;
+import org.asaman.proof.input.SyncedWheels;
+import org.asaman.proof.model.Finding;
+import org.asaman.proof.model.Result;
+import org.asaman.proof.model.ResultText;
+import org.asaman.proof.model.VerificationResult;
+import org.asaman.proof.policy.DecidedWheel;
+import org.asaman.proof.policy.Policy;
+import org.asaman.proof.verify.Verifier;
+import org.asaman.proof.verify.VerifyOptions;
+import org.asaman.sync.plan.PlannedWheel;
+import org.asaman.sync.plan.SyncPlan;
+
+/// Compares each published wheel with its sdist, when the verified file first gets its hash. A
+/// finding is only a warning.
+record PublishedWheelCheck(BuildService engine, Listener log) {
+  void run(SyncPlan plan) throws InterruptedException {
+    Map<Path, SyncedWheels.Published> added = new TreeMap<>();
+    for (PlannedWheel planned : plan.wheels()) {
+      planned
+          .wheel()
+          .filter(wheel ->
+              planned.published().isPresent()
+                  && !planned.line().listsOnlyWheels()
+                  && !plan.project().listed().has(wheel))
+          .ifPresent(wheel ->
+              added.put(
+                  wheel.file(),
+                  new SyncedWheels.Published(
+                      planned.line(),
+                      wheel.file(),
+                      wheel.name(),
+                      wheel.digest().hash(),
+                      true,
+                      false)));
+    }
+    if (added.isEmpty()) {
+      return;
+    }
+    log.on(new Event.Stage("comparing published wheels with their sdists"));
+    BuildRequest build = plan.request().build().withPythons(List.of());
+    Policy policy =
+        Policy.of(
+            Optional.of(ResultWord.COMPILED),
+            Owners.settingsToVerify(ProjectFiles.besideSettings(plan.request().input())).verify());
+    try {
+      new Verifier(
+              engine,
+              VerifyOptions.ofServer(
+                  engine.program(), build, build.packages().selection(), false, policy),
+              _ -> {})
+          .screen(
+              new SyncedWheels(
+                  build,
+                  plan.project().targets().getFirst().input(),
+                  List.of(),
+                  List.copyOf(added.values())))
+          .forEach(this::warn);
+    } catch (AsamanException e) {
+      log.on(
+          new Event.Warning(
+              "the published wheels are not compared with their sdists: "
+                  + Wording.oneLine(e.problem())));
+    }
+  }
+
+  private void warn(DecidedWheel decided) {
+    VerificationResult result = decided.result();
+    List<Finding> findings =
+        decided.wheel().open().findings().stream().filter(Finding::differs).toList();
+    if (decided.wheel().fails() && (!findings.isEmpty() || result.result() == Result.UNKNOWN)) {
+      log.on(
+          new Event.Warning(
+              "%s: %s; to see more, run asaman verify --quick %s"
+                  .formatted(
+                      result.artifact().subject(),
+                      findings.isEmpty()
+                          ? "its published wheel is not compared: " + result.summary()
+                          : "in its published wheel, " + ResultText.worst(findings),
+                      ShellWords.quote(result.artifact().subject().replace(" ", "==")))));
+    }
+  }
+}

@@ -1,0 +1,139 @@
+package org.asaman.sync.build;
+
+import static org.asaman.formats.problem.AsamanException.refuseIf;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import org.asaman.engine.index.Lazy;
+import org.asaman.engine.index.Once;
+import org.asaman.engine.index.SdistFinder;
+import org.asaman.engine.plan.Planner;
+import org.asaman.formats.config.OnlyBinary;
+import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.Problem;
+import org.asaman.formats.problem.SetupException;
+import org.asaman.formats.requirements.RequirementLine;
+import org.asaman.formats.wheel.WheelName;
+import org.asaman.sync.plan.PlannedWheel;
+import org.asaman.sync.plan.SyncPlan;
+
+/// Finds the published wheels of the packages that a plan builds, for hints such as
+/// `--only-binary`. It asks the index only if the application's lock names no files.
+final class PublishedWheelFinder {
+
+  private final SyncPlan plan;
+  private final Lazy<SdistFinder> finder;
+  private final Once<RequirementLine, Optional<List<WheelName>>> wheels = new Once<>();
+  private volatile boolean indexFailed;
+
+  PublishedWheelFinder(SyncPlan plan, Planner planner) {
+    this.plan = plan;
+    this.finder = new Lazy<>(() -> new SdistFinder(plan.project().indexes(planner).sdists()));
+  }
+
+  private List<PlannedWheel> wheelsOf(OnlyBinary name) {
+    return plan.wheels().stream()
+        .filter(planned ->
+            planned
+                .line()
+                .project()
+                .filter(
+                    project -> name.covers(project, planned.target().key().platform().toString()))
+                .isPresent())
+        .toList();
+  }
+
+  /// Whether the application has this package, and builds it from source.
+  boolean isBuilt(OnlyBinary name) {
+    return wheelsOf(name).stream()
+        .anyMatch(planned -> !planned.target().takesPublished(planned.line(), plan.request()));
+  }
+
+  /// Whether `--only-binary` would work for a package, with each Python.
+  boolean fits(OnlyBinary name) {
+    return isBuilt(name)
+        && wheelsOf(name).stream()
+            .allMatch(planned ->
+                !planned.target().input().isPatched(planned.line())
+                    && publishedFor(planned.line()).orElse(List.of()).stream()
+                        .anyMatch(planned.target().python()::installs));
+  }
+
+  /// Drops the platform from a name if the published wheels are pure Python, as an installer would
+  /// take them on every platform.
+  OnlyBinary widened(OnlyBinary name) {
+    List<WheelName> fitting =
+        wheelsOf(name).stream()
+            .flatMap(planned ->
+                publishedFor(planned.line()).orElse(List.of()).stream()
+                    .filter(planned.target().python()::installs))
+            .toList();
+    boolean pure = !fitting.isEmpty() && fitting.stream().allMatch(WheelName::isForAnyPlatform);
+    return pure ? OnlyBinary.of(name.name()) : name;
+  }
+
+  /// Whether the published wheels of a package are known, and none of them fits one of the targets.
+  boolean lacksWheel(OnlyBinary name) {
+    return wheelsOf(name).stream()
+        .anyMatch(planned ->
+            publishedFor(planned.line())
+                .filter(all -> all.stream().noneMatch(planned.target().python()::installs))
+                .isPresent());
+  }
+
+  /// Refuses a new name of `--only-binary` that has no wheel, before the settings keep it.
+  void requireForNewNames() {
+    Set<OnlyBinary> added = new TreeSet<>(plan.request().build().packages().onlyBinary());
+    added.removeAll(plan.request().layout().storedChoice().onlyBinary());
+    for (OnlyBinary name : added) {
+      refuseIf(
+          name.platform().isPresent() && !widened(name).equals(name),
+          "the published wheel of " + name.name() + " fits every platform",
+          "take it for all of them with --only-binary " + name.name());
+      for (PlannedWheel planned : wheelsOf(name)) {
+        if (planned.action() == PlannedWheel.Action.DOWNLOAD
+            && publishedFor(planned.line())
+                .filter(all -> all.stream().noneMatch(planned.target().python()::mayInstall))
+                .isPresent()) {
+          throw new AsamanException(
+              new Problem.NotFound(
+                  "a wheel of " + planned.subject() + " for Python " + planned.target().key(),
+                  "for " + plan.request().input(),
+                  "take " + name + " out of --only-binary"));
+        }
+      }
+    }
+  }
+
+  /// Whether a package has machine code: its pins say so, or else its published wheels.
+  boolean compiles(PlannedWheel wheel) {
+    if (wheel.entry().isPresent() && plan.request().kind().hermetic()) {
+      return wheel.entry().get().pins().packages().stream()
+          .anyMatch(planned -> planned.name().startsWith("gcc"));
+    }
+    return publishedFor(wheel.line()).orElse(List.of()).stream()
+        .anyMatch(name -> !name.isForAnyPlatform());
+  }
+
+  /// The published wheels of a line; empty if the index does not answer. After one failure, the
+  /// index is not asked again, and the build reports the error.
+  private Optional<List<WheelName>> publishedFor(RequirementLine line) {
+    return wheels.get(
+        line,
+        () -> {
+          try {
+            return indexFailed && line.files().isEmpty()
+                ? Optional.empty()
+                : Optional.of(
+                    finder.get().wheels(line).stream()
+                        .flatMap(name -> WheelName.tryParse(name).stream())
+                        .toList());
+          } catch (AsamanException | SetupException _) {
+            indexFailed = true;
+            return Optional.empty();
+          }
+        });
+  }
+}

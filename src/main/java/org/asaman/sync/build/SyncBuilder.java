@@ -1,0 +1,76 @@
+package org.asaman.sync.build;
+
+import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.Stream;
+import org.asaman.engine.plan.Planner;
+import org.asaman.engine.run.Outcome;
+import org.asaman.engine.service.BuildService;
+import org.asaman.formats.config.Config;
+import org.asaman.sync.log.SyncLog;
+import org.asaman.sync.plan.SyncPlan;
+import org.asaman.sync.read.SyncProject;
+import org.asaman.sync.read.SyncRequest;
+import org.asaman.sync.write.SettingsWriter;
+import org.asaman.sync.write.WriteStep;
+
+/// The build step of `asaman sync`: it gets the pins and the wheels that a plan lacks.
+///
+/// @param command the command line, for hints that add an option to it
+public record SyncBuilder(BuildService engine, SyncLog log, List<String> command) {
+  /// Reads and plans the project again with other settings, for `--fix`.
+  public interface Replanner {
+    SyncPlan plan(Config settings) throws InterruptedException;
+  }
+
+  /// Returns the plan with all its wheels. It writes the lock as soon as that is complete, so that
+  /// a failed build loses no pins.
+  ///
+  /// @throws AsamanException with every failure, and a command that helps
+  public SyncPlan build(SyncPlan plan, Replanner replanner) throws InterruptedException {
+    SyncRequest request = plan.request();
+    PublishedWheelFinder published =
+        new PublishedWheelFinder(plan, engine.planner(plan.project().files(), log));
+    BuildAnnouncer announcer = new BuildAnnouncer(plan, published, engine.store(), log.console());
+    log.setObserver(announcer);
+    published.requireForNewNames();
+    announcer.announce();
+
+    BuildResults results = attempt(BuildResults.start(plan));
+    if (request.mode() == SyncRequest.Mode.FIX) {
+      results =
+          new FixSearch(
+                  Path.of(request.layout().rootSettings().orNewFile().file()),
+                  (settings, failedOn) ->
+                      attempt(new BuildResults(replanner.plan(settings), List.of(), failedOn)),
+                  log)
+              .run(results);
+    }
+    WriteStep.writeLock(results.plan().project(), log);
+    List<Outcome.Failed> failures =
+        Stream.concat(results.failures().stream(), HashCheck.failures(results.plan()).stream())
+            .toList();
+    if (!failures.isEmpty()) {
+      announcer.rememberFinished(results.outcomes());
+      throw new FailureSummary(request, command, published, results.failedOn()).of(failures);
+    }
+    new PublishedWheelCheck(engine, log).run(results.plan());
+    return results.plan();
+  }
+
+  private BuildResults attempt(BuildResults start) throws InterruptedException {
+    SyncProject project = start.plan().project();
+    Planner planner = engine.planner(project.files(), log);
+    BuildResults results = start;
+    if (project.needsNewLock()) {
+      results = new LockStep(engine, planner, log).run(start);
+    } else {
+      planner.warnOfUnusedSettings(
+          project.request().build(), project.committedLock().orElseThrow());
+      SettingsWriter.savePending(project, project.request(), log);
+    }
+    return results.plan().project().needsNewLock()
+        ? results
+        : new BuildStep(engine, planner).run(results);
+  }
+}

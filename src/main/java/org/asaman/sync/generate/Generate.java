@@ -1,0 +1,302 @@
+package org.asaman.sync.generate;
+
+import static org.asaman.formats.problem.AsamanException.refuseIf;
+
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
+import org.asaman.engine.event.Event;
+import org.asaman.engine.event.Listener;
+import org.asaman.engine.index.DistributionFile;
+import org.asaman.engine.index.Lazy;
+import org.asaman.engine.index.PackageIndex;
+import org.asaman.engine.lockfile.LockedPackage;
+import org.asaman.engine.lockfile.PackageChoice;
+import org.asaman.engine.output.WheelFolder;
+import org.asaman.engine.plan.InputFiles;
+import org.asaman.engine.platform.PythonTarget;
+import org.asaman.engine.python.Interpreter;
+import org.asaman.engine.request.BuildRequest;
+import org.asaman.engine.store.Owners;
+import org.asaman.formats.config.TrustConfig;
+import org.asaman.formats.otherlocks.InputReader;
+import org.asaman.formats.otherlocks.Selection;
+import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.Problem;
+import org.asaman.formats.problem.Wording;
+import org.asaman.formats.project.ProjectFiles;
+import org.asaman.formats.requirements.ProjectName;
+import org.asaman.formats.requirements.Release;
+import org.asaman.formats.requirements.RequirementsFile;
+import org.asaman.formats.toml.Table;
+import org.asaman.proof.evidence.Witnesses;
+import org.asaman.proof.model.Result;
+import org.asaman.sync.plan.PlannedWheel;
+import org.asaman.sync.plan.SyncPlan;
+import org.asaman.sync.read.ProjectLayout;
+import org.asaman.sync.read.ProjectReader;
+import org.asaman.sync.read.SyncProject;
+import org.asaman.sync.render.GeneratedFiles;
+import org.asaman.sync.verified.Generator;
+import org.asaman.sync.verified.OutputFormat;
+import org.asaman.sync.verified.VerifiedFile;
+import org.asaman.sync.verified.VerifiedFileCheck;
+import org.asaman.sync.verified.VerifiedNotes;
+
+/// `asaman-generate`: writes or checks the verified file for wheels that are already built.
+///
+/// @param output the file to write, if it is not the usual one beside the input
+/// @param wheels the folder of the wheels, if it is not that of the settings
+/// @param skipped the packages to leave out
+/// @param python the Python that markers are evaluated for
+/// @param quorum how many trusted builders must have signed each wheel
+public record Generate(
+    OutputFormat format,
+    Optional<Path> output,
+    Optional<Path> wheels,
+    Set<ProjectName> skipped,
+    Optional<String> python,
+    Optional<Integer> quorum,
+    Map<String, String> variables,
+    Listener listener) {
+  /// The content of a verified file, and where it lies.
+  public record Generated(Path path, VerifiedFile content) {}
+
+  /// The requirements that apply to one Python.
+  ///
+  /// @param target present if a hermetic lock names that Python
+  private record Selected(
+      RequirementsFile file,
+      Supplier<Map<String, String>> markers,
+      Optional<PythonTarget> target) {}
+
+  /// Writes the verified file of an input.
+  ///
+  /// @param options applies `--group` and `--extra` to the project's choice
+  public Generated write(Path input, UnaryOperator<Selection> options) throws InterruptedException {
+    Selection selection = options.apply(syncedSelection(input).orElse(Selection.TO_BUILD));
+    Optional<SyncPlan> plan = plan(input);
+    List<Selected> targets = read(input, selection);
+    Path path = path(targets.getFirst().file());
+    VerifiedFile content = generate(targets, selection, path, ownWheels(input, plan));
+    OutputFormat.write(
+        path,
+        format.text(
+            syncedSelection(input).isPresent()
+                ? content.replacing(ProjectFiles.start(path, (int) Table.LOCK_LIMIT))
+                : content,
+            path));
+    return new Generated(path, content);
+  }
+
+  /// Throws if the verified file of an input is out of date.
+  ///
+  /// @param withoutWheels whether the listed hashes are taken as they are
+  /// @param command what writes the file, for the hint
+  public Generated check(
+      Path input, UnaryOperator<Selection> options, boolean withoutWheels, String command)
+      throws InterruptedException {
+    Selection selection =
+        options.apply(
+            syncedSelection(input)
+                .orElseGet(
+                    () -> VerifiedNotes.selection(output.orElseGet(() -> format.beside(input)))));
+    Optional<SyncPlan> plan = plan(input);
+    List<Selected> targets = read(input, selection);
+    Path path = path(targets.getFirst().file());
+    VerifiedFileCheck file = new VerifiedFileCheck(path, format, command);
+    Owners.require(path, input);
+    VerifiedFile content =
+        generate(
+            targets,
+            selection,
+            path,
+            withoutWheels
+                ? target ->
+                    file.listedWheels(marker ->
+                        targets.size() == 1 || marker.evaluate(target.markers().get(), Map.of()))
+                : ownWheels(input, plan));
+    String _ =
+        file.check(
+            format.text(content, path),
+            () ->
+                format.text(
+                    withoutWheels
+                        ? content
+                        : generate(targets, selection, path, ownWheels(input, Optional.empty())),
+                    path));
+    return new Generated(path, content);
+  }
+
+  /// The plan of a project whose lock has a table or several targets. It says which wheel is whose.
+  private Optional<SyncPlan> plan(Path input) throws InterruptedException {
+    Optional<PackageChoice.Stated> table = PackageChoice.of(input).stated();
+    InputFiles.Lock lock = lock(input);
+    if (table.isPresent() ? lock.content().get().isEmpty() : lock.hermetic().size() < 2) {
+      return Optional.empty();
+    }
+    ProjectLayout layout = ProjectLayout.of(input);
+    Optional<SyncProject> project =
+        ProjectReader.readCommitted(
+            layout,
+            BuildRequest.of(input, wheels.orElseGet(layout::output))
+                .with(PackageChoice.DEFAULT, true),
+            variables,
+            () -> lock.content().get().orElseThrow().first().interpreter(),
+            host());
+    if (table.isPresent()) {
+      project.stream()
+          .flatMap(found -> found.targets().stream())
+          .forEach(target -> target.status().orElseThrow().requireUsable(lock.file()));
+    }
+    return project.map(SyncPlan::of);
+  }
+
+  private InputFiles.Lock lock(Path input) {
+    return new InputFiles(variables, Selection.TO_BUILD).lockOf(input);
+  }
+
+  /// The Python is started only if a marker must be evaluated.
+  private Supplier<Interpreter> host() {
+    return new Lazy<>(
+        () -> Interpreter.probe(python.orElse(BuildRequest.DEFAULT_PYTHON), variables));
+  }
+
+  private List<Selected> read(Path input, Selection selection) {
+    Supplier<Interpreter> host = host();
+    InputFiles.Lock lock = lock(input);
+    return python.isPresent() || lock.hermetic().isEmpty()
+        ? List.of(read(input, selection, () -> host.get().markers(), Optional.empty()))
+        : lock.content().get().orElseThrow().all().stream()
+            .map(target ->
+                read(
+                    input,
+                    selection,
+                    new Lazy<>(() -> target.interpreter().markers(host)),
+                    Optional.of(target.target())))
+            .toList();
+  }
+
+  private Selected read(
+      Path input,
+      Selection selection,
+      Supplier<Map<String, String>> markers,
+      Optional<PythonTarget> target) {
+    List<Problem> problems = new ArrayList<>();
+    InputReader.Input requirements =
+        new InputReader(variables, markers, selection).readWithOmissions(input, problems);
+    AsamanException.throwIfAny(problems);
+    requirements.omissions().notes(input).forEach(text -> listener.on(new Event.Note(text)));
+    return new Selected(requirements.file(), markers, target);
+  }
+
+  /// The groups and extras that `asaman sync` has chosen for an input.
+  private static Optional<Selection> syncedSelection(Path input) {
+    return Optional.of(PackageChoice.of(input))
+        .filter(PackageChoice::synced)
+        .map(PackageChoice::selection);
+  }
+
+  /// Gives each target the wheels of the folder, without those that the plan has for other targets.
+  private Function<Selected, WheelFolder> ownWheels(Path input, Optional<SyncPlan> plan) {
+    if (wheels.filter(Files::notExists).isPresent()) {
+      throw AsamanException.badFile(wheels.get(), "not found", "name the folder of your wheels");
+    }
+    // One platform may take the published wheel of a release that another builds.
+    List<PlannedWheel> planned = plan.map(SyncPlan::wheels).orElse(List.of());
+    Set<Release> built =
+        planned.stream()
+            .flatMap(wheel -> wheel.entry().stream())
+            .map(LockedPackage::release)
+            .collect(Collectors.toSet());
+    Set<String> published =
+        planned.stream()
+            .filter(wheel -> wheel.release().filter(built::contains).isPresent())
+            .flatMap(wheel -> wheel.published().stream())
+            .map(DistributionFile::filename)
+            .collect(Collectors.toSet());
+    WheelFolder folder =
+        WheelFolder.in(
+            wheels.orElseGet(() -> Owners.settings(input).forInput(input).output()),
+            input,
+            VerifiedNotes.noted(List.of(OutputFormat.REQUIREMENTS.beside(input)))
+                .or(file -> published.contains(String.valueOf(file.getFileName()))));
+    return selected ->
+        plan.isEmpty() || selected.target().isEmpty()
+            ? folder
+            : folder.only((release, wheel) ->
+                GeneratedFiles.isForTarget(
+                    plan.get(), selected.target().get(), release, wheel.hash()));
+  }
+
+  private VerifiedFile generate(
+      List<Selected> targets,
+      Selection selection,
+      Path path,
+      Function<Selected, WheelFolder> folders) {
+    skipped.stream()
+        .filter(name ->
+            targets.stream()
+                .flatMap(target -> target.file().lines().stream())
+                .noneMatch(line -> line.target().name().filter(name::equals).isPresent()))
+        .forEach(name ->
+            listener.on(new Event.Warning("--skip " + name + ": no line has this project")));
+    List<VerifiedFile> files = new ArrayList<>();
+    for (Selected target : targets) {
+      files.add(
+          new Generator(folders.apply(target), skipped, target.markers(), listener)
+              .generate(target.file(), path));
+      new RecordCheck(target.file(), variables, target.markers(), listener)
+          .require(files.getLast(), quorum.map(count -> builders(target.file().path(), count)));
+    }
+    return VerifiedFile.join(files, index -> targets.get(index).markers().get(), selection);
+  }
+
+  private Witnesses builders(Path input, int count) {
+    TrustConfig trust =
+        Owners.settings(input)
+            .trust()
+            .orElseThrow(() ->
+                new AsamanException(
+                    new Problem.Usage(
+                        "--quorum needs builders that you trust",
+                        "name them in [tool.asaman.trust]")));
+    refuseIf(
+        count < 1 || count > trust.builders().size(),
+        "--quorum "
+            + count
+            + " cannot be met: you trust "
+            + Wording.count(trust.builders().size(), "builder"),
+        "add others to [tool.asaman.trust]; a build here does not count");
+    return new Witnesses(
+        trust.withQuorum(count),
+        Result.MATCH,
+        PackageIndex.withoutIndex(Path.of(python.orElse(BuildRequest.DEFAULT_PYTHON)), variables),
+        _ -> {},
+        listener);
+  }
+
+  private Path path(RequirementsFile input) {
+    Path path = output.orElseGet(() -> format.beside(input.path()));
+    String name = String.valueOf(path.getFileName());
+    // Installers recognise a pylock.toml by its name alone.
+    refuseIf(
+        format == OutputFormat.PYLOCK && !OutputFormat.PYLOCK_NAME.matcher(name).matches(),
+        "'" + name + "' is not the name of a pylock.toml",
+        "name it pylock.toml or pylock.NAME.toml");
+    Path absolute = path.toAbsolutePath().normalize();
+    refuseIf(
+        input.files().stream().anyMatch(file -> file.toAbsolutePath().normalize().equals(absolute)),
+        path + " is one of the files to be read",
+        "name another with -o");
+    return path;
+  }
+}

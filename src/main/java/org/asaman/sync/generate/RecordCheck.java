@@ -1,0 +1,127 @@
+package org.asaman.sync.generate;
+
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.asaman.engine.event.Event;
+import org.asaman.engine.event.Listener;
+import org.asaman.engine.index.Lazy;
+import org.asaman.engine.installer.InstallerConfig;
+import org.asaman.engine.installer.InstallerReader;
+import org.asaman.engine.lockfile.BuildLock;
+import org.asaman.engine.lockfile.LockFile;
+import org.asaman.engine.lockfile.LockTargets;
+import org.asaman.engine.output.WheelFolder;
+import org.asaman.engine.records.ExpectedInputs;
+import org.asaman.engine.store.Owners;
+import org.asaman.formats.buildrecord.BuildRecord;
+import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.Problem;
+import org.asaman.formats.requirements.ProjectName;
+import org.asaman.formats.requirements.RequirementLine;
+import org.asaman.formats.requirements.RequirementsFile;
+import org.asaman.formats.wheel.WheelName;
+import org.asaman.proof.evidence.Witnesses;
+import org.asaman.proof.model.Votes;
+import org.asaman.sync.verified.VerifiedFile;
+
+/// Refuses the wheels of a generated file whose build records contradict the user's lock, or that
+/// too few builders signed.
+public final class RecordCheck {
+  private final RequirementsFile asked;
+  private final Lazy<Optional<LockTargets>> lock;
+  private final Lazy<InstallerConfig> installer;
+  private final Listener listener;
+
+  /// Reads the lock and the settings of a requirements file only if a wheel has a record
+  public RecordCheck(
+      RequirementsFile asked,
+      Map<String, String> environment,
+      Supplier<Map<String, String>> markers,
+      Listener listener) {
+    this.asked = asked;
+    this.lock = new Lazy<>(() -> LockFile.read(asked.path()));
+    this.installer =
+        new Lazy<>(() ->
+            new InstallerReader(
+                    asked.path(), asked.applying(markers.get()), environment, markers.get())
+                .read(Owners.settings(asked.path()), asked.optionLines(), Set.of()));
+    this.listener = listener;
+  }
+
+  /// Throws with every refused wheel. `--quorum` gives the `builders`.
+  public void require(VerifiedFile file, Optional<Witnesses> builders) {
+    List<Problem> problems = new ArrayList<>();
+    for (VerifiedFile.Line line : file.lines()) {
+      for (WheelFolder.Checked wheel : line.wheels()) {
+        if (WheelFolder.hasRecord(wheel.file())
+            || (builders.isPresent() && !isTakenAsPublished(line))) {
+          problem(wheel.file(), builders).ifPresent(problems::add);
+        }
+      }
+    }
+    builders.ifPresent(Witnesses::warnOfUseless);
+    AsamanException.throwIfAny(problems.stream().distinct().toList());
+  }
+
+  /// Nobody else built a wheel that the project takes as it is published.
+  private boolean isTakenAsPublished(VerifiedFile.Line line) {
+    ProjectName name = line.release().name();
+    return line.published()
+        && (installer.get().config().onlyBinary().contains(name)
+            || lock.get().stream()
+                .flatMap(targets -> targets.all().stream())
+                .flatMap(all -> all.published().stream())
+                .anyMatch(wheel -> wheel.version(name).isPresent()));
+  }
+
+  private Optional<Problem> problem(Path wheel, Optional<Witnesses> builders) {
+    BuildRecord record = BuildRecord.read(Path.of(wheel + BuildRecord.SUFFIX));
+    String name = String.valueOf(wheel.getFileName());
+    // Lines for this Python come first.
+    List<RequirementLine> lines =
+        Stream.concat(installer.get().lines().stream(), asked.lines().stream()).toList();
+    List<Optional<BuildLock>> targets =
+        lock.get()
+            .map(found -> found.all().stream().map(Optional::of).toList())
+            .orElse(List.of(Optional.empty()));
+    ExpectedInputs expected =
+        targets.stream()
+            .map(target ->
+                ExpectedInputs.of(
+                    WheelName.parse(name), asked.path(), lines, target, installer.get()))
+            .min(ExpectedInputs.bestFor(Optional.of(record)))
+            .orElseThrow();
+    if (lock.get().isPresent() && expected.line().isEmpty()) {
+      return Optional.of(
+          new Problem.BadWheel(
+              wheel.toString(),
+              "",
+              "is not the version in "
+                  + LockFile.of(asked.path())
+                  + "; delete it, and run asaman build"));
+    }
+    return expected
+        .problem(wheel, expected.differences(record.inputs()))
+        .map(Problem.class::cast)
+        .or(() ->
+            builders.flatMap(trusted ->
+                unconfirmed(name, trusted.ask(Witnesses.Question.of(record, expected)))));
+  }
+
+  private Optional<Problem> unconfirmed(String wheel, Votes votes) {
+    if (!votes.suffice()) {
+      return Optional.of(new Problem.BadWheel(wheel, "", votes.toString()));
+    }
+    votes
+        .objections()
+        .forEach((what, who) ->
+            listener.on(new Event.Warning(wheel + ": outvoted: " + who + " (" + what + ")")));
+    return Optional.empty();
+  }
+}

@@ -1,0 +1,174 @@
+package org.asaman.sync.install;
+
+import static org.asaman.formats.problem.AsamanException.refuseIf;
+
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import org.asaman.engine.event.Event;
+import org.asaman.engine.event.Listener;
+import org.asaman.engine.lockfile.LockedInterpreter;
+import org.asaman.engine.plan.Planner;
+import org.asaman.engine.platform.Platform;
+import org.asaman.engine.process.Site;
+import org.asaman.engine.python.Interpreter;
+import org.asaman.engine.service.BuildService;
+import org.asaman.engine.system.BuildHost;
+import org.asaman.formats.otherlocks.InputReader;
+import org.asaman.formats.otherlocks.InstallPart;
+import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.project.RealPath;
+import org.asaman.formats.requirements.RequirementLine;
+import org.asaman.proof.check.installed.VirtualEnvironment;
+import org.asaman.sync.plan.SyncPlan;
+import org.asaman.sync.read.PythonFinder;
+import org.asaman.sync.read.SyncRequest;
+import org.asaman.sync.read.SyncTarget;
+
+/// Where a run installs, and which part of the plan. It is known before anything is built.
+///
+/// @param lines those of that part
+public record InstallTarget(
+    ProjectEnvironment environment,
+    Interpreter python,
+    InstallPart part,
+    List<RequirementLine> lines,
+    OwnFolders own) {
+
+  /// Empty with `--no-install`.
+  public static Optional<InstallTarget> of(SyncPlan plan, BuildService engine, Listener listener) {
+    return plan.request()
+        .install()
+        .map(_ -> of(plan, engine.planner(plan.project().files(), listener)));
+  }
+
+  private static InstallTarget of(SyncPlan plan, Planner planner) {
+    SyncRequest request = plan.request();
+    ProjectEnvironment environment = ProjectEnvironment.find(request, planner.host());
+    InputReader.Parsed input = plan.project().input();
+    Path here = RealPath.of(Path.of(""));
+    InstallPart part =
+        request
+            .install()
+            .orElseThrow()
+            .in(input, here.startsWith(RealPath.of(request.root())) ? here : request.root());
+    Interpreter python =
+        python(
+            new PythonFinder(request, planner),
+            environment,
+            plan.project().targets().stream().map(SyncTarget::python).toList());
+    List<Platform> platforms = request.kind().platforms();
+    refuseIf(
+        Platform.BUILDER.isThisMachine() && !platforms.contains(Platform.BUILDER),
+        "this machine cannot install wheels for " + platforms.getFirst(),
+        "add --no-install, or name both with --platform "
+            + Platform.BUILDER
+            + " --platform "
+            + platforms.getFirst());
+    List<RequirementLine> lines =
+        part.lines(input, request.build().packages().selection(), python.markers());
+    OwnFolders own = OwnFolders.of(request, part, lines);
+    own.requireTool(environment);
+    return new InstallTarget(environment, python, part, lines, own);
+  }
+
+  /// The Python that the environment has, or will be created with.
+  private static Interpreter python(
+      PythonFinder finder, ProjectEnvironment environment, List<LockedInterpreter> locked) {
+    SyncRequest request = finder.request();
+    BuildHost host = finder.planner().host();
+    Function<Path, Interpreter> probe =
+        program ->
+            Interpreter.probe(program.toString(), host.environment(), Site.HOST, host.files());
+    List<String> named = finder.planner().kindToLock(request.build(), request.upgrade()).minors();
+    List<LockedInterpreter> pythons =
+        locked.stream()
+            .filter(python -> !request.kind().hermetic() || named.contains(python.minor()))
+            .toList();
+    if (!environment.exists()) {
+      environment.requireFree();
+      return request.build().pythons().stream()
+          .map(Path::of)
+          .filter(path -> path.getNameCount() > 1)
+          .findFirst()
+          .map(probe)
+          .orElseGet(() -> finder.installed(pythons, ", or add --no-install"));
+    }
+    if (!Files.exists(environment.python())) {
+      throw AsamanException.badFile(
+          environment.folder(), "has lost its Python", "delete it, and run asaman sync again");
+    }
+    Interpreter python = probe.apply(RealPath.of(environment.python()));
+    List<String> minors = pythons.stream().map(LockedInterpreter::minor).distinct().toList();
+    if (!minors.contains(python.minorVersion())) {
+      boolean wanted =
+          request.build().pythons().isEmpty()
+              && finder
+                  .requested()
+                  .anyMatch(version ->
+                      !version.file().endsWith(VirtualEnvironment.CONFIG)
+                          && version.minor().equals(python.minorVersion()));
+      throw AsamanException.badFile(
+          environment.folder(),
+          "has Python "
+              + python.minorVersion()
+              + ", and the wheels are for "
+              + String.join(" and ", minors),
+          (wanted
+                  ? "to keep both, "
+                  : (environment.isOwn() ? "delete" : "deactivate") + " it and run this again, or ")
+              + "run asaman sync --python "
+              + String.join(" --python ", minors)
+              + " --python "
+              + python.minorVersion());
+    }
+    return python;
+  }
+
+  /// The same part of the lines that are built.
+  List<RequirementLine> select(List<RequirementLine> built) {
+    Set<List<?>> chosen = lines.stream().map(InstallTarget::key).collect(Collectors.toSet());
+    return built.stream().filter(line -> !part.isNarrow() || chosen.contains(key(line))).toList();
+  }
+
+  private static List<?> key(RequirementLine line) {
+    return List.of(line.origin(), line.project());
+  }
+
+  /// The environment, which is made if it is missing.
+  ProjectEnvironment open(Planner planner) {
+    if (environment.exists()) {
+      return environment;
+    }
+    SyncRequest request = environment.request();
+    Optional<ProjectTool> tool = environment.tool();
+    ProjectEnvironment made = environment;
+    if (tool.isPresent()) {
+      EnvironmentInstaller.require(
+          tool.get().create(python.binary()),
+          request.input(),
+          request.installer().program() + " cannot make its environment",
+          "correct that, and run asaman sync again");
+      made = ProjectEnvironment.find(request, planner.host());
+    }
+    // A tool that is set to make none still uses a .venv that it finds.
+    if (!made.exists()) {
+      new ProjectEnvironment(request, Optional.of(made.folder()), tool).requireFree();
+      new EnvironmentInstaller(planner.host(), made, python).create();
+      made = ProjectEnvironment.find(request, planner.host());
+    }
+    if (!made.exists()) {
+      throw AsamanException.badFile(
+          request.input(),
+          request.installer().program()
+              + " uses no virtual environment here, and asaman installs nowhere else",
+          "activate one");
+    }
+    planner.listener().on(new Event.Note("set up " + made.folder() + " with " + python.binary()));
+    return made;
+  }
+}

@@ -1,0 +1,31 @@
+package org.asaman.sync.log;
+
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import org.asaman.engine.lockfile.LockChanges;
+import org.asaman.formats.requirements.Release;
+import org.asaman.formats.toml.TomlEdit;
+
+/// Something that `asaman sync` changed.
+public sealed interface SyncChange {
+  record Chosen(Path settings, List<TomlEdit> edits) implements SyncChange {}
+
+  record Locked(Path file, LockChanges changes) implements SyncChange {}
+
+  record Listed(Path verifiedFile, Set<Release> otherHashes) implements SyncChange {}
+
+  /// The files and folders that a first sync has created, and that the user should commit.
+  record ToCommit(List<Path> paths, Optional<Ignored> ignored) implements SyncChange {}
+
+  /// The new files that git ignores.
+  ///
+  /// @param rules the file and line of each ignore rule, such as `.gitignore:17`
+  record Ignored(List<Path> paths, List<String> rules) {}
+
+  record Removed(Path wheel) implements SyncChange {}
+
+  record Installed(Path environment, Set<Release> removed, Set<Release> added)
+      implements SyncChange {}
+}

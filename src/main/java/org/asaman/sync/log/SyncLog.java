@@ -1,0 +1,98 @@
+package org.asaman.sync.log;
+
+import java.nio.file.Path;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
+import org.asaman.engine.event.Event;
+import org.asaman.engine.event.Listener;
+import org.asaman.engine.output.RunMemory;
+import org.asaman.formats.requirements.Release;
+
+/// Receives the messages and changes of a sync, shows them, and records them for the "nothing
+/// changed" shortcut.
+public final class SyncLog implements Listener {
+  private final RunMemory memory;
+  private final Listener console;
+  private final Consumer<SyncChange> changes;
+  private final boolean quiet;
+  private final Set<Event> messages = ConcurrentHashMap.newKeySet();
+  private final Set<String> built = ConcurrentHashMap.newKeySet();
+  private volatile Listener observer = _ -> {};
+  private volatile boolean worked;
+  private volatile boolean warned;
+
+  public SyncLog(RunMemory memory, Listener console, Consumer<SyncChange> changes, boolean quiet) {
+    this.memory = memory;
+    this.console = console;
+    this.changes = changes;
+    this.quiet = quiet;
+  }
+
+  /// Whether the user sees only errors.
+  public boolean isQuiet() {
+    return quiet;
+  }
+
+  public RunMemory memory() {
+    return memory;
+  }
+
+  public void report(SyncChange change) {
+    worked = true;
+    changes.accept(change);
+  }
+
+  /// Reports a change, and lets the shortcut expect the file's new state.
+  public void wrote(Path file, SyncChange change) {
+    memory.wrote(file);
+    report(change);
+  }
+
+  /// The listener for messages that the shortcut must not repeat.
+  public Listener console() {
+    return console;
+  }
+
+  /// Passes every event to one more listener.
+  public void setObserver(Listener listener) {
+    observer = listener;
+  }
+
+  /// Whether this run has built a package, though a later attempt of `--fix` found it in the cache.
+  public boolean wasBuilt(Release release) {
+    return built.contains(release.subject()) || built.contains(release.withoutLocal().subject());
+  }
+
+  @Override
+  public void on(Event event) {
+    if ((event instanceof Event.Note
+            || event instanceof Event.Warning
+            || event instanceof Event.Remark)
+        && !messages.add(event)) {
+      return;
+    }
+    observer.on(event);
+    if (event instanceof Event.Warning || event instanceof Event.Detail) {
+      warned = true;
+      memory.on(event);
+      return;
+    }
+    if (event instanceof Event.Finished(String subject, Event.Outcome outcome, _)) {
+      worked = true;
+      if (outcome == Event.Outcome.BUILT) {
+        built.add(subject);
+      }
+    }
+    console.on(event);
+  }
+
+  /// Stores the summary for the shortcut. A run with both changes and warnings is not stored, as
+  /// its warnings may be about those changes, and must not be repeated.
+  public void remember(String summary) {
+    if (!worked || !warned) {
+      memory.watchFilesRead();
+      memory.keep(summary);
+    }
+  }
+}

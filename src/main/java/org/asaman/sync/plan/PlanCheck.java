@@ -1,0 +1,70 @@
+package org.asaman.sync.plan;
+
+import java.util.List;
+import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.Problem;
+import org.asaman.formats.problem.Wording;
+import org.asaman.formats.project.LfsPointer;
+import org.asaman.sync.read.SyncProject;
+import org.asaman.sync.read.SyncRequest;
+import org.asaman.sync.read.WheelFile;
+
+/// Refuses a plan that `--locked` or `--no-build` forbids, before any of it is carried out.
+public final class PlanCheck {
+  /// The most packages that a message names.
+  public static final int MOST_NAMED = 5;
+
+  private PlanCheck() {}
+
+  /// Throws if a wheel is only a Git LFS pointer, or if `--locked` would need to write a file.
+  public static void requireAllowed(SyncPlan plan) {
+    SyncProject project = plan.project();
+    SyncRequest request = plan.request();
+    plan.wheels().stream()
+        .filter(PlannedWheel::isMissing)
+        .flatMap(planned -> planned.wheel().stream())
+        .map(WheelFile::file)
+        .forEach(LfsPointer::refuse);
+    if (request.locked() && !project.outdated().isEmpty()) {
+      throw SyncRequest.wouldChange(
+          request.lockFile(),
+          project.committedLock().isEmpty() ? List.of() : project.lockDifferences());
+    }
+    List<String> unlisted =
+        plan.wheels().stream()
+            .flatMap(planned -> planned.release().stream())
+            .filter(release -> !project.listed().has(release))
+            .map(release -> release + " is missing")
+            .distinct()
+            .toList();
+    if (request.locked() && !unlisted.isEmpty()) {
+      throw SyncRequest.wouldChange(
+          request.verifiedFile(), project.listed().text().isEmpty() ? List.of() : unlisted);
+    }
+    if (!request.sources().mayBuild() && !project.outdated().isEmpty()) {
+      throw new AsamanException(
+          new Problem.Outdated(
+              request.lockFile().toString(),
+              "is not up to date, and locking starts builds",
+              project.lockDifferences(),
+              "run asaman sync without --no-build, and commit what it changes"));
+    }
+  }
+
+  /// Throws if these packages need a build, and `--no-build` forbids it.
+  ///
+  /// @param reasons why the wheelhouses did not supply them
+  public static void requireMayBuild(
+      SyncRequest request, List<String> packages, List<String> reasons) {
+    if (!request.sources().mayBuild() && !packages.isEmpty()) {
+      throw new AsamanException(
+          new Problem.Outdated(
+              request.output().toString(),
+              "lacks " + Wording.some(packages, MOST_NAMED) + ", and --no-build builds nothing",
+              reasons,
+              request.sources().hasWheelhouse()
+                  ? "run asaman sync without --no-build, commit what it changes, and upload the wheels"
+                  : "name your wheelhouse with --wheels-from"));
+    }
+  }
+}

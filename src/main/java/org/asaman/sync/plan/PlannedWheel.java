@@ -1,0 +1,114 @@
+package org.asaman.sync.plan;
+
+import java.util.Optional;
+import org.asaman.engine.fetch.SdistRequest;
+import org.asaman.engine.index.DistributionFile;
+import org.asaman.engine.installer.InstallerConfig;
+import org.asaman.engine.lockfile.LockFile;
+import org.asaman.engine.lockfile.LockedPackage;
+import org.asaman.engine.plan.PackagePlan;
+import org.asaman.engine.plan.Pins;
+import org.asaman.engine.plan.PublishedPlan;
+import org.asaman.engine.records.ExpectedInputs;
+import org.asaman.formats.problem.PinFile;
+import org.asaman.formats.requirements.Release;
+import org.asaman.formats.requirements.RequirementLine;
+import org.asaman.formats.wheel.WheelName;
+import org.asaman.proof.model.Dependency;
+import org.asaman.sync.read.SyncTarget;
+import org.asaman.sync.read.WheelFile;
+
+/// What to do for one requirement of one target.
+///
+/// @param wheel the wheel to use. If it must be built or downloaded, this is the closest one that
+///   the output folder has
+public record PlannedWheel(
+    SyncTarget target, RequirementLine line, Action action, Optional<WheelFile> wheel) {
+  /// How the target gets its wheel.
+  public enum Action {
+    /// The wheel is in the output folder or the cache, and fits the lock.
+    KEEP,
+    /// The wheel of an earlier target fits this target too.
+    SHARE,
+    /// The published wheel must be downloaded, because of `only-binary`.
+    DOWNLOAD,
+    BUILD
+  }
+
+  public boolean isMissing() {
+    return action == Action.DOWNLOAD || action == Action.BUILD;
+  }
+
+  /// Its entry in asaman's lock, if it is built from source.
+  public Optional<LockedPackage> entry() {
+    return target.status().map(status -> status.entries().get(line));
+  }
+
+  /// The published wheel that asaman's lock pins for it, if `only-binary` names it.
+  public Optional<DistributionFile> published() {
+    return target.status().map(status -> status.published().get(line));
+  }
+
+  /// Its name and version; empty until asaman's lock has it.
+  public Optional<Release> release() {
+    return entry()
+        .map(LockedPackage::release)
+        .or(() -> published().map(file -> WheelName.parse(file.filename()).release()));
+  }
+
+  /// Its name in messages, such as `six==1.16.0`.
+  public String subject() {
+    return release()
+        .or(() -> Dependency.of(line).map(Dependency::release))
+        .map(Release::toString)
+        .orElse(line.target().toString());
+  }
+
+  /// The inputs that the build record of its wheel must list.
+  public ExpectedInputs expectedInputs(WheelName name) {
+    return new ExpectedInputs(
+        name,
+        target.input().path(),
+        Optional.of(line),
+        Optional.of(pins(true)),
+        target.input().installer());
+  }
+
+  /// The engine's plan to build it.
+  ///
+  /// @param strict whether a pin that the index cannot confirm is an error
+  public PackagePlan toBuild(boolean strict) {
+    InstallerConfig installer = target.input().installer();
+    return new PackagePlan(
+        new SdistRequest.Line(line, installer.config(), entry().map(LockedPackage::sdist)),
+        pins(strict),
+        installer);
+  }
+
+  /// The engine's plan to download its published wheel.
+  public PublishedPlan toDownload() {
+    return new PublishedPlan(line, published(), Optional.of(lockFile(false)));
+  }
+
+  private Pins.Locked pins(boolean strict) {
+    return new Pins.Locked(lockFile(strict), target.lock(), entry().orElseThrow());
+  }
+
+  private PinFile lockFile(boolean strict) {
+    return new PinFile(LockFile.of(target.input().path()), PinFile.Kind.REQUIREMENTS_LOCK, strict);
+  }
+
+  /// Whether one of its build tools comes from a folder or a commit of the project. No build record
+  /// shows that such a tool has changed.
+  public boolean usesOwnTool() {
+    return entry().stream()
+        .flatMap(entry -> entry.buildRequirements().stream())
+        .anyMatch(tool ->
+            target.input().installer().elsewhere().containsKey(tool.name())
+                && target.lock().requirement(tool).isSource());
+  }
+
+  PlannedWheel with(Action newAction, Optional<WheelFile> newWheel) {
+    return new PlannedWheel(target, line, newAction, newWheel);
+  }
+}

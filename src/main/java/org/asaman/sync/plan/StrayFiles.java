@@ -1,0 +1,75 @@
+package org.asaman.sync.plan;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Set;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.asaman.engine.event.Event;
+import org.asaman.engine.plan.OutputInputs;
+import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.Printable;
+import org.asaman.formats.problem.Wording;
+import org.asaman.formats.requirements.ArchiveName;
+
+/// Finds the files of an output folder that the plan does not have.
+///
+/// pip and uv take wheels, sdists and pages of links under many names. So only the few kinds of
+/// file that are listed here count as harmless.
+public final class StrayFiles {
+  /// The names of build records, signatures, documents and git's own files.
+  private static final Pattern HARMLESS =
+      Pattern.compile(
+          "[\\w.+!-]+\\.(json|md|rst)|README(\\.txt)?|\\.(git(ignore|attributes|keep)|keep|DS_Store)");
+
+  private StrayFiles() {}
+
+  /// Lists the stray files, links and subfolders.
+  ///
+  /// @param wanted the names of the planned wheels
+  public static List<Path> in(OutputInputs folder, Set<String> wanted) {
+    if (!Files.isDirectory(folder.output())) {
+      return List.of();
+    }
+    try (Stream<Path> entries = Files.list(folder.output())) {
+      return entries
+          .filter(entry -> {
+            String name = String.valueOf(entry.getFileName());
+            return !Files.isRegularFile(entry, LinkOption.NOFOLLOW_LINKS)
+                || !(wanted.contains(name)
+                    || HARMLESS.matcher(name).matches()
+                    || isSource(entry, folder));
+          })
+          .sorted()
+          .toList();
+    } catch (IOException e) {
+      throw AsamanException.unreadable(folder.output(), e);
+    }
+  }
+
+  /// Whether the application's lock pins this file as an input. A published wheel does not count,
+  /// unless the lock takes it from this very folder.
+  private static boolean isSource(Path file, OutputInputs folder) {
+    String name = String.valueOf(file.getFileName());
+    return name.matches("[\\w.+!-]+")
+        && folder
+            .pinning(file)
+            .filter(line -> ArchiveName.isSdist(name) || folder.supplies(line))
+            .isPresent();
+  }
+
+  public static Event warning(List<Path> files) {
+    return new Event.Warning(
+        "%s also has %s, which no verified file lists; an installer could take such files, so move or delete them"
+            .formatted(
+                files.getFirst().resolveSibling(""),
+                Wording.some(
+                    files.stream()
+                        .map(file -> Printable.of(String.valueOf(file.getFileName())))
+                        .toList(),
+                    3)));
+  }
+}

@@ -1,0 +1,214 @@
+package org.asaman.sync.plan;
+
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.asaman.engine.index.Lazy;
+import org.asaman.engine.index.Wheelhouse;
+import org.asaman.engine.platform.PythonTarget;
+import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.Problem;
+import org.asaman.formats.requirements.Hash;
+import org.asaman.formats.requirements.ProjectName;
+import org.asaman.formats.requirements.Release;
+import org.asaman.formats.requirements.RequirementLine;
+import org.asaman.formats.wheel.WheelName;
+import org.asaman.sync.read.SyncProject;
+import org.asaman.sync.read.SyncRequest;
+import org.asaman.sync.read.SyncTarget;
+import org.asaman.sync.read.WheelFile;
+
+/// Says for each requirement of each target whether its wheel is kept, downloaded or built.
+///
+/// `asaman sync` carries the plan out, and `--dry-run` prints it. `asaman verify wheels` makes the
+/// same plan, but keeps only the wheels that it may trust. Planning downloads and writes nothing.
+public final class SyncPlan {
+  private final SyncProject project;
+  private final List<WheelFile> fetched;
+  private final Map<PythonTarget, List<WheelFile>> built;
+  private final Predicate<PlannedWheel> mayKeep;
+  private final List<PlannedWheel> wheels = new ArrayList<>();
+  private final Supplier<Map<Release, List<PlannedWheel>>> byRelease =
+      new Lazy<>(() ->
+          wheels.stream()
+              .filter(planned -> planned.wheel().isPresent())
+              .collect(
+                  Collectors.groupingBy(
+                      planned -> planned.release().orElseThrow().withoutLocal())));
+
+  private SyncPlan(
+      SyncProject project,
+      List<WheelFile> fetched,
+      Map<PythonTarget, List<WheelFile>> built,
+      Predicate<PlannedWheel> mayKeep) {
+    this.project = project;
+    this.fetched = fetched;
+    this.built = built;
+    this.mayKeep = mayKeep;
+    WheelMatcher matcher = new WheelMatcher(project, fetched);
+    for (SyncTarget target : project.targets()) {
+      List<PlannedWheel> earlier = List.copyOf(wheels);
+      for (RequirementLine line : target.input().lines()) {
+        PlannedWheel missing =
+            new PlannedWheel(
+                target,
+                line,
+                target.takesPublished(line, request())
+                    ? PlannedWheel.Action.DOWNLOAD
+                    : PlannedWheel.Action.BUILD,
+                Optional.empty());
+        wheels.add(
+            missing.release().isEmpty()
+                ? missing
+                : shared(missing, earlier)
+                    .or(() -> fromThisRun(missing))
+                    .orElseGet(() -> existing(missing, matcher)));
+      }
+    }
+    wheels.forEach(this::requireOnlyForItsPlatform);
+  }
+
+  public static SyncPlan of(SyncProject project) {
+    return new SyncPlan(project, List.of(), Map.of(), _ -> true);
+  }
+
+  /// Plans again for the project with its new lock.
+  public SyncPlan with(SyncProject relocked) {
+    return new SyncPlan(relocked, fetched, built, mayKeep);
+  }
+
+  /// Plans again with wheels from outside the output folder, and keeps only those that `filter`
+  /// accepts.
+  public SyncPlan withFetched(List<WheelFile> files, Predicate<PlannedWheel> filter) {
+    return new SyncPlan(project, files, built, filter);
+  }
+
+  /// Plans again with wheels that this run has made for a target. Later targets may share them.
+  public SyncPlan withBuilt(PythonTarget target, List<WheelFile> files) {
+    Map<PythonTarget, List<WheelFile>> all = new HashMap<>(built);
+    all.merge(
+        target, files, (before, added) -> Stream.concat(before.stream(), added.stream()).toList());
+    return files.isEmpty() ? this : new SyncPlan(project, fetched, all, mayKeep);
+  }
+
+  /// The first target that needs a wheel builds it, so that every machine gets the same bytes.
+  private static Optional<PlannedWheel> shared(PlannedWheel missing, List<PlannedWheel> earlier) {
+    Optional<ProjectName> name = missing.line().project();
+    return earlier.stream()
+        .filter(
+            other -> other.line().project().equals(name) && source(other).equals(source(missing)))
+        .flatMap(other -> other.wheel().stream())
+        .filter(wheel -> missing.target().python().installs(wheel.name()))
+        .findFirst()
+        .map(wheel -> missing.with(PlannedWheel.Action.SHARE, Optional.of(wheel)));
+  }
+
+  private static List<?> source(PlannedWheel planned) {
+    return List.of(
+        planned.release(),
+        planned.entry().flatMap(entry -> entry.sdist().sha256()),
+        planned.published().map(file -> List.of(file.filename(), file.hashes())));
+  }
+
+  private Optional<PlannedWheel> fromThisRun(PlannedWheel missing) {
+    return built.getOrDefault(missing.target().key(), List.of()).stream()
+        .filter(wheel -> wheel.release().isBuildOf(missing.release().orElseThrow()))
+        .findFirst()
+        .map(wheel -> missing.with(PlannedWheel.Action.KEEP, Optional.of(wheel)));
+  }
+
+  private PlannedWheel existing(PlannedWheel missing, WheelMatcher matcher) {
+    List<WheelFile> candidates = matcher.candidates(missing);
+    Optional<WheelFile> match =
+        candidates.stream().flatMap(wheel -> matcher.match(missing, wheel).stream()).findFirst();
+    PlannedWheel kept = missing.with(PlannedWheel.Action.KEEP, match);
+    return match.isPresent() && mayKeep.test(kept)
+        ? kept
+        : missing.with(missing.action(), match.or(() -> candidates.stream().findFirst()));
+  }
+
+  /// All targets share one folder, so an installer could take a published wheel for a platform that
+  /// builds its own.
+  private void requireOnlyForItsPlatform(PlannedWheel planned) {
+    Optional<WheelName> name = planned.published().map(file -> WheelName.parse(file.filename()));
+    for (SyncTarget other : project.targets()) {
+      if (name.filter(other.python()::mayInstall).isPresent()
+          && !other.takesPublished(planned.line(), request())) {
+        throw new AsamanException(
+            new Problem.Usage(
+                "the published " + name.get().fileName() + " also fits " + other.key().platform(),
+                "write "
+                    + name.get().name()
+                    + " without a platform in only-binary, or take it out there"));
+      }
+    }
+  }
+
+  public SyncProject project() {
+    return project;
+  }
+
+  public SyncRequest request() {
+    return project.request();
+  }
+
+  public List<PlannedWheel> wheels() {
+    return Collections.unmodifiableList(wheels);
+  }
+
+  public List<PlannedWheel> wheels(SyncTarget target) {
+    return wheels.stream().filter(planned -> planned.target().key().equals(target.key())).toList();
+  }
+
+  public List<PlannedWheel> wheels(PlannedWheel.Action action) {
+    return wheels.stream().filter(planned -> planned.action() == action).toList();
+  }
+
+  /// The sorted names of the packages with this action, such as `six==1.16.0`.
+  public List<String> subjects(PlannedWheel.Action action) {
+    return wheels(action).stream().map(PlannedWheel::subject).distinct().sorted().toList();
+  }
+
+  /// The wheels that this run took from a wheelhouse or an index before it built any.
+  public List<WheelFile> fetched() {
+    return fetched;
+  }
+
+  /// The file of each planned wheel that has one, without repeats.
+  public List<WheelFile> files() {
+    Map<Path, WheelFile> byPath = new TreeMap<>();
+    wheels.forEach(planned -> planned.wheel().ifPresent(wheel -> byPath.put(wheel.file(), wheel)));
+    return List.copyOf(byPath.values());
+  }
+
+  /// The hash of the wheel that each target has for a release.
+  public Map<PythonTarget, Hash> hashesOf(Release release) {
+    return byRelease.get().getOrDefault(release.withoutLocal(), List.of()).stream()
+        .collect(
+            Collectors.toMap(
+                planned -> planned.target().key(),
+                planned -> planned.wheel().orElseThrow().hash(),
+                (first, _) -> first));
+  }
+
+  /// The files that the verified file lists for a missing wheel, and that fit the lock.
+  public List<Wheelhouse.Wanted> fetchable(PlannedWheel planned) {
+    return planned.isMissing() && planned.release().isPresent()
+        ? new WheelMatcher(project, List.of()).listedFiles(planned)
+        : List.of();
+  }
+
+  /// Whether no wheel is missing.
+  public boolean hasAllWheels() {
+    return wheels.stream().noneMatch(PlannedWheel::isMissing);
+  }
+}

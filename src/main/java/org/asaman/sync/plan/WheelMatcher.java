@@ -1,0 +1,158 @@
+package org.asaman.sync.plan;
+
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.asaman.engine.index.DistributionFile;
+import org.asaman.engine.index.Wheelhouse;
+import org.asaman.engine.records.ExpectedInputs;
+import org.asaman.engine.records.RecordedWheel;
+import org.asaman.engine.request.BuildDeps;
+import org.asaman.engine.request.Settings;
+import org.asaman.engine.system.Repair;
+import org.asaman.formats.buildrecord.BuildRecord;
+import org.asaman.formats.requirements.Hash;
+import org.asaman.formats.requirements.Release;
+import org.asaman.sync.read.ListedWheels;
+import org.asaman.sync.read.SyncProject;
+import org.asaman.sync.read.SyncRequest;
+import org.asaman.sync.read.WheelFile;
+import org.asaman.sync.verified.VerifiedNotes;
+import org.asaman.sync.verified.WheelNote;
+
+/// Decides whether an existing wheel is the one that asaman's lock describes.
+///
+/// The verified file must list its hash. Its build record, or else the seal in its note, must fit
+/// the lock. All three are only claims, which `asaman verify wheels` checks with a rebuild.
+public final class WheelMatcher {
+  private final SyncProject project;
+  private final ListedWheels listed;
+  private final Map<Release, List<WheelFile>> fetched;
+
+  WheelMatcher(SyncProject project, List<WheelFile> fetched) {
+    this.project = project;
+    this.listed = project.listed();
+    this.fetched =
+        fetched.stream().collect(Collectors.groupingBy(wheel -> wheel.release().withoutLocal()));
+  }
+
+  /// The wheels of the planned release that its target can install, with the most likely first.
+  List<WheelFile> candidates(PlannedWheel planned) {
+    Release release = planned.release().orElseThrow();
+    return Stream.concat(
+            project.wheelsOf(release).stream(),
+            fetched.getOrDefault(release.withoutLocal(), List.of()).stream())
+        .filter(wheel ->
+            planned
+                .published()
+                .map(file -> wheel.fileName().equals(file.filename()))
+                .orElseGet(() -> planned.target().lock().interpreter().installs(wheel.name())))
+        .sorted(
+            Comparator.comparing((WheelFile wheel) -> !listed.has(wheel))
+                .thenComparing(wheel -> wheel.record().isEmpty()))
+        .toList();
+  }
+
+  /// Returns the wheel with the digest of its build inputs, if it is the planned one.
+  Optional<WheelFile> match(PlannedWheel planned, WheelFile wheel) {
+    Optional<WheelFile> candidate = Optional.of(wheel).filter(listed::has);
+    if (planned.published().isPresent()) {
+      return candidate.filter(_ ->
+          planned.published().get().hashes().equals(List.of(wheel.hash()))
+              && !wheel.hasRecordFile());
+    }
+    if (candidate.isEmpty() || !keepsPins(planned)) {
+      return Optional.empty();
+    }
+    if (!wheel.hasRecordFile()) {
+      return notedInputs(planned, wheel).map(wheel::withInputs);
+    }
+    ExpectedInputs expected = planned.expectedInputs(wheel.name());
+    return wheel
+        .record()
+        .filter(record ->
+            expected.differences(record.inputs()).isEmpty()
+                && hasOptions(
+                    new RecordedWheel(wheel.file(), wheel.digest(), record, false),
+                    expected,
+                    project.request()))
+        .map(_ -> wheel);
+  }
+
+  private Optional<String> notedInputs(PlannedWheel planned, WheelFile wheel) {
+    String seal = seal(planned, wheel.hash());
+    List<String> inputs = listed.inputsOf(wheel.release());
+    return listed.notesOf(wheel.release()).stream()
+        .filter(note ->
+            note.seal().equals(Optional.of(seal)) && note.fileName().equals(wheel.fileName()))
+        .map(WheelNote::inputs)
+        .findFirst()
+        // Without a note, the inputs are known only if the package has just one wheel.
+        .or(() ->
+            Optional.of(inputs.size() == 1 ? inputs.getFirst() : VerifiedNotes.UNKNOWN)
+                .filter(_ -> listed.assumedSeals().contains(seal) && wheel.hasOriginalTags()));
+  }
+
+  /// The listed files that [#match] could accept.
+  List<Wheelhouse.Wanted> listedFiles(PlannedWheel planned) {
+    Release release = planned.release().orElseThrow();
+    List<Wheelhouse.Wanted> files = new ArrayList<>();
+    for (Hash hash : new TreeSet<>(listed.hashesOf(release))) {
+      if (planned.published().isPresent()) {
+        DistributionFile file = planned.published().get();
+        if (file.hashes().equals(List.of(hash))) {
+          files.add(
+              new Wheelhouse.Wanted(
+                  release,
+                  hash,
+                  Optional.of(file.filename()),
+                  file.size().orElse(Wheelhouse.MOST_BYTES)));
+        }
+      } else if (keepsPins(planned)) {
+        String seal = seal(planned, hash);
+        if (listed.assumedSeals().contains(seal)) {
+          files.add(new Wheelhouse.Wanted(release, hash, Optional.empty(), Wheelhouse.MOST_BYTES));
+        }
+        listed.notesOf(release).stream()
+            .filter(note -> note.seal().equals(Optional.of(seal)))
+            .forEach(note ->
+                files.add(
+                    new Wheelhouse.Wanted(
+                        release, hash, Optional.of(note.fileName()), note.size())));
+      }
+    }
+    return files;
+  }
+
+  private String seal(PlannedWheel planned, Hash hash) {
+    return planned.target().seal(planned.release().orElseThrow(), hash, project.request());
+  }
+
+  /// Whether the package's pins stay as they are, so that an earlier build of it still counts.
+  private boolean keepsPins(PlannedWheel planned) {
+    SyncRequest request = project.request();
+    return request.locked()
+        || ((!planned.usesOwnTool() || !request.sources().mayBuild())
+            && planned.target().status().orElseThrow().holds(planned.entry().orElseThrow()));
+  }
+
+  /// Whether a build record has the request's `source-date-epoch`, `repair` and `build-deps`, which
+  /// no lock pins.
+  public static boolean hasOptions(
+      RecordedWheel wheel, ExpectedInputs expected, SyncRequest request) {
+    Settings settings = request.build().settings();
+    BuildRecord record = wheel.record();
+    return record.inputs().sourceDateEpoch() == settings.epoch()
+        && record
+            .inputs()
+            .repair()
+            .map(repair -> new Repair(repair.asked(), repair.strip()).equals(request.repair()))
+            .orElse(record.wheel().pure() || settings.repair().isNone())
+        && (!settings.fromSource() || wheel.buildDeps(expected) == BuildDeps.SOURCE);
+  }
+}

@@ -1,0 +1,207 @@
+package org.asaman.sync.read;
+
+import static org.asaman.formats.problem.AsamanException.refuseIf;
+
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.asaman.engine.event.Event;
+import org.asaman.engine.installer.Installer;
+import org.asaman.engine.lockfile.LockKind;
+import org.asaman.engine.lockfile.LockTargets;
+import org.asaman.engine.plan.Planner;
+import org.asaman.engine.python.PythonRequest;
+import org.asaman.engine.toolchain.BuildRules;
+import org.asaman.formats.config.Config;
+import org.asaman.formats.config.OnlyBinary;
+import org.asaman.formats.config.SyncTable;
+import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.requirements.ProjectName;
+import org.asaman.proof.check.installed.VirtualEnvironment;
+
+/// Decides which Pythons, platforms and published wheels a sync uses. Options come first, then the
+/// settings, then the project's own files. It downloads nothing.
+final class ChoiceResolver {
+  private static final int OLDEST_MINOR = 10;
+  private static final int HIGHEST_MINOR = 40;
+
+  private final SyncRequest request;
+  private final Planner planner;
+  private final PythonFinder pythons;
+  private final Supplier<Optional<Path>> environment;
+
+  /// @param environment finds the project's virtual environment, which may start its tool
+  ChoiceResolver(SyncRequest request, Planner planner, Supplier<Optional<Path>> environment) {
+    this.request = request;
+    this.planner = planner;
+    this.pythons = new PythonFinder(request, planner);
+    this.environment = environment;
+  }
+
+  SyncRequest resolve() {
+    LockKind stored = storedKind();
+    LockKind kind =
+        planner.kindToLock(request.with(stored, Set.of(), true).build(), request.upgrade());
+    boolean named = !request.build().pythons().isEmpty();
+    if (!kind.hermetic()) {
+      kind =
+          named || kind.pythons().isEmpty()
+              ? kind.forMinors(List.of(pythons.defaultPython().minorVersion()))
+              : kind;
+    } else {
+      if (!named && stored.pythons().isEmpty()) {
+        kind = kind.withPythons(List.of(projectPython()));
+      } else if (request.locked() && stored.minors().containsAll(kind.minors())) {
+        // With --locked, --python only picks the environment's Python, as in a CI matrix.
+        kind = kind.withPythons(stored.pythons());
+      }
+      if (request.locked() && stored.platforms().containsAll(kind.platforms())) {
+        kind = kind.withPlatforms(stored.platforms());
+      }
+      requireSupported(kind.minors());
+    }
+    // A project of an older release gets a table only when a choice changes, or with --fix.
+    ProjectLayout layout = request.layout();
+    boolean staysInLock =
+        layout.source() == ProjectLayout.ChoiceSource.LOCK
+            && request.mode() != SyncRequest.Mode.FIX
+            && layout.rootSettings().sync().isEmpty()
+            && kind.equals(stored)
+            && layout.storedChoice().options().equals(request.build().packages().options());
+    SyncRequest resolved = request.with(kind, onlyBinary(), !staysInLock);
+    Optional<LockTargets> lock = planner.files().lockOf(request.input()).readable();
+    return layout.hasTable() || lock.isEmpty()
+        ? resolved
+        : pythons.selector().withFullVersions(resolved, lock.get());
+  }
+
+  /// The kind of lock before any option. A new lock is hermetic.
+  private LockKind storedKind() {
+    LockKind locked =
+        planner
+            .files()
+            .lockOf(request.input())
+            .summary()
+            .get()
+            .kind()
+            .orElse(new LockKind(List.of(), List.of(), true, BuildRules.NEWEST, false));
+    return switch (request.layout().source()) {
+      case TABLE -> request.build().packages().stated().orElseThrow().kind();
+      case DELETED_TABLE -> locked.withPythons(List.of());
+      case LOCK, NONE -> locked;
+    };
+  }
+
+  /// Warns of each `only-binary` name that the input lacks. It drops such an option, but leaves the
+  /// settings for the user to correct.
+  private Set<OnlyBinary> onlyBinary() {
+    Config settings = request.layout().settings();
+    Set<OnlyBinary> inTable =
+        settings.tableOf(request.input()).map(SyncTable::onlyBinary).orElse(Set.of());
+    Set<ProjectName> known =
+        planner.files().parsed(request.input()).all().stream()
+            .flatMap(line -> line.project().stream())
+            .collect(Collectors.toSet());
+    Set<OnlyBinary> names = new TreeSet<>(request.build().packages().onlyBinary());
+    names.removeIf(name -> settings.onlyBinary().contains(name.name()) && !inTable.contains(name));
+    Set<OnlyBinary> all = Set.copyOf(names);
+    names.removeIf(name -> name.platform().isPresent() && all.contains(OnlyBinary.of(name.name())));
+    for (OnlyBinary name : names) {
+      if (!known.contains(name.name())) {
+        warn(
+            inTable.contains(name)
+                ? request.input()
+                    + " has no "
+                    + name.name()
+                    + "; take it out of only-binary in "
+                    + request.layout().rootSettings().file()
+                : "--only-binary "
+                    + name
+                    + " is dropped: "
+                    + request.input()
+                    + " has no such package");
+      }
+    }
+    names.removeIf(name -> !known.contains(name.name()) && !inTable.contains(name));
+    return names;
+  }
+
+  private void requireSupported(List<String> minors) {
+    for (String minor : minors) {
+      if (!isSupported(minor)) {
+        List<String> supported = minors.stream().filter(this::isSupported).toList();
+        throw AsamanException.badFile(
+            request.input(),
+            "needs Python " + pythons.requiresPython() + ", not " + minor,
+            "run asaman sync --python "
+                + (supported.isEmpty() ? projectPython() : String.join(" --python ", supported)));
+      }
+    }
+    pythons
+        .requested()
+        .filter(python ->
+            !python.file().endsWith(VirtualEnvironment.CONFIG) && !minors.contains(python.minor()))
+        .findFirst()
+        .ifPresent(python ->
+            warn(
+                "%s asks for %s, which %s lacks; to switch, run asaman sync --python %s"
+                    .formatted(
+                        python.file().getFileName(),
+                        python.name(),
+                        request.lockFile(),
+                        python.minor())));
+  }
+
+  /// The minor version of the project's environment or `.python-version`, or else of this machine.
+  private String projectPython() {
+    Optional<PythonRequest> requested =
+        Stream.concat(
+                environment
+                    .get()
+                    .flatMap(PythonRequest::ofEnvironment)
+                    .filter(_ -> request.installer() != Installer.UV)
+                    .stream(),
+                pythons.requested())
+            .filter(python -> isSupported(python.minor()))
+            .findFirst();
+    if (requested.isPresent()) {
+      PythonRequest python = requested.get();
+      refuseIf(
+          python.freeThreaded() || !python.implementation().equals("cpython"),
+          python.file()
+              + " asks for "
+              + python.name()
+              + ", and hermetic builds support only standard CPython",
+          "first run asaman lock --python PATH, which uses the compilers of this machine");
+      return python.minor();
+    }
+    List<String> supported =
+        IntStream.range(OLDEST_MINOR, HIGHEST_MINOR)
+            .mapToObj(minor -> "3." + minor)
+            .filter(this::isSupported)
+            .toList();
+    try {
+      String installed = pythons.defaultPython().minorVersion();
+      return supported.isEmpty() || supported.contains(installed)
+          ? installed
+          : supported.getFirst();
+    } catch (AsamanException e) {
+      // A hermetic build downloads its Python, so this machine needs none.
+      return supported.stream().findFirst().orElseThrow(() -> e);
+    }
+  }
+
+  private boolean isSupported(String minor) {
+    return TargetSelector.newest(minor, pythons.requiresPython()).isPresent();
+  }
+
+  private void warn(String text) {
+    planner.listener().on(new Event.Warning(text));
+  }
+}

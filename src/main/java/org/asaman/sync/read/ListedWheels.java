@@ -1,0 +1,121 @@
+package org.asaman.sync.read;
+
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+import org.asaman.engine.store.Owners;
+import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.Wording;
+import org.asaman.formats.project.MergeConflict;
+import org.asaman.formats.requirements.Hash;
+import org.asaman.formats.requirements.HashedPins;
+import org.asaman.formats.requirements.Release;
+import org.asaman.formats.snapshot.FileSnapshot;
+import org.asaman.formats.wheel.WheelName;
+import org.asaman.sync.verified.OutputFormat;
+import org.asaman.sync.verified.VerifiedNotes;
+import org.asaman.sync.verified.WheelNote;
+
+/// The wheels that the verified file listed when the run began. In a merge conflict, both sides
+/// count.
+///
+/// @param hashes by release, without local version labels
+/// @param inputs the digests of the wheels' build inputs, by package name
+/// @param notes the name, size and seal of each own wheel, by release
+/// @param assumedSeals stand in for the notes that older releases did not write. They are never
+///   written to the file
+public record ListedWheels(
+    String text,
+    Map<Release, Set<Hash>> hashes,
+    Map<String, List<String>> inputs,
+    Map<Release, List<WheelNote>> notes,
+    Set<String> assumedSeals) {
+  public static final ListedWheels NONE =
+      new ListedWheels("", Map.of(), Map.of(), Map.of(), Set.of());
+  private static final String HINT =
+      "restore it from your history, or delete it to list new hashes";
+
+  public static ListedWheels read(Path file, Path input) {
+    if (Files.notExists(FileSnapshot.track(file))) {
+      return NONE;
+    }
+    Owners.require(file, input);
+    String text = HashedPins.text(file, HINT);
+    OutputFormat format =
+        file.toString().endsWith(".toml") ? OutputFormat.PYLOCK : OutputFormat.REQUIREMENTS;
+    try {
+      return new ListedWheels(
+          text,
+          MergeConflict.sides(text).stream()
+              .flatMap(side -> format.listed(file, side).stream())
+              .collect(
+                  Collectors.groupingBy(
+                      entry -> entry.release().withoutLocal(),
+                      Collectors.flatMapping(
+                          entry -> entry.hashes().stream(), Collectors.toSet()))),
+          VerifiedNotes.inputs(text),
+          VerifiedNotes.wheels(text).stream()
+              .collect(
+                  Collectors.groupingBy(
+                      note -> WheelName.parse(note.fileName()).release().withoutLocal())),
+          Set.of());
+    } catch (AsamanException e) {
+      throw AsamanException.badFile(
+          file, "cannot be read (" + Wording.oneLine(e.problem()) + ")", HINT);
+    }
+  }
+
+  ListedWheels withAssumedSeals(Set<String> seals) {
+    return new ListedWheels(text, hashes, inputs, notes, seals);
+  }
+
+  public Set<Hash> hashesOf(Release release) {
+    return hashes.getOrDefault(release.withoutLocal(), Set.of());
+  }
+
+  public List<WheelNote> notesOf(Release release) {
+    return notes.getOrDefault(release.withoutLocal(), List.of());
+  }
+
+  /// The digests of the build inputs that it lists for any wheel of this package.
+  public List<String> inputsOf(Release release) {
+    return inputs.getOrDefault(release.name().value(), List.of()).stream()
+        .filter(digest -> !digest.equals(VerifiedNotes.UNKNOWN))
+        .toList();
+  }
+
+  public boolean has(WheelFile wheel) {
+    return hashesOf(wheel.release()).contains(wheel.hash());
+  }
+
+  public boolean has(Release release) {
+    return hashes.containsKey(release.withoutLocal());
+  }
+
+  /// Whether a note has this wheel's file name.
+  public boolean hasName(WheelFile wheel) {
+    return notesOf(wheel.release()).stream()
+        .anyMatch(note -> note.fileName().equals(wheel.fileName()));
+  }
+
+  public Set<Hash> allHashes() {
+    return hashes.values().stream().flatMap(Set::stream).collect(Collectors.toSet());
+  }
+
+  /// The listed releases that have other hashes among these wheels.
+  public Set<Release> changedBy(List<WheelFile> wheels) {
+    Map<Release, Set<Hash>> current =
+        wheels.stream()
+            .collect(
+                Collectors.groupingBy(
+                    wheel -> wheel.release().withoutLocal(),
+                    Collectors.mapping(WheelFile::hash, Collectors.toSet())));
+    return current.keySet().stream()
+        .filter(release -> has(release) && !hashesOf(release).equals(current.get(release)))
+        .collect(Collectors.toCollection(TreeSet::new));
+  }
+}

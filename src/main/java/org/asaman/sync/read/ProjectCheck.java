@@ -1,0 +1,110 @@
+package org.asaman.sync.read;
+
+import java.util.List;
+import java.util.stream.Stream;
+import org.asaman.engine.event.Event;
+import org.asaman.engine.event.Listener;
+import org.asaman.engine.installer.Installer;
+import org.asaman.engine.lockfile.PackageChoice;
+import org.asaman.formats.otherlocks.InputReader;
+import org.asaman.formats.otherlocks.LockDrift;
+import org.asaman.formats.otherlocks.Omissions;
+import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.Problem;
+import org.asaman.formats.problem.Wording;
+import org.asaman.formats.requirements.Release;
+
+/// Checks the files that people edit, before a sync changes anything. With `--locked`, what is out
+/// of date is an error, and otherwise a warning.
+record ProjectCheck(SyncProject project, Listener listener) {
+  void run() {
+    SyncRequest request = project.request();
+    checkInput(request);
+    checkSettings(request);
+    if (request.locked()) {
+      return;
+    }
+    String verified = project.listed().text();
+    if (!request.layout().isSynced()
+        && !verified.isBlank()
+        && !verified.contains(InputReader.GENERATED)) {
+      throw AsamanException.badFile(
+          request.verifiedFile(), "was not written by asaman", "move or delete it");
+    }
+    if (project.needsNewLock()) {
+      checkSelection(request, project.targets().getFirst().input().omissions());
+    }
+  }
+
+  /// The application's lock must have what its `pyproject.toml` or `Pipfile` requires.
+  private void checkInput(SyncRequest request) {
+    LockDrift drift = new LockDrift(project.input(), project.targets().getFirst().markers());
+    if (drift.unmet().isEmpty() && drift.unneeded().isEmpty()) {
+      return;
+    }
+    String manifest = request.installer() == Installer.PIPENV ? "Pipfile" : "pyproject.toml";
+    String problem =
+        drift.unmet().isEmpty()
+            ? "has "
+                + Wording.some(drift.unneeded(), 3)
+                + ", which "
+                + manifest
+                + " no longer requires"
+            : "lacks what " + manifest + " requires of " + Wording.some(drift.unmet(), 3);
+    String hint = "run " + request.installer().program() + " lock";
+    if (request.locked()) {
+      throw new AsamanException(
+          new Problem.Outdated(
+              request.input().toString(), problem, List.of(), hint + ", and then asaman sync"));
+    }
+    listener.on(new Event.Warning(request.input() + " " + problem + "; " + hint));
+  }
+
+  private void checkSettings(SyncRequest request) {
+    SettingsUpdate update = SettingsUpdate.of(project, request);
+    if (update.edits().isEmpty()) {
+      return;
+    }
+    if (request.locked()
+        && (request.layout().hasTable()
+            || request.layout().source() == ProjectLayout.ChoiceSource.DELETED_TABLE)) {
+      throw SyncRequest.wouldChange(
+          update.file(), Stream.concat(Stream.of("it lacks"), update.lines().stream()).toList());
+    }
+    if (SettingsUpdate.pending(project, request).isPresent()) {
+      // This throws now, and not after the builds, if the file cannot take the change.
+      String _ = update.text();
+    } else if (project.committedLock().isPresent()) {
+      update.warn(request.lockFile(), listener);
+    }
+  }
+
+  /// Names the groups and extras that a new lock leaves out. Older releases did not record theirs,
+  /// so this refuses to drop their pins silently.
+  private void checkSelection(SyncRequest request, Omissions omissions) {
+    PackageChoice recorded = project.recordedChoice();
+    boolean sameSelection = recorded.selection().equals(request.build().packages().selection());
+    List<String> dropped =
+        project.committedLock().stream()
+            .flatMap(lock -> lock.all().stream())
+            .flatMap(lock -> lock.releases().stream())
+            .distinct()
+            .filter(omissions::has)
+            .map(Release::subject)
+            .toList();
+    if (!request.layout().hasTable()
+        && !recorded.synced()
+        && sameSelection
+        && recorded.selection().options().isEmpty()
+        && !dropped.isEmpty()) {
+      throw AsamanException.badFile(
+          request.lockFile(),
+          "pins " + Wording.some(dropped, 3) + " for a group or an extra that it does not name",
+          "name it once with --group or --extra, or drop these pins with asaman lock "
+              + request.input());
+    }
+    if (!recorded.synced() || !sameSelection) {
+      omissions.groupsAndExtras(request.input()).forEach(text -> listener.on(new Event.Note(text)));
+    }
+  }
+}

@@ -1,0 +1,116 @@
+package org.asaman.sync.read;
+
+import static org.asaman.formats.problem.AsamanException.refuseIf;
+
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import org.asaman.engine.lockfile.LockFile;
+import org.asaman.engine.store.Owners;
+import org.asaman.formats.config.Config;
+import org.asaman.formats.config.SyncTable;
+import org.asaman.formats.otherlocks.InputReader;
+import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.Problem;
+import org.asaman.formats.problem.Wording;
+import org.asaman.formats.project.LocalProjects;
+import org.asaman.formats.project.ProjectFiles;
+import org.asaman.formats.project.ProjectRoot;
+import org.asaman.formats.project.RealPath;
+
+/// Finds the lock or requirements files of the project in a folder.
+public final class ProjectFinder {
+  private ProjectFinder() {}
+
+  /// The input that `asaman sync` takes in a folder, or in the project around it.
+  public static ProjectLayout find(Path start) {
+    List<Path> folders = ProjectRoot.upwards(start);
+    // As in uv, the search ends at the first project, unless that is a member of a workspace.
+    Path nearest =
+        folders.stream().filter(ProjectRoot::hasSettings).findFirst().orElse(folders.getLast());
+    for (Path folder : folders) {
+      // In a synced project, docs/requirements.txt does not make docs a project of its own.
+      if (start.toString().isEmpty()
+          && folders.indexOf(folder) < folders.indexOf(nearest)
+          && !Owners.settingsIn(nearest).sync().isEmpty()
+          && LockFile.lockedIn(folder).isEmpty()
+          && ProjectFiles.of(folder).stream().noneMatch(InputReader::isLock)) {
+        continue;
+      }
+      if (folders.indexOf(folder) > folders.indexOf(nearest)
+          && !new LocalProjects(folder, folder.resolve("uv.lock"))
+              .isInWorkspace(RealPath.of(nearest))) {
+        continue;
+      }
+      List<ProjectLayout> known = in(folder);
+      if (known.size() == 1) {
+        return known.getFirst();
+      }
+      List<Path> usual = usualFiles(folder);
+      List<Path> tables =
+          known.stream().filter(ProjectLayout::hasTable).map(ProjectLayout::input).toList();
+      List<Path> files =
+          tables.isEmpty() || (usual.size() == 1 && tables.containsAll(usual)) ? usual : tables;
+      refuseIf(
+          files.size() > 1,
+          "this folder has several requirements files",
+          "name one of " + Wording.some(files.stream().map(Path::toString).toList(), 5));
+      if (!files.isEmpty()) {
+        Owners.require(files.getFirst(), start);
+        return ProjectLayout.of(files.getFirst());
+      }
+    }
+    throw new AsamanException(
+        new Problem.Usage(
+            "this folder has no lock or requirements file",
+            "run this where yours is, or make one, as with uv lock"));
+  }
+
+  /// A lock such as `Pipfile.lock` wins over a `requirements.txt` that has no hashes.
+  private static List<Path> usualFiles(Path folder) {
+    List<Path> files = ProjectFiles.of(folder);
+    boolean unpinned =
+        files.stream()
+            .noneMatch(file ->
+                InputReader.isLock(file) || ProjectFiles.start(file, 1 << 20).contains("--hash"));
+    return unpinned ? ProjectFiles.otherLock(folder).map(List::of).orElse(files) : files;
+  }
+
+  /// The inputs of a folder that have a table in the settings or, if none has, a lock of asaman.
+  public static List<ProjectLayout> in(Path folder) {
+    List<ProjectLayout> layouts = withTables(folder);
+    return layouts.isEmpty()
+        ? LockFile.lockedIn(folder).stream().distinct().map(ProjectLayout::of).toList()
+        : layouts;
+  }
+
+  /// The inputs of a folder that exist, and have a table in the settings.
+  public static List<ProjectLayout> withTables(Path folder) {
+    return settingsIn(folder).stream()
+        .flatMap(settings ->
+            settings.sync().stream()
+                .map(SyncTable::input)
+                .filter(Files::isRegularFile)
+                .map(input -> new ProjectLayout(input, settings)))
+        .toList();
+  }
+
+  /// The settings of a folder, and those of its subfolder `requirements` if that has its own.
+  public static List<Config> settingsIn(Path folder) {
+    Path nested = folder.resolve("requirements");
+    return ProjectRoot.hasSettings(nested)
+        ? List.of(Owners.settingsIn(folder), Owners.settingsIn(nested))
+        : List.of(Owners.settingsIn(folder));
+  }
+
+  /// The default input of `lock` and `build`: the only one that has a table in the current folder.
+  public static Optional<Path> onlyInput() {
+    List<Path> inputs =
+        Owners.settingsIn(Path.of("")).sync().stream()
+            .map(SyncTable::input)
+            .filter(Files::isRegularFile)
+            .toList();
+    return inputs.size() == 1 ? Optional.of(inputs.getFirst()) : Optional.empty();
+  }
+}

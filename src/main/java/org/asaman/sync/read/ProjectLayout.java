@@ -1,0 +1,179 @@
+package org.asaman.sync.read;
+
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.asaman.engine.lockfile.LockFile;
+import org.asaman.engine.lockfile.PackageChoice;
+import org.asaman.engine.plan.InputFiles;
+import org.asaman.engine.store.Owners;
+import org.asaman.formats.config.Config;
+import org.asaman.formats.config.SyncTable;
+import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.project.InlineScript;
+import org.asaman.formats.project.ProjectFiles;
+import org.asaman.formats.project.ProjectRoot;
+import org.asaman.formats.project.RealPath;
+import org.asaman.sync.verified.OutputFormat;
+import org.asaman.sync.verified.VerifiedNotes;
+
+/// Where the files of a project are, for one lock or requirements file, and which settings apply.
+///
+/// Older releases kept the files elsewhere, and the user's choices in asaman's lock. Only this
+/// package knows those layouts.
+public final class ProjectLayout {
+  private static final int MOST_BYTES = 1 << 20;
+
+  private final Path input;
+  private final Config rootSettings;
+  private final Config settings;
+  private final ChoiceSource source;
+
+  /// Where the project keeps its choices of Pythons, groups and published wheels.
+  enum ChoiceSource {
+    /// The settings have a table for the input.
+    TABLE,
+    /// An older release synced the project, and recorded the choices only in asaman's lock.
+    LOCK,
+    /// The lock was made from a table that has since been deleted.
+    DELETED_TABLE,
+    /// The project was never synced. The first sync takes over the choices of `asaman lock`.
+    NONE
+  }
+
+  /// Uses settings that are already read, or that exist only in memory.
+  public ProjectLayout(Path input, Config rootSettings) {
+    this.input = input;
+    this.rootSettings = rootSettings;
+    this.source =
+        rootSettings.tableOf(input).isPresent() ? ChoiceSource.TABLE : sourceWithoutTable(input);
+    boolean besideInput =
+        (source == ChoiceSource.LOCK && rootSettings.sync().isEmpty())
+            || InlineScript.ofLock(input).isPresent();
+    this.settings =
+        (besideInput ? Owners.settings(input) : rootSettings.orNewFile()).forInput(input);
+  }
+
+  public static ProjectLayout of(Path input) {
+    return new ProjectLayout(input, Owners.settingsIn(ProjectRoot.settingsFolder(input)));
+  }
+
+  private static ChoiceSource sourceWithoutTable(Path input) {
+    return switch (LockFile.choice(LockFile.of(input)).author()) {
+      case SYNC -> ChoiceSource.DELETED_TABLE;
+      case EARLIER_SYNC -> ChoiceSource.LOCK;
+      // An older sync did not rewrite a lock of `asaman lock`, but it left notes in the verified
+      // file.
+      case LOCK ->
+          Files.exists(LockFile.of(input))
+                  && !VerifiedNotes.inputs(
+                          ProjectFiles.start(OutputFormat.REQUIREMENTS.beside(input), MOST_BYTES))
+                      .isEmpty()
+              ? ChoiceSource.LOCK
+              : ChoiceSource.NONE;
+    };
+  }
+
+  /// The application's lock or requirements file.
+  public Path input() {
+    return input;
+  }
+
+  /// The settings that apply to the input, with the options of its table.
+  public Config settings() {
+    return settings;
+  }
+
+  /// The settings file that has the input's table, or would get it.
+  public Config rootSettings() {
+    return rootSettings;
+  }
+
+  ChoiceSource source() {
+    return source;
+  }
+
+  /// Whether the choices are in the settings, where people review them.
+  public boolean hasTable() {
+    return source == ChoiceSource.TABLE;
+  }
+
+  /// Whether any release of `asaman sync` has run for the input.
+  public boolean isSynced() {
+    return source != ChoiceSource.NONE;
+  }
+
+  /// The folder of the project's environment. An existing `.venv` beside the input stays in use.
+  public Path root() {
+    Path beside = ProjectFiles.folderOf(input);
+    return source == ChoiceSource.LOCK || Files.isDirectory(beside.resolve(".venv"))
+        ? beside
+        : ProjectRoot.of(input);
+  }
+
+  /// The default folder of the wheels. Older releases kept them in the current folder.
+  public Path output() {
+    Path atRoot = (source == ChoiceSource.LOCK ? root() : ProjectRoot.of(input)).resolve("wheels");
+    Path here = Path.of("wheels");
+    boolean olderLayout =
+        source == ChoiceSource.LOCK
+            && Files.notExists(atRoot)
+            && (Files.exists(here) || !input.startsWith(".."));
+    return settings
+        .option("--output")
+        .map(Path::of)
+        .orElse(olderLayout ? here : atRoot)
+        .normalize();
+  }
+
+  /// The groups, extras and published wheels that the project has chosen, before any option.
+  public PackageChoice storedChoice() {
+    return switch (source) {
+      case TABLE -> PackageChoice.of(rootSettings.tableOf(input).orElseThrow(), settings);
+      case DELETED_TABLE -> PackageChoice.DEFAULT;
+      case LOCK, NONE -> choiceInLock();
+    };
+  }
+
+  /// The first releases of `asaman lock` recorded no options, so their pins show what was chosen.
+  private PackageChoice choiceInLock() {
+    PackageChoice recorded = LockFile.choice(LockFile.of(input));
+    InputFiles files = new InputFiles(Map.of(), recorded.selection());
+    return recorded.synced()
+        ? recorded
+        : files
+            .lockOf(input)
+            .readable()
+            .filter(lock -> lock.all().stream().anyMatch(target -> !target.published().isEmpty()))
+            .map(lock -> recorded.withPublishedOf(lock.all(), files.parsed(input).all()))
+            .orElse(recorded);
+  }
+
+  public Path verifiedFile() {
+    return OutputFormat.REQUIREMENTS.beside(input);
+  }
+
+  /// Refuses an input such as `uv.lock.txt`, which would share the generated files of `uv.lock`.
+  public void requireOwnFiles() {
+    List<Path> others =
+        Stream.concat(
+                rootSettings.sync().stream().map(SyncTable::input),
+                LockFile.lockedIn(input.resolveSibling("")).stream())
+            .toList();
+    for (Path other : others) {
+      if (Files.exists(other)
+          && !isSame(other, input)
+          && (isSame(LockFile.of(other), LockFile.of(input))
+              || isSame(OutputFormat.REQUIREMENTS.beside(other), verifiedFile()))) {
+        throw AsamanException.badFile(
+            input, "would share its generated files with " + other, "rename one of them");
+      }
+    }
+  }
+
+  private static boolean isSame(Path file, Path other) {
+    return RealPath.ofEntry(file).equals(RealPath.ofEntry(other));
+  }
+}

@@ -1,0 +1,99 @@
+package org.asaman.sync.read;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.asaman.engine.index.Lazy;
+import org.asaman.engine.lockfile.LockTargets;
+import org.asaman.engine.lockfile.LockedInterpreter;
+import org.asaman.engine.plan.Planner;
+import org.asaman.engine.plan.ProjectPython;
+import org.asaman.engine.python.Interpreter;
+import org.asaman.engine.python.PythonRequest;
+import org.asaman.engine.request.BuildRequest;
+import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.Problem;
+import org.asaman.formats.requirements.SpecifierSet;
+import org.asaman.formats.requirements.Version;
+
+/// Finds the Pythons of this machine that a project can use. It downloads none.
+public record PythonFinder(SyncRequest request, Planner planner) {
+  TargetSelector selector() {
+    Optional<LockTargets> lock = planner.files().lockOf(request.input()).readable();
+    return new TargetSelector(
+        planner.files(),
+        new Lazy<>(() ->
+            lock.isPresent() && request.build().pythons().isEmpty()
+                ? lock.get().first().interpreter()
+                : LockedInterpreter.of(defaultPython())),
+        this::defaultPython);
+  }
+
+  /// Returns the request with a full version for each of these Pythons whose markers need one.
+  public SyncRequest withFullVersions(List<LockedInterpreter> pythons) {
+    return selector().withFullVersions(request, pythons);
+  }
+
+  /// The versions that files such as `.python-version` ask for.
+  public Stream<PythonRequest> requested() {
+    return new ProjectPython(List.of(), planner.host().environment())
+        .requests(request.input(), planner.listener()).stream()
+            .filter(python -> python.minor().contains("."));
+  }
+
+  Interpreter defaultPython() {
+    return planner.systems().toVerify(request.build(), false).getFirst();
+  }
+
+  SpecifierSet requiresPython() {
+    return planner.files().parsed(request.input()).requiresPython().orElse(SpecifierSet.ANY);
+  }
+
+  /// The engine's request to lock or build for these Pythons.
+  public BuildRequest buildRequest(List<LockedInterpreter> pythons) {
+    BuildRequest build = request.build();
+    if (request.kind().hermetic()) {
+      return build.withTargets(pythons.stream().map(LockedInterpreter::target).toList());
+    }
+    return build.pythons().isEmpty() && build.root().isEmpty()
+        ? build.withPython(installed(pythons, "").executable())
+        : build;
+  }
+
+  /// An installed Python with one of these versions. It prefers the one of `.python-version`, as uv
+  /// would replace an environment with any other.
+  ///
+  /// @param alternative ends the hint if there is none
+  public Interpreter installed(List<LockedInterpreter> pythons, String alternative) {
+    List<String> minors = pythons.stream().map(LockedInterpreter::minor).distinct().toList();
+    List<String> versions =
+        Stream.concat(
+                requested()
+                    .filter(python -> minors.contains(python.minor()))
+                    .flatMap(python -> Stream.of(python.version(), python.minor())),
+                minors.stream())
+            .distinct()
+            .toList();
+    return versions.stream()
+        .flatMap(version ->
+            planner
+                .systems()
+                .installed(
+                    LockedInterpreter.minor(version),
+                    python ->
+                        (python.version() + ".").startsWith(version + ".")
+                            && python.implementation().equals(pythons.getFirst().implementation())
+                            && (python.isStable() || !request.kind().hermetic())
+                            && Version.tryParse(python.version())
+                                .filter(requiresPython()::contains)
+                                .isPresent())
+                .stream())
+        .findFirst()
+        .orElseThrow(() ->
+            new AsamanException(
+                new Problem.BadInterpreter(
+                    "Python " + String.join(" or ", minors),
+                    "not found",
+                    "install it, as with uv python install " + versions.getFirst() + alternative)));
+  }
+}

@@ -1,0 +1,196 @@
+package org.asaman.sync.read;
+
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.asaman.engine.environment.ToolWheel;
+import org.asaman.engine.event.Event;
+import org.asaman.engine.event.Listener;
+import org.asaman.engine.lockfile.LockKind;
+import org.asaman.engine.lockfile.LockTargets;
+import org.asaman.engine.platform.Platform;
+import org.asaman.engine.request.Settings;
+import org.asaman.engine.system.Repair;
+import org.asaman.formats.config.Config;
+import org.asaman.formats.config.SettingsFile;
+import org.asaman.formats.config.SyncTable;
+import org.asaman.formats.otherlocks.Selection;
+import org.asaman.formats.project.ProjectRoot;
+import org.asaman.formats.project.RealPath;
+import org.asaman.formats.requirements.PortablePath;
+import org.asaman.formats.requirements.ProjectName;
+import org.asaman.formats.requirements.RequirementLine;
+import org.asaman.formats.toml.Table;
+import org.asaman.formats.toml.TomlEdit;
+
+/// The choices of a run that the settings file lacks.
+///
+/// @param table the missing keys of `[tool.asaman.sync."FILE"]`
+/// @param tools the missing names of `seed` and `allow-binary`
+public record SettingsUpdate(Path file, TomlEdit table, TomlEdit tools) {
+  private static final long LIMIT = 4L << 20;
+
+  /// Without a table, it also takes over the build tools that asaman's lock takes as wheels.
+  public static SettingsUpdate of(SyncProject project, SyncRequest request) {
+    return of(request, project.committedLock().filter(_ -> !request.layout().hasTable()));
+  }
+
+  /// The update that a sync writes, if it writes one.
+  public static Optional<SettingsUpdate> pending(SyncProject project, SyncRequest request) {
+    return Optional.of(of(project, request))
+        .filter(update -> request.usesTable() && !request.locked() && !update.edits().isEmpty());
+  }
+
+  static SettingsUpdate of(SyncRequest request, Optional<LockTargets> lock) {
+    Config root = request.layout().rootSettings();
+    Path file = Path.of(root.orNewFile().file());
+    Optional<SyncTable> stored = root.tableOf(request.input());
+    SettingsFile settings = new SettingsFile(file.toString(), false);
+    SettingsUpdate update =
+        new SettingsUpdate(
+            file,
+            new TomlEdit(
+                settings.keys(
+                    "sync",
+                    stored.map(SyncTable::name).orElseGet(() -> relative(file, request.input()))),
+                new LinkedHashMap<>()),
+            new TomlEdit(settings.keys(), new LinkedHashMap<>()));
+    update.comparePackages(request, stored);
+    update.compareOptions(request);
+    lock.ifPresent(pins -> {
+      update.addTools("seed", root.seeds(), pins, ToolWheel.Origin.SEED);
+      update.addTools("allow-binary", root.binaries(), pins, ToolWheel.Origin.ALLOWED);
+    });
+    return update;
+  }
+
+  private void addTools(
+      String key, Set<ProjectName> stated, LockTargets lock, ToolWheel.Origin origin) {
+    Set<ProjectName> names = new HashSet<>(stated);
+    lock.all().forEach(target -> names.addAll(target.binaries(origin)));
+    if (!names.equals(stated)) {
+      tools.values().put(key, sorted(names));
+    }
+  }
+
+  public List<TomlEdit> edits() {
+    return Stream.of(tools, table).filter(edit -> !edit.isEmpty()).toList();
+  }
+
+  List<String> lines() {
+    return edits().stream().flatMap(edit -> edit.lines().stream()).toList();
+  }
+
+  private void comparePackages(SyncRequest request, Optional<SyncTable> stored) {
+    Config settings = request.layout().settings();
+    LockKind kind = request.kind();
+    Optional<LockKind> stated = stored.map(entry -> LockKind.of(entry, settings));
+    Selection now = request.build().packages().selection();
+    Selection before = stored.map(SyncTable::selection).orElse(Selection.TO_BUILD);
+    set(
+        "python",
+        kind.pythons(),
+        stated.map(LockKind::pythons).orElse(LockKind.usualPython(settings)));
+    set("platform", names(kind.platforms()), names(stated.orElse(LockKind.PLAIN).platforms()));
+    set("groups", sorted(now.groups()), sorted(before.groups()));
+    set("all-groups", now.allGroups(), before.allGroups());
+    set("extras", sorted(now.extras()), sorted(before.extras()));
+    set("all-extras", now.allExtras(), before.allExtras());
+    set(
+        "only-binary",
+        sorted(request.build().packages().onlyBinary()),
+        sorted(stored.map(SyncTable::onlyBinary).orElse(Set.of())));
+    set("hermetic", kind.hermetic(), stated.map(LockKind::hermetic).orElse(true));
+    if (kind.hermetic()) {
+      set(
+          "build-rules",
+          Long.parseLong(kind.rules().toString()),
+          stored.filter(SyncTable::hermetic).map(SyncTable::buildRules).orElse(0L));
+    }
+    set(
+        "build-deps",
+        kind.fromSource() ? "source" : "binary",
+        settings.option("--build-deps").orElse("binary"));
+  }
+
+  private void compareOptions(SyncRequest request) {
+    Config config = request.layout().settings();
+    Settings wanted = request.build().settings();
+    Settings stated = wanted.with(config);
+    // With --locked, --output and --no-hash hold for this run only, and need no setting.
+    if (!request.locked() || !request.layout().hasTable()) {
+      Path usual =
+          config
+              .option("--output")
+              .map(Path::of)
+              .orElse(ProjectRoot.of(request.input()).resolve("wheels"));
+      set("output", relative(file, request.output()), relative(file, usual));
+      set("no-hash", request.build().noHash(), config.option("--no-hash").isPresent());
+    }
+    set("source-date-epoch", Long.toString(wanted.epoch()), Long.toString(stated.epoch()));
+    set("repair", wanted.repair().platform().isPresent(), stated.repair().platform().isPresent());
+    set(
+        "plat",
+        wanted.repair().platform().orElse(Repair.AUTO),
+        stated.repair().platform().orElse(Repair.AUTO));
+    set("strip", wanted.repair().strip(), stated.repair().strip());
+  }
+
+  private void set(String key, Object wanted, Object stated) {
+    if (!wanted.equals(stated)) {
+      table.values().put(key, wanted);
+    }
+  }
+
+  private static List<String> names(List<Platform> platforms) {
+    return platforms.stream().map(Platform::toString).toList();
+  }
+
+  private static List<String> sorted(Set<?> names) {
+    return names.stream().map(Object::toString).sorted().toList();
+  }
+
+  private static String relative(Path file, Path path) {
+    return PortablePath.between(RealPath.ofEntry(file).resolveSibling(""), RealPath.ofEntry(path));
+  }
+
+  /// Shows the table that a project of an older release should add to its settings.
+  public static void warnOfMissingTable(SyncProject project, Listener listener) {
+    SettingsUpdate update = of(project, project.request());
+    if (project.targets().stream()
+        .flatMap(target -> target.input().lines().stream())
+        .noneMatch(RequirementLine::lacksHash)) {
+      update.table.values().remove("no-hash");
+    }
+    update.warn(project.request().lockFile(), listener);
+  }
+
+  /// Warns that the choices are only in asaman's lock, and shows the table to add.
+  void warn(Path lock, Listener listener) {
+    listener.on(
+        new Event.Warning(
+            "your choice of %s rests on %s alone, so whoever edits that file can change what is installed; add this table to %s, as asaman sync --fix does:"
+                .formatted(
+                    edits().stream()
+                        .flatMap(edit -> edit.values().keySet().stream())
+                        .collect(Collectors.joining(", ")),
+                    lock,
+                    file)));
+    lines().forEach(line -> listener.on(new Event.Detail(line)));
+  }
+
+  String text() {
+    return edited(file, edits());
+  }
+
+  /// The text that a settings file would have after these edits.
+  public static String edited(Path file, List<TomlEdit> edits) {
+    return TomlEdit.applyAll(edits, file, Files.exists(file) ? Table.text(file, LIMIT, "") : "");
+  }
+}

@@ -1,0 +1,145 @@
+package org.asaman.sync.read;
+
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import org.asaman.engine.installer.Installer;
+import org.asaman.engine.lockfile.LockAuthor;
+import org.asaman.engine.lockfile.LockFile;
+import org.asaman.engine.lockfile.LockKind;
+import org.asaman.engine.lockfile.PackageChoice;
+import org.asaman.engine.request.BuildDeps;
+import org.asaman.engine.request.BuildRequest;
+import org.asaman.engine.request.LockChoice;
+import org.asaman.engine.request.Settings;
+import org.asaman.engine.system.Repair;
+import org.asaman.formats.config.OnlyBinary;
+import org.asaman.formats.otherlocks.InstallPart;
+import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.Problem;
+
+/// The options of one run, combined with the project's settings.
+///
+/// @param build the engine's options, for the one input file
+/// @param upgrade the pins to renew
+/// @param kind the Pythons, platforms and build rules. [ProjectReader] fills it in
+/// @param install the packages to install; empty with `--no-install`
+public record SyncRequest(
+    ProjectLayout layout,
+    BuildRequest build,
+    LockChoice upgrade,
+    LockKind kind,
+    Mode mode,
+    Optional<InstallPart> install,
+    WheelSources sources) {
+  /// Which of the project's files a run may change.
+  public enum Mode {
+    /// `verify wheels` changes nothing, and fails on a pin that it cannot confirm.
+    VERIFY,
+    /// `--locked` changes no committed file.
+    LOCKED,
+    DEFAULT,
+    /// `--fix` also changes the settings of packages that fail to build.
+    FIX
+  }
+
+  /// A request that installs nothing, upgrades nothing and uses no wheelhouse.
+  public static SyncRequest of(ProjectLayout layout, BuildRequest build, Mode mode) {
+    return new SyncRequest(
+        layout,
+        build,
+        LockChoice.USUAL,
+        LockKind.PLAIN,
+        mode,
+        Optional.empty(),
+        WheelSources.BUILD_ONLY);
+  }
+
+  /// Returns a copy with these choices.
+  ///
+  /// @param inSettings false if the choices stay in asaman's lock, as older releases kept them
+  SyncRequest with(LockKind newKind, Set<OnlyBinary> onlyBinary, boolean inSettings) {
+    Settings settings = build.settings();
+    PackageChoice packages =
+        new PackageChoice(
+            build.packages().selection(),
+            onlyBinary,
+            inSettings ? LockAuthor.SYNC : LockAuthor.EARLIER_SYNC,
+            inSettings
+                ? Optional.of(new PackageChoice.Stated(newKind, output()))
+                : Optional.empty());
+    BuildDeps tools = newKind.fromSource() ? BuildDeps.SOURCE : BuildDeps.BINARY;
+    return new SyncRequest(
+        layout,
+        build
+            .with(packages)
+            .with(
+                List.of(input()),
+                settings.toRebuild(output(), settings.epoch(), tools, settings.repair())),
+        upgrade,
+        newKind,
+        mode,
+        install,
+        sources);
+  }
+
+  SyncRequest with(LockKind newKind) {
+    return with(newKind, build.packages().onlyBinary(), usesTable());
+  }
+
+  /// Whether the settings hold the choices, or will after this run.
+  boolean usesTable() {
+    return build.packages().stated().isPresent();
+  }
+
+  public boolean locked() {
+    return mode == Mode.LOCKED || verifies();
+  }
+
+  public boolean verifies() {
+    return mode == Mode.VERIFY;
+  }
+
+  /// The repair that wheels get. A hermetic build always bundles the libraries that a wheel needs.
+  public Repair repair() {
+    Repair repair = build.settings().repair();
+    return kind.hermetic() ? repair.grafting() : repair;
+  }
+
+  public Path input() {
+    return layout.input();
+  }
+
+  public Path root() {
+    return layout.root();
+  }
+
+  public Path lockFile() {
+    return LockFile.of(input());
+  }
+
+  public Path verifiedFile() {
+    return layout.verifiedFile();
+  }
+
+  /// The folder of the wheels.
+  public Path output() {
+    return build.settings().output().normalize();
+  }
+
+  public Installer installer() {
+    return Installer.of(input());
+  }
+
+  /// The error of `--locked` for a file that a plain sync would change.
+  public static AsamanException wouldChange(Path file, List<String> differences) {
+    return new AsamanException(
+        new Problem.Outdated(
+            file.toString(),
+            Files.exists(file) ? "is not up to date" : "not found",
+            differences,
+            "run asaman sync without --locked, and commit what it changes"));
+  }
+}

@@ -1,0 +1,52 @@
+package org.asaman.sync.read;
+
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.asaman.engine.lockfile.BuildLock;
+import org.asaman.engine.lockfile.LockedInterpreter;
+import org.asaman.engine.plan.LockStatus;
+import org.asaman.engine.plan.RequirementsInput;
+import org.asaman.engine.platform.PythonTarget;
+import org.asaman.engine.system.Repair;
+import org.asaman.formats.digest.Digest;
+import org.asaman.formats.requirements.Hash;
+import org.asaman.formats.requirements.Release;
+import org.asaman.formats.requirements.RequirementLine;
+
+/// One Python on one platform, with the requirements that apply to it.
+///
+/// @param status how asaman's lock compares with these requirements; empty without a readable lock
+public record SyncTarget(
+    LockedInterpreter python,
+    RequirementsInput input,
+    Map<String, String> markers,
+    Optional<LockStatus> status) {
+  public PythonTarget key() {
+    return python.target();
+  }
+
+  /// Whether `only-binary` takes the published wheel of a line for this target.
+  public boolean takesPublished(RequirementLine line, SyncRequest request) {
+    return input.takesPublished(line, request.build().packages(), key().platform());
+  }
+
+  /// This target's part of asaman's lock.
+  public BuildLock lock() {
+    return status.orElseThrow().lock();
+  }
+
+  /// The seal of a [WheelNote], which ties a wheel's hash to its pins. Verified files store it, so
+  /// the formula must never change.
+  public String seal(Release release, Hash wheel, SyncRequest request) {
+    Repair repair = request.repair();
+    List<?> parts =
+        List.of(
+            wheel,
+            lock().pinsText(release),
+            request.build().settings().epoch(),
+            repair.platform().orElse(""),
+            repair.strip());
+    return Digest.ofUtf8(parts.toString()).hash().substring(0, 16);
+  }
+}

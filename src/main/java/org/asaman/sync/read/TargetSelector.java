@@ -1,0 +1,126 @@
+package org.asaman.sync.read;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Supplier;
+import java.util.stream.IntStream;
+import org.asaman.engine.installer.Installer;
+import org.asaman.engine.lockfile.BuildLock;
+import org.asaman.engine.lockfile.LockTargets;
+import org.asaman.engine.lockfile.LockedInterpreter;
+import org.asaman.engine.plan.InputFiles;
+import org.asaman.engine.plan.LockStatus;
+import org.asaman.engine.plan.OutputInputs;
+import org.asaman.engine.plan.RequirementsInput;
+import org.asaman.engine.platform.Platform;
+import org.asaman.engine.platform.PythonTarget;
+import org.asaman.engine.python.Interpreter;
+import org.asaman.formats.config.SyncTable;
+import org.asaman.formats.requirements.RequirementLine;
+import org.asaman.formats.requirements.SpecifierSet;
+import org.asaman.formats.requirements.Version;
+
+/// Selects the requirements of each Python on each platform. The settings choose the version that
+/// markers are evaluated for, so an edit of asaman's lock cannot add or drop a package.
+///
+/// @param machine the implementation and platform of a lock that is not hermetic
+/// @param host supplies the markers of a system other than Linux
+record TargetSelector(
+    InputFiles files, Supplier<LockedInterpreter> machine, Supplier<Interpreter> host) {
+  private static final int NEWEST_PATCH = 99;
+
+  List<SyncTarget> select(SyncRequest request, Optional<LockTargets> lock) {
+    List<SyncTarget> targets = new ArrayList<>();
+    for (Platform platform : request.kind().platforms()) {
+      for (String version : request.kind().pythons()) {
+        LockedInterpreter python = interpreter(request, version, platform);
+        RequirementsInput input = requirements(request, python);
+        targets.add(
+            new SyncTarget(
+                python,
+                input,
+                python.markers(host),
+                lock.map(pins -> LockStatus.of(pins, python, input, request.build()))));
+      }
+    }
+    return List.copyOf(targets);
+  }
+
+  /// Replaces a version such as 3.12 with the full version of the `actual` Python, if markers give
+  /// that Python other requirements than the newest 3.12 gets.
+  SyncRequest withFullVersions(SyncRequest request, List<LockedInterpreter> actual) {
+    return request.with(
+        request
+            .kind()
+            .withPythons(
+                request.kind().pythons().stream()
+                    .map(version ->
+                        actual.stream()
+                            .filter(python ->
+                                python.minor().equals(LockedInterpreter.minor(version))
+                                    && SyncTable.isPython(python.version()))
+                            .filter(python ->
+                                !requirements(request, python)
+                                    .lines()
+                                    .equals(
+                                        requirements(
+                                                request,
+                                                interpreter(
+                                                    request, version, python.target().platform()))
+                                            .lines()))
+                            .map(LockedInterpreter::version)
+                            .findFirst()
+                            .orElse(version))
+                    .toList()));
+  }
+
+  SyncRequest withFullVersions(SyncRequest request, LockTargets lock) {
+    return withFullVersions(request, lock.all().stream().map(BuildLock::interpreter).toList());
+  }
+
+  /// A version such as 3.12 stands for its newest patch release that the project allows.
+  private LockedInterpreter interpreter(SyncRequest request, String version, Platform platform) {
+    LockedInterpreter system =
+        request.kind().hermetic()
+            ? LockedInterpreter.hermetic(new PythonTarget(version, platform))
+            : machine.get();
+    SpecifierSet required = files.parsed(request.input()).requiresPython().orElse(SpecifierSet.ANY);
+    String full =
+        version.equals(LockedInterpreter.minor(version))
+            ? newest(version, required).orElse(version + ".0")
+            : version;
+    return new LockedInterpreter(system.implementation(), full, system.platform());
+  }
+
+  static Optional<String> newest(String minor, SpecifierSet required) {
+    return IntStream.rangeClosed(0, NEWEST_PATCH)
+        .mapToObj(age -> minor + "." + (NEWEST_PATCH - age))
+        .filter(version -> required.contains(Version.parse(version)))
+        .findFirst();
+  }
+
+  private RequirementsInput requirements(SyncRequest request, LockedInterpreter python) {
+    RequirementsInput input =
+        files
+            .select(List.of(request.input()), request.build().noHash(), python.markers(host))
+            .getFirst();
+    OutputInputs folder = new OutputInputs(request.output(), input.lines());
+    for (RequirementLine line : input.lines()) {
+      if (request.usesTable()
+          && line.hashes().isEmpty()
+          && line.wheelHashes().isEmpty()
+          && folder.supplies(line)) {
+        throw line.origin()
+            .refuse(
+                line.target()
+                    + " has no hash, and lies among the generated files of "
+                    + request.output(),
+                request.installer() == Installer.UV
+                    ? "name its path in [tool.uv.sources], so that uv locks its hash, or move it to another folder"
+                    : "pin its hash, or move it to another folder");
+      }
+    }
+    return input;
+  }
+}

@@ -1,0 +1,134 @@
+package org.asaman.sync.read;
+
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import org.asaman.engine.output.WheelFolder;
+import org.asaman.engine.process.Parallel;
+import org.asaman.engine.records.RecordedWheel;
+import org.asaman.engine.store.Store;
+import org.asaman.formats.archive.Limits;
+import org.asaman.formats.buildrecord.BuildRecord;
+import org.asaman.formats.digest.Digest;
+import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.project.ProjectFiles;
+import org.asaman.formats.requirements.Hash;
+import org.asaman.formats.requirements.MetadataHeaders;
+import org.asaman.formats.requirements.Release;
+import org.asaman.formats.wheel.Wheel;
+import org.asaman.formats.wheel.WheelName;
+
+/// A wheel in the output folder or in the cache.
+///
+/// @param record its build record, if it has one that describes these bytes
+/// @param inputs the digest of its build inputs. It is empty for a published wheel, and for one
+///   that neither a record nor the verified file explains
+/// @param hasRecordFile whether any record lies beside it in the output folder, even a wrong one
+public record WheelFile(
+    Path file,
+    Digest digest,
+    Optional<BuildRecord> record,
+    Optional<String> inputs,
+    Origin origin,
+    boolean hasRecordFile) {
+  /// How this run got a wheel.
+  public enum Origin {
+    BUILT,
+    CACHED,
+    /// It is a published wheel, from its index.
+    DOWNLOADED,
+    /// It came from a wheelhouse.
+    FETCHED,
+    /// It was already in the output folder.
+    KEPT,
+    /// The verified file lists it, but this run has no copy.
+    LISTED
+  }
+
+  public WheelFile(Path file, Digest digest, Optional<BuildRecord> record, Origin origin) {
+    this(file, digest, record, record.map(build -> build.inputs().lockedDigest()), origin, false);
+  }
+
+  /// A wheel in the cache that has no build record.
+  public static WheelFile inCache(Store store, String fileName, Digest content, Origin origin) {
+    return new WheelFile(store.withName(content, fileName), content, Optional.empty(), origin);
+  }
+
+  /// Hashes the wheels of a folder, and groups them by release, without local version labels.
+  public static Map<Release, List<WheelFile>> readAll(Path folder) throws InterruptedException {
+    List<Path> files =
+        ProjectFiles.matching(folder, "*.whl").stream()
+            .filter(file -> WheelName.tryParse(String.valueOf(file.getFileName())).isPresent())
+            .toList();
+    return Parallel.build(Runtime.getRuntime().availableProcessors(), files, WheelFile::read)
+        .stream()
+        .collect(
+            Collectors.groupingBy(
+                wheel -> wheel.release().withoutLocal(), TreeMap::new, Collectors.toList()));
+  }
+
+  private static WheelFile read(Path file) {
+    try {
+      RecordedWheel wheel = RecordedWheel.read(file, false);
+      return new WheelFile(
+          file,
+          wheel.digest(),
+          Optional.of(wheel.record()),
+          Optional.of(wheel.record().inputs().lockedDigest()),
+          Origin.KEPT,
+          true);
+    } catch (AsamanException _) {
+      return new WheelFile(
+          file,
+          RecordedWheel.digest(file),
+          Optional.empty(),
+          Optional.empty(),
+          Origin.KEPT,
+          WheelFolder.hasRecord(file));
+    }
+  }
+
+  public WheelName name() {
+    return WheelName.parse(fileName());
+  }
+
+  public String fileName() {
+    return String.valueOf(file.getFileName());
+  }
+
+  public Release release() {
+    return name().release();
+  }
+
+  public Hash hash() {
+    return new Hash("sha256", digest.hash());
+  }
+
+  public WheelFile withInputs(String digestOfInputs) {
+    return new WheelFile(file, digest, record, Optional.of(digestOfInputs), origin, hasRecordFile);
+  }
+
+  /// Whether the project built it, and did not take it as published.
+  public boolean isOwn() {
+    return inputs.isPresent();
+  }
+
+  public boolean exists() {
+    return origin != Origin.LISTED;
+  }
+
+  /// Whether the tags in its name are those in its `WHEEL` file. A renamed wheel could be installed
+  /// for a Python that it was not built for.
+  public boolean hasOriginalTags() {
+    try (Wheel wheel = Wheel.open(file, Limits.DEFAULT)) {
+      return Set.copyOf(MetadataHeaders.parse(wheel.info("WHEEL")).all("Tag"))
+          .equals(name().tags().stream().map(Object::toString).collect(Collectors.toSet()));
+    } catch (AsamanException _) {
+      return false;
+    }
+  }
+}

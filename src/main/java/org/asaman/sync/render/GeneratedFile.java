@@ -1,0 +1,123 @@
+package org.asaman.sync.render;
+
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.asaman.engine.event.Event;
+import org.asaman.engine.event.Listener;
+import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.Printable;
+import org.asaman.formats.problem.Problem;
+import org.asaman.formats.toml.Table;
+import org.asaman.sync.verified.OutputFormat;
+import org.asaman.sync.verified.VerifiedFileCheck;
+import org.asaman.sync.verified.VerifiedNotes;
+
+/// The text that a generated file must have.
+///
+/// Older releases wrote other first lines and fewer notes. Their files still match: a note may be
+/// missing, but no line may be added or changed.
+///
+/// @param format empty for asaman's lock
+/// @param textWithoutMarkers the older form, which lists the wheels of all targets on one line
+public record GeneratedFile(
+    Path path, Optional<OutputFormat> format, String text, Supplier<String> textWithoutMarkers) {
+  /// The first lines of every release.
+  private static final Set<String> HEADERS =
+      Set.of(
+          "# Every input of the builds of a requirements file: made by asaman lock, used by asaman -r.",
+          "# Every input of the builds of a requirements file: made by asaman lock, used by asaman build.",
+          "# asaman lock --upgrade renews it.",
+          "# Written by asaman sync: every input of the builds. asaman sync --upgrade renews it.",
+          "# Written by asaman sync: the hashes are those of wheels that were built from source.",
+          "# Written by asaman-generate: the hashes are those of wheels that were built from source.");
+
+  private static final int LONGEST_QUOTE = 80;
+
+  /// Whether `actual` has today's form, so that a sync need not write the file.
+  public boolean isCurrent(String actual) {
+    return difference(actual, text).isEmpty();
+  }
+
+  /// Throws unless the file has this text. `asaman verify wheels` makes this check.
+  ///
+  /// @param command what writes the file
+  public void requireSameText(String command, Listener listener) {
+    if (Files.isSymbolicLink(path)) {
+      throw outdated(
+          "is a link, which may lead elsewhere for an installer",
+          List.of(),
+          "replace it with the file");
+    }
+    String expected = format.isPresent() ? requireSameMeaning(command, listener) : text;
+    String actual =
+        format.isPresent()
+            ? new VerifiedFileCheck(path, format.get(), command).text()
+            : Table.text(path, Table.LOCK_LIMIT, "");
+    Optional<String> difference = difference(actual, expected);
+    if (difference.isPresent()) {
+      throw outdated(
+          "is not as asaman writes it",
+          List.of(difference.get()),
+          "see what changed, then run " + command);
+    }
+  }
+
+  /// Throws unless a verified file tells an installer the same as this text does. `--locked` makes
+  /// this check.
+  ///
+  /// @return the form that the file has
+  public String requireSameMeaning(String command, Listener listener) {
+    String form =
+        new VerifiedFileCheck(path, format.orElseThrow(), command).check(text, textWithoutMarkers);
+    if (!form.equals(text) && format.get() == OutputFormat.REQUIREMENTS) {
+      listener.on(
+          new Event.Warning(
+              path
+                  + " allows the wheels of all targets on each, so an index could give pip the wheel of another platform or Python; run "
+                  + command
+                  + ", and commit the file"));
+    }
+    return form;
+  }
+
+  /// Describes the first line in which two texts differ.
+  private static Optional<String> difference(String actual, String expected) {
+    Deque<String> remaining = new ArrayDeque<>(lines(expected));
+    for (String line : lines(actual)) {
+      while (!remaining.isEmpty()
+          && !remaining.getFirst().equals(line)
+          && VerifiedNotes.isOptional(remaining.getFirst())) {
+        remaining.removeFirst();
+      }
+      if (!line.equals(remaining.pollFirst())) {
+        return Optional.of("it has the line " + quote(line));
+      }
+    }
+    return remaining.stream()
+        .filter(line -> !VerifiedNotes.isOptional(line))
+        .findFirst()
+        .map(line -> "it lacks the line " + quote(line));
+  }
+
+  /// Git and editors on Windows may add a byte order mark and carriage returns.
+  private static List<String> lines(String text) {
+    return Stream.of(text.replaceFirst("^\uFEFF", "").split("\r?\n"))
+        .filter(line -> !HEADERS.contains(line) && !VerifiedNotes.hasUnknownInputs(line))
+        .toList();
+  }
+
+  private static String quote(String line) {
+    return "'" + Printable.cut(Printable.of(line.strip()), LONGEST_QUOTE) + "'";
+  }
+
+  private AsamanException outdated(String problem, List<String> differences, String hint) {
+    return new AsamanException(new Problem.Outdated(path.toString(), problem, differences, hint));
+  }
+}

@@ -1,0 +1,138 @@
+package org.asaman.sync.render;
+
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import org.asaman.engine.lockfile.LockFile;
+import org.asaman.engine.output.WheelFolder;
+import org.asaman.engine.platform.PythonTarget;
+import org.asaman.formats.requirements.Hash;
+import org.asaman.formats.requirements.Release;
+import org.asaman.sync.plan.PlannedWheel;
+import org.asaman.sync.plan.SyncPlan;
+import org.asaman.sync.read.SyncProject;
+import org.asaman.sync.read.SyncTarget;
+import org.asaman.sync.read.WheelFile;
+import org.asaman.sync.verified.Generator;
+import org.asaman.sync.verified.OutputFormat;
+import org.asaman.sync.verified.VerifiedFile;
+import org.asaman.sync.verified.VerifiedNotes;
+import org.asaman.sync.verified.WheelNote;
+
+/// The text of every file that asaman generates for a plan. `asaman sync` writes these texts, and
+/// `--locked` and `asaman verify wheels` compare them with the project's files.
+///
+/// @param pylock `pylock.verified.toml`, which only `asaman-generate --format pylock` writes
+public record GeneratedFiles(
+    Supplier<GeneratedFile> lock, GeneratedFile verified, Supplier<GeneratedFile> pylock) {
+  /// Renders the files of a plan that has a wheel for each requirement.
+  public static GeneratedFiles render(SyncPlan plan) {
+    Map<String, WheelNote> notes = notes(plan);
+    WheelFolder wheels = wheels(plan);
+    return new GeneratedFiles(
+        () -> lock(plan.project()),
+        verified(plan, wheels, notes, OutputFormat.REQUIREMENTS),
+        () -> verified(plan, wheels, notes, OutputFormat.PYLOCK));
+  }
+
+  /// Renders asaman's lock alone, which a sync also writes when a build has failed.
+  public static GeneratedFile lock(SyncProject project) {
+    Path file = project.request().lockFile();
+    String text =
+        project.newLock().isPresent()
+            ? LockFile.render(project.newLock().get(), project.request().build().packages(), file)
+            : LockFile.render(
+                project.committedLock().orElseThrow(), project.recordedChoice(), file);
+    return new GeneratedFile(file, Optional.empty(), text, () -> text);
+  }
+
+  private static GeneratedFile verified(
+      SyncPlan plan, WheelFolder wheels, Map<String, WheelNote> notes, OutputFormat format) {
+    Path file = format.beside(plan.request().input());
+    List<SyncTarget> targets = plan.project().targets();
+    Function<Function<SyncTarget, WheelFolder>, String> text =
+        wheelsOfTarget ->
+            format.text(
+                VerifiedFile.join(
+                        targets.stream()
+                            .map(target ->
+                                new Generator(
+                                        wheelsOfTarget.apply(target),
+                                        Set.of(),
+                                        target::markers,
+                                        _ -> {})
+                                    .generate(target.input().file(), file))
+                            .toList(),
+                        index -> targets.get(index).markers(),
+                        plan.request().build().packages().selection())
+                    .with(notes, true),
+                file);
+    return new GeneratedFile(
+        file,
+        Optional.of(format),
+        text.apply(target ->
+            wheels.only(
+                (release, wheel) -> isForTarget(plan, target.key(), release, wheel.hash()))),
+        () -> text.apply(_ -> wheels));
+  }
+
+  /// Whether the verified file lists a wheel for a target. Where targets have different wheels of a
+  /// release, each gets only its own, so that pip cannot be given the wheel of another.
+  public static boolean isForTarget(
+      SyncPlan plan, PythonTarget target, Release release, Hash hash) {
+    Map<PythonTarget, Hash> planned = plan.hashesOf(release);
+    return Set.copyOf(planned.values()).size() < 2 || hash.equals(planned.get(target));
+  }
+
+  /// The planned wheels as they will lie in the output folder.
+  private static WheelFolder wheels(SyncPlan plan) {
+    Path output = plan.request().output();
+    WheelFolder folder = new WheelFolder(output, "run asaman sync --upgrade");
+    Set<Path> published =
+        plan.wheels().stream()
+            .filter(planned -> planned.published().isPresent())
+            .map(planned -> planned.wheel().orElseThrow().file())
+            .collect(Collectors.toSet());
+    for (WheelFile wheel : plan.files()) {
+      folder.add(
+          wheel.release(),
+          () ->
+              new WheelFolder.Checked(
+                  output.resolve(wheel.fileName()),
+                  wheel.digest().size(),
+                  wheel.hash(),
+                  published.contains(wheel.file()),
+                  wheel.record(),
+                  false));
+    }
+    return folder;
+  }
+
+  /// A wheel gets no seal if it was only assumed to fit the lock.
+  private static Map<String, WheelNote> notes(SyncPlan plan) {
+    Map<String, WheelNote> notes = new HashMap<>();
+    for (PlannedWheel planned : plan.wheels()) {
+      WheelFile wheel = planned.wheel().orElseThrow();
+      if (planned.action() != PlannedWheel.Action.SHARE && planned.entry().isPresent()) {
+        String seal =
+            planned.target().seal(planned.release().orElseThrow(), wheel.hash(), plan.request());
+        boolean assumed =
+            wheel.record().isEmpty() && plan.project().listed().assumedSeals().contains(seal);
+        notes.putIfAbsent(
+            wheel.fileName(),
+            new WheelNote(
+                wheel.fileName(),
+                wheel.digest().size(),
+                wheel.inputs().orElse(VerifiedNotes.UNKNOWN),
+                Optional.of(seal).filter(_ -> !assumed)));
+      }
+    }
+    return notes;
+  }
+}

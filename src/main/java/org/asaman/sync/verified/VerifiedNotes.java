@@ -1,0 +1,163 @@
+package org.asaman.sync.verified;
+
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.asaman.engine.output.WheelFolder;
+import org.asaman.engine.records.RecordedWheel;
+import org.asaman.formats.otherlocks.Selection;
+import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.Printable;
+import org.asaman.formats.project.ProjectFiles;
+import org.asaman.formats.toml.Table;
+import org.asaman.formats.wheel.WheelName;
+
+/// The comments of a verified file that say how it was made. A file without them is still up to
+/// date.
+public final class VerifiedNotes {
+  /// Stands for the digest of build inputs that nothing has recorded.
+  public static final String UNKNOWN = "unknown";
+
+  private static final String OPTIONS = "# Options: ";
+  private static final String INPUTS = "    # inputs:";
+  private static final String WHEEL = "    # wheel: ";
+  private static final String PUBLISHED = "published";
+  private static final Pattern NOTE =
+      Pattern.compile(WHEEL.strip() + " ([\\w.+!-]{1,255}) ([0-9]{1,15}) ([0-9a-f]{16})");
+
+  private static final Pattern NAME = Pattern.compile("\\w[\\w-]*+");
+
+  private VerifiedNotes() {}
+
+  /// Whether older releases wrote verified files without lines of this kind.
+  public static boolean isOptional(String line) {
+    return line.isEmpty() || Stream.of(OPTIONS, INPUTS, WHEEL).anyMatch(line::startsWith);
+  }
+
+  /// Whether a line only says that the build inputs of a wheel are not known.
+  public static boolean hasUnknownInputs(String line) {
+    return line.contains(UNKNOWN)
+        && line.matches(INPUTS + "( ([0-9a-f]{16}|unknown|published)){1,99}");
+  }
+
+  static String of(Selection selection) {
+    return selection.options().isEmpty()
+        ? ""
+        : OPTIONS + Printable.of(String.join(" ", selection.options())) + "\n";
+  }
+
+  /// A line for the inputs of all wheels, and then one for each own wheel, in the same order.
+  ///
+  /// @param known by file name
+  static String of(VerifiedFile.Line line, Map<String, WheelNote> known) {
+    Function<WheelFolder.Checked, Optional<WheelNote>> note =
+        wheel ->
+            Optional.ofNullable(known.get(String.valueOf(wheel.file().getFileName())))
+                .filter(one -> one.size() == wheel.size());
+    List<WheelNote> notes =
+        line.wheels().stream()
+            .flatMap(wheel -> note.apply(wheel).filter(one -> one.seal().isPresent()).stream())
+            .sorted(Comparator.comparing(WheelNote::inputs).thenComparing(WheelNote::fileName))
+            .toList();
+    return INPUTS
+        + line.wheels().stream()
+            .map(wheel ->
+                note.apply(wheel)
+                    .map(WheelNote::inputs)
+                    .or(() -> wheel.buildRecord().map(record -> record.inputs().lockedDigest()))
+                    .orElse(PUBLISHED))
+            .sorted()
+            .collect(Collectors.joining(" ", " ", "\n"))
+        + notes.stream()
+            .filter(_ -> notes.size() == line.wheels().size())
+            .map(one ->
+                WHEEL + one.fileName() + " " + one.size() + " " + one.seal().orElseThrow() + "\n")
+            .collect(Collectors.joining());
+  }
+
+  /// The notes on the own wheels. The files of earlier versions have none.
+  public static List<WheelNote> wheels(String text) {
+    List<WheelNote> notes = new ArrayList<>();
+    Iterator<String> inputs = Collections.emptyIterator();
+    for (Iterator<String> lines = text.lines().iterator(); lines.hasNext(); ) {
+      String line = lines.next().strip();
+      Matcher note = NOTE.matcher(line);
+      if (line.startsWith(INPUTS.strip())) {
+        inputs = digests(line).iterator();
+      } else if (note.matches()
+          && inputs.hasNext()
+          && WheelName.tryParse(note.group(1)).isPresent()) {
+        notes.add(
+            new WheelNote(
+                note.group(1),
+                Long.parseLong(note.group(2)),
+                inputs.next(),
+                Optional.of(note.group(3))));
+      }
+    }
+    return notes;
+  }
+
+  /// Tells whether one of these verified files has a wheel as an own one.
+  public static Predicate<Path> noted(List<Path> files) {
+    String text =
+        files.stream()
+            .map(file -> ProjectFiles.start(file, (int) Table.LOCK_LIMIT))
+            .collect(Collectors.joining("\n"));
+    Set<String> names = wheels(text).stream().map(WheelNote::fileName).collect(Collectors.toSet());
+    return wheel ->
+        names.contains(String.valueOf(wheel.getFileName()))
+            && text.contains(RecordedWheel.digest(wheel).hash());
+  }
+
+  /// The groups and extras that a file was made with.
+  public static Selection selection(Path file) {
+    try {
+      return Selection.parse(words(ProjectFiles.start(file, 1 << 16), OPTIONS));
+    } catch (IllegalArgumentException e) {
+      throw AsamanException.badFile(file, String.valueOf(e.getMessage()), "run asaman-generate");
+    }
+  }
+
+  /// The digests of the inputs that the listed wheels were built from, by the names of their
+  /// projects.
+  public static Map<String, List<String>> inputs(String text) {
+    Map<String, List<String>> all = new HashMap<>();
+    String project = "";
+    for (Iterator<String> lines = text.lines().iterator(); lines.hasNext(); ) {
+      String line = lines.next().strip();
+      Matcher name = NAME.matcher(line);
+      if (name.lookingAt()) {
+        project = name.group();
+      } else if (line.startsWith(INPUTS.strip())) {
+        all.computeIfAbsent(project, _ -> new ArrayList<>()).addAll(digests(line));
+      }
+    }
+    return all;
+  }
+
+  /// They may be written again, so other text is left out.
+  private static List<String> digests(String line) {
+    return words(line, INPUTS.strip()).stream().filter(NAME.asMatchPredicate()).toList();
+  }
+
+  private static List<String> words(String text, String start) {
+    return text.lines()
+        .filter(line -> line.startsWith(start))
+        .flatMap(line -> Stream.of(line.substring(start.length()).strip().split(" ")))
+        .toList();
+  }
+}

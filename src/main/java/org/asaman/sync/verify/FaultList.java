@@ -1,0 +1,62 @@
+package org.asaman.sync.verify;
+
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import org.asaman.engine.records.RecordedWheel;
+import org.asaman.formats.problem.Printable;
+import org.asaman.formats.problem.Problem;
+import org.asaman.formats.problem.Wording;
+import org.asaman.formats.requirements.Release;
+import org.asaman.proof.model.Artifact;
+import org.asaman.proof.model.Cause;
+import org.asaman.proof.model.Result;
+import org.asaman.proof.model.VerificationResult;
+import org.asaman.proof.model.WheelOutcome;
+
+/// Collects the failures of generated files. No exception or accepted finding can excuse one.
+final class FaultList {
+  static final String RUN_SYNC = "; find out why, and run asaman sync";
+
+  private final List<VerificationResult> results = new ArrayList<>();
+
+  void add(Path file, String problem) {
+    results.add(
+        VerificationResult.notInPlan(Artifact.named(Printable.of(file.toString())), problem));
+  }
+
+  void add(Path file, Problem problem) {
+    add(
+        file,
+        problem
+                instanceof
+                Problem.Outdated(_, String summary, List<String> differences, String hint)
+            ? summary
+                + (differences.isEmpty() ? "" : " (" + Wording.some(differences, 3) + ")")
+                + "; "
+                + hint
+            : Wording.oneLine(problem));
+  }
+
+  void add(Release release, String problem) {
+    results.add(VerificationResult.notInPlan(Artifact.of(release), problem));
+  }
+
+  /// Adds a rebuilt wheel for which the verified file lists another hash.
+  void addWrongHash(RecordedWheel rebuilt, Path verifiedFile) {
+    results.add(
+        VerificationResult.of(
+            Artifact.of(rebuilt.name(), rebuilt.digest().hash()),
+            WheelOutcome.of(
+                Result.DIFFERS,
+                "%s lists another hash than its source gives, so do not install it; find out who changed that file, delete the lines of %s there, and run asaman sync"
+                    .formatted(verifiedFile, rebuilt.name().name()),
+                List.of(Cause.NOT_IN_PLAN),
+                List.of(),
+                List.of())));
+  }
+
+  List<VerificationResult> results() {
+    return List.copyOf(results);
+  }
+}

@@ -1,0 +1,127 @@
+package org.asaman.sync.verify;
+
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import org.asaman.engine.event.Listener;
+import org.asaman.engine.plan.OutputInputs;
+import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.Problem;
+import org.asaman.formats.requirements.Hash;
+import org.asaman.formats.requirements.RequirementLine;
+import org.asaman.proof.input.VerifyTargets;
+import org.asaman.sync.plan.StrayFiles;
+import org.asaman.sync.read.ListedWheels;
+import org.asaman.sync.read.SyncProject;
+import org.asaman.sync.read.WheelFile;
+import org.asaman.sync.render.GeneratedFile;
+import org.asaman.sync.verified.OutputFormat;
+
+/// Compares a project's generated files with their rendered text, and fails every file that an
+/// installer could read and that no plan has.
+record FileComparer(SyncedFolder folder, FaultList faults, Listener listener) {
+  /// @param targets gets the wheels that only a file of `asaman-generate` lists
+  void compare(List<VerifiedInput> inputs, VerifyTargets targets) throws InterruptedException {
+    Map<Path, List<GeneratedFile>> pylocks = new TreeMap<>();
+    Set<String> wheelNames = new HashSet<>();
+    List<RequirementLine> lines = new ArrayList<>();
+    for (VerifiedInput input : inputs) {
+      SyncProject project = input.plan().project();
+      input
+          .files()
+          .ifPresent(files -> {
+            compare(List.of(files.lock().get()), "asaman sync");
+            compare(List.of(files.verified()), "asaman sync");
+            Path pylock = OutputFormat.PYLOCK.beside(project.request().input());
+            if (Files.exists(pylock, LinkOption.NOFOLLOW_LINKS)) {
+              pylocks.computeIfAbsent(pylock, _ -> new ArrayList<>()).add(files.pylock().get());
+            }
+          });
+      lines.addAll(project.buildableLines());
+      if (project.request().output().equals(folder.folder())) {
+        wheelNames.addAll(input.wheelNames());
+      }
+    }
+    // Several inputs of one folder share the name of this file, so it may be that of any.
+    pylocks.values().forEach(candidates -> compare(candidates, "asaman-generate --format pylock"));
+    for (Path file : folder.otherVerifiedFiles()) {
+      checkUnplanned(file, wheelNames, targets);
+    }
+    if (folder.hasPlan() && inputs.size() == folder.projects().size()) {
+      checkStrays(StrayFiles.in(new OutputInputs(folder.folder(), lines), wheelNames));
+    }
+  }
+
+  /// Fails a file that has none of these texts.
+  private void compare(List<GeneratedFile> candidates, String command) {
+    List<Problem> problems = new ArrayList<>();
+    for (GeneratedFile candidate : candidates) {
+      try {
+        candidate.requireSameText(command, listener);
+        return;
+      } catch (AsamanException e) {
+        problems.add(e.problem());
+      }
+    }
+    faults.add(candidates.getFirst().path(), problems.getFirst());
+  }
+
+  /// In a project without tables, a verified file may come from `asaman-generate`. Then each wheel
+  /// that it lists must be in a folder, and is verified by its build record.
+  private void checkUnplanned(Path file, Set<String> wheelNames, VerifyTargets targets)
+      throws InterruptedException {
+    if (folder.hasTables()) {
+      faults.add(
+          file,
+          "belongs to no table of your settings; delete it, or run asaman sync for its input file");
+      return;
+    }
+    ListedWheels listed;
+    try {
+      listed = ListedWheels.read(file, folder.root());
+    } catch (AsamanException e) {
+      faults.add(file, e.problem());
+      return;
+    }
+    Path wheelFolder = folder.folderOf(file);
+    boolean sameFolder = wheelFolder.equals(folder.folder());
+    Set<Hash> hashes = listed.allHashes();
+    List<WheelFile> wheels =
+        WheelFile.readAll(wheelFolder).values().stream()
+            .flatMap(List::stream)
+            .filter(wheel -> hashes.contains(wheel.hash()))
+            .toList();
+    if (!wheels.stream().map(WheelFile::hash).collect(Collectors.toSet()).equals(hashes)
+        || listed.hashes().containsValue(Set.<Hash>of())) {
+      faults.add(
+          file,
+          "permits files that "
+              + wheelFolder
+              + " does not have; find out why, and run asaman-generate");
+    }
+    if (folder.hasPlan() || !sameFolder) {
+      wheels.stream()
+          .filter(wheel -> !sameFolder || wheelNames.add(wheel.fileName()))
+          .forEach(wheel -> targets.wheel(wheel.file(), false));
+    }
+  }
+
+  private void checkStrays(List<Path> strays) {
+    if (folder.hasTables()) {
+      strays.forEach(file ->
+          faults.add(
+              file,
+              (Files.isSymbolicLink(file) ? "is a link" : "is not among the wheels of your lock")
+                  + ", and an installer could take it; find out who put it there, and move or delete it"));
+    } else if (!strays.isEmpty()) {
+      listener.on(StrayFiles.warning(strays));
+    }
+  }
+}

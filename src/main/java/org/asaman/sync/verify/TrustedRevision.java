@@ -1,0 +1,161 @@
+package org.asaman.sync.verify;
+
+import static org.asaman.formats.problem.AsamanException.refuseIf;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import org.asaman.engine.lockfile.BuildLock;
+import org.asaman.engine.lockfile.LockFile;
+import org.asaman.engine.lockfile.LockKind;
+import org.asaman.engine.lockfile.LockReader;
+import org.asaman.engine.lockfile.LockTargets;
+import org.asaman.engine.request.Settings;
+import org.asaman.engine.store.Owners;
+import org.asaman.engine.store.Store;
+import org.asaman.formats.config.Config;
+import org.asaman.formats.otherlocks.InputReader;
+import org.asaman.formats.otherlocks.Selection;
+import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.project.ProjectRoot;
+import org.asaman.formats.project.RealPath;
+import org.asaman.formats.requirements.Release;
+import org.asaman.formats.requirements.RequirementLine;
+import org.asaman.formats.toml.Table;
+import org.asaman.proof.input.Baseline;
+import org.asaman.sync.plan.PlannedWheel;
+import org.asaman.sync.read.ListedWheels;
+import org.asaman.sync.read.SyncProject;
+import org.asaman.sync.read.SyncRequest;
+import org.asaman.sync.read.WheelFile;
+import org.asaman.sync.verified.OutputFormat;
+import org.asaman.sync.verified.WheelNote;
+
+/// The project at the tip of the revision that `--since` names. Its wheels count as verified.
+///
+/// A merge base does not count: it may be a commit of a pull request that was never verified.
+final class TrustedRevision {
+  private final SyncProject project;
+  private final Optional<LockTargets> lock;
+  private final ListedWheels listed;
+  private final List<RequirementLine> lines;
+
+  /// @param lock empty if nothing of the revision is trusted
+  private TrustedRevision(
+      SyncProject project,
+      Optional<LockTargets> lock,
+      ListedWheels listed,
+      List<RequirementLine> lines) {
+    this.project = project;
+    this.lock = lock;
+    this.listed = listed;
+    this.lines = lines;
+  }
+
+  static TrustedRevision read(Optional<Baseline> since, SyncProject project, Store store) {
+    TrustedRevision nothing =
+        new TrustedRevision(project, Optional.empty(), ListedWheels.NONE, List.of());
+    if (since.isEmpty()) {
+      return nothing;
+    }
+    Path input = project.request().input();
+    Path scratch = store.temporaryFolder("since").toAbsolutePath();
+    try {
+      Baseline.Earlier copy = since.get().atTip(RealPath.ofEntry(input), scratch);
+      refuseIf(
+          copy.revision().isEmpty(),
+          "--since " + since.get() + " is a file, and says nothing of your wheels",
+          "name a git revision");
+      return read(copy, project).orElse(nothing);
+    } catch (IOException e) {
+      throw AsamanException.unreadable(input, e);
+    } finally {
+      store.discard(scratch);
+    }
+  }
+
+  /// Empty if the revision cannot be read, or if a setting for all wheels has changed since.
+  private static Optional<TrustedRevision> read(Baseline.Earlier copy, SyncProject project) {
+    SyncRequest request = project.request();
+    Path input = copy.file();
+    Path verified = OutputFormat.REQUIREMENTS.beside(input);
+    copy.revision().orElseThrow().copy(List.of(LockFile.of(input), verified), copy.root());
+    try {
+      Config before =
+          copy.settings(ProjectRoot.settingsFolder(input).resolve("pyproject.toml"))
+              .forInput(input);
+      Config now =
+          Owners.settingsToVerify(Path.of(request.layout().rootSettings().file()))
+              .forInput(request.input());
+      Settings options = request.build().settings();
+      if (before.tableOf(input).isPresent() != now.tableOf(request.input()).isPresent()
+          || !options.with(before).equals(options.with(now))
+          || !before.judgesLike(now)) {
+        return Optional.empty();
+      }
+      InputReader reader = new InputReader(Map.of(), Map::of, Selection.TO_BUILD);
+      copy.completeIncludes(reader);
+      LockTargets lock =
+          LockReader.read(
+              "",
+              Table.text(LockFile.of(input), Table.LOCK_LIMIT, ""),
+              request.lockFile().toAbsolutePath().resolveSibling(""));
+      return LockKind.of(lock).targets().equals(request.kind().targets())
+          ? Optional.of(
+              new TrustedRevision(
+                  project,
+                  Optional.of(lock),
+                  ListedWheels.read(verified, input),
+                  reader.parse(input, request.root()).buildable()))
+          : Optional.empty();
+    } catch (AsamanException _) {
+      return Optional.empty();
+    }
+  }
+
+  /// Whether the revision has this wheel, with the same requirement, pins, hashes and notes.
+  boolean has(PlannedWheel planned) {
+    BuildLock current = planned.target().lock();
+    Optional<BuildLock> old = lock.flatMap(targets -> targets.find(current.target()));
+    if (old.isEmpty() || planned.action() != PlannedWheel.Action.KEEP || planned.usesOwnTool()) {
+      return false;
+    }
+    WheelFile wheel = planned.wheel().orElseThrow();
+    Release release = planned.release().orElseThrow();
+    RequirementLine line = planned.line();
+    return listed.has(wheel)
+        && listed.hashesOf(release).equals(project.listed().hashesOf(release))
+        && lines.stream()
+            .anyMatch(other ->
+                other.project().equals(line.project())
+                    && other.hashes().equals(line.hashes())
+                    && other.wheelHashes().equals(line.wheelHashes()))
+        && planned
+            .published()
+            .map(file -> !line.wheelHashes().isEmpty() && old.get().published().contains(file))
+            .orElseGet(() ->
+                old.get().pinsAlike(release, current)
+                    && planned.expectedInputs(wheel.name()).staleSettings().isEmpty()
+                    && Set.copyOf(listed.notesOf(release))
+                        .equals(Set.copyOf(project.listed().notesOf(release)))
+                    && (listed.notesOf(release).isEmpty()
+                        ? wheel.hasOriginalTags()
+                        : isNoted(planned, wheel)));
+  }
+
+  /// The seal ties the wheel to this target, and the note to its file name.
+  private boolean isNoted(PlannedWheel planned, WheelFile wheel) {
+    Release release = planned.release().orElseThrow();
+    return listed
+        .notesOf(release)
+        .contains(
+            new WheelNote(
+                wheel.fileName(),
+                wheel.digest().size(),
+                wheel.inputs().orElse(""),
+                Optional.of(planned.target().seal(release, wheel.hash(), project.request()))));
+  }
+}

@@ -1,0 +1,182 @@
+package org.asaman.sync.verify;
+
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import org.asaman.engine.event.Listener;
+import org.asaman.engine.index.Lazy;
+import org.asaman.engine.lockfile.LockFile;
+import org.asaman.engine.lockfile.LockKind;
+import org.asaman.engine.lockfile.LockedInterpreter;
+import org.asaman.engine.plan.LockStatus;
+import org.asaman.engine.plan.Planner;
+import org.asaman.engine.platform.Platform;
+import org.asaman.engine.python.Interpreter;
+import org.asaman.engine.request.BuildRequest;
+import org.asaman.engine.service.BuildService;
+import org.asaman.formats.problem.Wording;
+import org.asaman.proof.input.Baseline;
+import org.asaman.proof.input.SyncedResults;
+import org.asaman.proof.input.SyncedWheels;
+import org.asaman.proof.input.VerifyTargets;
+import org.asaman.proof.model.Coverage;
+import org.asaman.proof.model.Since;
+import org.asaman.proof.verify.RebuildMode;
+import org.asaman.proof.verify.VerifyOptions;
+import org.asaman.sync.build.BuildResults;
+import org.asaman.sync.build.BuildStep;
+import org.asaman.sync.plan.SyncPlan;
+import org.asaman.sync.read.ProjectLayout;
+import org.asaman.sync.read.ProjectReader;
+import org.asaman.sync.read.SettingsUpdate;
+import org.asaman.sync.read.SyncProject;
+import org.asaman.sync.render.GeneratedFiles;
+
+/// `asaman verify wheels`: a sync into an empty folder, and a comparison with the project's files.
+///
+/// It reads, plans, builds and renders with the code of `asaman sync`. So whatever a sync generates
+/// is verified, and needs no check of its own here.
+public final class VerifyWheels {
+  /// These differences may come from the verifier's own machine. The rebuild checks what they can
+  /// change.
+  private static final Set<LockStatus.Reason> MACHINE_DEPENDENT =
+      Set.of(LockStatus.Reason.INSTALLER_SETTINGS, LockStatus.Reason.DATE);
+
+  private final BuildService engine;
+  private final VerifyOptions options;
+  private final Optional<Baseline> since;
+  private final Listener listener;
+  private final FaultList faults = new FaultList();
+  private final List<SyncedWheels> wheels = new ArrayList<>();
+  private final Set<Coverage.LeftOut> unchanged = new LinkedHashSet<>();
+  private final List<SyncPlan> plans = new ArrayList<>();
+
+  public VerifyWheels(
+      BuildService engine, VerifyOptions options, Optional<Baseline> since, Listener listener) {
+    this.engine = engine;
+    this.options = options;
+    this.since = since;
+    this.listener = BuildService.once(listener);
+  }
+
+  /// Rebuilds the wheels of an input, and compares them and its other generated files.
+  ///
+  /// @param others the plans of the inputs that share its folder
+  private VerifiedInput verify(SyncPlan committed, List<SyncPlan> others)
+      throws InterruptedException {
+    SyncProject project = committed.project();
+    Planner planner = engine.planner(project.files(), listener);
+    TrustedRevision trusted = TrustedRevision.read(since, project, engine.store());
+    WheelVerifier verifier = new WheelVerifier(committed, others, trusted, planner, faults);
+
+    BuildResults results = BuildResults.start(verifier.planFromScratch(options));
+    if (!options.quick() && options.rebuild() != RebuildMode.NEVER) {
+      results = new BuildStep(engine, planner).run(results, verifier::destination);
+    }
+    SyncPlan plan = results.plan();
+    wheels.add(verifier.results(plan, unchanged::add));
+    plans.add(plan);
+    // A wheel that is still missing has already failed.
+    return new VerifiedInput(
+        plan,
+        Optional.of(plan).filter(verifier::hasListableWheels).map(GeneratedFiles::render),
+        verifier.fileNames(plan));
+  }
+
+  /// Checks the output folders of projects.
+  ///
+  /// @param targets gets the wheels that `asaman-generate` listed, which have no plan
+  public SyncedResults run(List<SyncedFolder> folders, VerifyTargets targets)
+      throws InterruptedException {
+    for (SyncedFolder folder : folders) {
+      List<SyncPlan> committed = new ArrayList<>();
+      for (ProjectLayout layout : folder.projects()) {
+        read(folder, layout)
+            .filter(this::hasCurrentLock)
+            .map(SyncPlan::of)
+            .ifPresent(committed::add);
+      }
+      List<VerifiedInput> inputs = new ArrayList<>();
+      for (SyncPlan plan : committed) {
+        inputs.add(verify(plan, committed));
+      }
+      new FileComparer(folder, faults, listener).compare(inputs, targets);
+    }
+    return new SyncedResults(wheels, faults.results(), coverage());
+  }
+
+  private Optional<SyncProject> read(SyncedFolder folder, ProjectLayout layout)
+      throws InterruptedException {
+    layout.requireOwnFiles();
+    BuildRequest base = options.request();
+    Path output = folder.hasTables() ? folder.folder() : folder.folderOf(layout.verifiedFile());
+    Lazy<Interpreter> host =
+        new Lazy<>(() -> engine.planner(base, listener).pythonsToVerify(base).getFirst());
+    Optional<SyncProject> project =
+        ProjectReader.readCommitted(
+            layout,
+            base.with(List.of(), base.settings().withOutput(output)).with(base.packages(), false),
+            engine.environment(),
+            () -> LockedInterpreter.of(host.get()),
+            host);
+    Path lock = LockFile.of(layout.input());
+    if (project.isEmpty()) {
+      faults.add(
+          lock,
+          Files.notExists(lock)
+              ? "is missing; run asaman sync"
+              : "was made from choices that "
+                  + layout.rootSettings().file()
+                  + " does not have"
+                  + FaultList.RUN_SYNC);
+    } else if (!layout.hasTable()) {
+      SettingsUpdate.warnOfMissingTable(project.get(), listener);
+    }
+    return project;
+  }
+
+  private boolean hasCurrentLock(SyncProject project) {
+    List<String> differences =
+        project.outdated().stream()
+            .filter(difference ->
+                !MACHINE_DEPENDENT.contains(difference.reason())
+                    && (difference.reason() != LockStatus.Reason.PYTHON
+                        || project.request().kind().hermetic()))
+            .map(LockStatus.Difference::text)
+            .distinct()
+            .toList();
+    if (!differences.isEmpty()) {
+      faults.add(
+          project.request().lockFile(),
+          "is not up to date (" + Wording.some(differences, 3) + ")" + FaultList.RUN_SYNC);
+    }
+    return differences.isEmpty();
+  }
+
+  private Coverage coverage() {
+    List<LockKind> kinds = plans.stream().map(plan -> plan.request().kind()).toList();
+    return kinds.isEmpty()
+        ? Coverage.NONE
+        : new Coverage(
+                Optional.of(
+                    kinds.stream()
+                            .flatMap(kind -> kind.minors().stream())
+                            .distinct()
+                            .collect(Collectors.joining(", "))
+                        + Platform.on(
+                            kinds.stream()
+                                .flatMap(kind -> kind.platforms().stream())
+                                .distinct()
+                                .sorted()
+                                .toList())),
+                List.copyOf(unchanged),
+                List.of(),
+                plans.stream().allMatch(plan -> plan.wheels().isEmpty()))
+            .with(since.map(baseline -> new Since(baseline.reference(), List.of())), false);
+  }
+}

@@ -1,0 +1,41 @@
+package org.asaman.sync.write;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import org.asaman.engine.store.WholeFile;
+import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.toml.TomlEdit;
+import org.asaman.sync.log.SyncChange;
+import org.asaman.sync.log.SyncLog;
+import org.asaman.sync.read.SettingsUpdate;
+import org.asaman.sync.read.SyncProject;
+import org.asaman.sync.read.SyncRequest;
+
+/// Edits the user's settings file, and keeps all its comments.
+public final class SettingsWriter {
+  private SettingsWriter() {}
+
+  /// Saves the new choices of a sync before its builds start, so that a failed run does not lose
+  /// them.
+  public static void savePending(SyncProject project, SyncRequest request, SyncLog log) {
+    SettingsUpdate.pending(project, request)
+        .ifPresent(update -> save(update.file(), update.edits(), log));
+  }
+
+  public static void save(Path file, List<TomlEdit> edits, SyncLog log) {
+    log.wrote(file, save(file, edits));
+  }
+
+  public static SyncChange save(Path file, List<TomlEdit> edits) {
+    byte[] text = SettingsUpdate.edited(file, edits).getBytes(UTF_8);
+    try {
+      WholeFile.save(file, out -> out.write(text));
+    } catch (IOException e) {
+      throw AsamanException.badFile(file, "cannot be written", e, "check its folder's permissions");
+    }
+    return new SyncChange.Chosen(file, edits);
+  }
+}

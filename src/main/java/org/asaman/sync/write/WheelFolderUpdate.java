@@ -1,0 +1,232 @@
+package org.asaman.sync.write;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import org.asaman.engine.event.Event;
+import org.asaman.engine.git.Git;
+import org.asaman.engine.output.OutputFolder;
+import org.asaman.engine.output.WheelFolder;
+import org.asaman.engine.plan.OutputInputs;
+import org.asaman.engine.plan.ProjectPython;
+import org.asaman.engine.records.RecordedWheel;
+import org.asaman.engine.service.BuildService;
+import org.asaman.engine.store.Store;
+import org.asaman.formats.buildrecord.BuildRecord;
+import org.asaman.formats.digest.Digest;
+import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.Problem;
+import org.asaman.formats.project.RealPath;
+import org.asaman.formats.toml.Table;
+import org.asaman.sync.log.SyncChange;
+import org.asaman.sync.log.SyncLog;
+import org.asaman.sync.plan.PlannedWheel;
+import org.asaman.sync.plan.StrayFiles;
+import org.asaman.sync.plan.SyncPlan;
+import org.asaman.sync.read.SyncProject;
+import org.asaman.sync.read.SyncRequest;
+import org.asaman.sync.read.WheelFile;
+
+/// Copies new wheels into the output folder, and removes the outdated ones. Before it deletes or
+/// replaces a wheel, it saves a copy in the cache.
+record WheelFolderUpdate(
+    BuildService engine, SyncProject project, WheelOwnership ownership, SyncLog log) {
+  /// Changes nothing if a file is in the way, or if `--locked` would change a committed one.
+  void addWheels(SyncPlan plan, List<WheelFile> outdated) {
+    AsamanException.throwIfAny(
+        plan.wheels().stream().flatMap(planned -> obstacle(planned).stream()).distinct().toList());
+    List<WheelFile> added =
+        plan.files().stream().filter(wheel -> wheel.origin() != WheelFile.Origin.KEPT).toList();
+    Set<Path> withOwnTools =
+        plan.wheels().stream()
+            .filter(PlannedWheel::usesOwnTool)
+            .map(planned -> planned.wheel().orElseThrow().file())
+            .collect(Collectors.toSet());
+    List<Path> changed = new ArrayList<>(outdated.stream().map(WheelFile::file).toList());
+    for (WheelFile wheel : added) {
+      existing(wheel)
+          .filter(old -> !old.digest().equals(wheel.digest()))
+          .ifPresent(old -> {
+            changed.add(old.file());
+            if (!withOwnTools.contains(wheel.file())) {
+              warnOfReplacing(old, wheel);
+            }
+          });
+      if (WheelFolder.hasRecord(destination(wheel)) && !hasEqualRecord(wheel)) {
+        changed.add(WheelFolder.record(destination(wheel)));
+      }
+    }
+    List<Path> committed = project.request().locked() ? committed(changed) : List.of();
+    if (!committed.isEmpty()) {
+      throw SyncRequest.wouldChange(
+          output(), committed.stream().map(file -> file + " would change").toList());
+    }
+    if (added.isEmpty()) {
+      return;
+    }
+    OutputFolder folder = new OutputFolder(output(), engine.store());
+    for (WheelFile wheel : added) {
+      existing(wheel).ifPresent(old -> saveCopy(old.file()));
+      Path _ =
+          wheel.record().isEmpty()
+              ? folder.placeWithoutRecord(wheel.fileName(), wheel.digest())
+              : hasEqualRecord(wheel)
+                  ? folder.place(wheel.fileName(), wheel.digest())
+                  : folder.place(
+                      wheel.fileName(),
+                      wheel.digest(),
+                      engine.store().put(wheel.record().get().toBytes()));
+    }
+    log.memory().wrote(output());
+  }
+
+  /// The record is deleted first, so that a stopped run leaves the wheel for the next run to find.
+  void remove(List<WheelFile> outdated) {
+    for (WheelFile wheel : outdated) {
+      saveCopy(wheel.file());
+      try {
+        Files.deleteIfExists(WheelFolder.record(wheel.file()));
+        Files.deleteIfExists(wheel.file());
+      } catch (IOException e) {
+        throw AsamanException.badFile(wheel.file(), "cannot be removed", e, "delete it");
+      }
+      log.wrote(output(), new SyncChange.Removed(wheel.file()));
+    }
+  }
+
+  /// Copies the file as it is now, whatever a record, the verified file or git says of it. The copy
+  /// is mentioned if the cache did not have it, and git does not track the file.
+  private void saveCopy(Path file) {
+    if (Files.isRegularFile(file)) {
+      Store store = engine.store();
+      boolean cached = store.has(RecordedWheel.digest(file));
+      Digest copy = store.putFile(RealPath.of(file));
+      if (!cached && committed(List.of(file)).isEmpty()) {
+        log.on(new Event.Note("saved a copy of " + file + " as " + store.path(copy)));
+      }
+    }
+  }
+
+  /// Warns of the files that no verified file lists. They stay, but an installer could take one.
+  void warnOfStrays(List<WheelFile> planned) {
+    Set<String> names =
+        planned.stream().map(WheelFile::fileName).collect(Collectors.toCollection(HashSet::new));
+    for (WheelFile wheel : project.allWheels()) {
+      if (!names.contains(wheel.fileName()) && ownership.otherVerifiedFile(wheel).isPresent()) {
+        names.add(wheel.fileName());
+      }
+    }
+    List<Path> strays = StrayFiles.in(new OutputInputs(output(), project.buildableLines()), names);
+    if (!strays.isEmpty()) {
+      log.on(StrayFiles.warning(strays));
+    }
+  }
+
+  private Path output() {
+    return project.request().output();
+  }
+
+  private Path destination(WheelFile wheel) {
+    return output().resolve(wheel.fileName());
+  }
+
+  /// The wheel that had this one's name in the output folder when the run began.
+  private Optional<WheelFile> existing(WheelFile wheel) {
+    return project.wheelsOf(wheel.release()).stream()
+        .filter(old -> old.file().equals(destination(wheel)))
+        .findFirst();
+  }
+
+  /// The error for a file that has the name of a new wheel, and that asaman may not replace.
+  private Optional<Problem> obstacle(PlannedWheel planned) {
+    WheelFile wheel = planned.wheel().orElseThrow();
+    Optional<WheelFile> existing = existing(wheel);
+    if (Files.notExists(destination(wheel), LinkOption.NOFOLLOW_LINKS)
+        || existing
+            .filter(
+                old -> old.digest().equals(wheel.digest()) || ownership.mayReplace(old, planned))
+            .isPresent()) {
+      return Optional.empty();
+    }
+    return Optional.of(
+        new Problem.BadWheel(
+            destination(wheel).toString(),
+            "",
+            "is not the wheel that asaman makes for "
+                + project.request().input()
+                + existing
+                    .flatMap(ownership::otherVerifiedFile)
+                    .map(file ->
+                        ", and "
+                            + file
+                            + " lists it; make the same choices for both, or give each its own --output")
+                    .orElse(
+                        ", and may be the only copy; find out who wrote it, then move or delete it")));
+  }
+
+  private void warnOfReplacing(WheelFile old, WheelFile wheel) {
+    if ((old.inputs().equals(wheel.inputs()) && (old.isOwn() || !ownership.wrote(old)))
+        || (old.record().isEmpty() && old.hasRecordFile())) {
+      String problem = old.file() + " is not the wheel that its inputs give";
+      if (project.request().locked()) {
+        throw SyncRequest.wouldChange(output(), List.of(problem));
+      }
+      log.on(new Event.Warning(problem + ", and is replaced; find out who changed it"));
+    } else if (old.record().isEmpty() && wheel.record().isPresent()) {
+      log.on(new Event.Note("your own wheel replaces " + old.file()));
+    }
+    ownership
+        .otherVerifiedFile(old)
+        .ifPresent(file ->
+            log.on(
+                new Event.Warning(
+                    old.file()
+                        + " is replaced, though "
+                        + file
+                        + " lists it; give each lock its own --output")));
+  }
+
+  /// Whether the folder's record has the same wheel and inputs. Such a record stays, even if
+  /// another machine wrote it.
+  private boolean hasEqualRecord(WheelFile wheel) {
+    try {
+      BuildRecord old = BuildRecord.read(WheelFolder.record(destination(wheel)));
+      return wheel
+          .record()
+          .filter(
+              record -> record.wheel().equals(old.wheel()) && record.inputs().equals(old.inputs()))
+          .isPresent();
+    } catch (AsamanException _) {
+      return false;
+    }
+  }
+
+  /// Those of these files in the output folder that git tracks.
+  private List<Path> committed(List<Path> files) {
+    if (files.isEmpty()
+        || ProjectPython.projectFolders(files.getFirst()).stream()
+            .noneMatch(folder -> Files.exists(folder.resolve(".git")))) {
+      return List.of();
+    }
+    List<String> tracked =
+        List.of(
+            new Git(
+                    output().toAbsolutePath(),
+                    engine.environment(),
+                    Duration.ofMinutes(1),
+                    Table.LOCK_LIMIT)
+                .text("ls-files", "-z")
+                .split("\0"));
+    return files.stream()
+        .filter(file -> tracked.contains(String.valueOf(file.getFileName())))
+        .toList();
+  }
+}

@@ -1,0 +1,208 @@
+package org.asaman.sync.write;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.io.File;
+import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.asaman.engine.index.DistributionFile;
+import org.asaman.engine.index.Hashes;
+import org.asaman.engine.index.IndexOptions;
+import org.asaman.engine.lockfile.BuildLock;
+import org.asaman.engine.plan.LockStatus;
+import org.asaman.engine.plan.OutputInputs;
+import org.asaman.engine.store.Store;
+import org.asaman.formats.digest.Digest;
+import org.asaman.formats.project.ProjectFiles;
+import org.asaman.formats.project.RealPath;
+import org.asaman.formats.toml.Table;
+import org.asaman.sync.plan.PlannedWheel;
+import org.asaman.sync.plan.SyncPlan;
+import org.asaman.sync.read.ListedWheels;
+import org.asaman.sync.read.SyncProject;
+import org.asaman.sync.read.SyncRequest;
+import org.asaman.sync.read.WheelFile;
+
+/// Decides which wheels of the output folder asaman wrote for this input. A sync deletes or
+/// replaces no others.
+public final class WheelOwnership {
+  private final SyncProject project;
+  private final SyncRequest request;
+  private final ListedWheels listed;
+  private final List<BuildLock> locks;
+  private final OutputInputs folder;
+  private final Store store;
+  private final Digest key;
+
+  /// The wheels that past runs wrote. After a `git pull`, no file of the project names them any
+  /// more.
+  private final Set<String> remembered;
+
+  public WheelOwnership(SyncProject project, Store store) {
+    this.project = project;
+    this.request = project.request();
+    this.listed = project.listed();
+    this.locks =
+        Stream.concat(
+                project.committedLock().stream().flatMap(lock -> lock.all().stream()),
+                project.targets().stream()
+                    .flatMap(target -> target.status().stream())
+                    .map(LockStatus::lock))
+            .toList();
+    this.folder = new OutputInputs(request.output(), project.buildableLines());
+    this.store = store;
+    this.key =
+        Digest.ofUtf8(
+            "wheels of a lock 2\n"
+                + RealPath.ofEntry(request.lockFile())
+                + "\n"
+                + RealPath.ofEntry(request.output()));
+    this.remembered =
+        store.cached(key).stream()
+            .flatMap(bytes -> new String(bytes, UTF_8).lines())
+            .collect(Collectors.toSet());
+  }
+
+  /// The wheels that asaman wrote, and that neither the plan nor another verified file has.
+  public List<WheelFile> outdated(SyncPlan plan) {
+    Set<String> wanted =
+        plan.files().stream().map(wheel -> wheel.fileName()).collect(Collectors.toSet());
+    return project.allWheels().stream()
+        .filter(wheel ->
+            !wanted.contains(wheel.fileName())
+                && isOurs(wheel)
+                && otherVerifiedFile(wheel).isEmpty())
+        .toList();
+  }
+
+  /// Whether a new wheel may replace an old one: either asaman wrote that, or it is the published
+  /// wheel of a package that is now built.
+  boolean mayReplace(WheelFile old, PlannedWheel planned) {
+    boolean published =
+        old.record().isEmpty()
+            && !isSupplied(old)
+            && Hashes.hasAny(old.file(), planned.line().wheelHashes())
+            && planned.entry().filter(entry -> !folder.holds(entry.sdist().url())).isPresent();
+    boolean changed =
+        old.record().isPresent() && old.inputs().equals(planned.wheel().orElseThrow().inputs());
+    return (published || isOurs(old))
+        && (listed.has(old)
+            || remembered.contains(identity(old))
+            || (!changed && otherVerifiedFile(old).isEmpty()));
+  }
+
+  /// Records in the cache which wheels asaman wrote. It leaves out copies of local files, as the
+  /// original may be gone by the next run.
+  void remember(Stream<WheelFile> wheels) {
+    store.cache(
+        key,
+        wheels
+            .filter(wheel ->
+                wheel.isOwn()
+                    || isNoted(wheel)
+                    || remembered.contains(identity(wheel))
+                    || origins(wheel).anyMatch(url -> IndexOptions.path(url).isEmpty()))
+            .map(WheelOwnership::identity)
+            .collect(Collectors.joining("\n"))
+            .getBytes(UTF_8));
+  }
+
+  /// Whether an earlier run put this very file there, or the verified file notes it.
+  boolean wrote(WheelFile wheel) {
+    return remembered.contains(identity(wheel)) || isNoted(wheel);
+  }
+
+  private boolean isNoted(WheelFile wheel) {
+    return listed.has(wheel) && listed.hasName(wheel);
+  }
+
+  private boolean isOurs(WheelFile wheel) {
+    if (isSupplied(wheel)) {
+      return false;
+    }
+    if (wrote(wheel)) {
+      return true;
+    }
+    if (wheel.record().isEmpty()) {
+      return origins(wheel)
+          .anyMatch(url ->
+              IndexOptions.path(url)
+                  .map(file ->
+                      Files.isRegularFile(file)
+                          && !folder.holds(file)
+                          && Hashes.hasAny(file, List.of(wheel.hash())))
+                  .orElse(true));
+    }
+    // A wheel was changed by somebody if the verified file lists another hash for its inputs.
+    Optional<String> sdist = wheel.record().map(record -> record.inputs().sdist().sha256());
+    return listed.has(wheel)
+        || (!listed.inputsOf(wheel.release()).contains(wheel.inputs().orElseThrow())
+            && locks.stream()
+                .anyMatch(lock ->
+                    lock.interpreter().installs(wheel.name())
+                        && lock.requested().stream()
+                            .anyMatch(entry ->
+                                entry.sdist().sha256().equals(sdist)
+                                    && wheel.release().isBuildOf(entry.release()))));
+  }
+
+  /// Whether the application's lock takes this very file from the folder.
+  private boolean isSupplied(WheelFile wheel) {
+    return folder.lines().stream()
+        .anyMatch(line ->
+            line.project().equals(Optional.of(wheel.name().name()))
+                && folder.supplies(line)
+                && line.target()
+                    .fileName()
+                    .map(wheel.fileName()::equals)
+                    .orElse(wheel.record().isEmpty()));
+  }
+
+  /// The addresses that the locks have for a published wheel.
+  private Stream<URI> origins(WheelFile wheel) {
+    return locks.stream()
+        .flatMap(lock -> lock.published().stream())
+        .filter(
+            file -> wheel.file().endsWith(file.filename()) && file.hashes().contains(wheel.hash()))
+        .map(DistributionFile::url);
+  }
+
+  private static String identity(WheelFile wheel) {
+    return wheel.file().getFileName() + " " + wheel.hash();
+  }
+
+  /// Another verified file that lists the wheel, as several requirements files may share the
+  /// folder.
+  Optional<Path> otherVerifiedFile(WheelFile wheel) {
+    Stream<Path> below =
+        Stream.of(
+                request.output().toAbsolutePath().resolveSibling(""),
+                request.root().toAbsolutePath().resolveSibling(""))
+            .filter(
+                parent -> parent.startsWith(request.output().toAbsolutePath().resolveSibling("")))
+            .distinct()
+            .flatMap(parent -> Stream.ofNullable(parent.toFile().listFiles(File::isDirectory)))
+            .flatMap(Stream::of)
+            .map(File::toPath);
+    return Stream.of(
+            Stream.of(
+                request.root(),
+                request.root().resolve("requirements"),
+                request.output().resolveSibling("")),
+            request.layout().rootSettings().sync().stream()
+                .map(table -> table.input().resolveSibling("")),
+            below.filter(Files::isReadable))
+        .flatMap(folders -> folders)
+        .flatMap(parent -> ProjectFiles.matching(parent, "verified-*.txt").stream())
+        .filter(file ->
+            !RealPath.of(file).equals(RealPath.of(request.verifiedFile()))
+                && ProjectFiles.start(file, (int) Table.LOCK_LIMIT).contains(wheel.digest().hash()))
+        .findFirst();
+  }
+}

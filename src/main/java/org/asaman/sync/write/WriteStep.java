@@ -1,0 +1,176 @@
+package org.asaman.sync.write;
+
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.asaman.engine.event.Event;
+import org.asaman.engine.event.Listener;
+import org.asaman.engine.lockfile.LockChanges;
+import org.asaman.engine.output.MissingDependencies;
+import org.asaman.engine.service.BuildService;
+import org.asaman.formats.digest.Digest;
+import org.asaman.formats.otherlocks.InputReader;
+import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.Problem;
+import org.asaman.formats.problem.Wording;
+import org.asaman.formats.project.ProjectFiles;
+import org.asaman.formats.requirements.ProjectName;
+import org.asaman.formats.toml.Table;
+import org.asaman.sync.log.SyncChange;
+import org.asaman.sync.log.SyncLog;
+import org.asaman.sync.plan.SyncPlan;
+import org.asaman.sync.read.ListedWheels;
+import org.asaman.sync.read.SyncProject;
+import org.asaman.sync.read.SyncRequest;
+import org.asaman.sync.read.WheelFile;
+import org.asaman.sync.render.GeneratedFile;
+import org.asaman.sync.render.GeneratedFiles;
+import org.asaman.sync.verified.OutputFormat;
+import org.asaman.sync.verified.VerifiedNotes;
+import org.asaman.sync.verified.WheelNote;
+
+/// Writes the generated files of a sync: asaman's lock, the wheels and the verified file.
+public record WriteStep(BuildService engine, SyncLog log) {
+  private static final long LARGEST_IN_GIT = 50L << 20;
+
+  /// Writes the lock if it is complete, and if its file has another text.
+  public static void writeLock(SyncProject project, SyncLog log) {
+    if (project.request().locked() || project.needsNewLock()) {
+      return;
+    }
+    GeneratedFile lock = GeneratedFiles.lock(project);
+    if (!lock.isCurrent(ProjectFiles.start(lock.path(), (int) Table.LOCK_LIMIT))) {
+      OutputFormat.write(lock.path(), lock.text());
+      log.wrote(
+          lock.path(),
+          new SyncChange.Locked(
+              lock.path(),
+              LockChanges.between(
+                  project.committedLock(),
+                  project.newLock().or(project::committedLock).orElseThrow())));
+    }
+  }
+
+  /// Makes the output folder and the verified file agree with a plan that has all its wheels.
+  public void run(SyncPlan plan, GeneratedFile verified) {
+    SyncRequest request = plan.request();
+    ListedWheels listed = plan.project().listed();
+    List<WheelFile> wheels = plan.files();
+    log.on(new Event.Stage("writing " + request.output()));
+    requireUniqueNames(wheels);
+    boolean rewrites = needsRewrite(plan, verified, log);
+    WheelOwnership ownership = new WheelOwnership(plan.project(), engine.store());
+    WheelFolderUpdate folder = new WheelFolderUpdate(engine, plan.project(), ownership, log);
+    List<WheelFile> outdated = ownership.outdated(plan);
+    folder.addWheels(plan, outdated);
+    ownership.remember(Stream.concat(wheels.stream(), outdated.stream()));
+    if (rewrites) {
+      OutputFormat.write(verified.path(), verified.text());
+      log.wrote(verified.path(), new SyncChange.Listed(verified.path(), listed.changedBy(wheels)));
+      warnOfMissingDependencies(plan);
+      warnOfUploads(plan, wheels.stream().filter(wheel -> !listed.has(wheel)).toList());
+    }
+    folder.remove(outdated);
+    folder.warnOfStrays(wheels);
+    if (listed.text().isEmpty()) {
+      log.report(FilesToCommit.of(request, wheels, engine.environment()));
+    }
+  }
+
+  /// Whether the verified file must be written. With `--locked`, this throws if it lists other
+  /// wheels, and ignores comments that change nothing.
+  public static boolean needsRewrite(SyncPlan plan, GeneratedFile verified, Listener listener) {
+    SyncRequest request = plan.request();
+    ListedWheels listed = plan.project().listed();
+    List<WheelNote> notes = VerifiedNotes.wheels(verified.text());
+    if (!request.locked()) {
+      // A file without notes gets them only when a wheelhouse needs them.
+      boolean needsNotes = request.sources().hasWheelhouse() || !listed.notes().isEmpty();
+      return Files.isSymbolicLink(verified.path())
+          || !verified.isCurrent(listed.text())
+          || listed.text().isEmpty()
+          || !OutputFormat.REQUIREMENTS.means(listed.text(), verified.text())
+          || (needsNotes && !notes.equals(VerifiedNotes.wheels(listed.text())));
+    }
+    String _ = verified.requireSameMeaning("asaman sync without --locked", listener);
+    List<String> wrongNotes =
+        listed.notes().entrySet().stream()
+            .filter(entry ->
+                !entry.getValue().stream()
+                    .allMatch(note -> notes.stream().anyMatch(note::isSameWheel)))
+            .map(entry -> entry.getKey() + " has the note of another wheel")
+            .sorted()
+            .toList();
+    if (request.sources().hasWheelhouse() && !wrongNotes.isEmpty()) {
+      throw SyncRequest.wouldChange(verified.path(), wrongNotes);
+    }
+    return false;
+  }
+
+  private static void requireUniqueNames(List<WheelFile> wheels) {
+    Map<String, Digest> byName = new HashMap<>();
+    for (WheelFile wheel : wheels) {
+      if (!byName.computeIfAbsent(wheel.fileName(), _ -> wheel.digest()).equals(wheel.digest())) {
+        throw new AsamanException(
+            new Problem.BadWheel(
+                wheel.fileName(),
+                "",
+                "has another source for each Python; lock one source for all"));
+      }
+    }
+  }
+
+  /// Warns of new wheels that are too large for git, or whose name the wheelhouse already has.
+  private void warnOfUploads(SyncPlan plan, List<WheelFile> added) {
+    boolean inGit = !plan.request().sources().hasWheelhouse();
+    List<String> names =
+        added.stream()
+            .filter(wheel ->
+                inGit
+                    ? wheel.digest().size() > LARGEST_IN_GIT
+                    : plan.project().listed().hasName(wheel))
+            .map(wheel -> wheel.name().name().value())
+            .distinct()
+            .toList();
+    if (!names.isEmpty()) {
+      log.on(
+          new Event.Warning(
+              (inGit
+                      ? "%s: more than 50 MiB is much for git, and GitHub refuses 100 MiB; keep your wheels elsewhere, and set wheels-from"
+                      : "%s: a new wheel has the name of an old one, and a wheelhouse holds only one of them; raise build-tag in the package's settings")
+                  .formatted(Wording.some(names, 8))));
+    }
+  }
+
+  /// A requirements file may list only the direct dependencies, unlike the lock of a tool.
+  private void warnOfMissingDependencies(SyncPlan plan) {
+    Path input = plan.request().input();
+    if (InputReader.isLock(input)) {
+      return;
+    }
+    List<String> names =
+        plan.project().targets().stream()
+            .flatMap(target ->
+                MissingDependencies.of(
+                    plan.wheels(target).stream()
+                        .map(planned -> planned.wheel().orElseThrow().file())
+                        .toList(),
+                    target.markers())
+                    .values()
+                    .stream())
+            .flatMap(List::stream)
+            .map(ProjectName::value)
+            .distinct()
+            .sorted()
+            .toList();
+    if (!names.isEmpty()) {
+      log.on(
+          new Event.Warning(
+              "%s lacks %s, which its packages need, so your application may not start; list all dependencies, as uv pip compile does"
+                  .formatted(input, Wording.some(names, 8))));
+    }
+  }
+}
