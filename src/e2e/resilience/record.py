@@ -12,8 +12,10 @@ import tarfile
 import tempfile
 from pathlib import Path
 
+from harness.index import Index
+from harness.packages import OWN_BACKEND, metadata, pack_wheel, sdist
 from harness.project import Project, wait_for
-from resilience.releases import SAMPLES, comparisons, prepare, reports, sample_index, server, synced_index, verify_changed
+from resilience.releases import SAMPLES, comparisons, index_of, prepare, reports, sample_index, server, synced_index, verify_changed
 
 ROUTES = """/ /search?q=ti /project/tiny /wheel/SHA /badge/tiny /feed.atom /metrics /health /simple/ /simple/tiny/
 /files/tiny/WHEEL /evidence/ /openapi.json /api/state /api/queue /api/wheels /api/wheels?result=match
@@ -29,6 +31,44 @@ optional-dependencies = { db = ["driver"] }
 
 [[tool.uv.index]]
 url = "INDEX"
+"""
+TEAM = """[project]
+name = "app"
+version = "1"
+requires-python = ">=3.11"
+dependencies = ["fast", "mixed"]
+
+[dependency-groups]
+dev = ["plain"]
+
+[[tool.uv.index]]
+url = "INDEX"
+
+[tool.asaman]
+wheels-from = ["WHEELHOUSE"]
+"""
+# This backend needs no build tool. It compiles NAME.c if there is one, and else packs NAME.py.
+BACKEND = r"""import base64, hashlib, os, pathlib, subprocess, sysconfig, zipfile
+
+def build_wheel(folder, *_, **__):
+    module, tag = "NAME.py", "py3-none-any"
+    if os.path.exists("NAME.c"):
+        python = "cp" + sysconfig.get_config_var("py_version_nodot")
+        module, tag = "NAME" + sysconfig.get_config_var("EXT_SUFFIX"), f"{python}-{python}-{sysconfig.get_platform().replace('-', '_')}"
+        subprocess.run(["cc", "-shared", "-fPIC", "-O2", "-I", sysconfig.get_path("include"), "NAME.c", "-o", module], check=True)
+    info, name = "NAME-1.0.dist-info/", f"NAME-1.0-{tag}.whl"
+    files = {module: pathlib.Path(module).read_bytes(), info + "METADATA": pathlib.Path("PKG-INFO").read_bytes()}
+    files[info + "WHEEL"] = f"Wheel-Version: 1.0\nRoot-Is-Purelib: {str(module.endswith('.py')).lower()}\nTag: {tag}\n".encode()
+    sums = {path: base64.urlsafe_b64encode(hashlib.sha256(content).digest()).decode().rstrip("=") for path, content in files.items()}
+    files[info + "RECORD"] = "".join(f"{path},sha256={sums[path]},{len(files[path])}\n" for path in sums) + info + "RECORD,,\n"
+    with zipfile.ZipFile(os.path.join(folder, name), "w") as wheel:
+        for path, content in files.items():
+            wheel.writestr(zipfile.ZipInfo(path), content)
+    return name
+"""
+EXTENSION = """#include <Python.h>
+static PyModuleDef module = {PyModuleDef_HEAD_INIT, "fast"};
+PyMODINIT_FUNC PyInit_fast(void) { return PyModule_Create(&module); }
 """
 
 
@@ -77,7 +117,33 @@ def record_sync(project, target):
     with synced_index() as index:
         project.write({"pyproject.toml": APPLICATION.replace("INDEX", index.url)})
         project.run("uv lock; asaman sync --no-install --python 3.11 --python 3.12 --extra db --only-binary closed")
+        project.run("asaman-generate --format pylock")
     shutil.copytree(project, target)
+
+
+def platform_packages():
+    """`plain` is pure, and `fast` has C. `mixed` builds a pure wheel, and has a published one for Arm."""
+    packages, module, tag = {}, "value = 1\n", "py3-none-manylinux_2_17_aarch64"
+    for name, code in {"plain": {"plain.py": module}, "fast": {"fast.c": EXTENSION}, "mixed": {"mixed.py": module}}.items():
+        settings = f'[project]\nname = "{name}"\nversion = "1.0"\n{OWN_BACKEND}'
+        packages |= sdist(name, "1.0", code | {"pyproject.toml": settings, "backend.py": BACKEND.replace("NAME", name)})
+    info = {"METADATA": metadata("mixed", "1.0"), "WHEEL": f"Wheel-Version: 1.0\nRoot-Is-Purelib: false\nTag: {tag}\n"}
+    return packages | {f"mixed-1.0-{tag}.whl": pack_wheel({"mixed.py": module} | {f"mixed-1.0.dist-info/{file}": info[file] for file in info})}
+
+
+def record_platforms(folder, target):
+    """A project for two platforms whose wheels are outside git. Its index, its wheels and its environment lie beside it."""
+    project = folder.at("project", UV_PROJECT_ENVIRONMENT=folder / "environment")
+    with index_of(folder.at("index").write(platform_packages()).path) as index, Index() as wheelhouse:
+        project.write({"pyproject.toml": TEAM.replace("INDEX", index.url).replace("WHEELHOUSE", wheelhouse.url), ".gitignore": "/wheels/\n"})
+        platforms = "--platform linux-x86_64 --platform linux-aarch64"
+        project.run(f"uv lock; asaman sync --python 3.11 {platforms} --group dev --only-binary mixed:linux-aarch64")
+        # The pylock file of 088a57c9 lacks the published wheel for Arm, so `verify wheels` refuses it in the project.
+        project.run("asaman-generate --format pylock; mv pylock.verified.toml wheels ..")
+    # The rest of the environment describes this machine, and is left out.
+    folder.run("mv environment/asaman-installed.json environment/lib/*/site-packages .; rm -r environment")
+    folder.run("rm -rf site-packages/_*; tar --owner=0 --group=0 -czf site-packages.tar.gz site-packages; rm -r site-packages")
+    shutil.copytree(folder, target)
 
 
 if __name__ == "__main__":
@@ -90,6 +156,8 @@ if __name__ == "__main__":
         project.run([programs / "asaman", "--version"])  # a first start needs the real index
         project.env["PATH"] = f"{programs}:{next(programs.glob('.tools/uv-*'))}:{os.environ['PATH']}"
         application = project.at("application", PIP_FIND_LINKS=None)
+        team = project.at("team", PIP_FIND_LINKS=None)
         prepare(project, index)
         record(project.at(XDG_CACHE_HOME=f"{folder}/cache"), SAMPLES / sys.argv[2])
         record_sync(application, SAMPLES / sys.argv[2] / "synced")
+        record_platforms(team, SAMPLES / sys.argv[2] / "platforms")

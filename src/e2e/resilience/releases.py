@@ -15,12 +15,17 @@ from harness.project import free_port
 
 SAMPLES = CHECKOUT / "src/test/released"
 WHEEL, SDIST = "tiny-1.0-py3-none-any.whl", SAMPLES / "index/tiny-1.0.tar.gz"
+UNCHANGED = 'git diff --exit-code; test -z "$(git status --porcelain)"'
+
+
+def index_of(folder):
+    index = Index()
+    index.publish({file.name: file.read_bytes() for file in sorted(folder.iterdir())}, "2020-01-01T00:00:00Z")
+    return index
 
 
 def sample_index():
-    index = Index()
-    index.publish({file.name: file.read_bytes() for file in sorted(SAMPLES.glob("index/*"))}, "2020-01-01T00:00:00Z")
-    return index
+    return index_of(SAMPLES / "index")
 
 
 def prepare(project, index):
@@ -34,9 +39,7 @@ def prepare(project, index):
 
 def synced_index():
     """The packages of the project that a release synced. `old` is only for its first Python."""
-    index = Index()
-    index.publish({file.name: file.read_bytes() for file in sorted(SAMPLES.glob("synced-index/*"))}, "2020-01-01T00:00:00Z")
-    return index
+    return index_of(SAMPLES / "synced-index")
 
 
 def report(project, line, code=0):
