@@ -3,13 +3,16 @@
 Never change a stored sample; record.py makes a new one. New options, routes and fields need no change here.
 """
 
+import contextlib
 import json
 import platform
 import re
 import shutil
+import sqlite3
 import tarfile
 
 import pytest
+from harness import CHECKOUT
 from harness.packages import hashes
 from harness.project import wait_for
 from resilience.releases import SAMPLES, WHEEL, comparisons, prepare, reports, sample_index, server, verify_changed
@@ -57,6 +60,14 @@ def fields(value, path=""):
     if isinstance(value, list):
         found.update(*(fields(each, f"{path}[]") for each in value))
     return found
+
+
+def has_older_rules(file):
+    """Whether the result in this database is from before the last change of `Rule.VERSION`. The first databases name no rules."""
+    current = re.search(r"int VERSION = (\d+);", (CHECKOUT / "src/main/java/org/asaman/proof/model/Rule.java").read_text())[1]
+    with contextlib.closing(sqlite3.connect(file)) as database:
+        database.row_factory = sqlite3.Row
+        return dict(database.execute("select * from wheel").fetchone()).get("rules", 0) < int(current)
 
 
 @each_release
@@ -109,10 +120,12 @@ def test_the_key_and_the_evidence_are_read(project, asaman):
 @releases_with("routes.json")
 def test_the_database_and_the_routes_are_served(project):
     project.run("tar --no-same-owner -xf data.tar.gz")
+    outdated = has_older_rules(project / "data/asaman.db")
     with server(project) as ask:
         assert ask("/api/wheels/SHA")["json"]["result"] == "match"
-        # The old result moves to the history, and today's rules check the wheel again.
-        assert [old["result"] for old in ask("/api/wheels/SHA/history")["json"]] == ["match"]
+        if outdated:
+            # The old result moves to the history, and today's rules check the wheel again.
+            assert [old["result"] for old in ask("/api/wheels/SHA/history")["json"]] == ["match"]
         wait_for(lambda: not ask("/api/state")["json"]["waiting"])
         for route, old in json.loads(project.read("routes.json")).items():
             new = ask(route)

@@ -15,6 +15,7 @@ VALUES = {
     "--format": "pylock",
     "--graph": "json",
     "--max-size": "1GB",
+    "--platform": "linux-x86_64",
     "--policy": "strict",
     "--remote-header": "a=b",
     "--remote-property": "a=b",

@@ -2,13 +2,17 @@
 
 import pytest
 from harness.packages import hashes
-from resilience.releases import SAMPLES, synced_index
+from resilience.releases import SAMPLES, UNCHANGED, synced_index
 
 pytestmark = [pytest.mark.x86_64, pytest.mark.conda]
-UNCHANGED = 'git diff --exit-code; test -z "$(git status --porcelain)"'
+
+# This release wrote no table into the settings.
+FIRST = SAMPLES / "dfaa0efc/synced"
+# For later releases, CI runs the project of test_released_platforms.py.
+PROJECTS = [pytest.param(folder, marks=[] if folder == FIRST else pytest.mark.heavy) for folder in sorted(SAMPLES.glob("*/synced"))]
 
 
-@pytest.fixture(autouse=True, params=sorted(SAMPLES.glob("*/synced")), ids=lambda folder: folder.parent.name)
+@pytest.fixture(autouse=True, params=PROJECTS, ids=lambda folder: folder.parent.name)
 def sample(project, request):
     """The project has the sample's files, committed, with the address of this run's index."""
     with synced_index() as index:
@@ -23,10 +27,12 @@ def test_no_command_changes_a_file(project, asaman):
     project.run(f"asaman sync; asaman lock; asaman-generate --check; asaman-generate; {UNCHANGED}")
 
 
-def test_its_wheels_are_proved(asaman):
-    asaman("verify wheels", "3 of 3 wheels match", "as published: 1 of 1", "add this table")
+def test_its_wheels_are_proved(asaman, sample):
+    output = asaman("verify wheels", "3 of 3 wheels match", "as published: 1 of 1")
+    assert ("add this table" in output) == (sample == FIRST)
 
 
+@pytest.mark.parametrize("sample", [FIRST], ids=["dfaa0efc"], indirect=True)
 def test_the_table_of_the_warning_ends_it_and_changes_no_other_file(project, asaman):
     table = [line.strip() for line in asaman("sync --no-install").splitlines() if line.startswith("  ")]
     project.write({"pyproject.toml": project.read("pyproject.toml") + "\n".join(table)}).commit()
