@@ -70,9 +70,8 @@ record ParsedLock(Path file, LockContents contents, Supplier<Map<String, String>
     }
 
     private static Table toml(Path file) {
-      return PipedInput.text(file)
-          .map(text -> Table.parse(file.toString(), text, ""))
-          .orElseGet(() -> Table.read(file, Table.LOCK_LIMIT, ""));
+      String text = PipedInput.text(file).orElseGet(() -> Table.text(file, Table.LOCK_LIMIT, ""));
+      return Table.parseLock(file.toString(), text, "");
     }
   }
 

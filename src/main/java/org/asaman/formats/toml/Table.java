@@ -13,8 +13,8 @@ import java.time.LocalDate;
 import java.time.OffsetDateTime;
 import java.time.ZoneOffset;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Comparator;
-import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -27,6 +27,8 @@ import java.util.TreeMap;
 import java.util.function.BiFunction;
 import java.util.function.BiPredicate;
 import java.util.function.Function;
+import java.util.function.UnaryOperator;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Nearest;
@@ -40,6 +42,13 @@ import org.tomlj.TomlParseResult;
 import org.tomlj.TomlPosition;
 import org.tomlj.TomlTable;
 import org.tomlj.TomlVersion;
+import org.tomlj.internal.TomlParser;
+import org.tomlj.internal.antlr.v4.runtime.BailErrorStrategy;
+import org.tomlj.internal.antlr.v4.runtime.CommonTokenStream;
+import org.tomlj.internal.antlr.v4.runtime.RecognitionException;
+import org.tomlj.internal.antlr.v4.runtime.Token;
+import org.tomlj.internal.antlr.v4.runtime.misc.Interval;
+import org.tomlj.internal.antlr.v4.runtime.misc.ParseCancellationException;
 
 /// A table of a TOML 1.1 file, read by what each key must hold.
 ///
@@ -49,13 +58,20 @@ public final class Table {
   public static final long LOCK_LIMIT = 16L << 20;
 
   private static final TomlTable EMPTY = Toml.parse("");
+  private static final TomlPosition START = TomlPosition.positionAt(1, 1);
+  private static final Pattern PLACE = Pattern.compile("(?<= at line )\\d{1,9}(?=, column )");
+
+  /// tomlj recovers quickly from any errors in a text of fewer characters.
+  private static final int SHORT = 8000;
 
   private final String file;
+  private final FoldedText source;
   private final TomlTable table;
   private final TomlPosition position;
 
-  private Table(String file, TomlTable table, TomlPosition position) {
+  private Table(String file, FoldedText source, TomlTable table, TomlPosition position) {
     this.file = file;
+    this.source = source;
     this.table = table;
     this.position = position;
   }
@@ -97,26 +113,63 @@ public final class Table {
 
   /// The root table of a text that is shown as `file`.
   public static Table parse(String file, String text, String hint) {
+    return parse(file, text, hint, Table::upToSyntaxError);
+  }
 
+  /// The same for a lock of the user's project. It takes less time if the text is valid, and can
+  /// take much longer if it is not.
+  public static Table parseLock(String file, String text, String hint) {
+    return parse(file, text, hint, UnaryOperator.identity());
+  }
+
+  private static Table parse(String file, String text, String hint, UnaryOperator<String> cutter) {
+    FoldedText source = FoldedText.forReading(text);
     TomlParseResult result;
     try {
-      result = Toml.parse(text, TomlVersion.V1_1_0);
+      result = Toml.parse(cutter.apply(source.text()), TomlVersion.V1_1_0);
     } catch (RuntimeException e) {
       // tomlj 2.2 fails on `[{ a = 1,]` before another table.
       throw AsamanException.badFile(file, "is not TOML: a bracket or brace is not closed", hint);
     }
+    Table root = new Table(file, source, result, START);
     if (result.hasErrors()) {
       TomlParseError error = result.errors().getFirst();
       String what = String.valueOf(error.getMessage()).replaceAll("\\s+", " ");
-      throw refuse(file, error.position(), what, hint);
+      throw root.refuse(error.position(), root.withOriginalLines(what), hint);
     }
-    return new Table(file, result, TomlPosition.positionAt(1, 1));
+    return root;
+  }
+
+  /// Cuts a text soon after its first syntax error, because tomlj needs quadratic time to recover.
+  /// What is left still holds that error.
+  private static String upToSyntaxError(String text) {
+    if (text.length() < SHORT) {
+      return text;
+    }
+    TomlParser parser = new TomlParser(new CommonTokenStream(FoldedText.lexer(text)));
+    parser.removeErrorListeners();
+    parser.setErrorHandler(new BailErrorStrategy());
+    try {
+      parser.toml();
+      return text;
+    } catch (ParseCancellationException e) {
+      Token token =
+          ((RecognitionException) Objects.requireNonNull(e.getCause())).getOffendingToken();
+      return token.getInputStream().getText(Interval.of(0, token.getStopIndex() + 1000));
+    }
+  }
+
+  private String withOriginalLines(String message) {
+    return PLACE
+        .matcher(message)
+        .replaceAll(line -> Integer.toString(source.originalLine(Integer.parseInt(line.group()))));
   }
 
   /// The same for a text that may be damaged. It lacks what cannot be parsed.
   public static Table parseWhatItCan(String file, String text) {
+    FoldedText source = FoldedText.forReading(text);
     try {
-      return new Table(file, Toml.parse(text, TomlVersion.V1_1_0), TomlPosition.positionAt(1, 1));
+      return new Table(file, source, Toml.parse(source.text(), TomlVersion.V1_1_0), START);
     } catch (RuntimeException _) {
       return parse(file, "", "");
     }
@@ -127,7 +180,7 @@ public final class Table {
   }
 
   public int line() {
-    return position.line();
+    return source.originalLine(position.line());
   }
 
   /// Its keys, in the order of the file.
@@ -151,7 +204,7 @@ public final class Table {
   ///
   /// @param wanted decides on each key, by the keys that lead to it and the table that it stands in
   public String textOf(BiPredicate<List<String>, Table> wanted) {
-    return Toml.toToml(plain(List.of(), wanted));
+    return source.unfold(Toml.toToml(plain(List.of(), wanted)));
   }
 
   private Map<String, Object> plain(List<String> above, BiPredicate<List<String>, Table> wanted) {
@@ -173,11 +226,25 @@ public final class Table {
   }
 
   private static Map<List<String>, Object> leaves(TomlTable table) {
-    Map<List<String>, Object> values = new HashMap<>();
-    table.entryPathSet(true).stream()
-        .filter(entry -> !(entry.getValue() instanceof TomlTable inner) || inner.isEmpty())
-        .forEach(entry -> values.put(entry.getKey(), comparable(entry.getValue())));
+    // A hash map would need quadratic time for keys that were chosen to have equal hashes.
+    Map<List<String>, Object> values =
+        new TreeMap<>((left, right) ->
+            Arrays.compare(left.toArray(String[]::new), right.toArray(String[]::new)));
+    addLeaves(table, List.of(), values);
     return values;
+  }
+
+  private static void addLeaves(
+      TomlTable table, List<String> above, Map<List<String>, Object> values) {
+    for (String key : table.keySet()) {
+      List<String> path = Stream.concat(above.stream(), Stream.of(key)).toList();
+      Object value = Objects.requireNonNull(table.get(List.of(key)));
+      if (value instanceof TomlTable inner && !inner.isEmpty()) {
+        addLeaves(inner, path, values);
+      } else {
+        values.put(path, comparable(value));
+      }
+    }
   }
 
   private static Object comparable(Object value) {
@@ -211,11 +278,12 @@ public final class Table {
 
   /// The problem that a key's value is, or the table's where it has no such key.
   public AsamanException refuse(String key, String what, String hint) {
-    return refuse(file, positionOf(key), what, hint);
+    return refuse(positionOf(key), what, hint);
   }
 
-  private static AsamanException refuse(String file, TomlPosition at, String what, String hint) {
-    return new AsamanException(new Problem.BadPlace(file, at.line(), at.column(), what, hint));
+  private AsamanException refuse(TomlPosition at, String what, String hint) {
+    int line = source.originalLine(at.line());
+    return new AsamanException(new Problem.BadPlace(file, line, at.column(), what, hint));
   }
 
   public String text(String key) {
@@ -323,12 +391,12 @@ public final class Table {
 
   public Optional<Table> tableIfAny(String key) {
     return value(key, TomlTable.class, "a table")
-        .map(found -> new Table(file, found, positionOf(key)));
+        .map(found -> new Table(file, source, found, positionOf(key)));
   }
 
   /// A table that is empty where there is no such key.
   public Table tableOrEmpty(String key) {
-    return tableIfAny(key).orElseGet(() -> new Table(file, EMPTY, TomlPosition.positionAt(1, 1)));
+    return tableIfAny(key).orElseGet(() -> new Table(file, source, EMPTY, START));
   }
 
   /// The table that several keys lead to, such as `tool.hatch`; empty where there is none.
@@ -349,7 +417,8 @@ public final class Table {
 
   /// The tables of an array; none where there is no such key.
   public List<Table> tables(String key) {
-    return elements(key, TomlTable.class, "tables", (element, at) -> new Table(file, element, at));
+    return elements(
+        key, TomlTable.class, "tables", (element, at) -> new Table(file, source, element, at));
   }
 
   /// An array that mixes strings and tables.
@@ -362,7 +431,7 @@ public final class Table {
         (element, at) ->
             switch (element) {
               case String text -> ofText.apply(text);
-              case TomlTable inner -> ofTable.apply(new Table(file, inner, at));
+              case TomlTable inner -> ofTable.apply(new Table(file, source, inner, at));
               default -> throw wrong(key, "an array of strings and tables");
             });
   }
@@ -376,7 +445,7 @@ public final class Table {
         (array, at) ->
             array.toList().stream()
                 .filter(TomlTable.class::isInstance)
-                .map(element -> new Table(file, (TomlTable) element, at))
+                .map(element -> new Table(file, source, (TomlTable) element, at))
                 .toList());
   }
 
@@ -393,7 +462,7 @@ public final class Table {
           for (int i = 0; i < array.size(); i++) {
             TomlPosition at = Objects.requireNonNullElse(array.inputPositionOf(i), position);
             if (!type.isInstance(array.get(i))) {
-              throw refuse(file, at, "'" + key + "' must hold " + what, "");
+              throw refuse(at, "'" + key + "' must hold " + what, "");
             }
             elements.add(reader.apply(type.cast(array.get(i)), at));
           }
