@@ -63,7 +63,7 @@ public record LockReader(Path folder, boolean ofProject, boolean partial) {
           "has a merge conflict",
           "to resolve it, run " + (ofProject ? "asaman lock ." : "asaman sync or asaman lock"));
     }
-    Table root = Table.parse(file, text, HINT);
+    Table root = Table.parseLock(file, text, HINT);
     String format = root.text("lock-version");
     boolean hasTargets = format.equals(LockWriter.WITH_TARGETS);
     if (!hasTargets && !format.equals(LockWriter.FORMAT)) {

@@ -82,7 +82,7 @@ public final class Table {
   public static Table read(Path file, long limit, String hint) {
     String text = text(file, limit, hint);
     Table root = FileSnapshot.parse(file, Table.class, () -> parse(file.toString(), text, hint));
-    return new Table(file.toString(), root.table, root.position);
+    return new Table(file.toString(), root.source, root.table, root.position);
   }
 
   /// The text of such a file.

@@ -92,7 +92,7 @@ public enum OutputFormat {
                     .filter(pins -> HashedPins.of(wanted).equals(Optional.of(pins)))
                     .isPresent();
             case PYLOCK ->
-                Table.parse("", text, "").leaves().equals(Table.parse("", wanted, "").leaves());
+                Table.parseLock("", text, "").leaves().equals(Table.parse("", wanted, "").leaves());
           };
     } catch (AsamanException _) {
       return false;
@@ -108,7 +108,7 @@ public enum OutputFormat {
           new RequirementsReader(Map.of(), Path.of(""), false)
               .lines(file, text).stream().map(ListedProject::of).toList();
       case PYLOCK ->
-          Table.parse(file.toString(), text, "").tables("packages").stream()
+          Table.parseLock(file.toString(), text, "").tables("packages").stream()
               .map(ListedProject::of)
               .toList();
     };
