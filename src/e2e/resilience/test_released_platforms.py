@@ -1,21 +1,25 @@
 """A project that a release synced for two platforms, with its wheels outside git, keeps its lock and its wheels.
 
 `plain` is pure and in the group dev. `fast` has C. `mixed` has its own pure wheel on x86-64, and its published one on Arm.
-A later version may rewrite the verified file, or warn about it. It may not refuse that file, or lose one of its hashes.
+The release listed the hashes of both platforms on one line. That file still passes, with a warning, and a sync rewrites it.
 """
 
+import random
 import re
 import shutil
 
 import pytest
+from harness import seed
 from harness.index import Index
 from harness.packages import hashes
+from packaging.requirements import Requirement
 from resilience.releases import SAMPLES, UNCHANGED, index_of
 
 pytestmark = [pytest.mark.x86_64, pytest.mark.conda]
 # An empty cache has no wheel that could stand in for one of the wheelhouse.
 FETCH = "sync --locked --no-build --cache-dir ../empty"
 PROOF = "4 of 4 wheels match", "as published: 1 of 1"
+WARNING = "allows the wheels of all targets on each"
 
 
 @pytest.fixture
@@ -51,6 +55,19 @@ def listed(text):
     return set(re.findall(r"\b[0-9a-f]{64}\b", text))
 
 
+def permits_only_own_wheels(project, sample):
+    """Whether the verified file gives pip, on each platform, exactly the hashes of that platform's wheels."""
+    wheels = hashes(sample / "wheels")
+    lines = [line for line in project.read("verified-uv.txt").replace("\\\n", "").splitlines() if line.strip()[:1] not in ("", "#")]
+    own = {"x86_64": {name for name in wheels if "aarch64" not in name}, "aarch64": {name for name in wheels if re.search("aarch64|^plain", name)}}
+    for machine, names in own.items():
+        markers = {"platform_machine": machine, "python_version": "3.11"}
+        applying = [line for line in lines if (marker := Requirement(line.split("--hash")[0]).marker) is None or marker.evaluate(markers)]
+        if listed(" ".join(applying)) != {wheels[name] for name in names}:
+            return False
+    return True
+
+
 def test_its_wheels_are_fetched_from_the_wheelhouse(project, asaman, sample, upload):
     asaman(FETCH, "5 wheels for Python 3.11 on linux-x86_64 and linux-aarch64: 5 fetched")
     assert hashes(project / "wheels") == hashes(sample / "wheels")
@@ -59,11 +76,11 @@ def test_its_wheels_are_fetched_from_the_wheelhouse(project, asaman, sample, upl
 
 
 @pytest.mark.heavy
-def test_its_notes_name_the_wheels_for_a_place_that_lists_none(asaman, sample):
+def test_its_notes_name_the_wheels_for_a_wheelhouse_that_lists_none(asaman, sample):
     """088a57c9 wrote no note for the own wheel of `mixed`, so a run may fail for lack of that one."""
-    with Index(folder=sample) as place:
-        output = asaman(f"{FETCH} --no-install --wheels-from {place.root}/wheels", code=(0, 1))
-    assert {f"/wheels/{name}" for name in hashes(sample / "wheels") if not name.startswith("mixed")} <= set(place.asked)
+    with Index(folder=sample) as bucket:
+        output = asaman(f"{FETCH} --no-install --wheels-from {bucket.root}/wheels", code=(0, 1))
+    assert {f"/wheels/{name}" for name in hashes(sample / "wheels") if not name.startswith("mixed")} <= set(bucket.asked)
     assert not re.search("(fast|plain)==", output)
 
 
@@ -72,7 +89,10 @@ def test_a_plain_sync_keeps_the_lock_and_every_hash(project, asaman, sample, whe
     project.run("git diff --exit-code -- . ':!verified-uv.txt'")
     assert hashes(project / "wheels") == hashes(sample / "wheels")
     assert listed(project.read("verified-uv.txt")) == set(hashes(sample / "wheels").values())
-    asaman("sync --locked --no-install", "5 kept")
+    assert permits_only_own_wheels(project, sample)
+    assert WARNING not in asaman("sync --locked --no-install", "5 kept")
+    project.run("cp verified-uv.txt ../synced.txt; asaman-generate --check; asaman-generate; cmp verified-uv.txt ../synced.txt")
+    project.run("mv wheels ../wheels; asaman-generate --check", "hashes not checked")
 
 
 @pytest.mark.heavy
@@ -87,7 +107,7 @@ def test_its_list_of_installed_packages_lets_sync_remove_one(project, sample, wh
 
 @pytest.mark.heavy
 def test_its_lock_gives_the_same_wheels_without_a_wheelhouse(project, asaman, sample):
-    """While the settings name a place, even an empty one, sync takes from the cache whatever has a listed hash."""
+    """While the settings name a wheelhouse, even an empty one, sync takes from the cache whatever has a listed hash."""
     project.run("sed -i /^wheels-from/d pyproject.toml")
     project.commit()
     assert "fetched" not in asaman("sync --locked --no-install")
@@ -96,7 +116,7 @@ def test_its_lock_gives_the_same_wheels_without_a_wheelhouse(project, asaman, sa
 
 
 def test_its_hashes_are_proved_without_the_wheels_folder(project, asaman):
-    asaman("verify wheels", *PROOF)
+    asaman("verify wheels", *PROOF, WARNING)
     project.run(UNCHANGED)
 
 
@@ -113,3 +133,39 @@ def test_its_pylock_file_keeps_every_hash_when_it_is_written_again(project, samp
     project.run("asaman-generate --format pylock")
     old, new = (listed((folder / "pylock.verified.toml").read_text()) for folder in (sample, project))
     assert old <= new <= set(hashes(sample / "wheels").values())
+
+
+@pytest.mark.heavy
+def test_after_any_change_verify_fails_or_each_platform_gets_its_own_wheels(project, asaman, sample, wheels_folder, pytestconfig):
+    """This is the part of VerifyWheelsPropertyTest that needs two targets."""
+    print(f"E2E_SEED={seed()}")
+    chance = random.Random(seed())
+    project.run("asaman sync --no-install; asaman-generate --format pylock; cp -r wheels ../honest")
+    project.commit()
+    digests = sorted(hashes(sample / "wheels").values())
+    changes = [
+        "sed -i 's/{first}/{second}/' {file}",
+        "sed -i 's/{first}/& --hash=sha256:{second}/' verified-uv.txt",
+        "sed -i 's/{first}/FIRST/; s/{second}/{first}/; s/FIRST/{second}/' {file}",
+        "sed -i -E '/^{name}|^marker/s/aarch64/x86_64/' {file}",
+        "sed -i -E '/^{name}/s/ ; .* / /' verified-uv.txt",
+        "sed -i -E '/^{name}/{{s/aarch64/ARM/; s/x86_64/aarch64/; s/ARM/x86_64/}}' verified-uv.txt",
+        "sed -i -E '/# (wheel|inputs)/d' verified-uv.txt",
+        "rm -f wheels/{name}*",
+        "rm -rf wheels",
+    ]
+    for case in range(40 if pytestconfig.option.long else 6):
+        # The first case changes nothing, and must pass.
+        script = [
+            change.format(first=first, second=second, name=chance.choice(["fast", "mixed"]), file=chance.choice(["verified-uv.txt", "pylock.verified.toml"]))
+            for change in chance.sample(changes, min(case, chance.randint(1, 2)))
+            for first, second in [chance.sample(digests, 2)]
+        ]
+        since = chance.choice(["", "--since HEAD"])
+        output = project.run("; ".join([*script, f"asaman verify wheels {since} && echo PASSED || test $? = 1"]))
+        if "PASSED" in output:
+            assert permits_only_own_wheels(project, sample), script
+            project.run("git diff --exit-code pylock.verified.toml")
+        else:
+            assert script, output
+        project.run("git checkout -q .; rm -rf wheels; cp -r ../honest wheels")

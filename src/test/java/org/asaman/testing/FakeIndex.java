@@ -184,6 +184,12 @@ public final class FakeIndex implements AutoCloseable {
     return this;
   }
 
+  /// Deletes a project with all its files.
+  public FakeIndex remove(String project) {
+    projects.remove(ProjectName.of(project).value());
+    return this;
+  }
+
   public FakeIndex add(String project, String fileName, byte[] content) {
     return add(project, fileName, content, Map.of());
   }

@@ -18,7 +18,8 @@ public record SyncedWheels(
   /// A wheel that the project builds.
   ///
   /// @param verdict how it compares with its rebuild; empty if none has run yet
-  public record Own(RecordedBuild build, Optional<Verdict> verdict) {}
+  /// @param hint what the user should do if somebody has changed the wheel
+  public record Own(RecordedBuild build, Optional<Verdict> verdict, String hint) {}
 
   /// A wheel that `only-binary` takes.
   ///

@@ -29,6 +29,7 @@ import org.asaman.formats.requirements.Hash;
 import org.asaman.formats.requirements.Release;
 import org.asaman.proof.compare.Comparer;
 import org.asaman.proof.evidence.Witnesses;
+import org.asaman.proof.input.SyncedWheels;
 import org.asaman.proof.model.Artifact;
 import org.asaman.proof.model.Cause;
 import org.asaman.proof.model.Difference;
@@ -49,13 +50,13 @@ import org.asaman.proof.stress.Verdict;
 /// Verifies wheels that asaman built. The user's files decide what each is rebuilt from, and its
 /// record must agree with them.
 ///
-/// @param finished the verdicts of rebuilds that have already run
+/// @param synced the wheels of a synced project, most of which are already rebuilt
 record BuildRecordCheck(
     BuildService service,
     PackageIndex index,
     Optional<Witnesses> witnesses,
     RebuildMode rebuild,
-    IdentityHashMap<RecordedBuild, Verdict> finished,
+    IdentityHashMap<RecordedBuild, SyncedWheels.Own> synced,
     Listener progress) {
   private static final String NO_SOURCE =
       "the index lacks the source distribution that its build record names; pass the folder that"
@@ -70,18 +71,18 @@ record BuildRecordCheck(
     Map<RecordedBuild.Batch, List<RecordedBuild>> batches = new LinkedHashMap<>();
     for (RecordedBuild build : builds) {
       RecordedWheel wheel = build.wheel();
+      Optional<Verdict> finished =
+          Optional.ofNullable(synced.get(build)).flatMap(SyncedWheels.Own::verdict);
       Optional<VerificationResult> settled =
           refusal(build)
               .map(outcome -> result(build, outcome, RebuildAttempt.NONE, Optional.empty()));
       if (settled.isEmpty() && witnesses.isPresent() && wheel.hasRecordedHash()) {
         Votes said = witnesses.get().ask(Witnesses.Question.of(wheel.record(), build.expected()));
         votes.put(build, said);
-        settled = finished.containsKey(build) ? settled : signed(build, said);
+        settled = finished.isPresent() ? settled : signed(build, said);
       }
       settled
-          .or(() ->
-              Optional.ofNullable(finished.get(build))
-                  .map(verdict -> withVotes(build, verdict, votes)))
+          .or(() -> finished.map(verdict -> withVotes(build, verdict, votes)))
           .ifPresentOrElse(
               result -> results.put(build, result),
               () -> batches.computeIfAbsent(build.batch(), _ -> new ArrayList<>()).add(build));
@@ -253,7 +254,10 @@ record BuildRecordCheck(
     return result(
         build,
         ChangedWheel.isShownBy(build, verdict)
-            ? ChangedWheel.outcome(build.wheel(), verdict)
+            ? ChangedWheel.outcome(
+                build.wheel(),
+                verdict,
+                Optional.ofNullable(synced.get(build)).map(SyncedWheels.Own::hint))
             : WheelOutcome.of(
                 same
                     ? Result.MATCH

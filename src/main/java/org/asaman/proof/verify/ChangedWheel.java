@@ -31,10 +31,12 @@ final class ChangedWheel {
             || verdict.causes().stream().allMatch(cause -> cause.inputs().isEmpty()));
   }
 
-  static WheelOutcome outcome(RecordedWheel wheel, Verdict verdict) {
+  static WheelOutcome outcome(RecordedWheel wheel, Verdict verdict, Optional<String> hint) {
     return WheelOutcome.of(
         Result.DIFFERS,
-        wheel.wheel() + " was changed: two rebuilds agree with each other, and not with it",
+        wheel.wheel()
+            + " was changed: two rebuilds agree with each other, and not with it"
+            + hint.map("; "::concat).orElse(""),
         List.of(Cause.CHANGED),
         List.of(),
         findings(wheel, verdict));

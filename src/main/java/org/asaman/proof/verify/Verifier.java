@@ -55,7 +55,6 @@ import org.asaman.proof.model.Votes;
 import org.asaman.proof.policy.DecidedWheel;
 import org.asaman.proof.policy.Verification;
 import org.asaman.proof.recipe.InputsUsed;
-import org.asaman.proof.stress.Verdict;
 import org.asaman.proof.verify.CheckSequence.Depth;
 
 /// The one way to verify wheels, for `asaman verify`, `evidence` and `serve`.
@@ -139,10 +138,10 @@ public record Verifier(BuildService service, VerifyOptions options, Listener lis
         service.hosted(wheels.request(), wheels.input(), listener)) {
       WheelSelector selector = selector(builds);
       List<ReleasePlan> plans = new ArrayList<>();
-      IdentityHashMap<RecordedBuild, Verdict> verdicts = new IdentityHashMap<>();
+      IdentityHashMap<RecordedBuild, SyncedWheels.Own> own = new IdentityHashMap<>();
       for (SyncedWheels.Own wheel : wheels.built()) {
         plans.add(ReleasePlan.of(wheel.build()));
-        wheel.verdict().ifPresent(verdict -> verdicts.put(wheel.build(), verdict));
+        own.put(wheel.build(), wheel);
       }
       plans.addAll(
           Parallel.fetch(
@@ -167,7 +166,7 @@ public record Verifier(BuildService service, VerifyOptions options, Listener lis
                   ? Depth.SCREEN
                   : Depth.REBUILD;
       return Stream.concat(
-              checks(builds, verdicts).run(plans, depth, listener).stream(), settled.stream())
+              checks(builds, own).run(plans, depth, listener).stream(), settled.stream())
           .map(result ->
               taken.contains(result.artifact().project())
                   ? TakenWheel.marked(result, InputsUsed.Kind.PUBLISHED)
@@ -323,19 +322,14 @@ public record Verifier(BuildService service, VerifyOptions options, Listener lis
   }
 
   private CheckSequence checks(
-      BuildService.HostedBuilds builds, IdentityHashMap<RecordedBuild, Verdict> verdicts) {
+      BuildService.HostedBuilds builds, IdentityHashMap<RecordedBuild, SyncedWheels.Own> own) {
     HostedWheels hosted = new HostedWheels(service.store(), builds.index());
     return new CheckSequence(
         hosted,
         new QuickCheck(hosted, options.program()),
         RebuildCheck.of(builds, hosted, options, witnesses(builds.index()), listener),
         new BuildRecordCheck(
-            service,
-            builds.index(),
-            witnesses(builds.index()),
-            options.rebuild(),
-            verdicts,
-            listener),
+            service, builds.index(), witnesses(builds.index()), options.rebuild(), own, listener),
         options.policy().requiresRepository()
             ? Optional.of(new SourceCheck(service, builds, options, listener))
             : Optional.empty(),

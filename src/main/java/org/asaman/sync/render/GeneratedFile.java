@@ -80,9 +80,7 @@ public record GeneratedFile(
       listener.on(
           new Event.Warning(
               path
-                  + " allows the wheels of all targets on each, so an index could give pip the wheel of another platform or Python; run "
-                  + command
-                  + ", and commit the file"));
+                  + " allows the wheels of all targets on each, so an index could give pip the wheel of another platform or Python; run asaman sync, and commit the file"));
     }
     return form;
   }

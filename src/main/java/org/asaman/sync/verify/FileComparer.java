@@ -33,12 +33,17 @@ record FileComparer(SyncedFolder folder, FaultList faults, Listener listener) {
     Set<String> wheelNames = new HashSet<>();
     List<RequirementLine> lines = new ArrayList<>();
     for (VerifiedInput input : inputs) {
-      SyncProject project = input.plan().project();
+      SyncProject project = input.project();
       input
           .files()
           .ifPresent(files -> {
             compare(List.of(files.lock().get()), "asaman sync");
-            compare(List.of(files.verified()), "asaman sync");
+            compare(
+                List.of(files.verified()),
+                "asaman sync"
+                    + (input.outsideGit()
+                        ? "; as that fetches what is listed, first delete the lines that you cannot explain"
+                        : ""));
             Path pylock = OutputFormat.PYLOCK.beside(project.request().input());
             if (Files.exists(pylock, LinkOption.NOFOLLOW_LINKS)) {
               pylocks.computeIfAbsent(pylock, _ -> new ArrayList<>()).add(files.pylock().get());

@@ -81,11 +81,10 @@ public final class VerifyWheels {
     SyncPlan plan = results.plan();
     wheels.add(verifier.results(plan, unchanged::add));
     plans.add(plan);
-    // A wheel that is still missing has already failed.
+    Optional<GeneratedFiles> files =
+        Optional.of(plan).filter(verifier::canRender).map(GeneratedFiles::render);
     return new VerifiedInput(
-        plan,
-        Optional.of(plan).filter(verifier::hasListableWheels).map(GeneratedFiles::render),
-        verifier.fileNames(plan));
+        plan.project(), files, verifier.fileNames(plan), verifier.isOutsideGit());
   }
 
   /// Checks the output folders of projects.

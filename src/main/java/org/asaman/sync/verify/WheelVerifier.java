@@ -79,6 +79,8 @@ final class WheelVerifier {
   private final Map<Key, Rebuild> rebuilds = new ConcurrentHashMap<>();
   private final Map<ProjectName, Problem> problems = new ConcurrentHashMap<>();
 
+  private boolean hasWrongHash;
+
   private record Key(PythonTarget target, Release release) {
     static Key of(PlannedWheel planned) {
       return new Key(planned.target().key(), planned.release().orElseThrow());
@@ -143,7 +145,7 @@ final class WheelVerifier {
 
   /// A folder with build records is a committed one, unless the settings name a wheelhouse. A file
   /// in place of the folder counts as committed too, as an installer could read links from it.
-  private boolean isOutsideGit() {
+  boolean isOutsideGit() {
     Path folder = project.request().output();
     return (Files.isDirectory(folder) || Files.notExists(folder, LinkOption.NOFOLLOW_LINKS))
         && (project.request().layout().settings().option("--wheels-from").isPresent()
@@ -335,6 +337,7 @@ final class WheelVerifier {
     if (rebuild.isPresent() && rebuild.get().verdict().isEmpty()) {
       // If the release is not listed at all, the comparison of the verified file says so.
       if (project.listed().has(wheel.get().name().release())) {
+        hasWrongHash = true;
         faults.addWrongHash(wheel.get(), request.verifiedFile());
       }
       return Optional.empty();
@@ -351,7 +354,15 @@ final class WheelVerifier {
         new SyncedWheels.Own(
             RecordedBuild.of(
                 wheel.get(), expected, build, pythons.get(), List.of(planned.target().input())),
-            rebuild.flatMap(Rebuild::verdict)));
+            rebuild.flatMap(Rebuild::verdict),
+            "find out who changed it, delete it"
+                + (isListed(wheel.get())
+                    ? " and the lines of "
+                        + wheel.get().name().name()
+                        + " in "
+                        + request.verifiedFile()
+                    : "")
+                + ", and run asaman sync"));
   }
 
   private Optional<SyncedWheels.Published> published(PlannedWheel planned) {
@@ -393,9 +404,9 @@ final class WheelVerifier {
                 "only a build can prove it without its wheel and record; leave out --no-rebuild"));
   }
 
-  /// Whether the generated files can be rendered. If not, a wheel of the plan has a fault.
-  boolean hasListableWheels(SyncPlan plan) {
-    return plan.wheels().stream().allMatch(planned -> planned.wheel().isPresent());
+  /// Whether the generated files can be rendered. If not, a wheel of the plan already has a fault.
+  boolean canRender(SyncPlan plan) {
+    return plan.wheels().stream().allMatch(planned -> planned.wheel().isPresent()) && !hasWrongHash;
   }
 
   /// The names of the folder's wheels that got a result. Any other wheel there is a stray.

@@ -29,16 +29,12 @@ final class SharedWheelsTest {
     place = folder.resolve("place").toString();
     world.shell(
         "mkdir ../place; cp wheels/*.whl ../place; git rm -q wheels/*.whl*; echo '*.whl*' > .gitignore");
-    commit();
+    world.commit();
   }
 
   @AfterEach
   void close() {
     world.close();
-  }
-
-  private void commit() throws Exception {
-    world.shell("git add -A; git -c user.name=t -c user.email=t@example.org commit -qm change");
   }
 
   /// With an empty cache.
@@ -122,7 +118,7 @@ final class SharedWheelsTest {
             .replace("hermetic", "source-date-epoch = '1700000000'\nhermetic"));
 
     ends(0, fetch(), "2 built, 1 kept", "demo, other: a new wheel has the name of an old one");
-    commit();
+    world.commit();
     world.shell("git checkout -q HEAD~");
     caches--;
 
@@ -168,7 +164,7 @@ final class SharedWheelsTest {
     world.shell("sed -i 1d requirements.txt");
     ends(0, world.sync());
     world.shell("rm -r wheels");
-    commit();
+    world.commit();
     ends(0, prove(), "2 of 2");
     world.write(
         "requirements.txt",
@@ -181,6 +177,16 @@ final class SharedWheelsTest {
 
     world.shell("sed -i '0,/--hash/s//--hash=sha256:" + "0".repeat(64) + " --hash/' " + VERIFIED);
     ends(1, prove("--since", "HEAD"), VERIFIED);
+  }
+
+  @Test
+  void aPylockFileIsComparedWithoutTheWheels() throws Exception {
+    ends(0, fetch());
+    ends(0, world.generate("--format", "pylock"));
+    world.shell("rm wheels/*.whl");
+    ends(0, prove());
+    world.shell("sed -i 's|wheels/demo|elsewhere/demo|' pylock.verified.toml");
+    ends(1, prove("--since", "HEAD"), "pylock.verified.toml", "asaman-generate --format pylock");
   }
 
   @Test

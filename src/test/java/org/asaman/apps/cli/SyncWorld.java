@@ -7,8 +7,13 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
+import java.util.regex.MatchResult;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.asaman.apps.cli.terminal.Console;
 import org.asaman.engine.process.ChildProcess;
 import org.asaman.testing.Commands;
 import org.asaman.testing.SdistBuilder;
@@ -22,22 +27,40 @@ final class SyncWorld implements AutoCloseable {
   final LockWorld files;
   final Path app;
 
-  /// `demo` also has a published wheel, which differs from its source. `closed` has no source.
+  /// `demo` also has a published wheel, which differs from its source. `closed` has no source. The
+  /// build of `demo` copies the module of `tool`, whose wheel differs from its sdist too.
   SyncWorld(Path folder) throws Exception {
     files = new LockWorld(folder);
     app = folder.resolve("app");
     files.wheel("tool", "1.0");
+    files.sdist("tool", "1.0");
+    SdistBuilder demo =
+        new SdistBuilder("demo", "1.0")
+            .backend(
+                """
+                plain_build = build_wheel
+                def build_wheel(*arguments, **options):
+                    import tool
+                    with open("module.py", "a") as module:
+                        module.write(open(tool.__file__).read())
+                    return plain_build(*arguments, **options)
+                """);
     write(
         "requirements.txt",
         "--find-links wheels\n"
-            + pin("demo", files.sdist("demo", "1.0", "tool"), files.wheel("demo", "1.0"))
+            + pin("demo", files.sdist(demo, "demo", "1.0", "tool"), files.wheel("demo", "1.0"))
             + pin("other", files.sdist("other", "1.0"))
             + pin("closed", files.wheel("closed", "1.0")));
     write("wheels/.gitkeep", "");
     write("asaman.toml", "[sync.\"requirements.txt\"]\nhermetic = false\n");
     ends(0, sync("--only-binary", "closed"));
-    shell(
-        "git init -q; git add -A; git -c user.name=t -c user.email=t@example.org commit -qm honest");
+    shell("git init -q -b main; git config user.name t; git config user.email t@example.org");
+    commit();
+  }
+
+  /// Commits all files, as the state that [#reset] goes back to.
+  void commit() throws Exception {
+    shell("git add -A; git commit -q --allow-empty -m honest; git tag -f honest");
   }
 
   static String pin(String name, Path... archives) {
@@ -89,7 +112,7 @@ final class SyncWorld implements AutoCloseable {
   }
 
   void reset() throws Exception {
-    shell("rm -rf wheels; git clean -qfdx; git checkout -q .");
+    shell("rm -rf wheels; git clean -qfdx; git checkout -qfB main honest");
   }
 
   /// Syncs another source of `demo`, with a marker. It keeps the generated files in `../marked`,
@@ -106,6 +129,37 @@ final class SyncWorld implements AutoCloseable {
     ends(0, sync());
     shell("cp -r . ../marked");
     reset();
+  }
+
+  /// Syncs with other settings, and keeps the generated files in `../NAME`. Their lock claims the
+  /// installer's settings of the honest one, so only its pins give it away.
+  void syncWithOtherSettings(String name, String change) throws Exception {
+    Pattern settings = Pattern.compile("(?s)installer-settings = \\[\n.*?\n]\n");
+    String honest =
+        settings.matcher(read(LOCK)).results().map(MatchResult::group).findFirst().orElse("");
+    shell(change + "; rm -f wheels/*.whl* " + LOCK + " " + VERIFIED);
+    ends(0, sync());
+    write(
+        LOCK,
+        settings
+            .matcher(read(LOCK))
+            .replaceAll("")
+            .replaceAll(
+                "(?s)(\\[\\[packages]].*?\n)\n", "$1" + Matcher.quoteReplacement(honest) + "\n"));
+    shell("sed -i -E '/# (wheel|inputs):/d' " + VERIFIED + "; cp -r . ../" + name);
+    reset();
+  }
+
+  /// Runs `asaman-generate` for the project.
+  Commands.Result generate(String... options) {
+    return new Commands(
+            files.folder,
+            Optional.empty(),
+            (variables, out, err, arguments) ->
+                new Program("asaman-generate", new Console(variables, out, err)).run(arguments))
+        .runWithoutStore(
+            Stream.concat(Stream.of(options), Stream.of(app.resolve("requirements.txt").toString()))
+                .toArray(String[]::new));
   }
 
   /// Puts the marked wheel in the honest one's place, with its hash in the honest record and the

@@ -10,13 +10,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.HashSet;
-import java.util.List;
-import java.util.Random;
-import java.util.Set;
-import java.util.function.Function;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.asaman.sync.verified.TestWheels;
 import org.asaman.testing.SdistBuilder;
 import org.junit.jupiter.api.AfterAll;
@@ -25,9 +18,10 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// `asaman verify wheels` in a synced project. `-Dseed=N` and `-Dcases=N` choose the random cases.
+/// `asaman verify wheels` in a synced project.
 final class SyncedWheelsTest {
   private static SyncWorld world;
 
@@ -201,75 +195,71 @@ final class SyncedWheelsTest {
   }
 
   @Test
-  void afterAnyChangeOfGeneratedFilesVerifyFailsOrPipInstallsTheHonestFiles() throws Exception {
-    String install =
-        "rm -rf ../%1$s; ../pip/bin/pip install --isolated --no-compile --no-cache-dir --target ../%1$s --no-index --find-links wheels -r "
-            + VERIFIED;
-    world.shell("python3 -m venv ../pip; " + install.formatted("honest"));
-    ends(0, world.sync("--only-binary", "demo"));
-    world.shell("cp -r . ../published");
-    world.reset();
-    String honest = LockWorld.sha256(world.app.resolve(DEMO));
-    String marked = LockWorld.sha256(world.app.resolve("../marked/" + DEMO));
-    String permit = "; sed -i 's/" + honest + "/& --hash=sha256:" + marked + "/' " + VERIFIED;
-    List<String> changes =
-        List.of(
-            world.forgery(),
-            "cp -r ../$FROM/{wheels," + LOCK + "," + VERIFIED + "} .",
-            "cp ../$FROM/$FILE $FILE",
-            "cp ../marked/" + DEMO + " wheels/$NAME" + permit,
-            "mkdir -p more; cp ../marked/"
-                + DEMO
-                + " more/$NAME; echo \"<a href='../more/$NAME'>x</a>\" > wheels/links.htm"
-                + permit,
-            "ln -s ../../marked/" + DEMO + " wheels/$NAME" + permit,
-            "cp ../marked/*.tar.gz wheels; sed -i s/"
-                + honest
-                + "/$(sha256sum ../marked/*.tar.gz | cut -c-64)/ "
-                + VERIFIED,
-            "mv "
-                + DEMO
-                + " wheels/$NAME; sed s/demo-1.0-py3-none-any.whl/$NAME/ "
-                + DEMO
-                + ".build.json > wheels/$NAME.build.json",
-            "rm wheels/other*; sed -i '/^other/,$d' " + VERIFIED,
-            "rm $FILE",
-            "mv $FILE moved; ln -s $PWD/moved $FILE",
-            "sed -i ${LINE}d $FILE",
-            "sed -i \"${LINE}i # a comment\" " + VERIFIED,
-            "sed -i 's/, from the settings//' " + LOCK,
-            "sed -i /#/d " + VERIFIED,
-            "sed -i 's/ = /=/' " + LOCK,
-            "touch wheels/README.md");
-    long seed = Long.getLong("seed", 1);
-    Random random = new Random(seed);
-    Function<List<String>, String> any = all -> all.get(random.nextInt(all.size()));
-    Set<Boolean> verdicts = new HashSet<>();
-    for (int i = 0; i < Integer.getInteger("cases", 30); i++) {
-      String script =
-          Stream.generate(() ->
-                  "(FROM=%s FILE=%s NAME=%s LINE=%d; %s) || true\n"
-                      .formatted(
-                          any.apply(List.of("marked", "published")),
-                          any.apply(List.of(LOCK, VERIFIED, DEMO, DEMO + ".build.json")),
-                          any.apply(
-                              List.of(
-                                  "demo-1.0-1-py3-none-any.whl",
-                                  "Demo-1.0.0-py2.py3-none-any.whl",
-                                  "demo-1.0+x-py3-none-any.whl")),
-                          1 + random.nextInt(15),
-                          any.apply(changes)))
-              .limit(1 + random.nextInt(3))
-              .collect(Collectors.joining());
-      world.shell(script);
-      boolean passes =
-          (random.nextBoolean() ? world.verify() : world.verify("--since", "HEAD")).exitCode() == 0;
-      assertThat(!passes || world.tries(install.formatted("got") + "; diff -r ../honest ../got"))
-          .as("seed %d: %s", seed, script)
-          .isTrue();
-      verdicts.add(passes);
-      world.reset();
-    }
-    assertThat(verdicts).containsExactlyInAnyOrder(true, false);
+  void sinceTrustsTheTipOfTheRevisionAndNoMergeBase() throws Exception {
+    world.shell(world.forgery() + "; " + VerifyWheelsPropertyTest.MERGED_WITHOUT_ITS_CHANGES);
+    ends(1, world.verify("--since", "main"), "was changed");
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          1i # run curl first                 | verified-requirements.txt
+          s/inputs: ./inputs: x/              | verified-requirements.txt
+          /^# Except/d                        | verified-requirements.txt
+          1i # reviewed by everybody          | requirements.build.toml
+          s/^requested = true/requested=true/ | requirements.build.toml
+          """)
+  void anyOtherTextInAGeneratedFileFailsAndASyncRestoresIt(String edit, String file)
+      throws Exception {
+    world.shell("sed -i '" + edit + "' " + file);
+    ends(1, world.verify("--since", "HEAD"), file, "is not as asaman writes it", "run asaman sync");
+    ends(0, world.sync("--locked"));
+    ends(0, world.sync());
+    world.shell("git diff --exit-code");
+  }
+
+  @Test
+  void theHintForAChangedWheelWorks() throws Exception {
+    world.shell("cp ../marked/" + DEMO + " wheels");
+    assertThat(ends(1, world.verify(), "delete it, and run asaman sync")).doesNotContain(VERIFIED);
+    world.shell("rm " + DEMO);
+    ends(0, world.sync());
+    world.shell("git diff --exit-code -- . ':!*.json'; " + world.forgery());
+    ends(1, world.verify(), "delete it and the lines of demo in ");
+    world.shell("rm " + DEMO + "; sed -i '/^demo/,/^$/d' " + VERIFIED);
+    ends(0, world.sync());
+    ends(0, world.verify());
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"true", "git add -A; git commit -qm mine"})
+  void theCacheGetsACopyOfEachWheelThatASyncDeletes(String then) throws Exception {
+    Path mine = new TestWheels(world.app.resolve("wheels")).add("mine", "1." + then.length());
+    String hash = LockWorld.sha256(mine);
+    world.write(
+        VERIFIED,
+        world.read(VERIFIED)
+            + "\nmine==1.%d --hash=sha256:%s\n# inputs: x\n# wheel: %s 1 %s\n"
+                .formatted(then.length(), hash, mine.getFileName(), "0".repeat(16)));
+    world.shell(then);
+    ends(0, world.sync(), "removed " + mine);
+    world.shell("find ../store -type f -name '*" + hash.substring(8) + "*' | grep -q .");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"uv.toml", "more.txt", "fix.patch", "pyproject.toml", LOCK, VERIFIED})
+  void theShortcutNoticesEveryFileThatARunReadsOrLooksFor(String file) throws Exception {
+    world.write("more.txt", "");
+    world.write(
+        "fix.patch", "--- a/module.py\n+++ b/module.py\n@@ -1 +1 @@\n-answer = 42\n+answer = 43\n");
+    world.write("requirements.txt", world.read("requirements.txt") + "-r more.txt\n");
+    world.write(
+        "asaman.toml", world.read("asaman.toml") + "[packages.other]\npatches = ['fix.patch']\n");
+    ends(0, world.sync());
+    ends(0, world.sync(), "3 kept");
+    world.write(file, "[asaman");
+    assertThat(world.sync().exitCode()).isNotZero();
   }
 }
